@@ -93,8 +93,8 @@ test('an erased marker leaves all files of three brokers, of which one was away 
   await admin(mq).cluster.scrub()
   await away!.kill()
   const erased = await gomqctl(leader, ['topics', 'erase', 'shop/#', '--key', KEY, '--json'])
-  expect(erased.code).not.toBe(0)
-  expect(erased.stderr).toContain(`the files of b${cluster.brokers.indexOf(away!)} may have them`)
+  expect(erased.code).toBe(65)
+  expect(erased.stderr).toContain(`the files of b${cluster.brokers.indexOf(away!) + 1} may have them`)
   expect(await admin(mq).messages.erasures()).toMatchObject([{ stage: 'disks', messages: 5, copies: 1 }])
   await expectOnlyKept(cluster)
 

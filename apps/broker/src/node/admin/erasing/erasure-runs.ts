@@ -80,7 +80,8 @@ export class ErasureRuns {
   async erase(query: ErasureQuery, requester: Requester, memory: RequestMemory | undefined): Promise<Erasure> {
     const all = this.#broker.storedErasures
     const begun = all.find(({ id }) => id === memory?.progress)
-    if (begun !== undefined) return begun.isOpen ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
+    if (begun !== undefined)
+      return this.#isDue(begun) ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
     if (all.filter(({ isOpen }) => isOpen).length >= OPEN_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
@@ -107,8 +108,9 @@ export class ErasureRuns {
   #look(): void {
     if (this.#broker.state !== 'serving') return this.#leftAtMs.clear()
     if (this.#running.size > 0) return
-    const isDue = (id: string) => Math.abs(this.#broker.nowMs() - (this.#leftAtMs.get(id) ?? 0)) >= RETRY_MS
-    const stored = this.#broker.storedErasures.find(({ id, isOpen }) => isOpen && isDue(id))
+    const stored = this.#broker.storedErasures
+      .filter((each) => this.#isDue(each))
+      .sort((a, b) => this.#leftAt(a) - this.#leftAt(b))[0]
     if (stored === undefined) return
     const { id } = stored
     const [keyHash, ...jobHashes] = stored.keyHash.split(' ')
@@ -123,6 +125,16 @@ export class ErasureRuns {
           'an erasure is interrupted; it is tried again',
         ),
     )
+  }
+
+  /** A try of an archive that is away takes long. A look at the brokers' scrubs costs nothing. */
+  #isDue(stored: StoredErasure): boolean {
+    if (!stored.isOpen) return false
+    return detailsOf(stored).scrubAt !== undefined || Math.abs(this.#broker.nowMs() - this.#leftAt(stored)) >= RETRY_MS
+  }
+
+  #leftAt({ id }: StoredErasure): number {
+    return this.#leftAtMs.get(id) ?? 0
   }
 
   async #resume(stored: StoredErasure, wanted: Wanted): Promise<Erasure> {
@@ -182,7 +194,7 @@ export class ErasureRuns {
     const { filter, offsets, user, unreached } = run
     if (run.scrubAt === undefined) await this.#broker.scrub()
     const scrubAt = run.scrubAt ?? this.#broker.scrubs.requestAt
-    const unscrubbed = await awaitScrub(this.#broker, scrubAt)
+    const unscrubbed = await awaitScrub(this.#broker, scrubAt, run.scrubAt !== undefined)
     if (unscrubbed.length > 0) return this.#step({ ...run, scrubAt, unscrubbed }, [])
     const erasure = await this.#step({ ...run, stage: unreached.length > 0 ? 'incomplete' : 'done', unscrubbed }, [])
     const { messages, copies, stage } = erasure

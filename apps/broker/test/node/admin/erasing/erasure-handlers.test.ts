@@ -216,7 +216,9 @@ describe('an erasure', () => {
       // The scrub has replaced the segment, which is counted exactly only while its index is loaded.
       await broker.broker.read({ from: broker.broker.logStartOffset, bytesMax: 1e6, wants: () => true })
       expect(await itemsOf(broker, '/v1/groups')).toMatchObject([{ lag: left, isLagExact: true }])
-      expect(await itemsOf(broker, '/v1/topics/tree?numbers=true')).toMatchObject([{ own: { messages: left } }])
+      expect(await itemsOf(broker, '/v1/topics/tree?numbers=true')).toMatchObject(
+        Array(left).fill({ own: { messages: 1 } }),
+      )
     }
   })
 
