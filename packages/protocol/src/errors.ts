@@ -169,7 +169,7 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
   DISK_FULL: entry(83, true, 507, TEMPORARY, 'No space left for messages.'),
   DATA_DIR_LOCKED: entry(84, true, 503, TEMPORARY, 'Another broker uses the data directory.'),
   UNSUPPORTED_FORMAT: entry(85, false, 500, DATA, 'A file has a version that this program cannot read.'),
-  ERASURE_INCOMPLETE: entry(86, false, 409, DATA, 'An erasure could not reach a part of the archive.'),
+  ERASURE_INCOMPLETE: entry(86, false, 409, DATA, 'An erasure could not reach a broker, or a part of the archive.'),
 
   NOT_LEADER: entry(100, true, 503, TEMPORARY, 'This broker is not the leader.'),
   NO_LEADER: entry(101, true, 503, TEMPORARY, 'The cluster has no leader at the moment.'),
