@@ -15,7 +15,14 @@ import type { OnProgress } from '../inspection/finding.js'
 import { offsetAfterLoss } from '../skipped-offsets.js'
 import { folderOf, snapshotName } from '../snapshot.js'
 import { type ArchiveBase, type BaseSegment, readBase, readSnapshotPart } from './archive-base.js'
-import { type ArchivedObject, type ChainLink, type ListedBase, listBases, listObjects } from './archive-listing.js'
+import {
+  type ArchivedObject,
+  type ChainLink,
+  type ListedBase,
+  listBases,
+  listLogs,
+  listObjects,
+} from './archive-listing.js'
 import { fetchAhead, missingText, orDamage, readChain } from './archive-reading.js'
 import type { ArchivedLog } from './archive-record.js'
 import { type ArchivedErasures, type ErasureCodecs, readErasures, withoutErased } from './archived-erasures.js'
@@ -98,6 +105,13 @@ function warnOfEarlyEnd({ to, onWarning }: ArchiveRestoreOptions, objects: reado
     )
 }
 
+/** The highest end of a log at the address, or `from`. Another restore of the same log may have gone on above it. */
+async function usedTo(log: ArchivedLog, from: number): Promise<Offset> {
+  let end = from
+  for (const logId of await listLogs(log.store)) end = (await listObjects({ ...log, logId }, end)).at(-1)?.to ?? end
+  return end as Offset
+}
+
 class Restore {
   readonly #options: ArchiveRestoreOptions
   readonly #bases: readonly ListedBase[]
@@ -161,7 +175,7 @@ class Restore {
       const erased = erasedAt > endOffset ? offsets.within(0, endOffset) : []
       const nextOffset = await restored.finish(
         { storeId: randomIdentity(random).toString(36), logStartOffset, snapshotNeededFrom },
-        offsetAfterLoss(Math.max(endOffset, this.#objects.at(-1)?.to ?? 0) as Offset, nowMs),
+        offsetAfterLoss(await usedTo(log, Math.max(endOffset, this.#objects.at(-1)?.to ?? 0)), nowMs),
         erased.length > 0 ? await this.#options.recordErasures(erased) : [],
       )
       return { logStartOffset, logEndOffset: endOffset, timeMs, nextOffset, resumedAt: progress?.endOffset }

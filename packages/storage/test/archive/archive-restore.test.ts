@@ -57,6 +57,14 @@ test.each([
   expect(warnings).toEqual(Array(count).fill(expect.stringContaining('offset 40')))
 })
 
+test('a log continues above the offsets of the other logs at its address', async () => {
+  const log = new TestArchive(40)
+  const first = await restorer(log).restore()
+  const key = log.keyOf(first.nextOffset, first.nextOffset + 10).replace('log/', 'restored/')
+  log.store.objects.set(key, new Uint8Array(1))
+  expect((await restorer(log).restore()).nextOffset).toBeGreaterThan(first.nextOffset + 2 ** 32)
+})
+
 test('overlapping objects give each batch once, and the log continues above all used offsets', async () => {
   const log = new TestArchive(40)
   log.add(5, 23)

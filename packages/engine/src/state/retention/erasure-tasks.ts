@@ -12,7 +12,7 @@ export interface StoredErasure {
   readonly kind: 'erasureTask'
   readonly id: string
   readonly isOpen: boolean
-  /** Hashes of the key to erase. Empty without a key, after the end, and in the archive. */
+  /** Hashes of the key to erase, or of the erased messages' content. Empty after the end, and in the archive. */
   readonly keyHash: string
   /** JSON: what was asked for, and how far it has come. Only the broker's admin side reads it. */
   readonly details: string

@@ -25,10 +25,11 @@ const ofErrors: Redaction = (rows, isErased) => {
 
 const ofJob: Redaction = (rows, isErased) => {
   const [id, key] = [rows.text(), rows.number()]
-  const before = [rows.text(), rows.text(), rows.texts(), ...numbers(rows, 7)]
-  const names = rows.texts()
-  const isChanged = names.length > 0 && isErased(key)
-  return [[id, key, ...before, isChanged ? [] : names, rows.numbers(), rows.number()], isChanged]
+  const before = [rows.text(), rows.text(), rows.texts(), ...numbers(rows, 3)]
+  const [offset, after, names] = [rows.number(), numbers(rows, 3), rows.texts()]
+  // A delayed job has two offsets, and the message at the first may be gone for good.
+  const isChanged = names.length > 0 && (isErased(key) || isErased(offset))
+  return [[id, key, ...before, offset, ...after, isChanged ? [] : names, rows.numbers(), rows.number()], isChanged]
 }
 
 const ofRun: Redaction = (rows, isErased) => {

@@ -113,8 +113,8 @@ export class ErasureRuns {
       .sort((a, b) => this.#leftAt(a) - this.#leftAt(b))[0]
     if (stored === undefined) return
     const { id } = stored
-    const [keyHash, ...jobHashes] = stored.keyHash.split(' ')
     const { filter, offsets } = detailsOf(stored)
+    const [keyHash, ...jobHashes] = offsets === undefined ? stored.keyHash.split(' ') : []
     const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
     // The user may manage the filter. What needs further rights was erased with the first step.
     const mayManage = (filters: readonly string[]) => filters.every((own) => commonFilter(filter, own) === own)
@@ -140,7 +140,7 @@ export class ErasureRuns {
   async #resume(stored: StoredErasure, wanted: Wanted): Promise<Erasure> {
     const { id, keyHash } = stored
     const { progress, ...details } = detailsOf(stored)
-    const search = new ErasureSearch(this.#broker, wanted, progress)
+    const search = new ErasureSearch(this.#broker, wanted, progress, details.offsets === undefined ? '' : keyHash)
     return this.#running.get(id) ?? this.#start({ ...details, id, keyHash, search, memory: undefined })
   }
 
@@ -226,7 +226,8 @@ export class ErasureRuns {
   ): Promise<Erasure> {
     const isOpen = rest.stage !== 'done' && rest.stage !== 'incomplete'
     const details = JSON.stringify({ ...rest, progress: search.progressAfter(found) } satisfies Details)
-    const task: StoredErasure = { kind: 'erasureTask', id, isOpen, keyHash: isOpen ? keyHash : '', details }
+    const hashes = rest.offsets === undefined || rest.stage === 'disks' ? keyHash : search.clues
+    const task: StoredErasure = { kind: 'erasureTask', id, isOpen, keyHash: isOpen ? hashes : '', details }
     if (found.length === 0 && this.#broker.storedErasures.some((known) => known.id === id && known.details === details))
       return described(task)
     await storedChange(

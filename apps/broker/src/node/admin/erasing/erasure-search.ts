@@ -1,5 +1,6 @@
 import { DEAD_LETTER_HEADERS, endOfWaitIn, resultsIn } from '@gomq/engine/internal'
 import {
+  BATCH_RECORDS_MAX,
   baseOffsetOf,
   continuesUnit,
   DELAYED_PREFIX,
@@ -27,6 +28,7 @@ import { LongWork } from '../long-work.js'
 import { delayOutcomeOf } from '../messages/delay-outcome.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
+import { ErasureClues } from './erasure-clues.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
 
 /** The messages to erase. */
@@ -83,24 +85,26 @@ export class ErasureSearch {
   #missing: number[] = []
   /** The delayed messages at the given offsets, each with its batch. */
   readonly #delayed = new Map<Offset, Uint8Array>()
-  /** Messages at the given offsets that may have been delayed, by the topic in which they would have waited. */
-  readonly #released = new Map<string, StoredMessage[]>()
+  /** The delayed messages from which those at the given offsets have come. */
+  readonly #origins: DelayedMessage[] = []
+  readonly #clues: ErasureClues
   /** When the delayed messages with the key were published. They keep that time when they are due. */
   readonly #delayedAtMs = new Set<number>()
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
   /** For an erasure by key: the messages with recorded errors that were not seen in the log or the archive so far. */
   readonly #unseen = new Set<number>()
-  /** By compacted topic and key, the newest message that is erased by its offset. */
-  readonly #replaced = new Map<string, Map<string, number>>()
   readonly #policies: PolicyTable<RetentionPolicy>
   #searchedTo = 0
   readonly #reader: HistoryReader
   readonly #earlier: ErasureProgress | undefined
   #progress: ErasureProgress
 
-  /** @param earlier  how far an interrupted run of the same request has come */
-  constructor(broker: Broker, query: Wanted, earlier?: ErasureProgress) {
+  /**
+   * @param earlier  how far an interrupted run of the same request has come
+   * @param clues    the {@link clues} of that run
+   */
+  constructor(broker: Broker, query: Wanted, earlier?: ErasureProgress, clues: string = '') {
     this.#earlier = earlier
     this.#progress = earlier ?? {
       messages: 0,
@@ -110,6 +114,7 @@ export class ErasureSearch {
       end: broker.highWatermark,
       atMs: broker.nowMs(),
     }
+    this.#clues = new ErasureClues(`${this.#progress.end} ${this.#progress.atMs}`, clues)
     this.#broker = broker
     this.#query = query
     this.#policies = new PolicyTable(broker.retentionRules().rules.map(({ policy }) => policy))
@@ -125,6 +130,11 @@ export class ErasureSearch {
   /** Whether the store has failed, so that a later search may find more. */
   get isArchiveAway(): boolean {
     return this.#reader.isArchiveAway
+  }
+
+  /** For an erasure by offset: what a later run needs to know of the erased messages. It has hashes of their content. */
+  get clues(): string {
+    return this.#clues.toText()
   }
 
   get result(): ErasureResult {
@@ -155,7 +165,7 @@ export class ErasureSearch {
    */
   async begin(): Promise<void> {
     await this.#findAsked()
-    if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier)
+    if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier.end, this.#earlier.delayed)
     await this.#findRelated(false)
     await this.#noteFailed()
     await this.#findCopies()
@@ -169,6 +179,7 @@ export class ErasureSearch {
     const known = this.#seen.size
     await this.#findInArchive()
     await this.#findRelated(true)
+    await this.#findOrigins()
     await this.#findArchivedCopies(this.#first)
     if (this.#seen.size > known) await this.#findCopies()
     if (this.problems.length === 0) this.#addUnseen()
@@ -177,6 +188,7 @@ export class ErasureSearch {
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
   async findLateCopies(): Promise<void> {
     for (const [offset, batch] of this.#delayed) await this.#findReleased(batch, offset)
+    await this.#findDueSince(this.#progress.end, this.#origins)
     await this.#search(this.#searchedTo)
   }
 
@@ -190,7 +202,7 @@ export class ErasureSearch {
   /** No copy of a message to erase is below this offset. */
   get #first(): number {
     const [first = 0] = this.#asked
-    return this.#replaced.size > 0 ? 0 : first
+    return this.#clues.replaced.size > 0 ? 0 : this.#origins.reduce((min, { offset }) => Math.min(min, offset), first)
   }
 
   async #findCopies(): Promise<void> {
@@ -217,20 +229,17 @@ export class ErasureSearch {
       if (isInArchive) await this.#reader.readArchive(wants, () => true, visit)
       await this.#reader.read(0, this.#broker.highWatermark, wants, visit)
     }
-    if (this.#replaced.size > 0) await this.#findOlderValues(read)
-    if (this.#released.size > 0) await this.#findDelayed(read)
+    if (this.#clues.replaced.size > 0) await this.#findOlderValues(read)
+    if (this.#clues.released.size > 0) await this.#findDelayed(read)
   }
 
   /** In a compacted topic, an older value of the key would become the current one. */
   #findOlderValues(read: Read): Promise<void> {
     return read(
-      (topic) => this.#replaced.has(topic),
+      (topic) => this.#clues.replaced.has(topic),
       (batch) => {
-        const newest = this.#replaced.get(topicOf(batch))!
-        for (const { offset, record } of messagesOf(batch)) {
-          const isOlder = record.key !== null && offset < (newest.get(bytesOfKey(record.key)) ?? 0)
-          if (isOlder && !this.#broker.isErased(offset)) this.#add(batch, offset, false)
-        }
+        for (const message of messagesOf(batch))
+          if (this.#clues.isReplaced(topicOf(batch), message)) this.#add(batch, message.offset, false)
       },
     )
   }
@@ -239,10 +248,7 @@ export class ErasureSearch {
   #noteKey(batch: Uint8Array, offset: Offset): void {
     const topic = topicOf(batch)
     if (!this.#policies.for(topic)?.isCompacted) return
-    const key = messagesOf(batch).find((one) => one.offset === offset)?.record.key ?? null
-    if (key === null) return
-    const newest = this.#replaced.get(topic) ?? new Map<string, number>()
-    this.#replaced.set(topic, newest.set(bytesOfKey(key), Math.max(offset, newest.get(bytesOfKey(key)) ?? 0)))
+    for (const message of messagesOf(batch)) if (message.offset === offset) this.#clues.addReplaced(topic, message)
   }
 
   async #findAsked(): Promise<void> {
@@ -271,8 +277,7 @@ export class ErasureSearch {
       await this.#findReleased(batch, offset)
     if (isDelayed(batch) || !isOwn(batch)) return
     const topic = delayedTopicOf(topicOf(batch))
-    const asked = messagesOf(batch).filter((one) => one.offset === offset)
-    this.#released.set(topic, [...(this.#released.get(topic) ?? []), ...asked])
+    for (const message of messagesOf(batch)) if (message.offset === offset) this.#clues.addReleased(topic, message)
   }
 
   /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
@@ -299,7 +304,7 @@ export class ErasureSearch {
    * control records say the latter, and the cleaner has removed those from the disk.
    */
   async #findArchivedCopies(first: number): Promise<void> {
-    const delayed = this.#delayedMessages()
+    const delayed = [...(this.#earlier?.delayed ?? []), ...this.#delayedMessages(), ...this.#origins]
     /** The batches of the current atomic unit. */
     let unit: Uint8Array[] = []
     await this.#reader.readArchive(
@@ -331,11 +336,11 @@ export class ErasureSearch {
     }
   }
 
-  /** Finds what the delayed messages at the given offsets became while an earlier run erased them. */
-  async #findDueSince({ end, delayed }: ErasureProgress): Promise<void> {
+  /** Finds what delayed messages became in the log from an offset on. */
+  async #findDueSince(from: number, delayed: readonly DelayedMessage[]): Promise<void> {
     if (delayed.length === 0) return
     let unit: Uint8Array[] = []
-    await this.#reader.read(end, this.#broker.highWatermark, undefined, (batch) => {
+    await this.#reader.read(from, this.#broker.highWatermark, undefined, (batch) => {
       if (!isControl(batch)) unit.push(batch)
       else if (unit.length > 0) this.#findDue(delayed, batch, unit)
       if (!continuesUnit(batch)) unit = []
@@ -410,21 +415,43 @@ export class ErasureSearch {
   /**
    * Finds the delayed messages by their content. A twin may be found too, but it no longer waits, so it is not needed.
    */
-  async #findDelayed(read: Read): Promise<void> {
-    const released = this.#released
-    const wants = (topic: string) => released.has(topic)
+  #findDelayed(read: Read): Promise<void> {
+    return read(
+      (topic) => this.#clues.released.has(topic),
+      (batch) => {
+        for (const message of messagesOf(batch)) {
+          const isSame = this.#clues.addOriginal(topicOf(batch), message)
+          if (isSame && this.#broker.listing.delayedUntil(message.offset) === undefined)
+            this.#add(batch, message.offset, true)
+        }
+      },
+    )
+  }
+
+  /**
+   * A log that was restored while a message was delayed publishes it again, at another offset, or still holds it back.
+   * So the delayed message leads to further copies. Only a control record tells it from its twins.
+   */
+  async #findOrigins(): Promise<void> {
+    const released = [...this.#clues.released].flatMap(([waitedIn, all]) =>
+      all.filter(({ originals }) => originals.length > 0).map((one) => ({ ...one, topic: topicOfDelayed(waitedIn) })),
+    )
+    if (released.length === 0) return
     const visit = (batch: Uint8Array) => {
-      for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
-        if (this.#broker.isErased(offset)) continue
-        const isSame = (one: StoredMessage) =>
-          one.publishedAtMs === publishedAtMs &&
-          one.offset > offset &&
-          Buffer.compare(one.record.value, record.value) === 0
-        if (this.#broker.listing.delayedUntil(offset) === undefined && released.get(topicOf(batch))!.some(isSame))
-          this.#add(batch, offset, true)
+      for (const { offset, originals, topic, publishedAtMs } of isControl(batch) ? released : []) {
+        const origin = originals.find((one) => endOfWaitIn(batch, one) === offset)
+        if (origin !== undefined) this.#origins.push({ offset: origin, topic, publishedAtMs })
       }
     }
-    await read(wants, visit)
+    // The record follows the messages that became due together.
+    const isNear = (from: number, to: number) =>
+      released.some(({ offset }) => from - BATCH_RECORDS_MAX <= offset && offset < to)
+    await this.#reader.readArchive((topic) => topic === '', isNear, visit)
+    await this.#reader.read(this.#first, this.#broker.highWatermark, undefined, (batch) => {
+      if (isNear(baseOffsetOf(batch), nextOffsetOf(batch))) visit(batch)
+    })
+    for (const { offset } of this.#origins) this.#add(undefined, offset as Offset, true)
+    await this.#findDueSince(this.#first, this.#origins)
   }
 
   async #search(from: number): Promise<void> {
@@ -461,7 +488,7 @@ export class ErasureSearch {
     const [topic, offset] = [headers?.[DEAD_LETTER_HEADERS.topic], headers?.[DEAD_LETTER_HEADERS.offset]]
     if (typeof topic !== 'string' || typeof offset !== 'string') return false
     if (this.#seen.has(Number(offset))) return true
-    const isMeant = isLate ? this.#broker.isErased(Number(offset)) : this.#hasKey(record)
+    const isMeant = this.#broker.isErased(Number(offset)) || (!isLate && this.#hasKey(record))
     return (isMeant || this.#asked.has(Number(offset))) && covers(this.#query.filter, topic)
   }
 
@@ -490,11 +517,6 @@ function isOwn(batch: Uint8Array): boolean {
 
 function mayHaveLetters(batch: Uint8Array): boolean {
   return isOwn(batch) && asBuffer(batch).includes(DEAD_LETTER_HEADERS.offset)
-}
-
-/** A text and its bytes are the same key. */
-function bytesOfKey(key: string | Uint8Array): string {
-  return Buffer.from(key).toString('latin1')
 }
 
 function asBuffer({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
