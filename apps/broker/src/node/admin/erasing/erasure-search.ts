@@ -132,7 +132,7 @@ export class ErasureSearch {
     return this.#reader.isArchiveAway
   }
 
-  /** For an erasure by offset: what a later run needs to know of the erased messages. It has hashes of their content. */
+  /** For an erasure by offset: what a later run needs to know of the erased messages, with hashes of their content. */
   get clues(): string {
     return this.#clues.toText()
   }
