@@ -139,11 +139,13 @@ export class ErasureProgram {
   async #addJob(): Promise<void> {
     const random = this.#random
     const { sent, fields } = this.#compose(random.pick([WORK, QUEUE]), random.chance(0.2), random.chance(0.2))
+    const isNamed = !sent.hasDedupeId && random.chance(0.6)
+    sent.isBrief = random.chance(0.3)
     const { id } = await this.#broker.call('addJob', {
       ...fields,
       ...(sent.place === WORK ? { group: GROUP, topic: WORK } : { group: QUEUE }),
-      ...(!sent.hasDedupeId && random.chance(0.6) && { unique: markOf(sent, 'name') }),
-      ...(random.chance(0.3) && { keepMs: 3000 }),
+      ...(isNamed && { unique: markOf(sent, 'name') }),
+      ...(sent.isBrief && { keepMs: 3000 }),
     })
     sent.jobId = id
     sent.offsets.push((await this.#broker.call('getJob', { id })).offset)
