@@ -22,6 +22,21 @@ export function putErasures(log: ArchivedLog, { erasedAt, offsets }: ArchivedEra
   return putRecord(log, `${folderPrefix(log.logId, 'erasures')}${numbersName(erasedAt)}`, [offsets.toArray()])
 }
 
+/**
+ * Stores erasures together with those that the log has. A broker that was restored from the log adds its own, at a far
+ * higher offset, and the log's broker may go on after that.
+ * @returns the stored list
+ * @throws the errors of {@link readErasures}
+ */
+export async function addErasures(log: ArchivedLog, added: ArchivedErasures): Promise<ArchivedErasures> {
+  const { erasedAt, offsets } = await readErasures(log)
+  const ranges = added.offsets.toArray()
+  for (let i = 0; i < ranges.length; i += 2) offsets.add(ranges[i]!, ranges[i + 1]!)
+  const all = { erasedAt: Math.max(erasedAt, added.erasedAt), offsets }
+  await putErasures(log, all)
+  return all
+}
+
 /** The keys of the lists of erasures, oldest first. Each list contains those before it. */
 export async function listErasures({ store, logId }: ArchivedLog): Promise<string[]> {
   const keys: string[] = []

@@ -230,7 +230,7 @@ export class ErasureProgram {
     const { missing } = await newest()
     while (answer instanceof GomqError && answer.code === 'ERASURE_INCOMPLETE') {
       // The batches that two logs had in common can be gone. The operator then removes the old log, and erases again.
-      this.#removeLog(/the log (\S+) in memory may be an earlier one/.exec(answer.message)?.[1] ?? answer.message)
+      this.#removeLog(/the log (\S+) in memory may have messages/.exec(answer.message)?.[1] ?? answer.message)
       answer = await ask()
     }
     if (answer instanceof Error) throw answer

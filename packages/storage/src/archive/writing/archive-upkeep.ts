@@ -3,7 +3,7 @@ import { type ArchiveBase, type BaseSegment, putBase, readBase } from '../archiv
 import { batchesKey, numbersOf } from '../archive-keys.js'
 import { type ArchivedObject, type ListedBase, listBases, listParts } from '../archive-listing.js'
 import { orDamage } from '../archive-reading.js'
-import { putErasures, readErasures } from '../archived-erasures.js'
+import { addErasures } from '../archived-erasures.js'
 import { readBatches } from '../batches-object.js'
 import type { ListedObject } from '../object-store.js'
 import { putSignOfLife } from '../sign-of-life.js'
@@ -11,7 +11,7 @@ import { type ArchiveSource, wholeFrom } from './archive-source.js'
 import { BaseUpload } from './base-upload.js'
 import { earlierLogs } from './earlier-logs.js'
 import type { LogCopy } from './log-copy.js'
-import { purgeLog } from './log-purge.js'
+import { purgeLog, unpurgedIn } from './log-purge.js'
 import { coveredObjects, expired, joinedRuns } from './upkeep-plan.js'
 
 /** The keys in one answer of S3 to a listing. */
@@ -109,17 +109,10 @@ export class ArchiveUpkeep {
     const earlier = await earlierLogs(source, archived)
     problems.push(...earlier.problems)
     for (const log of earlier.logs) {
-      const known = await orDamage(readErasures(log))
-      if (known instanceof GomqError) {
-        problems.push(known.message)
-        continue
-      }
-      const ranges = erasures.offsets.toArray()
-      for (let i = 0; i < ranges.length; i += 2) known.offsets.add(ranges[i]!, ranges[i + 1]!)
-      const all = { erasedAt: Math.max(erasedAt, known.erasedAt), offsets: known.offsets }
-      await putErasures(log, all)
-      problems.push(...(await purgeLog(source, log, all, checkGoesOn)))
+      const all = await orDamage(addErasures(log, erasures))
+      problems.push(...(all instanceof GomqError ? [all.message] : await purgeLog(source, log, all, checkGoesOn)))
     }
+    for (const log of earlier.branches) problems.push(...(await unpurgedIn(log, erasures)))
     if (problems.length > 0) source.notes.warn({ problems }, 'erased messages may still be in the archive')
     else {
       this.#purgedAt = erasedAt

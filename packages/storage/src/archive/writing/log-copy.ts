@@ -11,7 +11,14 @@ import {
 } from '../archive-listing.js'
 import { orDamage } from '../archive-reading.js'
 import type { ArchivedLog } from '../archive-record.js'
-import { type ArchivedErasures, erasuresOf, listErasures, putErasures, withoutErased } from '../archived-erasures.js'
+import {
+  type ArchivedErasures,
+  addErasures,
+  erasuresOf,
+  listErasures,
+  putErasures,
+  withoutErased,
+} from '../archived-erasures.js'
 import { encodeBatches } from '../batches-object.js'
 import { type ArchiveSource, wholeFrom } from './archive-source.js'
 import { continuedLog } from './log-identity.js'
@@ -173,7 +180,8 @@ export class LogCopy {
     if (known === undefined) throw new GomqError('NO_LEADER', 'the broker has no state at the moment')
     if (known.erasedAt <= this.erasures.erasedAt) return
     const erasures = erasuresOf(known.erasedAt, known.ranges)
-    await putErasures(this.archived, erasures)
+    if ((await orDamage(addErasures(this.archived, erasures))) instanceof GomqError)
+      await putErasures(this.archived, erasures)
     this.erasures = erasures
   }
 }

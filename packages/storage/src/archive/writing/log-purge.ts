@@ -1,9 +1,10 @@
-import { GomqError } from '@gomq/protocol'
+import { baseOffsetOf, GomqError, isControl, isHole, nextOffsetOf } from '@gomq/protocol'
 import { readBase } from '../archive-base.js'
 import { logPrefix } from '../archive-keys.js'
 import { listBases, listObjects } from '../archive-listing.js'
 import { orDamage } from '../archive-reading.js'
 import { type ArchivedLog, getRecord, putRecord } from '../archive-record.js'
+import { searchLog } from '../archive-search.js'
 import { type ArchivedErasures, erasuresOf, listErasures, withoutErased } from '../archived-erasures.js'
 import { encodeBatches, readBatches } from '../batches-object.js'
 import type { ArchiveSource } from './archive-source.js'
@@ -61,5 +62,24 @@ export async function purgeLog(
   await log.store.removeUnfinished?.(logPrefix(log.logId))
   for (const key of (await listErasures(log)).slice(0, -1)) await log.store.delete(key)
   if (problems.length === 0) await putRecord(log, purgedKey, [offsets.toArray(), erasedAt])
+  return problems
+}
+
+/**
+ * Looks for erased messages in the log of another broker, and changes nothing.
+ * @returns a text if it has some, or one for each object that cannot be read
+ */
+export async function unpurgedIn(log: ArchivedLog, { offsets }: ArchivedErasures): Promise<string[]> {
+  const problems: string[] = []
+  for await (const batch of searchLog(log, Number.POSITIVE_INFINITY, {
+    wantsTopic: (topic) => topic !== '',
+    wantsRange: (from, to) => offsets.within(from, to).length > 0,
+    onProblem: (text) => void problems.push(text),
+  })) {
+    const [base, end] = [baseOffsetOf(batch), nextOffsetOf(batch)]
+    for (let offset = base; offset < end && !isControl(batch); offset++)
+      if (offsets.has(offset) && !isHole(batch, offset - base))
+        return [`the log ${log.logId} in ${log.store.address} has erased messages, and another broker has written it`]
+  }
   return problems
 }
