@@ -242,10 +242,11 @@ function blockFolder(path: string): void {
 
 const erasuresOf = async (broker: HttpTarget) => (await get(broker, '/v1/erasures')).json['items'] as Erasure[]
 
-test('an erasure that the archive has held up goes on after a restart, and leaves later messages', async () => {
+test('an erasure that the archive has held up goes on after a restart, and leaves other messages', async () => {
   const [directory, parent] = [await temporaryDirectory(), join(await temporaryDirectory(), 'parent')]
   const args = ['--archive', `${parent}/archive`, '--archive-interval-ms', '10']
   const broker = await startBroker(args, directory)
+  await store(broker, { topic: 'a', key: 'bob', body: 'text-kept' })
   await archived(broker, await store(broker, { topic: 'a', key: 'ann-secret', body: 'text-secret' }))
   await call(broker, 'DELETE', '/v1/topics?topic=a', '{}')
   await scrub(broker)
@@ -259,10 +260,11 @@ test('an erasure that the archive has held up goes on after a restart, and leave
   rmSync(parent)
   renameSync(`${parent}.0`, parent)
   const next = await startBroker(args, directory)
-  await expect.poll(() => erasuresOf(next)).toMatchObject([{ stage: 'done', messages: 2, unreached: [] }])
+  await expect.poll(() => erasuresOf(next)).toMatchObject([{ stage: 'done' }])
+  expect(await erasuresOf(next)).toMatchObject([{ messages: 2, unreached: [] }])
   // Moving the folder may have cut an upload short.
   expect(filesWith(parent, 'text-secret').filter((name) => !name.endsWith('.tmp'))).toEqual([])
-  expect(filesWith(parent, 'text-later')).not.toEqual([])
+  for (const text of ['text-kept', 'text-later']) expect(filesWith(parent, text)).not.toEqual([])
 })
 
 test('an erasure goes on past a damaged object, and names it', async () => {
