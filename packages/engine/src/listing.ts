@@ -269,6 +269,11 @@ export class Listing {
     return job && resultOffsetOf(job)
   }
 
+  /** Whether a kept job has its result at this offset. @internal */
+  keepsResult(offset: number): boolean {
+    return this.#context.state.jobs.resultsIn(offset, offset + 1) > 0
+  }
+
   /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @internal */
   *jobsWithKey(hashes: readonly number[]): Generator<{ key: number; offset: number; topic: string } | undefined> {
     const { jobs } = this.#context.state

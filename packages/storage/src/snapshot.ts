@@ -239,7 +239,8 @@ async function writeEntries(
   await flush()
 }
 
-function decodeSnapshot(bytes: Uint8Array, crc32: Crc32): LoadedSnapshot | undefined {
+/** Undefined if the bytes are damaged. */
+export function decodeSnapshot(bytes: Uint8Array, crc32: Crc32): LoadedSnapshot | undefined {
   const head = readSealed(bytes, SNAPSHOT_MAGIC, crc32)
   if (head === undefined) return undefined
   const [beginOffset] = valueOfVersion(head, SNAPSHOT_VERSION, 'a snapshot') as [Offset]

@@ -9,7 +9,7 @@ import { type Counts, ErasureProgram } from './support/erasure-program.js'
 const { GOMQ_LONG, GOMQ_SEED, GOMQ_ROUNDS } = process.env
 const ROUNDS = Number(GOMQ_ROUNDS ?? (GOMQ_LONG ? 500 : 20))
 /** Seeds that have found a fault. */
-const FOUND_SEEDS = GOMQ_SEED === undefined ? [82, 112, 135, 155] : []
+const FOUND_SEEDS = GOMQ_SEED === undefined ? [82, 112, 135, 155, 287] : []
 const SEEDS = new Set([...Array.from({ length: ROUNDS }, (_, i) => Number(GOMQ_SEED ?? 1) + i), ...FOUND_SEEDS])
 
 /** What must have happened, so that a pass means something. */

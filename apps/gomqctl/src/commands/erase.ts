@@ -40,7 +40,8 @@ Examples:
   gomqctl topics erase --queue emails 5f0c9e2b7a41d38c6e90b1a4  one job, by its id
 
 No reader gets the messages from its first step on. The command ends when the files of all brokers
-and the archive no longer have them, and fails if it could not reach one of these. Backups keep them.
+and the archive no longer have them, and fails if it could not reach one of these.
+Backups keep them.
 A terminal shows its progress. It goes on without the command: see 'gomqctl topics erasures'.
 `,
     action: async (

@@ -1,4 +1,4 @@
-import type { Offset } from '@gomq/protocol'
+import { concatBytes, type Offset } from '@gomq/protocol'
 import { type EpochStart, epochStartsOf, flatEpochStarts } from '../format/epoch-start.js'
 import { type BaseName, baseKey, baseNameOf } from './archive-keys.js'
 import { type ArchivedLog, badObject, getRecord, putRecord } from './archive-record.js'
@@ -94,4 +94,11 @@ export async function readSnapshotPart(
   if (part === undefined) throw badObject(store, key, 'missing')
   if (part.byteLength !== bytes || crc32(part) !== crc) throw badObject(store, key, 'damaged')
   return part
+}
+
+/** Fetches a whole snapshot. @throws the errors of {@link readSnapshotPart} */
+export async function readSnapshot(log: ArchivedLog, { parts }: BaseSnapshot): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = []
+  for (const part of parts) chunks.push(await readSnapshotPart(log, part))
+  return concatBytes(chunks)
 }

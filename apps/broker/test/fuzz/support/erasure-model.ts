@@ -15,8 +15,6 @@ export interface Sent {
   readonly offsets: number[]
   jobId?: string
   hasFailed?: boolean
-  /** Whether the broker forgets its job soon after the end. */
-  isBrief?: boolean
 }
 
 /** One thing that a broker shows, such as a message, a job or a dead letter. */
@@ -77,8 +75,8 @@ export class ErasureModel {
   /** @param isMissing  whether the erasure has answered that no message is stored at the offset */
   eraseOffset(offset: number, isMissing: boolean): void {
     const message = this.at(offset)
-    // Only a stored delayed message leads to its other offsets. Nothing leads to the result of a forgotten job.
-    if (isMissing && (message.isDelayed || message.isBrief)) this.#unsure.add(message)
+    // Only a stored delayed message leads to its other offsets.
+    if (isMissing && message.isDelayed) this.#unsure.add(message)
     else this.#erased.add(message)
     if (isMissing || message.place !== COMPACTED || message.key === undefined) return
     for (const older of this.sent)

@@ -140,12 +140,12 @@ export class ErasureProgram {
     const random = this.#random
     const { sent, fields } = this.#compose(random.pick([WORK, QUEUE]), random.chance(0.2), random.chance(0.2))
     const isNamed = !sent.hasDedupeId && random.chance(0.6)
-    sent.isBrief = random.chance(0.3)
+    const isBrief = random.chance(0.3)
     const { id } = await this.#broker.call('addJob', {
       ...fields,
       ...(sent.place === WORK ? { group: GROUP, topic: WORK } : { group: QUEUE }),
       ...(isNamed && { unique: markOf(sent, 'name') }),
-      ...(sent.isBrief && { keepMs: 3000 }),
+      ...(isBrief && { keepMs: 3000 }),
     })
     sent.jobId = id
     sent.offsets.push((await this.#broker.call('getJob', { id })).offset)

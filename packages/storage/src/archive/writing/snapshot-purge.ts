@@ -1,6 +1,6 @@
-import { concatBytes, randomIdentity } from '@gomq/protocol'
+import { randomIdentity } from '@gomq/protocol'
 import { changedSnapshot } from '../../snapshot.js'
-import { type ArchiveBase, type BaseSnapshot, putBase, readSnapshotPart } from '../archive-base.js'
+import { type ArchiveBase, type BaseSnapshot, putBase, readSnapshot } from '../archive-base.js'
 import { folderPrefix, numbersName } from '../archive-keys.js'
 import { type ArchivedLog, badObject } from '../archive-record.js'
 import type { ArchivedErasures } from '../archived-erasures.js'
@@ -42,9 +42,7 @@ export async function purgeSnapshot(
   const { objectBytes } = source.limits
   if (base.snapshot === undefined) return
   let { parts } = base.snapshot
-  const chunks: Uint8Array[] = []
-  for (const part of parts) chunks.push(await readSnapshotPart(log, part))
-  const stored = concatBytes(chunks)
+  const stored = await readSnapshot(log, base.snapshot)
   const redacted = await redactedSnapshot(source, stored, erasures)
   if (redacted === undefined) throw badObject(store, parts[0]!.key, 'damaged')
   const prefix = `${folderPrefix(logId, 'parts')}${numbersName(base.createdAtMs)}-`

@@ -1,4 +1,4 @@
-import { DEAD_LETTER_HEADERS, endOfWaitIn, resultsIn } from '@gomq/engine/internal'
+import { DEAD_LETTER_HEADERS, endOfWaitIn, jobsInSnapshot, resultsIn } from '@gomq/engine/internal'
 import {
   BATCH_RECORDS_MAX,
   baseOffsetOf,
@@ -30,6 +30,7 @@ import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { ErasureClues } from './erasure-clues.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
+import { StrayResults } from './stray-results.js'
 
 /** The messages to erase. */
 export interface Wanted {
@@ -181,6 +182,7 @@ export class ErasureSearch {
     await this.#findRelated(true)
     await this.#findOrigins()
     await this.#findArchivedCopies(this.#first)
+    this.#missing = this.#missing.filter((offset) => !this.#seen.has(offset))
     if (this.#seen.size > known) await this.#findCopies()
     if (this.problems.length === 0) this.#addUnseen()
   }
@@ -307,10 +309,12 @@ export class ErasureSearch {
     const delayed = [...(this.#earlier?.delayed ?? []), ...this.#delayedMessages(), ...this.#origins]
     /** The batches of the current atomic unit. */
     let unit: Uint8Array[] = []
+    const strays = new StrayResults()
     await this.#reader.readArchive(
       () => true,
       (_from, to) => to > first,
       (batch) => {
+        strays.handleBatch(batch)
         if (!isControl(batch)) {
           unit.push(batch)
           this.#noteSeen(batch)
@@ -322,7 +326,27 @@ export class ErasureSearch {
         }
         if (!continuesUnit(batch)) unit = []
       },
+      (entries) => this.#findFormerJobs(entries, strays),
     )
+    if (this.problems.length > 0) return
+    for (const offset of strays.offsets) if (!this.#broker.listing.keepsResult(offset)) this.#addResult(offset)
+  }
+
+  /** A base may have the name and the result of a job that is forgotten, and whose records have left the archive. */
+  async #findFormerJobs(entries: readonly Uint8Array[], strays: StrayResults): Promise<void> {
+    const { filter, jobHashes } = this.#query
+    for (const jobs of jobsInSnapshot(entries, jobHashes)) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      for (const { key, offset, topic, resultOffset, hasKey } of jobs) {
+        strays.claim(resultOffset)
+        const isNamed = (hasKey && key < this.#progress.end) || this.#asked.has(key) || this.#asked.has(offset)
+        const isKnown = [key, offset].some((each) => this.#seen.has(each) || this.#broker.isErased(each as Offset))
+        if (!isKnown && !(isNamed && covers(filter, topic))) continue
+        this.#add(undefined, offset as Offset, isKnown)
+        this.#add(undefined, key as Offset, true)
+        this.#addResult(resultOffset)
+      }
+    }
   }
 
   /** Finds the delayed messages that were published in one atomic unit with a control batch. */

@@ -40,11 +40,12 @@ export class HistoryReader {
     wantsTopic: (topic: string) => boolean,
     wantsRange: (from: number, to: number) => boolean,
     visit: (batch: Uint8Array) => void | Promise<void>,
+    onSnapshot?: (entries: readonly Uint8Array[]) => Promise<void>,
   ): Promise<void> {
     if (this.isArchiveAway) return
     const onProblem = (text: string) => void this.problems.add(text)
     try {
-      for await (const batch of this.#broker.archive?.search({ wantsTopic, wantsRange, onProblem }) ?? []) {
+      for await (const batch of this.#broker.archive?.search({ wantsTopic, wantsRange, onProblem, onSnapshot }) ?? []) {
         if (this.#work.isPauseDue) await this.#work.pause()
         if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
       }
