@@ -563,7 +563,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'jobreq',
     {
       ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
-      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: 7 },
+      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: null },
     },
   ],
   [

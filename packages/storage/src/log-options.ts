@@ -93,7 +93,7 @@ export interface LogContext {
   readonly segmentBytes: number
   readonly tailCacheBytes: number
   readonly indexCacheBytes: number
-  readonly activeIndexBytesMax: number
+  readonly activeIndexBytesMax?: number
   readonly openFilesMax: number
   readonly zeroAheadBytes: number
   readonly gather: () => Promise<void>
@@ -122,7 +122,7 @@ export function contextOf(options: LogOptions, storeId: string, runs: readonly L
     segmentBytes,
     tailCacheBytes: options.tailCacheBytes ?? TAIL_CACHE_BYTES_DEFAULT,
     indexCacheBytes: options.indexCacheBytes ?? INDEX_CACHE_BYTES_DEFAULT,
-    activeIndexBytesMax: options.activeIndexBytesMax ?? Number.POSITIVE_INFINITY,
+    ...(options.activeIndexBytesMax !== undefined && { activeIndexBytesMax: options.activeIndexBytesMax }),
     openFilesMax: options.openFilesMax ?? OPEN_FILES_MAX,
     zeroAheadBytes: options.zeroAheadBytes ?? ZERO_AHEAD_BYTES_DEFAULT,
     gather: options.gather ?? (() => Promise.resolve()),

@@ -335,7 +335,7 @@ export class LogWriter {
   /** Takes the next round from the queue. Returns undefined if its first unit belongs into a new segment. */
   #takeRound(): Round | undefined {
     const index = this.#state.active.index!
-    const { segmentBytes, activeIndexBytesMax } = this.#context
+    const { segmentBytes, activeIndexBytesMax = Number.POSITIVE_INFINITY } = this.#context
     if ((this.#mustRoll || index.memoryBytes > activeIndexBytesMax) && index.bytes > 0) return undefined
     return this.#queue.take(this.#full.roundBytesMax, (last, first, before, after) => {
       const isFirst = index.bytes + before === 0

@@ -81,7 +81,7 @@ export class ErasureRuns {
     const all = this.#broker.storedErasures
     const begun = all.find(({ id }) => id === memory?.progress)
     if (begun !== undefined)
-      return this.#isDue(begun) ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
+      return this.#mayGoOn(begun) ? this.#resume(begun, wantedBy(query, requester)) : described(begun)
     if (all.filter(({ isOpen }) => isOpen).length >= OPEN_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
@@ -131,6 +131,11 @@ export class ErasureRuns {
   #isDue(stored: StoredErasure): boolean {
     if (!stored.isOpen) return false
     return detailsOf(stored).scrubAt !== undefined || Math.abs(this.#broker.nowMs() - this.#leftAt(stored)) >= RETRY_MS
+  }
+
+  /** A request that is sent again does not wait for an archive that has just failed. */
+  #mayGoOn(stored: StoredErasure): boolean {
+    return this.#isDue(stored) || (stored.isOpen && detailsOf(stored).unreached.length === 0)
   }
 
   #leftAt({ id }: StoredErasure): number {
