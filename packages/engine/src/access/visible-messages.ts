@@ -1,4 +1,4 @@
-import { baseOffsetOf, hasHoles, isHole, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, isHole, nextOffsetOf } from '@gomq/protocol'
 import type { LogReads } from '../log-reads.js'
 import { maySeeStored } from './group-access.js'
 import type { Principal } from './principal.js'
@@ -19,7 +19,7 @@ export function readVisible<Value>(
   const look = (batch: Uint8Array) => {
     const [base, next] = [baseOffsetOf(batch), nextOffsetOf(batch)]
     for (let offset = base; offset < next; offset++) {
-      if (!wanted.has(offset) || (hasHoles(batch) && isHole(batch, offset - base))) continue
+      if (!wanted.has(offset) || isHole(batch, offset - base)) continue
       if (maySeeStored(principal, batch, offset)) values.add(pick(batch, offset - base))
     }
   }

@@ -1,10 +1,5 @@
 import { decodeControlBatch } from '../state/control-record.js'
-import { type JobStep, NO_DETAIL } from '../state/jobs/job.js'
-
-/** The offset of a job's result; undefined if it has none. */
-export function resultOffsetOf({ stage, detail }: JobStep): number | undefined {
-  return stage === 'done' && detail !== NO_DETAIL ? detail : undefined
-}
+import { resultOffsetOf } from '../state/jobs/job.js'
 
 /**
  * The offsets of the results that a control batch records for some jobs.

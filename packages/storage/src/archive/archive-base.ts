@@ -102,3 +102,8 @@ export async function readSnapshot(log: ArchivedLog, { parts }: BaseSnapshot): P
   for (const part of parts) chunks.push(await readSnapshotPart(log, part))
   return concatBytes(chunks)
 }
+
+/** The keys of all parts that a restore from the base reads. */
+export function partKeysOf({ segments, snapshot }: ArchiveBase): string[] {
+  return [...segments, ...(snapshot ? [snapshot] : [])].flatMap(({ parts }) => parts.map(({ key }) => key))
+}

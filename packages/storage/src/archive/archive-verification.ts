@@ -1,6 +1,6 @@
 import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
 import type { Finding, OnProgress, Severity } from '../inspection/finding.js'
-import { readBase, readSnapshotPart } from './archive-base.js'
+import { partKeysOf, readBase, readSnapshotPart } from './archive-base.js'
 import { folderPrefix } from './archive-keys.js'
 import { chainOf, listBases, listObjects, replayableOffsets } from './archive-listing.js'
 import { fetchAhead, missingText, orDamage } from './archive-reading.js'
@@ -121,8 +121,7 @@ async function neededKeys(log: ArchivedLog): Promise<Set<string>> {
   for (const listed of bases) {
     const base = await orDamage(readBase(log, listed.key))
     if (base instanceof GomqError) continue
-    for (const { parts } of [...base.segments, base.snapshot ?? { parts: [] }])
-      for (const { key } of parts) keys.add(key)
+    for (const key of partKeysOf(base)) keys.add(key)
   }
   return keys
 }

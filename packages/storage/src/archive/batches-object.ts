@@ -72,7 +72,6 @@ export async function readBatches(log: ArchivedLog, key: string): Promise<Uint8A
   return inOrder(blocksOf(log, key, bytes).flatMap((block) => batchesOf(log, key, block, bytes, 0)))
 }
 
-/** Gets a block, its index, and all blocks of its object. */
 type WantsBlock = (block: TopicBlock) => boolean
 
 /**

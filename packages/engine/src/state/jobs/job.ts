@@ -104,3 +104,8 @@ export interface Job extends JobStep {
 export function needsChildren({ stage }: Job): boolean {
   return stage !== 'done' && stage !== 'cancelled'
 }
+
+/** The offset of a job's result; undefined if it has none. */
+export function resultOffsetOf({ stage, detail }: JobStep): number | undefined {
+  return stage === 'done' && detail !== NO_DETAIL ? detail : undefined
+}

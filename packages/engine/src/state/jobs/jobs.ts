@@ -4,12 +4,13 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
-import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL, STAGES } from './job.js'
+import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { JobRuns } from './job-runs.js'
 import { MessageKeys } from './message-keys.js'
+import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
 
 /** Number of recent kinds that later jobs can share. */
 const KINDS_MAX = 1_024
@@ -52,7 +53,12 @@ export class Jobs implements Feature {
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
   readonly lasting: JobHoldings = new JobHoldings()
   readonly snapshot: readonly SnapshotPart[] = [
-    { kind: 62, level: JOBS_LEVEL, entries: () => this.#jobRows(), restore: (rows) => this.#restoreJob(rows) },
+    {
+      kind: JOB_ROWS_KIND,
+      level: JOBS_LEVEL,
+      entries: () => this.#jobRows(),
+      restore: (rows) => this.#restoreJob(rows),
+    },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
     { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
@@ -309,23 +315,12 @@ export class Jobs implements Feature {
   }
 
   *#jobRows(): Generator<Row> {
-    for (const row of this.rows.rows()) {
-      const { key, kind, stage, offset, atMs, attempt, detail, name, wait } = this.get(this.rows.keyAt(row))!
-      yield [
-        ...[this.rows.idAt(row), key, kind.group, kind.topic, kind.user === null ? [] : [kind.user]],
-        ...[kind.keepMs, kind.ttlMs, STAGES.indexOf(stage), offset, atMs, attempt, detail],
-        ...[name === undefined ? [] : [name], wait?.after ?? [], wait?.dueMs ?? 0],
-      ]
-    }
+    for (const row of this.rows.rows()) yield rowOfJob(this.rows.idAt(row), this.get(this.rows.keyAt(row))!)
   }
 
   #restoreJob(rows: StateRows): void {
-    const [id, key, group, topic, [user = null]] = [rows.text(), rows.number(), rows.text(), rows.text(), rows.texts()]
-    const kind = this.#shared({ group, topic, user, keepMs: rows.number(), ttlMs: rows.number() })
-    const stage = STAGES[rows.number()]!
-    const step = { stage, offset: rows.number(), atMs: rows.number(), attempt: rows.number(), detail: rows.number() }
-    const [[name = null], after, dueMs] = [rows.texts(), rows.numbers(), rows.number()]
-    this.#add(id, key, kind, step, name, after.length === 0 ? undefined : { after, dueMs })
+    const [id, job] = readJobRow(rows)
+    this.#add(id, job.key, this.#shared(job.kind), job, job.name ?? null, job.wait)
   }
 
   *#doneRows(): Generator<Row> {

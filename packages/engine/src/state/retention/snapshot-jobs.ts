@@ -1,10 +1,8 @@
 import { FEATURE_LEVEL_KIND } from '../committed-state.js'
-import { NO_DETAIL, STAGES } from '../jobs/job.js'
+import { resultOffsetOf } from '../jobs/job.js'
 import { MESSAGE_KEYS_TYPE } from '../jobs/message-keys.js'
+import { JOB_ROWS_KIND, readJobRow } from '../jobs/snapshot-job-row.js'
 import { elementsOf, StateRows } from '../state-rows.js'
-
-/** The kind of the part with the rows of jobs. */
-const JOBS_KIND = 62
 
 /** A job in a snapshot, with the offsets of all that it refers to. */
 export interface SnapshotJob {
@@ -26,7 +24,7 @@ export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly
     }
     yield []
   }
-  for (const entry of entries) yield Array.from(rowsOf(entry, JOBS_KIND), (rows) => jobOf(rows, withKey))
+  for (const entry of entries) yield Array.from(rowsOf(entry, JOB_ROWS_KIND), (rows) => jobOf(rows, withKey))
 }
 
 /** Yields the reader once for each row, if the entry has this kind. */
@@ -40,9 +38,7 @@ function* rowsOf(entry: Uint8Array, wanted: number): Generator<StateRows> {
 }
 
 function jobOf(rows: StateRows, withKey: ReadonlySet<number>): SnapshotJob {
-  const [, key, , topic] = [rows.text(), rows.number(), rows.text(), rows.text(), rows.texts()]
-  const [, , stage, offset, , , detail] = Array.from({ length: 7 }, () => rows.number())
-  void [rows.texts(), rows.numbers(), rows.number()]
-  const resultOffset = STAGES[stage!] === 'done' && detail !== NO_DETAIL ? detail : undefined
-  return { key, offset: offset!, topic, resultOffset, hasKey: withKey.has(key) }
+  const [, job] = readJobRow(rows)
+  const { key, offset, kind } = job
+  return { key, offset, topic: kind.topic, resultOffset: resultOffsetOf(job), hasKey: withKey.has(key) }
 }

@@ -2,6 +2,7 @@ import { decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
 import { FEATURE_LEVEL_KIND } from '../committed-state.js'
 import { fromStoredDeliveries, type StoredDeliveries, storedDeliveries } from '../groups/failed-attempts.js'
 import { MESSAGE_KEYS_TYPE, NO_KEY_HASH } from '../jobs/message-keys.js'
+import { JOB_ROWS_KIND, readJobRow, rowOfJob } from '../jobs/snapshot-job-row.js'
 import { elementsOf, OWN_ELEMENTS_MAX, packedRows, type Row, StateRows } from '../state-rows.js'
 import { ERASURE_TASK_TYPE } from './erasure-tasks.js'
 
@@ -24,12 +25,10 @@ const ofErrors: Redaction = (rows, isErased) => {
 }
 
 const ofJob: Redaction = (rows, isErased) => {
-  const [id, key] = [rows.text(), rows.number()]
-  const before = [rows.text(), rows.text(), rows.texts(), ...numbers(rows, 3)]
-  const [offset, after, names] = [rows.number(), numbers(rows, 3), rows.texts()]
+  const [id, job] = readJobRow(rows)
   // A delayed job has two offsets, and the message at the first may be gone for good.
-  const isChanged = names.length > 0 && (isErased(key) || isErased(offset))
-  return [[id, key, ...before, offset, ...after, isChanged ? [] : names, rows.numbers(), rows.number()], isChanged]
+  const isChanged = job.name !== undefined && (isErased(job.key) || isErased(job.offset))
+  return [rowOfJob(id, isChanged ? { ...job, name: undefined } : job), isChanged]
 }
 
 const ofRun: Redaction = (rows, isErased) => {
@@ -53,7 +52,7 @@ const ofTask: Redaction = (rows) => {
 const REDACTIONS: ReadonlyMap<unknown, Redaction> = new Map([
   [45, ofId],
   [46, ofErrors],
-  [62, ofJob],
+  [JOB_ROWS_KIND, ofJob],
   [155, ofRun],
   [ERASURE_TASK_TYPE, ofTask],
   [MESSAGE_KEYS_TYPE, ofMessageKey],

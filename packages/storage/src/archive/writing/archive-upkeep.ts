@@ -1,5 +1,5 @@
 import { baseOffsetOf, GomqError, type Offset } from '@gomq/protocol'
-import { type ArchiveBase, type BaseSegment, putBase, readBase } from '../archive-base.js'
+import { type ArchiveBase, type BaseSegment, partKeysOf, putBase, readBase } from '../archive-base.js'
 import { batchesKey, numbersOf } from '../archive-keys.js'
 import { type ArchivedObject, type ListedBase, listBases, listParts } from '../archive-listing.js'
 import { orDamage } from '../archive-reading.js'
@@ -200,8 +200,7 @@ export class ArchiveUpkeep {
       // It is unknown which parts a damaged manifest names.
       if (base === undefined) return
       newestMs = base.createdAtMs
-      for (const { parts } of [...base.segments, ...(base.snapshot ? [base.snapshot] : [])])
-        for (const { key } of parts) loose.delete(key)
+      for (const key of partKeysOf(base)) loose.delete(key)
     }
     // Newer parts may belong to a base that the next leader is making.
     const removed = [...loose.values()].filter(({ key }) => numbersOf(key)[0]! <= newestMs)

@@ -1,5 +1,5 @@
 import { GomqError, type Offset, type OffsetRanges } from '@gomq/protocol'
-import { readBase } from '../archive-base.js'
+import { partKeysOf, readBase } from '../archive-base.js'
 import { type BaseName, baseKey, batchesKey, numbersOf } from '../archive-keys.js'
 import {
   type ArchivedObject,
@@ -164,11 +164,7 @@ export class LogCopy {
     const newest = bases.at(-1)
     const base = newest && (await orDamage(readBase(this.archived, newest.key)))
     const isRead = base !== undefined && !(base instanceof GomqError)
-    const needed = isRead
-      ? [...base.segments, ...(base.snapshot ? [base.snapshot] : [])].flatMap(({ parts }) =>
-          parts.map(({ key }) => key),
-        )
-      : []
+    const needed = isRead ? partKeysOf(base) : []
     const stored = new Set(needed.length === 0 ? [] : (await listParts(this.archived)).map(({ key }) => key))
     this.base = isRead && needed.every((key) => stored.has(key)) ? newest : undefined
     return stored.size

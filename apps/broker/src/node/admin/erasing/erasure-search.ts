@@ -298,7 +298,6 @@ export class ErasureSearch {
         this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       }
     })
-    this.#missing = this.#missing.filter((offset) => !this.#seen.has(offset))
   }
 
   /**
