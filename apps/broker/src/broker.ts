@@ -369,7 +369,7 @@ export class Broker extends ReleasedCommands {
   }
 
   /** @internal Undefined if the log is not archived. */
-  get archive(): Pick<Archiver, 'progress' | 'search' | 'purgeNow'> | undefined {
+  get archive(): Pick<Archiver, 'progress' | 'search' | 'foreignLogs' | 'purgeNow'> | undefined {
     return this.#hosted.archiver
   }
 

@@ -283,6 +283,28 @@ export class Listing {
     }
   }
 
+  /**
+   * The jobs outside queues that have no hash of their key, but a name, a result, progress or errors. Yields undefined
+   * for each other job. @internal
+   */
+  *jobsWithoutHash(): Generator<{ key: number; offset: number; topic: string } | undefined> {
+    const { jobs, groups } = this.#context.state
+    for (const row of jobs.rows.rows()) {
+      const { group, topic } = jobs.rows.kindAt(row)
+      const key = jobs.rows.keyAt(row)
+      const job = isOfQueue(group) || jobs.messageKeys.has(key) ? undefined : jobs.get(key)
+      const content =
+        job &&
+        (job.name ?? resultOffsetOf(job) ?? jobs.runs.progressOf(key) ?? groups.get(group)?.failed.of(job.offset)[0])
+      yield job && content !== undefined ? { key, offset: job.offset, topic } : undefined
+    }
+  }
+
+  /** The filters of a group; undefined if there is none. @internal */
+  filtersOf(group: string): readonly string[] | undefined {
+    return this.#context.state.groups.get(group)?.settings.filters
+  }
+
   /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no rights. @internal */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state

@@ -219,7 +219,7 @@ test('an erasure that cannot reach the archive says so, also when it is sent aga
       { 'idempotency-key': 'k' },
     )
     expect(json).toMatchObject({
-      code: 'UNAVAILABLE',
+      code: 'ERASURE_INCOMPLETE',
       detail: expect.stringContaining('the archive could not be searched'),
     })
   }

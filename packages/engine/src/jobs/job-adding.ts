@@ -42,7 +42,7 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { Job } from '../state/jobs/job.js'
 import { bytesOfKind, extraBytesOfJob } from '../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../state/jobs/job-records.js'
-import { hashOfMessageKey, NO_KEY_HASH } from '../state/jobs/message-keys.js'
+import { hashOfMessageKey, KEYLESS_HASH } from '../state/jobs/message-keys.js'
 import { storedRecord } from '../stored-record.js'
 import { checkSeesJob, mayNameJob } from './job-access.js'
 import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
@@ -238,6 +238,10 @@ export class JobAdding {
     }
     if (stored.length > 0) {
       const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMsOf(batch, nowMs) } : undefined
+      // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
+      const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
+      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
+      const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
       const record: JobsAddedRecord = {
         kind: 'jobsAdded',
         jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
@@ -245,13 +249,10 @@ export class JobAdding {
         stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
         ids: stored.map((i) => ids[i]!),
         names: names && stored.map((i) => names[i] ?? null),
+        isKeyless: hasKeys || isOfQueue(group) ? undefined : true,
       }
       adding.records.push(record)
-      // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
-      const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
-      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
-      if (hashes.some((hash) => hash !== NO_KEY_HASH))
-        adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
+      if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
         adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
@@ -269,7 +270,7 @@ export class JobAdding {
     const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
     return indexes.map((index) => {
       const { key } = storedRecord(readable, index)
-      return key === null ? NO_KEY_HASH : hashOfMessageKey(key)
+      return key === null ? KEYLESS_HASH : hashOfMessageKey(key)
     })
   }
 

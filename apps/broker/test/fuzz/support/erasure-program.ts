@@ -222,7 +222,7 @@ export class ErasureProgram {
     if (isCut) {
       await this.#broker.crash()
       await this.#start()
-      if (answer instanceof GomqError && answer.code === 'UNAVAILABLE') {
+      if (answer instanceof GomqError && answer.message.includes('the broker keeps trying')) {
         this.#note('go on with an erasure')
         answer = await ask({ memory: { progress: (await newest()).id } })
       }

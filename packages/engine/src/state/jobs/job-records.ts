@@ -17,6 +17,8 @@ export interface JobsAddedRecord {
   /** A name or null for each job; null: none has a name. */
   readonly names: readonly (string | null)[] | null
   readonly wait: JobWait | undefined
+  /** Only outside queues: none of the messages has a key. Release 0.4.0 ignores this, and never sets it. */
+  readonly isKeyless?: true | undefined
 }
 
 /** The next step of the job with this key. */
@@ -60,15 +62,16 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     type: 62,
     level: JOBS_LEVEL,
     levelOf: ({ jobKind }) => (isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL),
-    toBody: ({ jobKind: { group, topic, user, keepMs, ttlMs }, offset, stage, atMs, ids, names, wait }) => [
+    toBody: ({ jobKind: { group, topic, user, keepMs, ttlMs }, offset, stage, atMs, ids, names, wait, isKeyless }) => [
       [group, topic, user, keepMs, ttlMs],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
+      ...(isKeyless ? [true] : []),
     ],
-    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs]) => {
+    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, isKeyless]) => {
       const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
       const wait = after === null ? undefined : { after, dueMs }
       const jobKind = { group, topic, user, keepMs, ttlMs }
-      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait }
+      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, isKeyless }
     },
   },
   jobsChanged: {

@@ -9,7 +9,7 @@ import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { JobRuns } from './job-runs.js'
-import { MessageKeys } from './message-keys.js'
+import { KEYLESS_HASH, MessageKeys } from './message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
 
 /** Number of recent kinds that later jobs can share. */
@@ -198,11 +198,12 @@ export class Jobs implements Feature {
     this.watcher?.(record)
   }
 
-  #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): void {
+  #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait, isKeyless }: JobsAddedRecord): void {
     const kind = this.#shared(jobKind)
     for (const [i, id] of ids.entries()) {
       const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
       this.#add(id, first + i, kind, step, names?.[i] ?? null, wait)
+      if (isKeyless) this.messageKeys.set(first + i, KEYLESS_HASH)
     }
   }
 

@@ -6,8 +6,11 @@ import type { Row } from '../state-rows.js'
 /** The number of the record, and of its part of a snapshot. */
 export const MESSAGE_KEYS_TYPE = 191
 
-/** Stands for a message without a key, and for an erased one. */
+/** Stands for an erased message. Like a job that a release before 0.5.0 has added, it has no entry. */
 export const NO_KEY_HASH = 0
+
+/** Stands for a message without a key. */
+export const KEYLESS_HASH = -1
 
 /** The hashes of the message keys of the jobs from `offset` on. Follows their record. Earlier versions skip it. */
 export interface MessageKeysRecord {
@@ -31,7 +34,7 @@ export class MessageKeys {
     kind: MESSAGE_KEYS_TYPE,
     isSkippable: true,
     entries: (): Iterable<Row> => this.entries(),
-    restore: (rows) => this.#set(rows.number(), rows.number()),
+    restore: (rows) => this.set(rows.number(), rows.number()),
   }
   readonly #byJob = new OffsetNumbers()
   readonly #isKnown: (job: number) => boolean
@@ -45,15 +48,19 @@ export class MessageKeys {
     for (const job of this.#byJob.keys()) yield [job, this.#byJob.get(job) ?? NO_KEY_HASH]
   }
 
+  has(job: number): boolean {
+    return this.#byJob.has(job)
+  }
+
   apply({ offset, hashes }: MessageKeysRecord): void {
-    for (const [i, hash] of hashes.entries()) this.#set(offset + i, hash)
+    for (const [i, hash] of hashes.entries()) this.set(offset + i, hash)
   }
 
   forget(job: number): void {
     if (this.#byJob.size > 0) this.#byJob.delete(job)
   }
 
-  #set(job: number, hash: number): void {
+  set(job: number, hash: number): void {
     if (hash !== NO_KEY_HASH && this.#isKnown(job)) this.#byJob.set(job, hash)
   }
 }

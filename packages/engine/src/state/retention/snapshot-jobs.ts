@@ -1,8 +1,9 @@
-import { FEATURE_LEVEL_KIND } from '../committed-state.js'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { resultOffsetOf } from '../jobs/job.js'
 import { MESSAGE_KEYS_TYPE } from '../jobs/message-keys.js'
 import { JOB_ROWS_KIND, readJobRow } from '../jobs/snapshot-job-row.js'
-import { elementsOf, StateRows } from '../state-rows.js'
+import type { StateRows } from '../state-rows.js'
+import { rowsOf } from './snapshot-rows.js'
 
 /** A job in a snapshot, with the offsets of all that it refers to. */
 export interface SnapshotJob {
@@ -12,33 +13,24 @@ export interface SnapshotJob {
   readonly resultOffset: number | undefined
   /** Whether the key of its message has one of the wanted hashes. */
   readonly hasKey: boolean
+  /** Whether only its message tells its key, and that message may be gone. */
+  readonly lacksHash: boolean
 }
 
 /** The jobs of a snapshot that is not loaded. It yields a list, perhaps an empty one, for each piece of work. */
 export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly number[]): Generator<SnapshotJob[]> {
-  const withKey = new Set<number>()
+  const hasKeyByJob = new Map<number, boolean>()
   for (const entry of hashes.length === 0 ? [] : entries) {
-    for (const rows of rowsOf(entry, MESSAGE_KEYS_TYPE)) {
-      const key = rows.number()
-      if (hashes.includes(rows.number())) withKey.add(key)
-    }
+    for (const rows of rowsOf(entry, MESSAGE_KEYS_TYPE)) hasKeyByJob.set(rows.number(), hashes.includes(rows.number()))
     yield []
   }
-  for (const entry of entries) yield Array.from(rowsOf(entry, JOB_ROWS_KIND), (rows) => jobOf(rows, withKey))
+  for (const entry of entries) yield Array.from(rowsOf(entry, JOB_ROWS_KIND), (rows) => jobOf(rows, hasKeyByJob))
 }
 
-/** Yields the reader once for each row, if the entry has this kind. */
-function* rowsOf(entry: Uint8Array, wanted: number): Generator<StateRows> {
-  const elements = elementsOf(entry)
-  const [kind, , , wrapped] = elements
-  if (kind === FEATURE_LEVEL_KIND && wrapped !== undefined) yield* rowsOf(wrapped as Uint8Array, wanted)
-  if (kind !== wanted) return
-  const rows = new StateRows(elements)
-  for (let i = 0; i < rows.count; i++) yield rows
-}
-
-function jobOf(rows: StateRows, withKey: ReadonlySet<number>): SnapshotJob {
+function jobOf(rows: StateRows, hasKeyByJob: ReadonlyMap<number, boolean>): SnapshotJob {
   const [, job] = readJobRow(rows)
   const { key, offset, kind } = job
-  return { key, offset, topic: kind.topic, resultOffset: resultOffsetOf(job), hasKey: withKey.has(key) }
+  const hasKey = hasKeyByJob.get(key)
+  const lacksHash = hasKey === undefined && !isOfQueue(kind.group)
+  return { key, offset, topic: kind.topic, resultOffset: resultOffsetOf(job), hasKey: hasKey === true, lacksHash }
 }

@@ -1,10 +1,11 @@
-import { decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
+import { encodeMsgpack } from '@gomq/protocol'
 import { FEATURE_LEVEL_KIND } from '../committed-state.js'
-import { fromStoredDeliveries, type StoredDeliveries, storedDeliveries } from '../groups/failed-attempts.js'
+import { storedDeliveries } from '../groups/failed-attempts.js'
 import { MESSAGE_KEYS_TYPE, NO_KEY_HASH } from '../jobs/message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from '../jobs/snapshot-job-row.js'
-import { elementsOf, OWN_ELEMENTS_MAX, packedRows, type Row, StateRows } from '../state-rows.js'
+import { elementsOf, packedRows, type Row, StateRows } from '../state-rows.js'
 import { ERASURE_TASK_TYPE } from './erasure-tasks.js'
+import { ERROR_ROWS_KIND, readErrorRow } from './recorded-errors.js'
 
 /** Reads the next row. Returns it without what it quotes of erased messages, and whether that has changed it. */
 type Redaction = (rows: StateRows, isErased: (offset: number) => boolean) => readonly [Row, isChanged: boolean]
@@ -18,8 +19,7 @@ const ofId: Redaction = (rows, isErased) => {
 }
 
 const ofErrors: Redaction = (rows, isErased) => {
-  const group = rows.text()
-  const all = fromStoredDeliveries(decodeMsgpack(rows.bytesOrNull()!, OWN_ELEMENTS_MAX) as StoredDeliveries)
+  const { group, failed: all } = readErrorRow(rows)
   const kept = all.filter(({ offset }) => !isErased(offset))
   return [[group, encodeMsgpack(storedDeliveries(kept))], kept.length < all.length]
 }
@@ -51,7 +51,7 @@ const ofTask: Redaction = (rows) => {
 /** By the kind of their part. The rows of a released kind never change. */
 const REDACTIONS: ReadonlyMap<unknown, Redaction> = new Map([
   [45, ofId],
-  [46, ofErrors],
+  [ERROR_ROWS_KIND, ofErrors],
   [JOB_ROWS_KIND, ofJob],
   [155, ofRun],
   [ERASURE_TASK_TYPE, ofTask],

@@ -1,7 +1,7 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { Turns } from '../../writing/turns.js'
-import { listObjects } from '../archive-listing.js'
+import { listLogs, listObjects } from '../archive-listing.js'
 import { type ArchiveSearch, searchLog } from '../archive-search.js'
 import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource, wholeFrom } from './archive-source.js'
 import { ArchiveUpkeep } from './archive-upkeep.js'
@@ -20,6 +20,12 @@ export interface ArchiverOptions extends Omit<ArchiveSource, 'limits'> {
   readonly limits?: Partial<ArchiveLimits> | undefined
   /** The epoch in which this broker leads; undefined if it does not, or is not sure. */
   leadingEpoch(): number | undefined
+}
+
+/** The log of another broker at the same address. */
+interface ForeignLog {
+  readonly logId: string
+  search(search: ArchiveSearch): AsyncGenerator<Uint8Array, void>
 }
 
 /** How far the archive is. A field is undefined while this broker does not know it. */
@@ -143,6 +149,21 @@ export class Archiver {
     const { logs, problems } = await earlierLogs(this.#source, archived)
     for (const problem of problems) search.onProblem(problem)
     for (const log of logs) yield* searchLog(log, Number.POSITIVE_INFINITY, search)
+  }
+
+  /**
+   * The logs at the address that an erasure must not change, each with a function that reads it.
+   * @throws the errors of the store
+   */
+  async foreignLogs(): Promise<ForeignLog[]> {
+    const { archived } = (await this.#levelTerm()).copy!
+    const own = [archived, ...(await earlierLogs(this.#source, archived)).logs].map(({ logId }) => logId)
+    return (await listLogs(archived.store))
+      .filter((logId) => !own.includes(logId))
+      .map((logId) => ({
+        logId,
+        search: (search) => searchLog({ ...archived, logId }, Number.POSITIVE_INFINITY, search),
+      }))
   }
 
   /**

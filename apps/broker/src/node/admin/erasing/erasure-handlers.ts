@@ -31,7 +31,7 @@ export function erasureHandlers(
           'mend or remove that, and erase again',
         )
       throw unreachedError(
-        stage === 'disks' ? 'ERASURE_INCOMPLETE' : 'UNAVAILABLE',
+        'ERASURE_INCOMPLETE',
         'the messages in the log are erased',
         unreached,
         "the broker keeps trying, and 'gomqctl topics erasures' says when it is done",

@@ -9,8 +9,9 @@ import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
 import type { Requester } from '../requester.js'
 import { type RequestMemory, storedChange } from '../stored-change.js'
-import { type ErasureProgress, ErasureSearch, type Wanted } from './erasure-search.js'
+import { type ErasureProgress, ErasureSearch } from './erasure-search.js'
 import { awaitScrub } from './scrub-status.js'
+import type { Wanted } from './wanted.js'
 
 /** How often the broker looks for erasures that nobody works on, and how long it waits after a failure. */
 const LOOK_MS = 1_000
@@ -116,7 +117,7 @@ export class ErasureRuns {
     const { filter, offsets } = detailsOf(stored)
     const [keyHash, ...jobHashes] = offsets === undefined ? stored.keyHash.split(' ') : []
     const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
-    // The user may manage the filter. What needs further rights was erased with the first step.
+    // The user may manage the filter. What needs further rights and is still there is named.
     const mayManage = (filters: readonly string[]) => filters.every((own) => commonFilter(filter, own) === own)
     this.#resume(stored, { filter, offsets, isKey, jobHashes: jobHashes.map(Number), mayManage }).catch(
       (error: unknown) =>
@@ -171,14 +172,12 @@ export class ErasureRuns {
       )
     await search.begin()
     await this.#eraseFound(run)
-    let [unreached, isAway]: [readonly string[], boolean] = [[], false]
     if (archive !== undefined) {
       if (run.stage === 'log') await this.#step({ ...run, stage: 'archive' }, [])
       await search.searchArchive()
       await this.#eraseFound({ ...run, stage: 'archive' })
-      isAway = search.isArchiveAway
-      unreached = search.problems
     }
+    let [unreached, isAway] = [search.problems, search.isArchiveAway]
     if (archive !== undefined && !isAway) {
       await this.#step({ ...run, stage: 'objects', unreached: namedOf(unreached) }, [])
       const unpurged = await archive.purgeNow().catch((error: unknown) => {

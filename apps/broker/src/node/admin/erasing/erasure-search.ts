@@ -10,18 +10,16 @@ import {
   GomqError,
   isControl,
   isDelayed,
-  isHole,
   nextOffsetOf,
   type Offset,
   PolicyTable,
   producerIdOf,
   type RetentionPolicy,
-  topicMatches,
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureResult } from '@gomq/protocol/api/internal'
-import { isOfQueue, laneOf, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
+import { laneOf, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -31,18 +29,8 @@ import { StoredBatches } from '../messages/stored-batches.js'
 import { ErasureClues } from './erasure-clues.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
 import { StrayResults } from './stray-results.js'
-
-/** The messages to erase. */
-export interface Wanted {
-  readonly filter: string
-  readonly offsets: readonly number[] | undefined
-  /** Gets a key as text, or its bytes in base64. Undefined: the messages are named by offset. */
-  readonly isKey: ((key: string) => boolean) | undefined
-  /** The hashes that a job with the key may have. */
-  readonly jobHashes: readonly number[]
-  /** Whether the errors of a group with these filters may be erased without their message. */
-  mayManage(filters: readonly string[]): boolean
-}
+import { UnknownKeys } from './unknown-keys.js'
+import { covers, type Wanted } from './wanted.js'
 
 interface Found {
   readonly offset: number
@@ -93,8 +81,10 @@ export class ErasureSearch {
   readonly #delayedAtMs = new Set<number>()
   /** The offsets of the messages whose dead letters were found. */
   readonly #died = new Set<number>()
-  /** For an erasure by key: the messages with recorded errors that were not seen in the log or the archive so far. */
-  readonly #unseen = new Set<number>()
+  /** Only for an erasure by key. */
+  readonly #unknown: UnknownKeys | undefined
+  /** A text for each thing that was found, but is not erased. */
+  readonly #unreached: string[] = []
   readonly #policies: PolicyTable<RetentionPolicy>
   #searchedTo = 0
   readonly #reader: HistoryReader
@@ -120,12 +110,13 @@ export class ErasureSearch {
     this.#query = query
     this.#policies = new PolicyTable(broker.retentionRules().rules.map(({ policy }) => policy))
     this.#reader = new HistoryReader(broker, this.#work)
+    this.#unknown = query.isKey && new UnknownKeys(broker, query, this.#work)
     this.#asked = new Set(query.offsets?.toSorted((a, b) => a - b))
   }
 
-  /** A text for each place of the archive that could not be searched. */
+  /** A text for each place of the archive that could not be searched, and for each thing that is left. */
   get problems(): readonly string[] {
-    return [...this.#reader.problems]
+    return [...this.#reader.problems, ...this.#unreached]
   }
 
   /** Whether the store has failed, so that a later search may find more. */
@@ -168,10 +159,9 @@ export class ErasureSearch {
     await this.#findAsked()
     if (this.#earlier !== undefined) await this.#findDueSince(this.#earlier.end, this.#earlier.delayed)
     await this.#findRelated(false)
-    await this.#noteFailed()
     await this.#findCopies()
     await this.#findErrors([...this.#missing, ...this.#died] as Offset[])
-    if (this.#broker.archive === undefined) this.#addUnseen()
+    if (this.#broker.archive === undefined) await this.#findRemains()
   }
 
   /** Finds the messages that have left the disk, and their copies. Call it after {@link begin}. */
@@ -184,7 +174,8 @@ export class ErasureSearch {
     await this.#findArchivedCopies(this.#first)
     this.#missing = this.#missing.filter((offset) => !this.#seen.has(offset))
     if (this.#seen.size > known) await this.#findCopies()
-    if (this.problems.length === 0) this.#addUnseen()
+    if (this.#reader.problems.size === 0) await this.#findRemains()
+    if (this.#query.isKey !== undefined) await this.#findInForeignLogs()
   }
 
   /** Searches what has committed since the last search. Messages that were published meanwhile are left alone. */
@@ -314,29 +305,37 @@ export class ErasureSearch {
       (_from, to) => to > first,
       (batch) => {
         strays.handleBatch(batch)
+        this.#unknown?.handleBatch(batch)
         if (!isControl(batch)) {
           unit.push(batch)
-          this.#noteSeen(batch)
-          for (const { offset, record } of mayHaveLetters(batch) ? messagesOf(batch) : [])
+          for (const { offset, record } of mayHaveLetters(batch) ? messagesOf(batch) : []) {
             if (this.#isLetter(record, offset >= this.#progress.end)) this.#add(batch, offset, true)
+            this.#noteLetter(offset, record)
+          }
         } else {
           if (unit.length > 0) this.#findDue(delayed, batch, unit)
           this.#findResults(batch)
         }
         if (!continuesUnit(batch)) unit = []
       },
-      (entries) => this.#findFormerJobs(entries, strays),
+      (entries) => this.#searchSnapshot(entries, strays),
     )
-    if (this.problems.length > 0) return
+    if (this.#reader.problems.size > 0) return
     for (const offset of strays.offsets) if (!this.#broker.listing.keepsResult(offset)) this.#addResult(offset)
   }
 
-  /** A base may have the name and the result of a job that is forgotten, and whose records have left the archive. */
-  async #findFormerJobs(entries: readonly Uint8Array[], strays: StrayResults): Promise<void> {
+  /** A base may have errors and jobs that the broker has forgotten, and whose records have left the archive. */
+  async #searchSnapshot(entries: readonly Uint8Array[], strays: StrayResults): Promise<void> {
     const { filter, jobHashes } = this.#query
+    for (const entry of entries) {
+      if (this.#work.isPauseDue) await this.#work.pause()
+      this.#unknown?.handleEntry(entry)
+    }
     for (const jobs of jobsInSnapshot(entries, jobHashes)) {
       if (this.#work.isPauseDue) await this.#work.pause()
-      for (const { key, offset, topic, resultOffset, hasKey } of jobs) {
+      for (const job of jobs) {
+        const { key, offset, topic, resultOffset, hasKey } = job
+        this.#unknown?.handleJob(job)
         strays.claim(resultOffset)
         const isNamed = (hasKey && key < this.#progress.end) || this.#asked.has(key) || this.#asked.has(offset)
         const isKnown = [key, offset].some((each) => this.#seen.has(each) || this.#broker.isErased(each as Offset))
@@ -408,23 +407,43 @@ export class ErasureSearch {
   readonly #isGroupMeant = (filters: readonly string[]): boolean =>
     filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#query.mayManage(filters)
 
-  async #noteFailed(): Promise<void> {
-    if (this.#query.isKey === undefined) return
-    for (const offset of this.#broker.listing.failedMessages(this.#isGroupMeant)) {
-      if (this.#work.isPauseDue) await this.#work.pause()
-      if (offset < this.#progress.end) this.#unseen.add(offset)
+  /** Decides about what has outlived its message. Call it when log and archive are searched. */
+  async #findRemains(): Promise<void> {
+    const { listing } = this.#broker
+    for (const offset of this.#missing) {
+      const job = listing.jobAt(offset)
+      if (job === undefined || !covers(this.#query.filter, job.topic)) continue
+      this.#add(undefined, offset as Offset, false)
+      this.#addResult(listing.resultOf(offset))
     }
+    if (this.#unknown === undefined) return
+    const isSettled = (offset: number) =>
+      offset >= this.#progress.end || this.#seen.has(offset) || this.#broker.isErased(offset as Offset)
+    const { offsets, unreached } = await this.#unknown.verdict(isSettled)
+    for (const offset of offsets) this.#add(undefined, offset as Offset, true)
+    this.#unreached.push(...unreached)
   }
 
-  #noteSeen(batch: Uint8Array): void {
-    const [base, end] = [baseOffsetOf(batch), nextOffsetOf(batch)]
-    for (let offset = base; this.#unseen.size > 0 && offset < end; offset++)
-      if (this.#unseen.has(offset) && !isHole(batch, offset - base)) this.#unseen.delete(offset)
-  }
-
-  /** Nothing tells the key of a message that is gone for good, so its errors go with every key. */
-  #addUnseen(): void {
-    for (const offset of this.#unseen) this.#add(undefined, offset as Offset, true)
+  /** The log of another broker is only read. */
+  async #findInForeignLogs(): Promise<void> {
+    const { filter, jobHashes } = this.#query
+    const isInBatch = (batch: Uint8Array) => {
+      const isCovered = covers(filter, publishedTopicOf(batch))
+      if (!isCovered && !mayHaveLetters(batch)) return false
+      return messagesOf(batch).some(({ record }) => {
+        const origin = record.headers?.[DEAD_LETTER_HEADERS.topic]
+        return this.#hasKey(record) && (isCovered || (typeof origin === 'string' && covers(filter, origin)))
+      })
+    }
+    const isInSnapshot = async (entries: readonly Uint8Array[]) => {
+      for (const jobs of jobsInSnapshot(entries, jobHashes)) {
+        if (this.#work.isPauseDue) await this.#work.pause()
+        if (jobs.some(({ hasKey, topic }) => hasKey && covers(filter, topic))) return true
+      }
+      return false
+    }
+    for (const name of await this.#reader.foreignLogsWith(isInBatch, isInSnapshot))
+      this.#unreached.push(`the log ${name} has messages with the key, and another broker has written it`)
   }
 
   async #findReleased(delayed: Uint8Array, offset: Offset): Promise<void> {
@@ -482,8 +501,8 @@ export class ErasureSearch {
     this.#searchedTo = this.#broker.highWatermark
     await this.#reader.read(from, this.#searchedTo, undefined, (batch) => {
       const isLate = baseOffsetOf(batch) >= this.#progress.end
+      this.#unknown?.handleBatch(batch)
       if (isControl(batch)) return this.#findResults(batch)
-      this.#noteSeen(batch)
       const mayHaveKey = isKey !== undefined && covers(filter, publishedTopicOf(batch))
       const hasLetters = mayHaveLetters(batch)
       if (!mayHaveKey && !hasLetters) return
@@ -494,10 +513,17 @@ export class ErasureSearch {
           this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
         else if (isNamed && isOwn(batch) && this.#wasDelayed(publishedAtMs)) this.#add(batch, offset, true)
         else if (hasLetters && this.#isLetter(record, isLate)) this.#add(batch, offset, true)
-        const died = hasLetters && this.#seen.has(offset) ? record.headers?.[DEAD_LETTER_HEADERS.offset] : null
-        if (typeof died === 'string') this.#died.add(Number(died))
+        if (hasLetters) this.#noteLetter(offset, record)
       }
     })
+  }
+
+  /** A dead letter leads to the errors of its message, or shows that the message has another key. */
+  #noteLetter(offset: Offset, { headers }: DecodedRecord): void {
+    const died = headers?.[DEAD_LETTER_HEADERS.offset]
+    if (typeof died !== 'string') return
+    if (this.#seen.has(offset)) this.#died.add(Number(died))
+    else if (!this.#broker.isErased(offset)) this.#unknown?.handleKnown(Number(died))
   }
 
   /** An earlier run has left no delayed message to compare with. Then the time says whether the request covers it. */
@@ -526,11 +552,6 @@ export class ErasureSearch {
     this.#found.push({ offset, topic: batch === undefined ? '' : topicOf(batch), isCopy })
     if (isCopy) this.#copies++
   }
-}
-
-/** @param filter  a topic filter, or the group of a queue */
-function covers(filter: string, topic: string): boolean {
-  return isOfQueue(filter) ? laneOf(topic) === filter : topicMatches(filter, topic)
 }
 
 /** Whether the broker may have made the batch. */

@@ -42,13 +42,46 @@ export class HistoryReader {
     visit: (batch: Uint8Array) => void | Promise<void>,
     onSnapshot?: (entries: readonly Uint8Array[]) => Promise<void>,
   ): Promise<void> {
-    if (this.isArchiveAway) return
-    const onProblem = (text: string) => void this.problems.add(text)
-    try {
-      for await (const batch of this.#broker.archive?.search({ wantsTopic, wantsRange, onProblem, onSnapshot }) ?? []) {
+    await this.#withArchive(async (archive, onProblem) => {
+      for await (const batch of archive.search({ wantsTopic, wantsRange, onProblem, onSnapshot })) {
         if (this.#work.isPauseDue) await this.#work.pause()
         if (wantsRange(baseOffsetOf(batch), nextOffsetOf(batch))) await visit(batch)
       }
+    })
+  }
+
+  /** The names of the logs of other brokers at the archive's address that have a wanted batch or snapshot. */
+  async foreignLogsWith(
+    isInBatch: (batch: Uint8Array) => boolean,
+    isInSnapshot: (entries: readonly Uint8Array[]) => Promise<boolean>,
+  ): Promise<string[]> {
+    const names: string[] = []
+    await this.#withArchive(async (archive, onProblem) => {
+      for (const log of await archive.foreignLogs()) {
+        let isFound = false
+        const onSnapshot = async (entries: readonly Uint8Array[]) => {
+          isFound ||= await isInSnapshot(entries)
+        }
+        const wantsTopic = (topic: string) => topic !== ''
+        for await (const batch of log.search({ wantsTopic, wantsRange: () => true, onProblem, onSnapshot })) {
+          if (this.#work.isPauseDue) await this.#work.pause()
+          isFound ||= isInBatch(batch)
+          if (isFound) break
+        }
+        if (isFound) names.push(`${log.logId} in ${archive.progress.address}`)
+      }
+    })
+    return names
+  }
+
+  async #withArchive(
+    read: (archive: NonNullable<Broker['archive']>, onProblem: (text: string) => void) => Promise<void>,
+  ): Promise<void> {
+    const { archive } = this.#broker
+    if (archive === undefined || this.isArchiveAway) return
+    const onProblem = (text: string) => void this.problems.add(text)
+    try {
+      await read(archive, onProblem)
     } catch (error) {
       if (error instanceof GomqError && error.code === 'LIMIT_EXCEEDED') throw error
       this.isArchiveAway = true

@@ -1,0 +1,19 @@
+import { topicMatches } from '@gomq/protocol'
+import { isOfQueue, laneOf } from '@gomq/protocol/internal'
+
+/** The messages to erase. */
+export interface Wanted {
+  readonly filter: string
+  readonly offsets: readonly number[] | undefined
+  /** Gets a key as text, or its bytes in base64. Undefined: the messages are named by offset. */
+  readonly isKey: ((key: string) => boolean) | undefined
+  /** The hashes that a job with the key may have. */
+  readonly jobHashes: readonly number[]
+  /** Whether the errors of a group with these filters may be erased without their message. */
+  mayManage(filters: readonly string[]): boolean
+}
+
+/** Whether an erasure's filter includes the topic. @param filter  a topic filter, or the group of a queue */
+export function covers(filter: string, topic: string): boolean {
+  return isOfQueue(filter) ? laneOf(topic) === filter : topicMatches(filter, topic)
+}
