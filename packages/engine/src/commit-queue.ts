@@ -294,7 +294,7 @@ export class CommitQueue {
   }
 
   #append(pending: Omit<PendingBatch, 'onCommitted' | 'followers'>, nowMs: number, onCommitted?: () => void): Offset {
-    const { batch, topic } = pending
+    const { batch, topic, isApplied, connectionId, requestId } = pending
     const baseOffset = this.#logEndOffset
     if (attributesOf(batch) & Attribute.RETAIN && !isDelayed(batch) && !isClearing(batch)) {
       if (this.#state.retained.offsetOf(topic) === undefined) this.#comingRetained.add(topic)
@@ -303,7 +303,7 @@ export class CommitQueue {
     this.#lastAppendMs = Math.max(this.#lastAppendMs, nowMs)
     stampLeader(pending.batch, baseOffset, this.#epoch, this.#lastAppendMs)
     this.#logEndOffset = nextOffsetOf(pending.batch)
-    this.#pending.push({ ...pending, onCommitted, followers: undefined })
+    this.#pending.push({ batch, topic, isApplied, connectionId, requestId, onCommitted, followers: undefined })
     this.#outbox.append(pending.batch)
     return baseOffset
   }

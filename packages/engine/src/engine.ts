@@ -433,7 +433,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#users.handleCommitted(nowMs)
     this.#acknowledging.flush(nowMs)
     this.#jobs.work(nowMs)
-    this.#consumerGroups.records.flush(nowMs)
+    this.#consumerGroups.records.flushIfUrgent(nowMs)
     this.#consumerGroups.handOut(nowMs)
   }
 
@@ -492,6 +492,12 @@ export class Engine extends DeprecatedEngineMethods {
     this.#consumerGroups.handleWake(nowMs)
     this.#jobs.work(nowMs)
     if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
+  }
+
+  /** Called in response to `Outbox.wakeLater`. */
+  handleLater(nowMs: number): void {
+    this.#context.delivery.nowMs = nowMs
+    this.#consumerGroups.records.handleLater(nowMs)
   }
 
   /** The log now begins at `offset`, and nothing below it is read any more. Lower offsets than before are ignored. */
@@ -594,7 +600,8 @@ export class Engine extends DeprecatedEngineMethods {
   #dispatch(connection: Connection, packet: EngineRequest, nowMs: number): void {
     switch (packet.type) {
       case PacketType.PUBLISH:
-        return this.#publishing.publish(connection, packet, nowMs)
+        this.#publishing.publish(connection, packet, nowMs)
+        return this.#context.queue.isEmpty ? undefined : this.#consumerGroups.records.flushPutOff(nowMs)
       case PacketType.SUBSCRIBE:
         return this.#subscribing.subscribe(connection, packet, nowMs)
       case PacketType.JOIN:
@@ -619,6 +626,7 @@ export class Engine extends DeprecatedEngineMethods {
       case PacketType.SCHEDREQ:
         return this.#scheduleRequests.handle(connection, packet, nowMs)
       case PacketType.JOBREQ:
+        this.#consumerGroups.records.flushPutOff(nowMs)
         return this.#jobs.requests.handle(connection, packet, nowMs)
       case PacketType.QUEUEREQ:
         return this.#jobs.queueRequests.handle(connection, packet, nowMs)

@@ -5,7 +5,8 @@ export function* pairsOf(ranges: readonly number[]): Generator<[from: number, to
 
 /** Every offset in a flat array of half-open ranges. */
 export function* offsetsOf(ranges: readonly number[]): Generator<number> {
-  for (const [from, to] of pairsOf(ranges)) for (let offset = from; offset < to; offset++) yield offset
+  for (let i = 0; i < ranges.length; i += 2)
+    for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) yield offset
 }
 
 /** The number of offsets in a flat array of half-open ranges. */

@@ -5,6 +5,7 @@ import { JobRunNotes } from './job-run-notes.js'
 import type { Outbox } from './outbox.js'
 import type { ControlRecord } from './state/control-record.js'
 import {
+  afterStep,
   type CancelReason,
   detailOfReason,
   type Job,
@@ -34,9 +35,11 @@ export interface TakenChanges {
 interface Coming {
   readonly job: Job | undefined
   /** Only for a job whose adding has not committed. */
-  readonly id?: string | undefined
+  readonly id: string | undefined
   /** For a job that will be forgotten: its last change, if no record has that yet. */
-  readonly last?: Job | undefined
+  readonly last: Job | undefined
+  /** The offset of its result, when {@link JobChanges.take} has placed that. */
+  resultOffset: number
 }
 
 /**
@@ -55,8 +58,9 @@ export class JobChanges {
   readonly #comingNames = new Map<string, number>()
   /** The last change of each job that is in no record yet. */
   #noted = new Map<number, Coming>()
-  #results: { readonly job: Job; readonly result: JobResult }[] = []
+  #results: { readonly group: string; readonly key: number; readonly result: JobResult }[] = []
   #resultBytes = 0
+  #isUrgent = false
   /** By the key of an open job, the functions to call at its end. */
   readonly #endListeners = new Map<number, (() => void)[]>()
 
@@ -73,6 +77,11 @@ export class JobChanges {
     return this.#noted.size > 0 || this.runs.isFull
   }
 
+  /** Whether such changes were noted since {@link putOff}. */
+  get hasUrgentNotes(): boolean {
+    return this.#isUrgent || this.runs.isFull
+  }
+
   /** Upper bound for the size of the noted results. */
   get resultBytes(): number {
     return this.#resultBytes
@@ -81,6 +90,11 @@ export class JobChanges {
   /** Number of pending new jobs. */
   get addedCount(): number {
     return this.#comingIds.size
+  }
+
+  /** Lets the changes that are noted so far wait for a later record. */
+  putOff(): void {
+    this.#isUrgent = false
   }
 
   get(key: number): Job | undefined {
@@ -147,8 +161,10 @@ export class JobChanges {
   expect({ jobKind: kind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): () => void {
     this.#outbox.jobsMeasured?.(kind.group, 'added', ids.length)
     const added = ids.map((id, i) => {
-      const [key, name] = [first + i, names?.[i] ?? undefined]
-      const coming = { id, job: { key, kind, stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL, name, wait } }
+      const key = first + i
+      const name = names?.[i] ?? undefined
+      const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
+      const coming = comingOf(afterStep({ key, kind, name, wait }, step), id)
       this.#coming.set(key, coming)
       this.#comingIds.set(id, key)
       if (name !== undefined) this.#comingNames.set(nameIn(kind.group, name), key)
@@ -156,9 +172,9 @@ export class JobChanges {
     })
     return () => {
       for (const coming of added) {
-        const { key, name } = coming.job
+        const { key, name } = coming.job!
         this.#settle(key, coming)
-        this.#comingIds.delete(coming.id)
+        this.#comingIds.delete(coming.id!)
         if (name !== undefined && this.#comingNames.get(nameIn(kind.group, name)) === key)
           this.#comingNames.delete(nameIn(kind.group, name))
       }
@@ -194,14 +210,10 @@ export class JobChanges {
     for (const offset of offsetsOf(ranges)) {
       const job = this.#openAt(group, offset)
       if (job === undefined) continue
-      const done = this.#note(job, {
-        stage: 'done',
-        attempt: attemptOf(offset),
-        finisher: memberKey ?? KEYLESS_FINISHER,
-      })
+      this.#note(job, { stage: 'done', attempt: attemptOf(offset), finisher: memberKey ?? KEYLESS_FINISHER })
       const result = results?.get(offset)
       if (result === undefined) continue
-      this.#results.push({ job: done, result })
+      this.#results.push({ group, key: job.key, result })
       this.#resultBytes += bytesOfResult(result)
     }
   }
@@ -242,7 +254,9 @@ export class JobChanges {
     return this.#beside(
       delayedOffsets.flatMap((key, i) => {
         const job = this.at(key)
-        return job === undefined ? [] : [{ ...job, stage: 'queued', offset: offset + i, atMs: this.#nowMs() } as const]
+        return job === undefined
+          ? []
+          : [afterStep(job, { ...job, stage: 'queued', offset: offset + i, atMs: this.#nowMs() })]
       }),
     )
   }
@@ -270,31 +284,32 @@ export class JobChanges {
   }
 
   forget(key: number): void {
-    this.#put(key, { job: undefined, last: this.#noted.get(key)?.job })
+    this.#put(key, comingOf(undefined, undefined, this.#noted.get(key)?.job))
   }
 
   /** Takes the noted changes. @param offset  where the first of the returned batches will be */
   take(offset: number): TakenChanges {
     const noted = this.#noted
-    const resultOffsets = new Map<Job, number>()
-    const batches = this.#resultBatches((job) => resultOffsets.set(job, offset + resultOffsets.size))
+    const batches = this.#resultBatches(offset)
+    this.#isUrgent = false
     this.#noted = new Map()
     this.#results = []
     this.#resultBytes = 0
     const changes: JobChange[] = []
     const keys: number[] = []
-    for (const [key, { job, last = job }] of noted) {
+    noted.forEach(({ job, last = job, resultOffset: detail }, key) => {
       if (job === undefined) keys.push(key)
-      if (last !== undefined)
-        changes.push(resultOffsets.has(last) ? { ...last, detail: resultOffsets.get(last)! } : last)
-    }
+      if (last === undefined) return
+      const { stage, offset, atMs, attempt, finisher } = last
+      changes.push(detail === NO_DETAIL ? last : afterStep(last, { stage, offset, atMs, attempt, detail, finisher }))
+    })
     const runs = this.runs.hasNotes ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
     if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
     if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
     const handleCommitted = () => {
       runs?.handleCommitted()
-      for (const [key, coming] of noted) this.#settle(key, coming)
+      noted.forEach((coming, key) => void this.#settle(key, coming))
       if (this.#endListeners.size > 0)
         for (const [key, { job }] of noted) if (isJobEnd(job?.stage ?? 'done')) this.#tellEnded(key)
     }
@@ -305,15 +320,16 @@ export class JobChanges {
   clear(): void {
     for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#noted, this.#endListeners]) map.clear()
     this.#results = []
+    this.#isUrgent = false
   }
 
   /** Changes that the caller stores, in place of {@link take}. */
   #beside(changes: readonly Job[]): Omit<TakenChanges, 'batches'> {
     for (const job of changes) this.#countEnd(job)
-    const coming = changes.map((job) => ({ job }))
-    for (const each of coming) this.#coming.set(each.job.key, each)
+    const coming = changes.map((job) => comingOf(job))
+    for (const each of coming) this.#coming.set(each.job!.key, each)
     const handleCommitted = () => {
-      for (const each of coming) this.#settle(each.job.key, each)
+      for (const each of coming) this.#settle(each.job!.key, each)
       for (const { key, stage } of changes) if (isJobEnd(stage)) this.#tellEnded(key)
     }
     return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
@@ -324,11 +340,12 @@ export class JobChanges {
     return job !== undefined && !isJobEnd(job.stage) ? job : undefined
   }
 
-  #note(job: Job, step: Partial<JobStep>): Job {
-    const changed = { ...job, atMs: this.#nowMs(), attempt: 0, detail: NO_DETAIL, ...step }
-    this.#put(job.key, { job: changed, id: this.#coming.get(job.key)?.id })
+  #note(job: Job, step: Pick<JobStep, 'stage'> & Partial<JobStep>): void {
+    const { stage, attempt = 0, detail = NO_DETAIL, finisher = job.finisher, cancelledBy = job.cancelledBy } = step
+    const next = { stage, offset: job.offset, atMs: this.#nowMs(), attempt, detail, finisher, cancelledBy }
+    const changed = afterStep(job, next)
+    this.#put(job.key, comingOf(changed, this.#coming.get(job.key)?.id))
     this.#countEnd(changed)
-    return changed
   }
 
   #countEnd({ kind, stage }: Job): void {
@@ -338,6 +355,7 @@ export class JobChanges {
   #put(key: number, coming: Coming): void {
     this.#coming.set(key, coming)
     this.#noted.set(key, coming)
+    this.#isUrgent = true
   }
 
   #tellEnded(key: number): void {
@@ -350,22 +368,27 @@ export class JobChanges {
     if (this.#coming.get(key) === coming) this.#coming.delete(key)
   }
 
-  /** One batch for each group. @param onAdded  called for each result, in the order of the records */
-  #resultBatches(onAdded: (job: Job) => void): TakenChanges['batches'] {
-    const groups = new Set(this.#results.map(({ job }) => job.kind.group))
+  /** One batch for each group. Tells each noted job where its result is. @param first  the offset of the first batch */
+  #resultBatches(first: number): TakenChanges['batches'] {
+    let offset = first
+    const groups = new Set(this.#results.map(({ group }) => group))
     return [...groups].map((group) => {
       const topic = RESULTS_PREFIX + group
       const builder = new BatchBuilder(topic, 1, RESULT_TTL_MS)
-      for (const { job, result } of this.#results) {
-        if (job.kind.group !== group) continue
-        const { value, code, error } = result
+      for (const each of this.#results) {
+        if (each.group !== group) continue
+        const { value, code, error } = each.result
         const headers = value === null ? { code: code ?? '', error: error ?? '' } : null
         builder.append({ timestampDeltaMs: 0, key: null, value: value ?? '', headers })
-        onAdded(job)
+        this.#noted.get(each.key)!.resultOffset = offset++
       }
       return { topic, batch: builder.finish({ baseTimestampMs: this.#nowMs(), ...NO_PRODUCER }, this.#crc32) }
     })
   }
+}
+
+function comingOf(job: Job | undefined, id?: string, last?: Job): Coming {
+  return { job, id, last, resultOffset: NO_DETAIL }
 }
 
 /** Upper bound for the bytes that a result needs in the log. */

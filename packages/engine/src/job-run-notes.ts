@@ -80,7 +80,7 @@ export class JobRunNotes {
       this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
     const last = this.#noted.at(-1)
     if (last?.begunMs === run.begunMs && last.attempt === run.attempt && last.worker === run.worker) last.keys.push(key)
-    else this.#noted.push({ ...run, keys: [key] })
+    else this.#noted.push({ begunMs: run.begunMs, attempt: run.attempt, worker: run.worker, keys: [key] })
     this.#coming.set(key, this.#noted.at(-1)!)
   }
 

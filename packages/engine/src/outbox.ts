@@ -118,4 +118,6 @@ export interface Outbox {
    * inputs.
    */
   wake(): void
+  /** Asks for a call of `handleLater` in a few milliseconds. Without this method the engine puts nothing off. */
+  wakeLater?(): void
 }

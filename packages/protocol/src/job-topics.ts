@@ -40,6 +40,7 @@ const KNOWN = new BoundedMap<string, JobTraits>(4_096)
  * @throws GomqError INVALID_ARGUMENT
  */
 export function jobTopicOf(group: string, { kind, priority, tenant, maxAttempts, retry }: JobTraits): string {
+  if ((kind ?? priority ?? tenant ?? maxAttempts ?? retry) == null) return `${group}/$0`
   if (priority != null) checkWhole("the job's priority", priority, 0, GROUP_PRIORITY_MAX, '; a higher one goes first')
   if (maxAttempts != null) checkWhole("the job's maxAttempts", maxAttempts, 1, GROUP_ATTEMPTS_MAX)
   if (retry != null) validateRetry(retry)

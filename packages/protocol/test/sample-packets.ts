@@ -260,6 +260,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       expectsBegin: null,
       cancelled: null,
       revoked: null,
+      mayFetchAhead: null,
     },
   ],
   [
@@ -275,6 +276,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       expectsBegin: null,
       cancelled: null,
       revoked: null,
+      mayFetchAhead: null,
     },
   ],
   [
@@ -290,6 +292,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       expectsBegin: null,
       cancelled: null,
       revoked: null,
+      mayFetchAhead: null,
     },
   ],
   ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: null }],
@@ -312,6 +315,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       details: { code: 'CARD', causes: null, stack: 'Error: declined' },
       results: null,
       pauses: null,
+      canWait: null,
     },
   ],
   [
@@ -327,6 +331,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       details: null,
       results: null,
       pauses: null,
+      canWait: null,
     },
   ],
   [
@@ -342,6 +347,23 @@ export const samplePackets: [name: string, packet: Packet][] = [
       details: null,
       results: null,
       pauses: 'tenant',
+      canWait: null,
+    },
+  ],
+  [
+    'settle-can-wait',
+    {
+      type: PacketType.SETTLE,
+      requestId: 32,
+      subscriptionId: 4,
+      outcome: 'done',
+      messages: [17, 100, 101],
+      delayMs: null,
+      reason: null,
+      details: null,
+      results: null,
+      pauses: null,
+      canWait: true,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101] }],

@@ -4,6 +4,9 @@ import type { EngineHost } from './engine-host.js'
 /** How late the engine may notice a deadline. */
 const DEADLINE_INTERVAL_MS = 100
 
+/** The wait of `Outbox.wakeLater`. A caller that adds one job after the other is back within it. */
+const LATER_MS = 4
+
 /** Wakes the engine when one of its deadlines is due, or when it asks for another turn of the event loop. */
 export class EngineDeadlines {
   readonly #host: EngineHost
@@ -12,6 +15,7 @@ export class EngineDeadlines {
   #tickAtMs = Number.POSITIVE_INFINITY
   #askedMs = Number.NEGATIVE_INFINITY
   #wakeTimer: Timer | undefined
+  #laterTimer: Timer | undefined
 
   constructor(host: EngineHost, scheduler: Scheduler) {
     this.#host = host
@@ -40,7 +44,14 @@ export class EngineDeadlines {
     this.#wakeTimer = this.#scheduler.schedule(0, () => this.#host.step(() => engine.handleWake(this.#host.nowMs())))
   }
 
+  /** Calls `handleLater` after {@link LATER_MS}. */
+  wakeLater(): void {
+    const host = this.#host
+    this.#laterTimer = this.#scheduler.schedule(LATER_MS, () => host.step(() => host.engine.handleLater(host.nowMs())))
+  }
+
   stop(): void {
+    this.#laterTimer?.cancel()
     this.#tick?.cancel()
     this.#wakeTimer?.cancel()
   }

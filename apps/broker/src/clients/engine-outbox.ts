@@ -211,6 +211,10 @@ export class EngineOutbox implements Outbox {
     this.#parts.deadlines.wake()
   }
 
+  wakeLater(): void {
+    this.#parts.deadlines.wakeLater()
+  }
+
   /** Cancels the timers, and drops the results of reads. */
   stop(): void {
     this.#readTurns.stop()

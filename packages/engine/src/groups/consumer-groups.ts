@@ -241,6 +241,7 @@ export class ConsumerGroups {
     const again = () => this.report(connection, packet, this.#context.delivery.nowMs)
     if (this.#waits(membership.work, connection, packet.requestId, again)) return
     const { member, work } = membership
+    const canWait = packet.type === PacketType.SETTLE && this.#canWait(work, packet)
     if (packet.type === PacketType.BEGIN) work.settling.begin(member, packet, nowMs)
     else {
       const bytes = packet.results?.reduce((sum, result) => sum + bytesOfResult(result), 0) ?? 0
@@ -248,6 +249,7 @@ export class ConsumerGroups {
       work.settling.settle(member, packet, nowMs)
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
+    if (canWait) this.records.putOff(work)
     work.handOut(nowMs)
     if (this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) this.records.flush(nowMs)
     else this.records.flushIfIdle(nowMs)
@@ -522,7 +524,7 @@ export class ConsumerGroups {
 
   /** Drops everything, because this broker no longer leads. */
   clear(): void {
-    this.records.dirty.clear()
+    this.records.clear()
     this.#filled.clear()
     this.#memberships.clear()
     this.#works.clear()
@@ -538,6 +540,12 @@ export class ConsumerGroups {
    */
   #waits({ name }: GroupWork, connection: Connection, requestId: number, again: () => void): boolean {
     return this.records.defers(name, () => answerErrors(this.#context, connection.id, requestId, again))
+  }
+
+  /** Whether nothing waits for the record of an outcome: no program, no caller of a job, and no other message. */
+  #canWait(work: GroupWork, { canWait, outcome }: SettlePacket): boolean {
+    if (!canWait || outcome !== 'done' || work.isWindowFull) return false
+    return !this.records.isUrgent && this.#context.budget.waits.count === 0
   }
 
   /** Disconnects the members that may no longer work in the group. */

@@ -1,4 +1,11 @@
-import { differingSetting, type GroupSettings, type Offset, PacketType, recordCountOf } from '@gomq/protocol'
+import {
+  ATOMIC_UNIT_BYTES_MAX,
+  differingSetting,
+  type GroupSettings,
+  type Offset,
+  PacketType,
+  recordCountOf,
+} from '@gomq/protocol'
 import { GROUP_SETTINGS, hasBurst, isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
@@ -38,6 +45,10 @@ export class GroupRecords {
   readonly changing: Map<string, (() => void)[]> = new Map()
   readonly #context: EngineContext
   readonly #port: GroupRecordsPort
+  /** Groups whose progress is not recorded yet either, but can wait for the next record. */
+  readonly #putOff = new Set<GroupWork>()
+  /** Undefined: {@link handleLater} is not asked for. Otherwise whether a record was appended since then. */
+  #hasWritten: boolean | undefined
 
   constructor(context: EngineContext, port: GroupRecordsPort) {
     this.#context = context
@@ -51,15 +62,64 @@ export class GroupRecords {
     return waiting !== undefined
   }
 
-  /** Like {@link flush}, but does nothing while a batch is pending. The engine flushes after that batch commits. */
+  /** Whether there are changes that should not wait for a later record. */
+  get isUrgent(): boolean {
+    if (this.#context.jobs.hasUrgentNotes) return true
+    for (const { name } of this.dirty) if (!this.changing.has(name)) return true
+    return false
+  }
+
+  /**
+   * Lets the changes so far, which must all be this group's, wait for the next record of any kind, or for a few
+   * milliseconds. So the end of a job needs no sync of its own while more jobs are added.
+   */
+  putOff(work: GroupWork): void {
+    if (this.#context.options.outbox.wakeLater === undefined) return
+    this.dirty.delete(work)
+    this.#putOff.add(work)
+    this.#context.jobs.putOff()
+    if (this.#hasWritten === undefined) this.#wakeLater()
+  }
+
+  /** Called in response to `Outbox.wakeLater`. Appends what has waited since it was asked for. */
+  handleLater(nowMs: number): void {
+    const hasWritten = this.#hasWritten
+    this.#hasWritten = undefined
+    if (hasWritten && this.#putOff.size > 0) this.#wakeLater()
+    else this.flushPutOff(nowMs)
+  }
+
+  /** Appends what was {@link putOff put off}. */
+  flushPutOff(nowMs: number): void {
+    if (this.#putOff.size > 0) this.flush(nowMs)
+  }
+
+  /** Like {@link flush}, but what was put off may stay, if it fits into one atomic unit with these batches. */
+  makeRoomFor(batches: readonly Uint8Array[], nowMs: number): void {
+    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobs.resultBytes)
+    if (this.isUrgent || bytes > ATOMIC_UNIT_BYTES_MAX) this.flush(nowMs)
+  }
+
+  /** Like {@link flush}, unless all changes can wait. */
+  flushIfUrgent(nowMs: number): void {
+    if (this.isUrgent) this.write([], nowMs)
+  }
+
+  /** Like {@link flushIfUrgent}, but does nothing while a batch is pending. The engine flushes after its commit. */
   flushIfIdle(nowMs: number): void {
-    if (this.#context.queue.isEmpty) this.flush(nowMs)
+    if (this.#context.queue.isEmpty) this.flushIfUrgent(nowMs)
   }
 
   /** Appends the unrecorded progress of all groups as one control batch. Members get their answers when it commits. */
   flush(nowMs: number): void {
-    if (this.#context.jobs.hasNotes) return void this.write([], nowMs)
-    for (const { name } of this.dirty) if (!this.changing.has(name)) return void this.write([], nowMs)
+    this.#resume()
+    if (this.#context.jobs.hasNotes || this.isUrgent) this.write([], nowMs)
+  }
+
+  /** Forgets all unrecorded progress, because this broker no longer leads. */
+  clear(): void {
+    this.dirty.clear()
+    this.#putOff.clear()
   }
 
   /**
@@ -73,6 +133,8 @@ export class GroupRecords {
     more: readonly ControlRecord[] = [],
   ): Offset[] {
     const { queue, send, jobs: changes } = this.#context
+    this.#resume()
+    if (this.#hasWritten === false) this.#hasWritten = true
     const answers: SettleAnswer[] = []
     const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
     const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
@@ -200,6 +262,17 @@ export class GroupRecords {
     )
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
+  }
+
+  #wakeLater(): void {
+    this.#hasWritten = false
+    this.#context.options.outbox.wakeLater!()
+  }
+
+  #resume(): void {
+    if (this.#putOff.size === 0) return
+    for (const work of this.#putOff) this.dirty.add(work)
+    this.#putOff.clear()
   }
 
   #checkRoom(name: string, settings: GroupSettings): void {

@@ -188,7 +188,7 @@ export class GroupWork {
       },
     })
     const shared = { context, reads: this.#reads, settings: () => this.#settings }
-    this.notices = new Notices(context, shared.settings)
+    this.notices = new Notices(context, group.name, shared.settings)
     this.#cancellations = new Cancellations(context, group.name, this.notices)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
@@ -420,6 +420,7 @@ export class GroupWork {
     const tenants = this.#messages.ready.tenantQueues?.tenants
     const tenant = tenants?.get(name)
     if (tenant !== undefined) tenants!.review(tenant)
+    this.notices.handleLimitsChanged(this.members)
     this.#port.handOutLater(this)
   }
 

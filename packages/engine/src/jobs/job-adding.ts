@@ -53,12 +53,15 @@ export interface FilteredJobs extends Filtered {
   readonly knownJobs: string[]
 }
 
+/** The jobs of a request by id, each with what it repeats. */
+export type CheckedJobs = ReadonlyMap<string, NewJob>
+
 /** The jobs of one transaction so far. */
 interface Adding {
   readonly user: string | null
-  readonly jobs: ReadonlyMap<string, NewJob>
-  /** By the id that the client gave: the key of the job, or of the one that it repeats; -1 if that is no job. */
-  readonly keys: Map<string, number>
+  readonly jobs: CheckedJobs
+  /** By the index of each job: its key, or that of the job that it repeats; -1 if that is no job. */
+  readonly keys: number[]
   readonly knownJobs: string[]
   readonly records: ControlRecord[]
   readonly onCommitted: (() => void)[]
@@ -90,6 +93,7 @@ export class JobAdding {
    * Checks the jobs of one request, raises the feature level for them, and makes their queues.
    * @param heldMs   how long ago the client first sent the request
    * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
+   * @returns the jobs for {@link filter}; undefined if there are none, or if the acknowledgements may change them
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
   check(
@@ -97,37 +101,40 @@ export class JobAdding {
     given: readonly JobBatch[],
     { heldMs, hasAcks }: { heldMs: number; hasAcks: boolean },
     nowMs: number,
-  ): void {
+  ): CheckedJobs | undefined {
     const earlier = new Set<string>()
     for (const each of given) {
       if (each.jobs === null) continue
       checkForm(each, each.jobs)
-      const [{ group }, topic] = [each.jobs, publishedTopicOf(each.batch, each.topic)]
+      const { group } = each.jobs
+      const topic = publishedTopicOf(each.batch, each.topic)
       this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
-      for (const id of each.jobs.ids) {
-        if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
-        earlier.add(id)
-      }
+      for (const id of each.jobs.ids)
+        if (earlier.size === earlier.add(id).size) refuse(`the id ${id} is that of two jobs of the transaction`)
     }
-    if (earlier.size === 0) return
+    if (earlier.size === 0) return undefined
     if (earlier.size > TRANSACTION_JOBS_MAX)
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
       )
-    const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
-    const jobs = findDuplicates(given, { ...this.#known(principal, heldMs, nowMs), isEnding })
-    const stored = [...jobs.values()].filter((job) => job.earlier === undefined)
-    for (const { after } of stored) for (const id of after) this.#checkNewChild(jobs.get(id))
-    this.#checkRoom(principal.user ?? null, stored.length, extraBytesOf(given))
+    const jobs = findDuplicates(given, this.#known(principal, heldMs, hasAcks, nowMs))
+    let stored = 0
+    for (const job of jobs.values()) {
+      if (job.earlier !== undefined) continue
+      stored++
+      for (const id of job.after) this.#checkNewChild(jobs.get(id))
+    }
+    this.#checkRoom(principal.user ?? null, stored, extraBytesOf(given))
     for (const { jobs: each } of given)
       if (each !== null && isOfQueue(each.group))
         this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
     if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
       this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
+    return hasAcks ? undefined : jobs
   }
 
   /**
@@ -151,21 +158,31 @@ export class JobAdding {
     return { record, handleCommitted: this.#context.jobs.expect(record) }
   }
 
-  #known(principal: Principal, heldMs: number, nowMs: number): KnownJobs {
+  #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
+    const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
     const mayRun = ({ stage, offset, kind }: Job) =>
       stage === 'queued' &&
       (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
     const holderOf = (group: string, name: string, topic: string) =>
       this.#holderOf(principal, group, name, topic, nowMs)
-    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf }
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf, isEnding }
   }
 
-  /** Like {@link IdFilter.filter}, for batches that have also passed {@link check}. */
-  filter(principal: Principal, given: readonly JobBatch[], heldMs: number, nowMs: number): FilteredJobs {
+  /**
+   * Like {@link IdFilter.filter}, for batches that have also passed {@link check}.
+   * @param checked  what that has returned
+   */
+  filter(
+    principal: Principal,
+    given: readonly JobBatch[],
+    checked: CheckedJobs | undefined,
+    heldMs: number,
+    nowMs: number,
+  ): FilteredJobs {
     const user = principal.user ?? null
     if (given.every(({ jobs }) => jobs === null))
       return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
-    const jobs = findDuplicates(given, this.#known(principal, heldMs, nowMs))
+    const jobs = checked ?? findDuplicates(given, this.#known(principal, heldMs, false, nowMs))
     const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
       left.flatMap((each) => each ?? []),
@@ -176,7 +193,7 @@ export class JobAdding {
     const adding: Adding = {
       user,
       jobs,
-      keys: new Map(),
+      keys: [],
       knownJobs: [],
       records: [],
       onCommitted: [],
@@ -189,7 +206,10 @@ export class JobAdding {
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
     return {
-      ...{ batches: filtered.batches, baseOffsets, duplicates, knownJobs: adding.knownJobs },
+      batches: filtered.batches,
+      baseOffsets,
+      duplicates,
+      knownJobs: adding.knownJobs,
       records: [...filtered.records, ...adding.records],
       handleCommitted: () => {
         filtered.handleCommitted()
@@ -222,17 +242,17 @@ export class JobAdding {
     nowMs: number,
   ): number[] {
     const changes = this.#context.jobs
-    const keyOf = (id: string) => adding.keys.get(id) ?? changes.withId(id)?.key ?? -1
+    const keyOf = (id: string) => adding.keys[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.key ?? -1
     const earlierOffsets = new Map<number, number>()
     for (let i = 0; i < own.length; i += 3)
       for (let n = 0; n < own[i + 1]!; n++) earlierOffsets.set(own[i]! + n, own[i + 2]! + n)
     const stored: number[] = []
     const repeated: (readonly [index: number, offset: number])[] = []
     let passed = 0
-    for (const [i, id] of ids.entries()) {
-      const { isLeftOut, earlier: other } = adding.jobs.get(id)!
+    for (let i = 0; i < ids.length; i++) {
+      const { isLeftOut, earlier: other } = adding.jobs.get(ids[i]!)!
       const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? keyOf(other.id) : other
-      adding.keys.set(id, earlier ?? baseOffset + stored.length)
+      adding.keys.push(earlier ?? baseOffset + stored.length)
       if (earlier === undefined) stored.push(i)
       else repeated.push([i, earlier])
     }
@@ -245,7 +265,9 @@ export class JobAdding {
       const record: JobsAddedRecord = {
         kind: 'jobsAdded',
         jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
-        ...{ offset: baseOffset, atMs: nowMs, wait },
+        offset: baseOffset,
+        atMs: nowMs,
+        wait,
         stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
         ids: stored.map((i) => ids[i]!),
         names: names && stored.map((i) => names[i] ?? null),

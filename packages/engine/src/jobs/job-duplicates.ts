@@ -3,6 +3,8 @@ import type { IdentifiedBatch, IdFilter } from '../dedupe/id-filter.js'
 import { type JobChanges, nameIn } from '../job-changes.js'
 import type { Job } from '../state/jobs/job.js'
 
+const NO_CHILDREN: readonly string[] = []
+
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {
   readonly jobs: BatchJobs | null
@@ -35,7 +37,7 @@ export interface KnownJobs {
   /** The open job that holds a name against a new job of this topic. */
   holderOf(group: string, name: string, topic: string): Job | undefined
   /** Whether the transaction itself may end this job, which frees its name. */
-  isEnding?(job: Job): boolean
+  isEnding(job: Job): boolean
   /** Whether a worker may have begun this open job. */
   mayRun(job: Job): boolean
 }
@@ -48,6 +50,7 @@ export interface KnownJobs {
  */
 export function findDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<string, NewJob> {
   const all = withOwnDuplicates(given, known)
+  if (!given.some(({ jobs }) => jobs?.after?.length)) return all
   /** For the children of duplicates: the job that has their place in the earlier flow. */
   const counterparts = new Map<string, NewJob | number>()
   const needed = new Set<string>()
@@ -86,20 +89,21 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       continue
     }
     const { group, names, after, isUniqueWhileWaiting, sharesName } = jobs
-    for (const [i, id] of jobs.ids.entries()) {
+    for (let i = 0; i < jobs.ids.length; i++) {
+      const id = jobs.ids[i]!
       const job: NewJob = {
         id,
         index: all.size,
         group,
         topic,
-        after: after ?? [],
+        after: after ?? NO_CHILDREN,
         earlier: known.jobs.withId(id)?.key,
         isLeftOut: false,
       }
       const name = names?.[i] ?? undefined
       if (job.earlier === undefined && name !== undefined) {
         const named = known.holderOf(group, name, topic)
-        const isOpen = named !== undefined && !known.isEnding?.(named)
+        const isOpen = named !== undefined && !known.isEnding(named)
         const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
         if (!sharesName) job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)

@@ -1,5 +1,5 @@
 import { JOB_STATES, type JobSelection, type JobState } from '@gomq/protocol/internal'
-import type { Job, JobKind } from '../state/jobs/job.js'
+import type { JobKind } from '../state/jobs/job.js'
 import type { JobRows } from '../state/jobs/job-rows.js'
 import { SortedJobs } from './sorted-jobs.js'
 
@@ -22,14 +22,15 @@ export class JobLists {
   }
 
   /** Files a committed job. @param state  undefined: it is about to be forgotten */
-  set({ key, kind }: Job, state: JobState | undefined): void {
+  set(key: number, kind: JobKind, state: JobState | undefined): void {
     const row = this.#rows.rowOfKey(key)
     if (row >= this.#places.length) {
       const places = new Uint8Array(2 * row)
       places.set(this.#places)
       this.#places = places
     }
-    const [known, place] = [this.#places[row]!, state === undefined ? UNLISTED : JOB_STATES.indexOf(state) + 1]
+    const known = this.#places[row]!
+    const place = state === undefined ? UNLISTED : JOB_STATES.indexOf(state) + 1
     if (known === place) return
     this.#places[row] = place
     let lists = this.#byGroup.get(kind.group)

@@ -1,3 +1,5 @@
+const NO_JOBS: readonly number[] = []
+
 /**
  * Which jobs wait for which, in the leader's memory. A parent holds its children, so that their results stay. A blocked
  * parent watches only one open child at a time, so the work grows with the number of children and no faster.
@@ -35,7 +37,8 @@ export class JobParents {
   }
 
   /** Ends the parent's hold, if it has one. @returns the children that no parent holds now */
-  release(parent: number): number[] {
+  release(parent: number): readonly number[] {
+    if (this.#children.size === 0) return NO_JOBS
     const children = this.#children.get(parent) ?? []
     this.#children.delete(parent)
     this.#places.delete(parent)
@@ -64,6 +67,7 @@ export class JobParents {
 
   /** Called when a job has ended. @returns the parents that have watched it */
   takeWatchers(child: number): Iterable<number> {
+    if (this.#watchers.size === 0) return NO_JOBS
     const parents = this.#watchers.get(child) ?? []
     this.#watchers.delete(child)
     return parents

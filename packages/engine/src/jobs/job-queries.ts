@@ -292,7 +292,8 @@ export class JobQueries {
       else break
     for (const [key, member] of holders) {
       const job = state.jobs.get(key)
-      if (job?.kind.group === group && jobs.get(key) !== undefined) lists.set(job, reports.phaseOf(job, member).state)
+      if (job?.kind.group === group && jobs.get(key) !== undefined)
+        lists.set(key, job.kind, reports.phaseOf(job, member).state)
     }
   }
 }

@@ -7,6 +7,7 @@ import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DueOffsets } from '../state/delays/due-offsets.js'
 import { type CancelReason, cancelReasonOf, type Job, needsChildren } from '../state/jobs/job.js'
+import type { JobsAddedRecord } from '../state/jobs/job-records.js'
 import type { Timed } from '../timed.js'
 import type { JobCancelling } from './job-cancelling.js'
 import { fateOf, nextFateMs } from './job-fate.js'
@@ -111,9 +112,9 @@ export class JobUpkeep implements Timed {
   handleTick(nowMs: number): void {
     const { jobs } = this.#context.state
     for (let left = this.#perTurn; left > 0 && (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs; left--) {
-      const [row] = this.#looks.earliest()
-      this.#looks.delete(row!)
-      this.#toReview.add(jobs.rows.keyAt(row!))
+      const row = this.#looks.first!
+      this.#looks.delete(row)
+      this.#toReview.add(jobs.rows.keyAt(row))
     }
     this.work(nowMs)
   }
@@ -151,7 +152,7 @@ export class JobUpkeep implements Timed {
     if (record.kind === 'jobsForgotten') this.#kept.handleForgotten(record.keys)
     const hasNewKeep = (record.kind === 'group' || record.kind === 'forgetGroup') && this.#hasNewKeep(record.name)
     const { jobs } = this.#context.state
-    if (jobs.count === 0) return
+    if (jobs.count === 0 || (record.kind === 'jobsAdded' && this.#filesAtOnce(record))) return
     this.#toReview.handleRecord(record)
     if (record.kind === 'jobsChanged') for (const { key } of record.changes) this.#parts.handleChanged(key)
     // These records may remove dead letters without naming them.
@@ -166,8 +167,10 @@ export class JobUpkeep implements Timed {
     const row = state.jobs.rows.rowOfKey(key)
     this.#kept.delete(job, row)
     this.#looks.delete(row)
-    this.#parts.lists.set(job, undefined)
-    for (const keys of [this.#handed, this.#checkedSeeks, this.#overdue]) keys.delete(key)
+    this.#parts.lists.set(key, job.kind, undefined)
+    this.#handed.delete(key)
+    this.#checkedSeeks.delete(key)
+    this.#overdue.delete(key)
     jobs.forget(key)
     this.#kept.handleLeaving(job)
     this.release(key)
@@ -176,6 +179,17 @@ export class JobUpkeep implements Timed {
   /** Ends the hold on its children of a parent that no longer needs them. */
   release(parent: number): void {
     for (const child of this.#parts.parents.release(parent)) this.#toReview.add(child)
+  }
+
+  /** Files new jobs that only wait for a worker. They are alike, so a look at the first tells that of all. */
+  #filesAtOnce({ stage, offset, ids }: JobsAddedRecord): boolean {
+    const { state, delivery } = this.#context
+    const first = state.jobs.get(offset)
+    if (stage !== 'queued' || first === undefined) return false
+    const isOpen = fateOf(state, first, this.#ledSinceMs, delivery.nowMs) === 'open'
+    if (!isOpen || Number.isFinite(nextFateMs(state, first, this.#ledSinceMs, delivery.nowMs))) return false
+    for (let i = 0; i < ids.length; i++) this.#parts.lists.set(offset + i, first.kind, 'queued')
+    return true
   }
 
   /** Notes the setting `keep` of a group. @returns whether it has changed */
@@ -193,7 +207,7 @@ export class JobUpkeep implements Timed {
     const isPending = jobs.isPending(key)
     if (job === undefined || (isPending && jobs.get(key) === undefined)) return
     const phase = this.#parts.reports.phaseOf(job, null)
-    this.#parts.lists.set(job, phase.state)
+    this.#parts.lists.set(key, job.kind, phase.state)
     // A job with a pending change is looked at again when that has committed.
     if (isPending) return
     const row = state.jobs.rows.rowOfKey(key)

@@ -59,7 +59,7 @@ export class JobWaiters implements Timed {
 
   /** Called when the job may have changed. {@link answerDue} must follow. */
   handleChanged(key: number): void {
-    for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
+    if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
   }
 
   /** Ends the waits of the callers that may no longer see their job. */

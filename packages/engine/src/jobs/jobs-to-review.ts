@@ -1,5 +1,7 @@
+import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import { offsetsOf, pairsOf } from '../flat-ranges.js'
 import type { ControlRecord } from '../state/control-record.js'
+import type { GroupProgress } from '../state/groups/group-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 
 /** Up to this length, looking up each offset of a range is faster than sorting the pages of the index. */
@@ -58,7 +60,7 @@ export class JobsToReview {
         this.#addOffsets(record.cancelled ?? [])
         if (this.#jobs.ofGroup(record.name) !== undefined)
           for (let i = 0; i < record.retries.length; i += 3) this.add(this.#jobs.keyAt(record.retries[i]!))
-        return this.#handleProgress(record.name, record.positions, record.done)
+        return this.#handleProgress(record.name, record)
       case 'missed':
         return record.untold === null ? undefined : this.#addSpan(record.name, ...record.untold)
       case 'group':
@@ -92,32 +94,40 @@ export class JobsToReview {
 
   #takeFrom(span: Span, keys: number[], countMax: number): void {
     if (this.#whole.get(span.group) === span) this.#whole.delete(span.group)
-    for (const [offset, key] of this.#openIn(span)) {
-      span.from = offset
-      if (keys.length === countMax) return
-      keys.push(key)
-    }
+    const open = this.#jobs.ofGroup(span.group)?.open
+    if (open !== undefined && span.to - span.from > SHORT_RANGE)
+      for (const [offset, key] of open.ascendingFrom(span.from)) {
+        if (offset >= span.to) break
+        span.from = offset
+        if (keys.length === countMax) return
+        keys.push(key)
+      }
+    else
+      for (; span.from < span.to && open?.size; span.from++) {
+        const key = open.get(span.from)
+        if (key === undefined) continue
+        if (keys.length === countMax) return
+        keys.push(key)
+      }
     this.#spans.delete(span)
   }
 
-  *#openIn({ group, from, to }: Span): Generator<readonly [offset: number, key: number]> {
-    const open = this.#jobs.ofGroup(group)?.open
-    if (open === undefined || open.size === 0) return
-    if (to - from <= SHORT_RANGE) {
-      for (let offset = from; offset < to; offset++) if (open.has(offset)) yield [offset, open.get(offset)!]
-      return
-    }
-    for (const entry of open.ascendingFrom(from)) {
-      if (entry[0] >= to) return
-      yield entry
-    }
-  }
-
-  #handleProgress(group: string, positions: readonly number[], done: readonly number[]): void {
-    if (this.#jobs.ofGroup(group) === undefined) return void this.#positions.delete(group)
+  /** Adds the jobs that the group has finished, or has passed without handing them out. */
+  #handleProgress(group: string, { positions, opened, done }: GroupProgress): void {
+    const jobs = this.#jobs.ofGroup(group)
+    if (jobs === undefined) return void this.#positions.delete(group)
     const before = this.#positions.get(group)
     this.#positions.set(group, positions)
-    for (const [level, to] of positions.entries()) this.#addSpan(group, before?.[level] ?? 0, to)
+    for (let level = 0; level < positions.length; level++) {
+      // The position of a queue's empty level passes the jobs of all other levels.
+      if (jobs.queuedCounts !== undefined && !jobs.queuedCounts[GROUP_PRIORITY_MAX - level]) continue
+      let from = before?.[level] ?? 0
+      for (let i = 0; i < opened.length; i += 2) {
+        this.#addSpan(group, from, Math.min(opened[i]!, positions[level]!))
+        from = Math.max(from, opened[i + 1]!)
+      }
+      this.#addSpan(group, from, positions[level]!)
+    }
     for (const [from, to] of pairsOf(done)) this.#addSpan(group, from, to)
   }
 

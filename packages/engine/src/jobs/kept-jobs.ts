@@ -3,9 +3,10 @@ import { Deadlines } from '../deadlines.js'
 import { JOB_LOOK_MS } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import type { CommittedState } from '../state/committed-state.js'
-import { DueOffsets } from '../state/delays/due-offsets.js'
 import type { Job } from '../state/jobs/job.js'
 import { extraBytesOfJob } from '../state/jobs/job-holdings.js'
+
+import { DueRows } from './due-rows.js'
 
 /** Number of one user's jobs that make room before the largest user is searched for again. */
 const PUSHED_OUT_AT_ONCE = 100
@@ -14,9 +15,9 @@ const PUSHED_OUT_AT_ONCE = 100
 interface KeptOfUser {
   readonly user: string | null
   /** By row: when each job may be forgotten. */
-  readonly until: DueOffsets
+  readonly until: DueRows
   /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
-  readonly dead: DueOffsets
+  readonly dead: DueRows
 }
 
 /**
@@ -32,7 +33,7 @@ export class KeptJobs {
   /** By key: the jobs whose forgetting has not committed. */
   readonly #leaving = new Map<number, { readonly user: string | null; readonly extraBytes: number }>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
-  readonly #counted = new Map<string, DueOffsets>()
+  readonly #counted = new Map<string, DueRows>()
 
   /** @param room  of all jobs, also the ended ones */
   constructor(state: CommittedState, room: Room) {
@@ -59,14 +60,14 @@ export class KeptJobs {
     this.#keep(row, atMs, this.#keepMsOf(job))
     const countMax = group?.settings.keep?.done?.count
     if (countMax === undefined || stage === 'dead') return
-    const counted = this.#counted.get(kind.group) ?? new DueOffsets()
+    const counted = this.#counted.get(kind.group) ?? new DueRows()
     this.#counted.set(kind.group, counted)
     counted.set(row, atMs)
     // After a change of the count each job is added again. Two may go for each, so that a lower count is reached.
     for (let left = 2; left > 0 && counted.count > countMax; left--) {
-      const [oldest] = counted.earliest()
-      this.#keep(oldest!, counted.firstMs!, 0)
-      counted.delete(oldest!)
+      const oldest = counted.first!
+      this.#keep(oldest, counted.firstMs!, 0)
+      counted.delete(oldest)
     }
   }
 
@@ -122,9 +123,9 @@ export class KeptJobs {
   }
 
   #takeFirst(own: KeptOfUser): number {
-    const [row] = (own.until.count > 0 ? own.until : own.dead).earliest()
-    this.#remove(own, row!)
-    return row!
+    const row = (own.until.count > 0 ? own.until : own.dead).first!
+    this.#remove(own, row)
+    return row
   }
 
   #remove(own: KeptOfUser, row: number): void {
@@ -137,7 +138,7 @@ export class KeptJobs {
 
   #ofUser(user: string | null): KeptOfUser {
     let own = this.#byUser.get(user)
-    if (own === undefined) this.#byUser.set(user, (own = { user, until: new DueOffsets(), dead: new DueOffsets() }))
+    if (own === undefined) this.#byUser.set(user, (own = { user, until: new DueRows(), dead: new DueRows() }))
     return own
   }
 

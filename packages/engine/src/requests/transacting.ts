@@ -19,7 +19,7 @@ import { countOf } from '../flat-ranges.js'
 import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
 import { bytesOfResult } from '../job-changes.js'
-import type { JobAdding } from '../jobs/job-adding.js'
+import type { CheckedJobs, JobAdding } from '../jobs/job-adding.js'
 import type { JobBatch } from '../jobs/job-duplicates.js'
 import { answerErrors } from '../late-errors.js'
 import type { Acknowledging } from './acknowledging.js'
@@ -86,10 +86,11 @@ export class Transacting {
     nowMs: number,
     reply: Reply<Stored>,
   ): void {
-    const given = this.#check(principal, undefined, { acks: [], batches: [batch], ids: [ids], jobs: [jobs] }, nowMs)
+    const request = { acks: [], batches: [batch], ids: [ids], jobs: [jobs] }
+    const { given, checked } = this.#check(principal, undefined, request, nowMs)
     const { records } = this.#consumerGroups
-    records.flush(nowMs)
-    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(principal, given, 0, nowMs)
+    records.makeRoomFor([batch], nowMs)
+    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(principal, given, checked, 0, nowMs)
     const stored = { baseOffsets, knownJobs }
     if (batches.length === 0) return this.#context.queue.whenCommitted(() => reply(stored))
     const answer = () => {
@@ -105,7 +106,7 @@ export class Transacting {
     connection: Connection | undefined,
     { acks, batches, ids, jobs, results, call }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
-  ): JobBatch[] {
+  ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
       if (list != null && list.length !== batches.length)
         throw new GomqError(
@@ -114,18 +115,18 @@ export class Transacting {
         )
     const given = this.#publishing
       .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
-      .map((each, i) => ({ ...each, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
+      .map(({ batch, topic }, i) => ({ batch, topic, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
     if (results != null && batches.length + results.length > 1)
       checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])
     this.#filter.check(given, principal.user ?? null, nowMs)
-    this.#adding.check(principal, given, { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0 }, nowMs)
-    return given
+    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0 }
+    return { given, checked: this.#adding.check(principal, given, request, nowMs) }
   }
 
   #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
     const { ids, call, isRepeated, results } = packet
     const principal = new Principal(this.#context.authorizer, connection.identity)
-    const given = this.#check(principal, connection, packet, nowMs)
+    const { given, checked } = this.#check(principal, connection, packet, nowMs)
     const own = new Map<Subscription, readonly number[]>()
     const ofGroups: TransactionAck[] = []
     for (const ack of packet.acks) {
@@ -138,7 +139,8 @@ export class Transacting {
     for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
     for (const { batch } of given) this.#naming.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
-    records.flush(nowMs)
+    if (done.length > 0) records.flush(nowMs)
+    else records.makeRoomFor(packet.batches, nowMs)
     // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
     const holds = done
       .filter(({ work }) => work.messages.isOrdered)
@@ -149,7 +151,7 @@ export class Transacting {
       work.handOut(nowMs)
     }
     const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
-    const filtered = this.#adding.filter(principal, given, call?.heldMs ?? 0, nowMs)
+    const filtered = this.#adding.filter(principal, given, checked, call?.heldMs ?? 0, nowMs)
     const { baseOffsets, duplicates, knownJobs } = filtered
     const stored = {
       baseOffsets,

@@ -1,4 +1,5 @@
 const PAGE_OFFSETS = 1024
+const PAGE_MASK = PAGE_OFFSETS - 1
 
 /** Number of offsets in a volume, which has as many pages as a page has offsets. */
 const VOLUME_OFFSETS: number = PAGE_OFFSETS * PAGE_OFFSETS
@@ -39,6 +40,7 @@ export class OffsetNumbers {
   }
 
   get(offset: number): number | undefined {
+    if (this.#size === 0) return undefined
     const page = this.#pageOf(offset)
     return page && valueIn(page, offset)
   }
@@ -76,13 +78,13 @@ export class OffsetNumbers {
       if (page.count === MANY_FROM && page.values instanceof Map) page.values = arrayOf(page.values)
     }
     if (page.values instanceof Map) page.values.set(offset, value)
-    else page.values[offset % PAGE_OFFSETS] = value
+    else page.values[offset & PAGE_MASK] = value
     return isNew
   }
 
   /** @returns whether there was a value */
   delete(offset: number): boolean {
-    return this.#delete(offset)
+    return this.#size > 0 && this.#delete(offset)
   }
 
   clear(): void {
@@ -163,7 +165,7 @@ export class OffsetNumbers {
     if (page.count < FEW_BELOW && !(page.values instanceof Map))
       page.values = new Map(entriesIn(page.values, pageNumber))
     if (page.values instanceof Map) page.values.delete(offset)
-    else page.values[offset % PAGE_OFFSETS] = Number.NaN
+    else page.values[offset & PAGE_MASK] = Number.NaN
     if (page.count === 0) volume.pages.delete(pageNumber)
     if (volume.count === 0) this.#volumes.delete(volumeNumber)
     return true
@@ -198,13 +200,13 @@ function pageStartOf(offset: number): number {
 
 function valueIn({ values }: Page, offset: number): number | undefined {
   if (values instanceof Map) return values.get(offset)
-  const value = values[offset % PAGE_OFFSETS]!
+  const value = values[offset & PAGE_MASK]!
   return Number.isNaN(value) ? undefined : value
 }
 
 function arrayOf(values: ReadonlyMap<number, number>): Float64Array {
   const array = new Float64Array(PAGE_OFFSETS).fill(Number.NaN)
-  for (const [offset, value] of values) array[offset % PAGE_OFFSETS] = value
+  for (const [offset, value] of values) array[offset & PAGE_MASK] = value
   return array
 }
 

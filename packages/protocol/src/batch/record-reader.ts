@@ -17,6 +17,12 @@ export function decodeRecord(bytes: Uint8Array, start: number, end: number): Dec
   return decodePlainRecord(bytes, start, end) ?? decodeAnyRecord(bytes, start, end)
 }
 
+/** Whether the record at `start` plainly has no key. If not, only decoding it tells. */
+export function lacksKey(bytes: Uint8Array, start: number): boolean {
+  const timestampTag = bytes[start + 1]!
+  return timestampTag < 0x80 ? bytes[start + 2] === 0xc0 : timestampTag === 0xce && bytes[start + 6] === 0xc0
+}
+
 /** Decodes only the headers of a record. Null if it has none or cannot be decoded. */
 export function recordHeaders(bytes: Uint8Array, start: number, end: number): Headers | null {
   if (plainValueStart(bytes, start, end) !== undefined) return null

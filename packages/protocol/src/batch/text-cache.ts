@@ -10,7 +10,7 @@ const REMEMBERED_BYTES_MAX = 40
  * takes ten times as long as finding it here. The size is bounded: each slot holds the last text that was put there.
  */
 export class TextCache {
-  readonly #bytes: (Uint8Array | undefined)[] = new Array<Uint8Array | undefined>(SLOTS).fill(undefined)
+  /** Only ASCII, whose characters are its bytes. */
   readonly #texts: string[] = new Array<string>(SLOTS).fill('')
 
   /**
@@ -22,17 +22,15 @@ export class TextCache {
     if (length === 0) return ''
     if (length > REMEMBERED_BYTES_MAX) return decodeUtf8(bytes.subarray(start, end))
     const slot = (length + bytes[start]! * 7 + bytes[end - 1]! * 31 + bytes[start + (length >>> 1)]! * 3) & (SLOTS - 1)
-    const known = this.#bytes[slot]
-    if (known !== undefined && known.byteLength === length && isAt(known, bytes, start)) return this.#texts[slot]!
-    const own = new Uint8Array(bytes.subarray(start, end))
-    const text = decodeUtf8(own)
-    this.#bytes[slot] = own
-    this.#texts[slot] = text
+    const known = this.#texts[slot]!
+    if (known.length === length && isAt(known, bytes, start)) return known
+    const text = decodeUtf8(bytes.subarray(start, end))
+    if (text.length === length) this.#texts[slot] = text
     return text
   }
 }
 
-function isAt(known: Uint8Array, bytes: Uint8Array, start: number): boolean {
-  for (let i = 0; i < known.byteLength; i++) if (known[i] !== bytes[start + i]) return false
+function isAt(known: string, bytes: Uint8Array, start: number): boolean {
+  for (let i = 0; i < known.length; i++) if (known.charCodeAt(i) !== bytes[start + i]) return false
   return true
 }

@@ -120,7 +120,16 @@ export function list<T>(field: Field<T>, lengthMax: number): Field<T[]> {
     encode: (values) => values.map((value) => field.encode(value)),
     decode: (values, where) => {
       if (!Array.isArray(values) || values.length > lengthMax) refuseField(where, description, values)
-      return (values as unknown[]).map((value, i) => field.decode(value, `${where}[${i}]`))
+      let i = 0
+      try {
+        const decoded: T[] = []
+        for (; i < values.length; i++) decoded.push(field.decode(values[i], where))
+        return decoded
+      } catch (error) {
+        // Naming the place of each element would cost more than checking it, so only a wrong one is named.
+        field.decode(values[i], `${where}[${i}]`)
+        throw error
+      }
     },
   }
 }

@@ -158,6 +158,11 @@ export interface JoinedPacket {
    * told again after each JOIN. Missing or null: none.
    */
   readonly revoked?: number[] | null | undefined
+  /**
+   * For a group with tenants: whether no tenant has a limit, so that the member may ask for messages before it has room
+   * for them. Missing or null: it should not.
+   */
+  readonly mayFetchAhead?: boolean | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -216,6 +221,11 @@ export interface SettlePacket {
   readonly results?: JobResult[] | null | undefined
   /** For `returned` with a delay: who else gets no message for that time. Missing or null: nobody. */
   readonly pauses?: 'tenant' | 'group' | null | undefined
+  /**
+   * For `done`: whether the program does not wait for the answer. The broker may then take some milliseconds longer, to
+   * store the outcome together with something else. Missing or null: it waits.
+   */
+  readonly canWait?: boolean | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -382,6 +392,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     expectsBegin: addedLater(bool),
     cancelled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     revoked: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
+    mayFetchAhead: addedLater(bool),
   },
 }
 
@@ -418,6 +429,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     details: addedLater(details),
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
     pauses: addedLater(oneOf('tenant', 'group')),
+    canWait: addedLater(bool),
   },
 }
 

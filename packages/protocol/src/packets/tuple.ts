@@ -2,20 +2,22 @@ import { type Field, refuseField } from './field.js'
 
 /** An object as an array of its fields, in this order. Later versions may add fields at the end. */
 export function tuple<T extends object>(fields: { readonly [Name in keyof T]-?: Field<T[Name]> }): Field<T> {
-  const entries = Object.entries(fields) as [keyof T & string, Field<unknown>][]
-  const description = `[${entries.map(([name]) => name).join(', ')}]`
+  const names = Object.keys(fields)
+  const places = names.map((name) => `.${name}`)
+  const all = Object.values(fields) as Field<unknown>[]
+  const description = `[${names.join(', ')}]`
   return {
     description,
     encode: (value) => {
-      const values = entries.map(([name, field]) => field.encode(value[name]))
-      while (values.at(-1) === null && entries[values.length - 1]![1].isAddedLater) values.pop()
+      const values = all.map((field, i) => field.encode(value[names[i] as keyof T]))
+      while (values.at(-1) === null && all[values.length - 1]!.isAddedLater) values.pop()
       return values
     },
     decode: (values, where) => {
       if (!Array.isArray(values)) refuseField(where, description, values)
       const value: Record<string, unknown> = {}
-      for (const [i, [name, field]] of entries.entries())
-        if (i < values.length || !field.isAddedLater) value[name] = field.decode(values[i], `${where}.${name}`)
+      for (let i = 0; i < all.length; i++)
+        if (i < values.length || !all[i]!.isAddedLater) value[names[i]!] = all[i]!.decode(values[i], where + places[i])
       return value as T
     },
   }

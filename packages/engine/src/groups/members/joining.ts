@@ -159,6 +159,7 @@ export class Joining {
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
+      mayFetchAhead: work.notices.mayFetchAhead,
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
     this.#consumerGroups.losses.tell(name)

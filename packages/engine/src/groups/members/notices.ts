@@ -5,11 +5,29 @@ import type { Member } from './member.js'
 /** Sends members the JOINED packets that answer no request. Each has the current settings of the group. */
 export class Notices {
   readonly #context: EngineContext
+  readonly #group: string
   readonly #settings: () => GroupSettings
+  #hadOwnLimits: boolean
 
-  constructor(context: EngineContext, settings: () => GroupSettings) {
+  constructor(context: EngineContext, group: string, settings: () => GroupSettings) {
     this.#context = context
+    this.#group = group
     this.#settings = settings
+    this.#hadOwnLimits = this.#hasOwnLimits
+  }
+
+  /** See {@link JoinedPacket.mayFetchAhead}. */
+  get mayFetchAhead(): true | undefined {
+    const { tenants } = this.#settings()
+    if (tenants === undefined || tenants.inWorkMax || tenants.rate) return undefined
+    return !this.#hasOwnLimits || undefined
+  }
+
+  /** Called when the own limits of a tenant have changed. Tells the members of the first ones, and of the last. */
+  handleLimitsChanged(members: Iterable<Member>): void {
+    if (this.#hadOwnLimits === this.#hasOwnLimits) return
+    this.#hadOwnLimits = this.#hasOwnLimits
+    for (const member of members) this.send(member)
   }
 
   /** Does nothing for MQTT subscribers and HTTP requests, which cannot be told. */
@@ -17,7 +35,7 @@ export class Notices {
     if (member.isSubscriber || member.isRequest) return
     this.#context.send(member.connection.id, {
       ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: member.id, settings: this.#settings() },
-      ...{ isKept: member.key !== undefined, lost: null, ...news },
+      ...{ isKept: member.key !== undefined, lost: null, mayFetchAhead: this.mayFetchAhead, ...news },
     })
   }
 
@@ -25,6 +43,10 @@ export class Notices {
   sendRanges(member: Member, list: RangeList, ranges: readonly number[]): void {
     for (let at = 0; at < ranges.length; at += 2 * ACK_RANGES_MAX)
       this.send(member, { [list]: ranges.slice(at, at + 2 * ACK_RANGES_MAX) })
+  }
+
+  get #hasOwnLimits(): boolean {
+    return this.#context.state.tenantLimits.ownOf(this.#group).size > 0
   }
 }
 

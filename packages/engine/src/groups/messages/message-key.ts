@@ -7,7 +7,7 @@ import {
   recordsStartOf,
   tableStartOf,
 } from '@gomq/protocol'
-import { tenantOf } from '@gomq/protocol/internal'
+import { lacksKey, tenantOf } from '@gomq/protocol/internal'
 
 /** Largest number of arguments in one call, because each takes space on the stack. */
 const ARGUMENTS_MAX = 4096
@@ -20,16 +20,13 @@ export type MessageKey = string | Uint8Array | null
  * @param batch  not compressed
  */
 export function keyAt(batch: Uint8Array, index: number): MessageKey {
-  return recordAt(batch, index)?.key ?? null
+  return lacksKey(batch, startOf(batch, index)) ? null : (recordAt(batch, index)?.key ?? null)
 }
 
 /** A record of a batch that is not compressed; undefined if it cannot be decoded. */
 export function recordAt(batch: Uint8Array, index: number): DecodedRecord | undefined {
-  const table = tableStartOf(batch)
-  const records = recordsStartOf(batch)
-  const start = index === 0 ? 0 : readU32(batch, table + 4 * (index - 1))
   try {
-    return decodeRecord(batch, records + start, records + readU32(batch, table + 4 * index))
+    return decodeRecord(batch, startOf(batch, index), startOf(batch, index + 1))
   } catch (error) {
     if (error instanceof GomqError) return undefined
     throw error
@@ -55,6 +52,10 @@ export function tenantOfOrderName({ by }: NonNullable<GroupSettings['tenants']>,
   if (by !== 'key') return name.slice(0, name.indexOf('/'))
   const key = name.slice(1)
   return tenantOf(by, '', name.startsWith('t') ? key : Uint8Array.from(key, (char) => char.charCodeAt(0)))
+}
+
+function startOf(batch: Uint8Array, index: number): number {
+  return recordsStartOf(batch) + (index === 0 ? 0 : readU32(batch, tableStartOf(batch) + 4 * (index - 1)))
 }
 
 function latin1(bytes: Uint8Array): string {

@@ -28,7 +28,7 @@ export class QueuedJobCancelling {
     if (!this.#queued.get(kind.group)?.offsets.push(offset)) this.#queued.set(kind.group, { work, offsets: [offset] })
   }
 
-  /** Appends all noted changes of jobs and groups, together with `records`. Does nothing if there are none. */
+  /** Appends all noted changes of jobs and groups, together with `records`. Does nothing if all can wait. */
   write(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
     const all = [...records]
     const then = [...this.#queued].map(([name, { work, offsets }]) => {
@@ -41,6 +41,6 @@ export class QueuedJobCancelling {
       for (const run of then) run?.()
       onCommitted?.()
     }
-    if (all.length > 0 || this.#context.jobs.hasNotes) this.#groups.records.write([], nowMs, handleCommitted, all)
+    if (all.length > 0 || this.#context.jobs.hasUrgentNotes) this.#groups.records.write([], nowMs, handleCommitted, all)
   }
 }

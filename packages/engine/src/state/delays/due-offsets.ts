@@ -22,6 +22,11 @@ export class DueOffsets {
     return this.count === 0 ? undefined : this.#times[0]
   }
 
+  /** The offset that is due first; undefined: there is none. */
+  get first(): number | undefined {
+    return this.count === 0 ? undefined : this.#offsets[0]
+  }
+
   /** When the offset is due, ms since 1970; undefined: the offset is unknown. */
   dueMsOf(offset: number): number | undefined {
     const place = this.#places.get(offset)

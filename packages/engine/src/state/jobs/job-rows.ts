@@ -9,6 +9,10 @@ const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 
 const [ID_HASH, NEXT_BY_ID, NEXT_BY_KEY, ATTEMPT_AND_STAGE] = [14, 15, 16, 17]
 const NUMBERS_PER_ROW = 9
 const HALF_DIGITS = 12
+const ID_DIGITS = 2 * HALF_DIGITS
+
+/** The value of each digit of an id by its character code; -1 for other characters. */
+const DIGITS = Int8Array.from({ length: 128 }, (_, code) => '0123456789abcdef'.indexOf(String.fromCharCode(code)))
 
 /**
  * The fields that every job has, in rows of 72 bytes outside the heap, with indexes by id and by key. A job keeps its
@@ -23,8 +27,11 @@ export class JobRows {
   /** In chunks like the numbers. A chunk is made for its first name, since most jobs are never cancelled. */
   readonly #cancellers: ((string | undefined)[] | undefined)[] = []
   readonly #free: number[] = []
-  readonly #secret = new Int32Array(4)
-  readonly #digest = new Int32Array(4)
+  /** A random number for each digit at each place of an id. Their XOR is the id's hash (simple tabulation hashing). */
+  readonly #digitHashes = digitHashesOf(new Uint8Array(16))
+  /** What {@link #read} has found. */
+  readonly #halves = new Float64Array(2)
+  #idHash = 0
   readonly #byId = new RowIndex({
     hashOf: (row) => this.#integer(row, ID_HASH),
     nextOf: (row) => this.#integer(row, NEXT_BY_ID),
@@ -42,7 +49,7 @@ export class JobRows {
 
   /** Must be called before the first row is added. @param bytes  16 secret random bytes */
   useSecret(bytes: Uint8Array): void {
-    for (let i = 0; i < 4; i++) this.#secret[i] = readU32(bytes, 4 * i)
+    this.#digitHashes.set(digitHashesOf(bytes))
   }
 
   /** The rows in use. They may change while they are iterated. */
@@ -57,11 +64,12 @@ export class JobRows {
     return row
   }
 
-  /** {@link NO_ROW} if there is none. @param id  a valid id */
+  /** {@link NO_ROW} if there is none. @param id  any text */
   rowOfId(id: string): number {
-    const [high, low] = halvesOf(id)
-    let row = this.#byId.first(this.#hashOfId(id))
-    while (row !== NO_ROW && (this.#number(row, ID_HIGH) !== high || this.#number(row, ID_LOW) !== low))
+    if (!this.#read(id)) return NO_ROW
+    const halves = this.#halves
+    let row = this.#byId.first(this.#idHash)
+    while (row !== NO_ROW && (this.#number(row, ID_HIGH) !== halves[0] || this.#number(row, ID_LOW) !== halves[1]))
       row = this.#integer(row, NEXT_BY_ID)
     return row
   }
@@ -124,15 +132,14 @@ export class JobRows {
     }
     this.#kinds[row] = kind
     this.#runs[row] = undefined
-    const [high, low] = halvesOf(id)
-    this.#setNumber(row, ID_HIGH, high)
-    this.#setNumber(row, ID_LOW, low)
+    this.#read(id)
+    this.#setNumber(row, ID_HIGH, this.#halves[0]!)
+    this.#setNumber(row, ID_LOW, this.#halves[1]!)
     this.#setNumber(row, KEY, key)
-    this.#setInteger(row, ID_HASH, this.#hashOfId(id))
-    for (const index of [this.#byId, this.#byKey]) {
-      index.resize(this.count)
-      index.link(row)
-    }
+    this.#setInteger(row, ID_HASH, this.#idHash)
+    this.#resize()
+    this.#byId.link(row)
+    this.#byKey.link(row)
     return row
   }
 
@@ -140,15 +147,32 @@ export class JobRows {
     this.#kinds[row] = undefined
     this.#runs[row] = undefined
     this.#free.push(row)
-    for (const index of [this.#byId, this.#byKey]) {
-      index.unlink(row)
-      index.resize(this.count)
-    }
+    this.#byId.unlink(row)
+    this.#byKey.unlink(row)
+    this.#resize()
   }
 
-  #hashOfId(id: string): number {
-    sipHash(this.#secret, id, this.#digest)
-    return this.#digest[0]!
+  #resize(): void {
+    this.#byId.resize(this.count)
+    this.#byKey.resize(this.count)
+  }
+
+  /** Finds the halves and the hash of an id. @returns whether the text is an id */
+  #read(id: string): boolean {
+    if (id.length !== ID_DIGITS) return false
+    let hash = 0
+    for (let half = 0, at = 0; half < 2; half++) {
+      let value = 0
+      for (const end = at + HALF_DIGITS; at < end; at++) {
+        const digit = DIGITS[id.charCodeAt(at)] ?? -1
+        if (digit < 0) return false
+        value = 16 * value + digit
+        hash ^= this.#digitHashes[16 * at + digit]!
+      }
+      this.#halves[half] = value
+    }
+    this.#idHash = hash
+    return true
   }
 
   #number(row: number, place: number): number {
@@ -174,12 +198,19 @@ function hexOf(half: number): string {
   return part(half / 2 ** 24) + part(half % 2 ** 24)
 }
 
-function halvesOf(id: string): readonly [number, number] {
-  return [Number.parseInt(id.slice(0, HALF_DIGITS), 16), Number.parseInt(id.slice(HALF_DIGITS), 16)]
+/** @param secret  16 bytes */
+function digitHashesOf(secret: Uint8Array): Int32Array {
+  const key = Int32Array.from([0, 4, 8, 12], (at) => readU32(secret, at))
+  const hashes = new Int32Array(16 * ID_DIGITS)
+  for (let at = 0; at < hashes.length; at += 4) sipHash(key, String(at), hashes.subarray(at))
+  return hashes
 }
 
-/** Keys often have a fixed distance, so their low bits alone would fill only some buckets. */
+/**
+ * Neighbouring keys get neighbouring buckets, because they are looked up together. Runs of them are scattered, because
+ * keys often have a fixed distance, so their low bits alone would fill only some buckets.
+ */
 function hashOfKey(key: number): number {
-  const mixed = Math.imul(key | 0, 0x9e37_79b1)
-  return mixed ^ (mixed >>> 15)
+  const mixed = Math.imul(key >>> 4, 0x9e37_79b1)
+  return ((mixed ^ (mixed >>> 15)) + (key & 15)) | 0
 }

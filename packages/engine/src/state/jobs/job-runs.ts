@@ -45,7 +45,7 @@ export class JobRuns {
   }
 
   apply({ runs, progress }: JobRunsRecord): void {
-    for (const { keys, ...run } of runs) for (const key of keys) this.#setRun(key, run)
+    for (const run of runs) for (const key of run.keys) this.#setRun(key, run)
     for (const [key, value] of progress) this.#setProgress(key, value)
   }
 

@@ -100,6 +100,12 @@ export interface Job extends JobStep {
   readonly wait: JobWait | undefined
 }
 
+/** The job after a step. Written out, because V8 takes many times as long to spread an object and add to it. */
+export function afterStep({ key, kind, name, wait }: Omit<Job, keyof JobStep>, step: JobStep): Job {
+  const { stage, offset, atMs, attempt, detail, finisher, cancelledBy } = step
+  return { key, kind, stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait }
+}
+
 /** A dead parent keeps its children, because it may be redriven. */
 export function needsChildren({ stage }: Job): boolean {
   return stage !== 'done' && stage !== 'cancelled'

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, JOB_ID_PATTERN, jobTraitsOf } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
@@ -123,13 +123,14 @@ export class Jobs implements Feature {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return undefined
     const { stage, offset, atMs, attempt, detail, finisher, cancelledBy } = this.rows.stepAt(row)
-    const [name, wait] = [this.#names.get(key), this.#waits.get(key)]
+    const name = this.#nameOf(key)
+    const wait = this.#waits.size === 0 ? undefined : this.#waits.get(key)
     return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait }
   }
 
   /** @param id  any text */
   keyOfId(id: string): number | undefined {
-    const row = JOB_ID_PATTERN.test(id) ? this.rows.rowOfId(id) : NO_ROW
+    const row = this.rows.rowOfId(id)
     return row === NO_ROW ? undefined : this.rows.keyAt(row)
   }
 
@@ -200,9 +201,9 @@ export class Jobs implements Feature {
 
   #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait, isKeyless }: JobsAddedRecord): void {
     const kind = this.#shared(jobKind)
-    for (const [i, id] of ids.entries()) {
+    for (let i = 0; i < ids.length; i++) {
       const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
-      this.#add(id, first + i, kind, step, names?.[i] ?? null, wait)
+      this.#add(ids[i]!, first + i, kind, step, names?.[i] ?? null, wait)
       if (isKeyless) this.messageKeys.set(first + i, KEYLESS_HASH)
     }
   }
@@ -236,7 +237,7 @@ export class Jobs implements Feature {
     if (row === NO_ROW) return
     const { group: groupName } = this.rows.kindAt(row)
     const group = this.#groups.get(groupName)!
-    const name = this.#names.get(key)
+    const name = this.#nameOf(key)
     if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
     if (name !== undefined && group.outlasted.get(name) === key) group.outlasted.delete(name)
     this.#leave(row, key)
@@ -264,7 +265,7 @@ export class Jobs implements Feature {
       group.open.set(offset, key)
       this.#openCount++
     }
-    const name = this.#names.get(key)
+    const name = this.#nameOf(key)
     if (name !== undefined) this.#enterName(group, name, key, isJobEnd(stage))
   }
 
@@ -289,6 +290,10 @@ export class Jobs implements Feature {
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
     if (group.open.delete(offset)) this.#openCount--
     this.#count(group, row, stage, -1)
+  }
+
+  #nameOf(key: number): string | undefined {
+    return this.#names.size === 0 ? undefined : this.#names.get(key)
   }
 
   #extraBytesOf(key: number): number {
