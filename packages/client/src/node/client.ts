@@ -824,22 +824,25 @@ export class GomqClient {
     return subscription
   }
 
-  async #addJob(
-    group: string,
-    topic: string | TypedTopic<StandardSchema>,
-    value: unknown,
-    given: JobOptions,
-  ): Promise<Job> {
-    const request = jobRequest(group, given)
-    const { name, checking } = checkTyped(topic, value)
-    const add = () => this.#storeJob(name, value, request)
-    return name === topic ? add() : this.#typedOrder.run(name, checking, add)
+  #addJob(group: string, topic: string | TypedTopic<StandardSchema>, value: unknown, given: JobOptions): Promise<Job> {
+    try {
+      const request = jobRequest(group, given)
+      const { name, checking } = checkTyped(topic, value)
+      const add = () => this.#storeJob(name, value, request)
+      return name === topic ? add() : this.#typedOrder.run(name, checking, add)
+    } catch (error) {
+      return Promise.reject(error)
+    }
   }
 
-  async #addToQueue(queue: QueueTarget, value: unknown, given: QueueJobOptions): Promise<Job> {
-    const request = queueJobRequest(queue, given)
-    const checking = queue.schema && checkValue(queue.name, queue.schema, value)
-    return this.#typedOrder.run(queue.group, checking, () => this.#storeJob(request.topic, value, request))
+  #addToQueue(queue: QueueTarget, value: unknown, given: QueueJobOptions): Promise<Job> {
+    try {
+      const request = queueJobRequest(queue, given)
+      const checking = queue.schema && checkValue(queue.name, queue.schema, value)
+      return this.#typedOrder.run(queue.group, checking, () => this.#storeJob(request.topic, value, request))
+    } catch (error) {
+      return Promise.reject(error)
+    }
   }
 
   #storeJob(topic: string, value: unknown, { job, options }: ReturnType<typeof jobRequest>): Promise<Job> {

@@ -8,7 +8,7 @@ import {
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { laneOf } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
 import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, PARKED_BYTES_MAX, PARKED_PUBLISHES_MAX } from '../../session/limits.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
@@ -60,9 +60,11 @@ export class JobAdder {
   }
 
   /** Adds a job. The bytes of its message are copied now. Resolves when it is stored. */
-  async add(request: PublishRequest, asked: JobRequest): Promise<Job> {
+  add(request: PublishRequest, asked: JobRequest): Promise<Job> {
     if (this.#count >= PARKED_PUBLISHES_MAX || this.#bytes >= PARKED_BYTES_MAX)
-      throw new GomqError('BUFFER_FULL', `${this.#count} jobs of ${this.#bytes} bytes wait for the broker; await add`)
+      return Promise.reject(
+        new GomqError('BUFFER_FULL', `${this.#count} jobs of ${this.#bytes} bytes wait for the broker; await add`),
+      )
     const bytes = recordBytesBound(request)
     const isAlone = mayBeRefusedAlone(request, asked)
     if (isAlone) this.sendBefore(request.topic)
@@ -74,8 +76,7 @@ export class JobAdder {
     this.#count++
     this.#bytes += bytes
     if (isAlone) this.#send(gathering)
-    await gathering.stored
-    return job
+    return gathering.stored.then(() => job)
   }
 
   /** Sends the jobs that must be stored before a later message to this topic. */
@@ -92,7 +93,9 @@ export class JobAdder {
   }
 
   #gatheringFor(request: PublishRequest, group: string, bytes: number): Gathering {
-    const [topic, { timeoutMs }] = [laneOf(request.topic), request]
+    const { timeoutMs } = request
+    // The name of a queue's group is the lane of its topics, and is found faster in a map than a new text.
+    const topic = request.delay === undefined && isOfQueue(group) ? group : laneOf(request.topic)
     const nowMs = this.#port.nowMs()
     const isAlike = (other: Gathering | undefined): other is Gathering =>
       other?.group === group && other.timeoutMs === timeoutMs

@@ -56,10 +56,10 @@ export interface JobRequest {
   readonly keepMs: number
   /** Null: the job waits for none. */
   readonly after: string[] | null
-  readonly isUniqueWhileWaiting?: boolean
-  readonly sharesName?: boolean
+  readonly isUniqueWhileWaiting?: true | undefined
+  readonly sharesName?: true | undefined
   /** Only for a queue: the settings with which it is made. */
-  readonly settings?: GroupSettingsPart | null
+  readonly settings?: GroupSettingsPart | null | undefined
 }
 
 const nameText = text(JOB_NAME_BYTES_MAX)
@@ -86,10 +86,17 @@ const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
 /** The names of {@link JobOptions}. */
 export const JOB_OPTION_NAMES: readonly string[] = Object.keys(JOB_RULES).filter((name) => name !== 'retain')
 
+/** The names of the options that only the job of a queue has. Its topic holds them. */
+export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry']
+
+const QUEUE_JOB_RULES = optionRules({}, undefined, TRAIT_NAMES)
+Object.assign(QUEUE_JOB_RULES, JOB_RULES)
+
 /**
  * Checks the options of a job, and gives the job its id.
  *
  * @param commit  of the transaction that adds the job
+ * @param queue   for the job of a queue: the settings with which that is made
  * @returns the job, and the checked options for its message
  * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
  */
@@ -97,8 +104,9 @@ export function jobRequest(
   group: string,
   given: JobOptions,
   commit?: JobCommit,
+  queue?: Pick<JobRequest, 'settings'>,
 ): { readonly job: JobRequest; readonly options: PublishOptions } {
-  const options = checkOptions(given, JOB_RULES)
+  const options = checkOptions(given, queue === undefined ? JOB_RULES : QUEUE_JOB_RULES)
   const name = options.unique ?? null
   if (name !== null && options.dedupeId != null)
     throw new GomqError(
@@ -108,9 +116,11 @@ export function jobRequest(
   if (name === null && options.uniqueWhile != null) refuse('unique', undefined, 'a name, because uniqueWhile is given')
   const id = chosenJobId(given) ?? newJobId()
   const after = options.after == null ? null : idsOf(options.after, commit)
-  const job = { group, id, name, keepMs: options.keepMs ?? JOB_KEEP_MS_DEFAULT, after }
-  if (name !== null && sharesName(given)) return { job: { ...job, sharesName: true }, options }
-  return { job: options.uniqueWhile === 'waiting' ? { ...job, isUniqueWhileWaiting: true } : job, options }
+  const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
+  const shares = (name !== null && sharesName(given)) || undefined
+  const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
+  const job = { group, id, name, keepMs, after, isUniqueWhileWaiting, sharesName: shares, settings: queue?.settings }
+  return { job, options }
 }
 
 function idsOf(after: Iterable<Job | string>, commit: JobCommit | undefined): string[] | null {

@@ -230,6 +230,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     for (let i = 0; i < (knownJobs?.length ?? 0); i += 2) earlier.set(knownJobs![i]!, knownJobs![i + 1]!)
     for (const job of jobs) {
       job.#commit = undefined
+      if (earlier.size === 0) continue
       job.#isDuplicate = earlier.has(job.#id)
       job.#repeatsNoJob = earlier.get(job.#id) === ''
       job.#id = earlier.get(job.#id) || job.#id

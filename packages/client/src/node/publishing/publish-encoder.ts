@@ -1,12 +1,13 @@
 import {
   Attribute,
+  CONTENT_TYPE_HEADER,
   dedupeFrom,
   delayedTopicOf,
   delayFrom,
   GomqError,
   type Headers,
   MESSAGE_BYTES_MAX_DEFAULT,
-  MSGPACK_HEADERS,
+  MSGPACK_CONTENT_TYPE,
   RECORD_OVERHEAD_BYTES_MAX,
   recordBytesBound,
   recordOverheadBytes,
@@ -22,6 +23,11 @@ import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
 const TIMEOUT_MS_MAX = 1e15
+
+/** The headers of a job to which the program has given none. */
+function jobHeaders(id: string, isMsgpack: boolean): Headers {
+  return isMsgpack ? { [JOB_HEADER]: id, [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE } : { [JOB_HEADER]: id }
+}
 
 /** Checks the messages that a program publishes, and encodes them as records. */
 export class PublishEncoder {
@@ -68,7 +74,7 @@ export class PublishEncoder {
     const options = isChecked ? given : checkOptions(given, PUBLISH_RULES)
     const key = options.key ?? null
     const own = headersOption(added === null ? options.headers : { ...added, ...options.headers })
-    const headers = job === undefined ? own : { ...own, [JOB_HEADER]: job.id }
+    const headers = job === undefined || own === null ? own : { ...own, [JOB_HEADER]: job.id }
     const ttlMs = options.ttlMs ?? 0
     let delay =
       options.delayMs === undefined && options.deliverAt === undefined ? undefined : this.#delayOf(options, nowMs)
@@ -78,7 +84,6 @@ export class PublishEncoder {
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
     const encoded = encodeValue(value, headers, this.messageBytesMax)
-    this.#checkSize(encoded.value, key, encoded.headers)
     const request = {
       topic,
       attributes:
@@ -91,10 +96,12 @@ export class PublishEncoder {
       timestampDeltaMs: 0,
       key,
       value: encoded.value,
-      headers: encoded.headers,
+      headers: job !== undefined && own === null ? jobHeaders(job.id, encoded.headers !== null) : encoded.headers,
       timestampMs: Number(options.timestamp ?? nowMs),
       timeoutMs: Math.min(options.timeoutMs ?? this.#timeoutMs, TIMEOUT_MS_MAX),
     }
+    // The headers of a job alone are far below the limits.
+    this.#checkSize(request.value, key, key === null && own === null ? null : request.headers)
     if (delay === undefined) return request
     return { ...request, topic: delayedTopicOf(topic), attributes: request.attributes | Attribute.DELAYED, delay }
   }
@@ -116,7 +123,7 @@ export class PublishEncoder {
     if (bytes > bytesMax && typeof value === 'string') bytes = utf8Bytes(value)
     if (bytes > bytesMax)
       throw new GomqError('MESSAGE_TOO_LARGE', `the message has ${bytes} bytes; the broker takes at most ${bytesMax}`)
-    if (key === null && (headers === null || headers === MSGPACK_HEADERS)) return
+    if (key === null && headers === null) return
     if (headers !== null) checkHeaderCount(Object.keys(headers).length)
     // The bound is cheap to compute, and usually below the limit.
     if (recordBytesBound({ timestampDeltaMs: 0, key, value: '', headers }) <= RECORD_OVERHEAD_BYTES_MAX) return

@@ -9,7 +9,7 @@ import {
   type RecordInput,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { type BatchJobs, laneOf, NO_PRODUCER } from '@gomq/protocol/internal'
+import { type BatchJobs, jobTraitsOf, laneOf, NO_PRODUCER } from '@gomq/protocol/internal'
 import { fitsIds, newBatchIds } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactionIds, TransactionJobs } from '../../session/publishing/transactions.js'
@@ -41,6 +41,8 @@ interface OpenBatch {
   readonly baseTimestampMs: number
   readonly ids: BatchIds | null
   readonly jobs: (Omit<BatchJobs, 'names'> & { names: BatchJobs['names'] }) | null
+  /** Its messages without their content. */
+  readonly added: { readonly shape: Shape; readonly job: JobRequest | undefined }[]
 }
 
 /**
@@ -50,8 +52,10 @@ interface OpenBatch {
 export class TransactionBatches {
   readonly #tools: Tools
   #open: OpenBatch[] = []
-  /** The messages in their order, without their content. */
-  readonly #added: { readonly shape: Shape; readonly job: JobRequest | undefined }[] = []
+  /** The groups of the jobs in {@link #open}. */
+  readonly #groups = new Set<string>()
+  /** By queue and tenant: the last batch with a job of a queue whose tenants take turns. */
+  readonly #lastOfTenant = new Map<string, number>()
 
   constructor(tools: Tools) {
     this.#tools = tools
@@ -61,8 +65,15 @@ export class TransactionBatches {
   add(request: PublishRequest, job?: JobRequest): void {
     const { topic, attributes, ttlMs, delay = 0, dedupe, timestampMs } = request
     const shape = { topic, attributes, ttlMs, delay, dedupe, timestampMs }
-    this.#put(this.#open.length - 1, shape, request, job)
-    this.#added.push({ shape, job })
+    const last = this.#open.length - 1
+    if (!job?.settings?.tenants || this.#tools.keepsOrder) return void this.#put(last, shape, request, job)
+    // Such a queue keeps no order between its tenants, so a job may pass those of other tenants.
+    const tenant = `${job.group}\0${jobTraitsOf(topic).tenant}`
+    const mayPass = request.key === null && job.name === null && dedupe === undefined && delay === 0
+    this.#lastOfTenant.set(
+      tenant,
+      this.#put((mayPass ? this.#lastOfTenant.get(tenant) : undefined) ?? last, shape, request, job),
+    )
   }
 
   /** Returns all batches. It must be called once, after the last {@link add}. */
@@ -93,10 +104,12 @@ export class TransactionBatches {
         builder: new BatchBuilder(topic, attributes, ttlMs, delay),
         baseTimestampMs: timestampMs,
         ids: dedupe === undefined ? null : newBatchIds(dedupe, this.#tools.random),
-        jobs: job ? newBatchJobs(job) : null,
+        jobs: job ? this.#newBatchJobs(job) : null,
+        added: [],
       })
     const at = fits ? index : this.#open.length - 1
-    const { builder, baseTimestampMs, ids, jobs } = this.#open[at]!
+    const { builder, baseTimestampMs, ids, jobs, added } = this.#open[at]!
+    added.push({ shape, job })
     const { key, value, isText = false, headers } = record
     builder.append({ timestampDeltaMs: timestampMs - baseTimestampMs, key, value, isText, headers })
     if (dedupe !== undefined) ids!.ids.push(dedupe.dedupeId)
@@ -105,6 +118,14 @@ export class TransactionBatches {
     jobs!.names?.push(job.name)
     jobs!.ids.push(job.id)
     return at
+  }
+
+  #newBatchJobs(job: JobRequest): NonNullable<OpenBatch['jobs']> {
+    const { group, keepMs, after, isUniqueWhileWaiting, sharesName } = job
+    // The first batch of a queue makes it, so the others need no settings.
+    const settings = this.#groups.has(group) ? undefined : job.settings
+    this.#groups.add(group)
+    return { group, keepMs, after, ids: [], names: null, isUniqueWhileWaiting, settings, sharesName }
   }
 
   /** The batches name no producer, because the transaction as a whole is stored once or not at all. */
@@ -118,10 +139,11 @@ export class TransactionBatches {
    * topic and delay, key, `dedupeId` or `unique` name. A parent has its own batch, so it stays behind its children.
    */
   #regroup(batches: readonly Uint8Array[]): Uint8Array[] {
+    const added = this.#open.flatMap((each) => each.added).values()
     this.#open = []
+    this.#groups.clear()
     // By topic and delay, key, id or name: the last batch with such a message.
     const lastOf = new Map<string, number>()
-    const added = this.#added.values()
     for (const batch of batches) {
       const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
       for (let i = 0; i < records.count; i++) {
@@ -160,18 +182,6 @@ function takes(builder: BatchBuilder, { topic, attributes, ttlMs, delay = 0 }: S
     (attributes & Attribute.RETAIN) === 0 &&
     builder.recordCount < BATCH_RECORDS_MAX
   )
-}
-
-function newBatchJobs({
-  group,
-  keepMs,
-  after,
-  isUniqueWhileWaiting,
-  settings,
-  sharesName,
-}: JobRequest): NonNullable<OpenBatch['jobs']> {
-  const later = { ...(isUniqueWhileWaiting && { isUniqueWhileWaiting }), ...(settings && { settings }) }
-  return { group, keepMs, after, ids: [], names: null, ...later, ...(sharesName && { sharesName }) }
 }
 
 /** Either all messages of a batch are jobs, or none. A job with `after` needs a batch of its own. */

@@ -51,8 +51,8 @@ export function checkNames<Options extends object>(call: string, options: Option
     const hint = call === 'add' ? ', after the value; a name for the job is the option kind' : ''
     refuse(`the last argument of ${call}`, options, `an object of options${hint}`)
   }
-  for (const [name, value] of Object.entries(options)) {
-    if (value === undefined || known.includes(name)) continue
+  for (const name of Object.keys(options)) {
+    if (known.includes(name) || options[name as keyof Options] === undefined) continue
     const meant = closest(name, known)
     const advice = ADVICE.get(name) ?? (meant === undefined ? `it has ${known.join(', ')}` : `did you mean ${meant}?`)
     throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)

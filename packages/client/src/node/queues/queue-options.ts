@@ -3,7 +3,7 @@ import { groupOfQueue, type JobTraits, jobTopicOf, tenantLevelOf } from '@gomq/p
 import type { GroupOptions } from '../groups/group-options.js'
 import type { WorkerOptions } from '../groups/worker.js'
 import type { Job, JobCommit } from '../jobs/job.js'
-import { JOB_OPTION_NAMES, type JobOptions, jobRequest } from '../jobs/job-options.js'
+import { JOB_OPTION_NAMES, type JobOptions, jobRequest, TRAIT_NAMES } from '../jobs/job-options.js'
 import { isRecord, refuse } from '../option-rules.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
 import { checkNames } from './option-names.js'
@@ -52,9 +52,6 @@ export interface QueueTarget {
   readonly schema: StandardSchema | undefined
 }
 
-/** The names of {@link JobTraits}. */
-export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry']
-
 const QUEUE_NAMES = [
   'ackTimeoutMs',
   'maxAttempts',
@@ -89,12 +86,11 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
  * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, NO_SUCH_JOB
  */
 export function queueJobRequest(
-  { group, settings }: Pick<QueueTarget, 'group' | 'settings'>,
+  queue: Pick<QueueTarget, 'group' | 'settings'>,
   given: QueueJobOptions,
   commit?: JobCommit,
 ): ReturnType<typeof jobRequest> & { readonly topic: string } {
-  const { kind, priority, tenant, maxAttempts, retry, ...rest } = checkNames('add', given, ADD_NAMES)
-  const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry })
-  const { job, options } = jobRequest(group, rest, commit)
-  return { topic, options, job: { ...job, keepMs: rest.keepMs ?? 0, settings } }
+  const topic = jobTopicOf(queue.group, checkNames('add', given, ADD_NAMES))
+  const { job, options } = jobRequest(queue.group, given, commit, queue)
+  return { topic, options, job }
 }

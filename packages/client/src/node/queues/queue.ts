@@ -7,6 +7,7 @@ import type { BatchOptions } from '../groups/worker-batch.js'
 import type { FoundJob, Job } from '../jobs/job.js'
 import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
 import type { JobCounts, JobListOptions, JobRemoveOptions } from '../jobs/job-lists.js'
+import { TRAIT_NAMES } from '../jobs/job-options.js'
 import { listOf, refuse } from '../option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { Transaction } from '../publishing/transaction.js'
@@ -16,7 +17,7 @@ import type { StandardSchema } from '../typed/standard-schema.js'
 import { checkedHandler, checkValue, toDeadLetters } from '../typed/typed-topic.js'
 import { checkNames } from './option-names.js'
 import type { QueueJob } from './queue-job.js'
-import { type QueueJobOptions, type QueueTarget, type QueueWorkerOptions, TRAIT_NAMES } from './queue-options.js'
+import type { QueueJobOptions, QueueTarget, QueueWorkerOptions } from './queue-options.js'
 
 /** When the jobs of `queue.schedule` are added. Give either `cron` or `everyMs`. */
 export interface QueueScheduleOptions extends Omit<ScheduleOptions, 'skipWhileOpen'> {

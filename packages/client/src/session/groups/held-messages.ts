@@ -8,6 +8,12 @@ const SETTLED_MIN = 256
 export class HeldMessages<M extends { isSettled: boolean }> {
   #messages: M[] = []
   #count = 0
+  readonly #onCounted: ((message: M, change: 1 | -1) => void) | undefined
+
+  /** @param onCounted  called for each message by which {@link count} changes */
+  constructor(onCounted?: (message: M, change: 1 | -1) => void) {
+    this.#onCounted = onCounted
+  }
 
   /** Number of messages that are not settled. */
   get count(): number {
@@ -18,12 +24,14 @@ export class HeldMessages<M extends { isSettled: boolean }> {
   add(message: M): void {
     this.#messages.push(message)
     this.#count++
+    this.#onCounted?.(message, 1)
   }
 
   /** Marks a message of this list as settled. */
   settle(message: M): void {
     message.isSettled = true
     this.#count--
+    this.#onCounted?.(message, -1)
     const settled = this.#messages.length - this.#count
     if (settled >= SETTLED_MIN && settled > this.#count) this.#messages = this.toArray()
   }
@@ -50,6 +58,7 @@ export class HeldMessages<M extends { isSettled: boolean }> {
     const messages = this.toArray()
     this.#messages = []
     this.#count = 0
+    for (const message of messages) this.#onCounted?.(message, -1)
     return messages
   }
 }

@@ -29,6 +29,7 @@ import {
   Settlements,
 } from './settlements.js'
 import { type Startable, type StartReport, Starts } from './starts.js'
+import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
 /** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
@@ -66,6 +67,8 @@ export interface MembershipListener {
 export interface HeldMessage extends Startable {
   readonly handout: Handout
   readonly offset: Offset
+  /** Set for a worker of a group with tenants. */
+  readonly tenant?: string | undefined
   /** When the group takes the message back. The program may ask for more time. */
   deadlineMs: number
   isSettled: boolean
@@ -98,6 +101,8 @@ export interface Handout extends NumberedHandout {
   readonly arrivedMs: number
   /** Set if its messages are jobs with a `maxAttempts` of their own. */
   readonly maxAttempts?: number | undefined
+  /** For a worker of a group with tenants: the tenant of each message. */
+  readonly tenants?: readonly string[] | undefined
 }
 
 /**
@@ -119,7 +124,10 @@ export class Membership {
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
   readonly #starts = new Starts<HeldMessage>()
-  readonly #held = new HeldMessages<HeldMessage>()
+  readonly #shares = new TenantShares()
+  readonly #held = new HeldMessages<HeldMessage>(({ tenant }, change) => {
+    if (tenant !== undefined) this.#shares.countRunning(tenant, change)
+  })
   /** Messages that a transaction without an answer acknowledges. */
   readonly #reserved = new Set<HeldMessage>()
   /** Messages that a seek has taken while the program works on them. They keep their places until that work ends. */
@@ -255,8 +263,11 @@ export class Membership {
    *
    * @param isNew  whether this is the first such packet on the connection
    */
-  handleJoined({ settings, isKept, lost, revoked, passedOver, expectsBegin }: JoinedPacket, isNew: boolean): void {
+  handleJoined(packet: JoinedPacket, isNew: boolean): void {
+    const { settings, isKept, lost, revoked, passedOver, expectsBegin, mayFetchAhead } = packet
     this.#settings = settings as GroupSettings
+    this.#shares.isAllowed = mayFetchAhead === true && this.request.consumer === 'worker'
+    if (!this.#shares.isAllowed && this.#shares.isAhead) this.#stopFetchingAhead()
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
       this.#progress.handleJoined()
@@ -321,6 +332,7 @@ export class Membership {
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
     this.#grantedBytes -= records.bytes
     if (this.#end !== undefined) return
+    const tenants = this.request.consumer === 'worker' ? this.#settings?.tenants : undefined
     this.#handouts.set(records, {
       membership: this,
       number: handout,
@@ -328,6 +340,7 @@ export class Membership {
       afterCrash: afterCrash ?? undefined,
       arrivedMs: nowMs,
       maxAttempts: jobTraitsOf(records.topic).maxAttempts,
+      tenants: tenants ? this.#shares.handleArrived(tenants, records) : undefined,
     })
     this.#queue.push(records, 0)
     if (this.#isLeaving) return this.#giveBack()
@@ -403,11 +416,17 @@ export class Membership {
     const { records, index } = this.#queue
     if (index === 0) this.#handout = this.#handouts.get(records)!
     if (index === records.count - 1) this.#handouts.delete(records)
+    const tenant = this.#handout!.tenants?.[index]
+    if (tenant !== undefined && !this.#shares.take(tenant, nowMs)) {
+      this.#settlements.add(this.#handout!, records.offsetAt(index), 'returned')
+      return void this.#stopFetchingAhead()
+    }
     this.#waitingSinceMs = this.#queue.messages > 0 ? nowMs : undefined
     this.#speed.measure(nowMs)
     const message: HeldMessage = {
       handout: this.#handout!,
       offset: records.offsetAt(index),
+      tenant,
       deadlineMs: Number.POSITIVE_INFINITY,
       isSettled: false,
       isInDoubt: false,
@@ -544,6 +563,7 @@ export class Membership {
     const bytes = Math.max(0, this.request.bytesMax - this.#grantedBytes - this.#queue.bytes)
     this.#grantedMessages += messages
     this.#grantedBytes += bytes
+    this.#shares.isAhead ||= this.#settings?.tenants != null && !this.#isExact
     return { messages, bytes }
   }
 
@@ -569,6 +589,8 @@ export class Membership {
     const waiting = this.#recall?.waiting ?? []
     this.#recall = undefined
     this.#grantedMessages = 0
+    if (this.#shares.isAhead) this.#giveBack()
+    this.#shares.isAhead = false
     for (const then of waiting) then()
     this.#markDirty()
   }
@@ -627,7 +649,7 @@ export class Membership {
   #mayHoldUpUrgent(nowMs: number): boolean {
     const [oldest] = this.#handouts.values()
     if (oldest === undefined || nowMs - oldest.arrivedMs < GROUP_QUEUED_MS_MAX) return false
-    return new Set(this.#settings?.priorities).size > 1
+    return this.#shares.isAhead || new Set(this.#settings?.priorities).size > 1
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */
@@ -644,11 +666,17 @@ export class Membership {
   }
 
   /**
-   * Whether no message is fetched ahead. With tenants or a `rate`, a message that waited here would hold a place of its
-   * tenant, or begin at another time than the rate says.
+   * Whether no message is fetched ahead. With limits for tenants or a `rate`, a message that waited here would hold a
+   * place of its tenant, or begin at another time than the rate says.
    */
   get #isExact(): boolean {
-    return this.#settings?.tenants != null || this.#settings?.rate != null
+    if (this.#settings?.rate != null) return true
+    return this.#settings?.tenants != null && !this.#shares.mayFetchAhead(this.#nowMs)
+  }
+
+  #stopFetchingAhead(): void {
+    this.#giveBack()
+    this.#recall ??= { isSent: false, waiting: [] }
   }
 
   /**
@@ -675,6 +703,7 @@ export class Membership {
       this.#settlements.add(this.#handout!, offset, cancelled?.has(offset) ? 'done' : 'returned')
     }
     this.#handouts.clear()
+    this.#shares.handleGivenBack()
     this.#markDirty()
   }
 

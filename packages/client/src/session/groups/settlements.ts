@@ -83,6 +83,11 @@ export class Settlement {
     return this.outcome !== 'returned' || this.details.delayMs !== null || this.takesBackStart
   }
 
+  /** Whether the program waits for the broker's answer. */
+  get isAwaited(): boolean {
+    return this.#listeners.length > 0
+  }
+
   says(outcome: SettleOutcome, other: SettleDetails): boolean {
     if (this.outcome !== outcome) return false
     const { delayMs, reason, details, pauses } = this.details
@@ -179,15 +184,31 @@ export class Settlements {
  * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
  */
 export function settlePacket(
-  { outcome, details, messages, results }: Settlement,
+  { outcome, details: { delayMs, reason, details, pauses }, messages, results, isAwaited }: Settlement,
   subscriptionId: number,
   requestId: number,
   bytesMax: number,
 ): SettlePacket {
-  const packet = { type: PacketType.SETTLE, requestId, subscriptionId, outcome, messages, ...details }
-  if (results.length === 0) return packet
-  const tooLarge = { value: null, code: 'MESSAGE_TOO_LARGE', error: `result has more than ${bytesMax} bytes` }
   const fitted = (result: JobResult) =>
-    (result.value?.byteLength ?? 0) > bytesMax ? { ...result, ...tooLarge } : result
-  return { ...packet, results: results.map(fitted) }
+    (result.value?.byteLength ?? 0) > bytesMax
+      ? {
+          offset: result.offset,
+          value: null,
+          code: 'MESSAGE_TOO_LARGE',
+          error: `result has more than ${bytesMax} bytes`,
+        }
+      : result
+  return {
+    type: PacketType.SETTLE,
+    requestId,
+    subscriptionId,
+    outcome,
+    messages,
+    delayMs,
+    reason,
+    details,
+    results: results.length === 0 ? undefined : results.map(fitted),
+    pauses,
+    canWait: (outcome === 'done' && !isAwaited) || undefined,
+  }
 }

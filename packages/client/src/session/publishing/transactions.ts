@@ -156,18 +156,20 @@ export class Transactions {
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
-      ...{
-        batches,
-        ids,
-        jobs,
-        done,
-        fence,
-        waiter,
-        isTimed,
-        topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
-        isReserved: true,
-      },
-      ...{ endHold: undefined, call: undefined, requestId: undefined, isDoubted: false, deadlineMs: nowMs + waitMs },
+      batches,
+      ids,
+      jobs,
+      done,
+      fence,
+      waiter,
+      isTimed,
+      topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
+      isReserved: true,
+      endHold: undefined,
+      call: undefined,
+      requestId: undefined,
+      isDoubted: false,
+      deadlineMs: nowMs + waitMs,
     }
     this.#pending.add(transaction)
     this.#unsent.add(transaction)
