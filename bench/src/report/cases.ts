@@ -19,6 +19,8 @@ export interface Case {
   /** What a program does in this case, for readers who do not know the harness. */
   readonly title: string
   readonly metric: Metric
+  /** The case whose other brokers it is compared with, if only GoMQ has this one. */
+  readonly beside?: string
   /** Whether the README shows it too. */
   readonly isHeadline?: boolean
   /** File name of its chart, if it has one. */
@@ -34,6 +36,7 @@ export interface MeasuredCase extends Case {
 }
 
 const RATE = metricOf('messages/s', true, ({ ratesPerSec }) => ratesPerSec)
+const JOBS: Metric = { ...RATE, unit: 'jobs/s' }
 const P50 = metricOf('ms', false, ({ latency, p50sUs = [latency!.p50Us] }) => p50sUs.map((us) => us / 1000))
 const P99 = metricOf('ms', false, ({ latency, p99sUs = [latency!.p99Us] }) => p99sUs.map((us) => us / 1000))
 const MEMORY = metricOf('MiB', false, ({ idle, idleMiBs = [idle!.rssMiB] }) => idleMiBs)
@@ -44,23 +47,35 @@ function metricOf(unit: string, isMoreBetter: boolean, runsOf: Metric['runsOf'])
 
 /** All published cases, in order. The list is fixed before measuring, so that it shows the losses too. */
 const CASES: readonly Case[] = [
-  { name: 'service', title: '1,000 callers publish, a worker handles', metric: RATE, isHeadline: true },
+  { name: 'add 1000', title: '`queue.add`, 1,000 callers', metric: JOBS, isHeadline: true },
+  { name: 'add 10', title: '`queue.add`, 10 callers', metric: JOBS, isHeadline: true },
+  { name: 'add 1', title: '`queue.add`, one caller', metric: JOBS, isHeadline: true },
+  { name: 'add 1000 tenants', title: '`queue.add`, 1,000 callers, 100 tenants', metric: JOBS, beside: 'add 1000' },
+  { name: 'results 100', title: '`queue.add` and its result, 100 callers', metric: JOBS },
+  { name: 'results 1', title: '`queue.add` and its result, one caller', metric: JOBS },
+  { name: 'add 1000 group', title: '`group.add`, 1,000 callers', metric: JOBS, beside: 'add 1000' },
+  { name: 'add 10 group', title: '`group.add`, 10 callers', metric: JOBS, beside: 'add 10' },
+  { name: 'add 1 group', title: '`group.add`, one caller', metric: JOBS, beside: 'add 1' },
+  { name: 'results 100 group', title: '`group.add` and its result, 100 callers', metric: JOBS, beside: 'results 100' },
+  { name: 'results 1 group', title: '`group.add` and its result, one caller', metric: JOBS, beside: 'results 1' },
+  { name: 'add 1000 publish', title: '`publish` in place of `add`, 1,000 callers', metric: RATE, beside: 'add 1000' },
+  { name: 'service', title: '1,000 callers publish, a worker handles', metric: RATE },
   { name: 'service ids', title: 'these messages, each with a dedupeId', metric: RATE },
   { name: 'service topics', title: 'these messages, over 10,000 topics', metric: RATE },
   { name: 'service delays', title: 'these messages, each with a delay', metric: RATE },
   { name: 'service failures', title: 'these messages, of which 5 % fail once', metric: RATE },
-  { name: 'publish', title: 'publish many at a time', metric: RATE, isHeadline: true, chart: 'publish.svg' },
-  { name: 'awaited', title: 'publish one, await it, repeat', metric: RATE, isHeadline: true, chart: 'awaited.svg' },
+  { name: 'publish', title: 'publish many at a time', metric: RATE, chart: 'publish.svg' },
+  { name: 'awaited', title: 'publish one, await it, repeat', metric: RATE, chart: 'awaited.svg' },
   { name: 'worker 1', title: 'a worker, one job at a time', metric: RATE },
-  { name: 'worker 10', title: 'a worker, 10 jobs at a time', metric: RATE, isHeadline: true, chart: 'worker.svg' },
-  { name: 'large', title: 'messages of 1 MiB to a consumer', metric: RATE, isHeadline: true, chart: 'large.svg' },
+  { name: 'worker 10', title: 'a worker, 10 jobs at a time', metric: RATE, chart: 'worker.svg' },
+  { name: 'large', title: 'messages of 1 MiB to a consumer', metric: RATE, chart: 'large.svg' },
   { name: 'mqtt qos 0', title: 'MQTT, QoS 0', metric: RATE },
-  { name: 'mqtt qos 1', title: 'MQTT, QoS 1', metric: RATE, isHeadline: true },
-  { name: 'latency 1000/s', title: 'median latency at 1,000/s', metric: P50, isHeadline: true },
-  { name: 'latency 1000/s', title: 'p99 latency at 1,000/s', metric: P99, isHeadline: true, chart: 'latency.svg' },
+  { name: 'mqtt qos 1', title: 'MQTT, QoS 1', metric: RATE },
+  { name: 'latency 1000/s', title: 'median latency at 1,000/s', metric: P50 },
+  { name: 'latency 1000/s', title: 'p99 latency at 1,000/s', metric: P99, chart: 'latency.svg' },
   { name: 'latency 10000/s', title: 'median latency at 10,000/s', metric: P50 },
   { name: 'latency 10000/s', title: 'p99 latency at 10,000/s', metric: P99 },
-  { name: 'idle', title: 'memory when idle', metric: MEMORY, isHeadline: true },
+  { name: 'idle', title: 'memory when idle', metric: MEMORY },
 ]
 
 /** The workloads that have the published cases. */
@@ -75,6 +90,7 @@ const LABELS: Readonly<Record<string, string>> = {
   nats: 'NATS',
   redis: 'Redis Streams',
   bullmq: 'BullMQ',
+  'bullmq-default': 'BullMQ as installed',
   'pg-boss': 'pg-boss',
   rabbitmq: 'RabbitMQ',
   mosquitto: 'Mosquitto',
@@ -86,7 +102,9 @@ export function measuredCases({ comparisons }: Results): MeasuredCase[] {
   const bySize = comparisons.toSorted((a, b) => a.messageBytes - b.messageBytes)
   return CASES.flatMap((each) => {
     for (const comparison of bySize) {
-      const figures = comparison.figures.filter(({ workload }) => workload === each.name)
+      const figures = comparison.figures.filter(
+        ({ workload, system }) => workload === (labelOf(system) === 'GoMQ' ? each.name : (each.beside ?? each.name)),
+      )
       const own = figures.find(({ system }) => labelOf(system) === 'GoMQ')
       if (own !== undefined) return { ...each, comparison, figures, own }
     }

@@ -14,6 +14,7 @@ const LOADERS: Readonly<Record<string, () => Promise<System>>> = {
   'nats-default': async () => (await import('./nats.js')).natsDefault,
   'redis-always': async () => (await import('./redis.js')).redisAlways,
   'redis-everysec': async () => (await import('./redis.js')).redisEverysec,
+  'bullmq-default': async () => (await import('./bullmq.js')).bullmqDefault,
   'bullmq-always': async () => (await import('./bullmq.js')).bullmqAlways,
   'bullmq-everysec': async () => (await import('./bullmq.js')).bullmqEverysec,
   'pg-boss': async () => (await import('./pg-boss.js')).pgBoss,

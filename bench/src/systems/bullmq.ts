@@ -19,19 +19,24 @@ const BULK = 1000
 const BULKS = 2
 const CONCURRENCY = 100
 
+/** BullMQ on a Redis as it is installed, which saves a snapshot now and then. */
+export const bullmqDefault: System = {
+  ...bullmq('bullmq-default', undefined, 'none: a snapshot every minute at most'),
+  only: ['add', 'results'],
+}
 /** BullMQ on a Redis that syncs before it answers. */
 export const bullmqAlways: System = bullmq('bullmq-always', 'always', 'fsync before ack')
 /** BullMQ on a Redis with the default settings of the append-only file. */
 export const bullmqEverysec: System = bullmq('bullmq-everysec', 'everysec', 'none: fsync every second')
 
-function bullmq(name: string, appendfsync: string, durability: string): System {
+function bullmq(name: string, appendfsync: string | undefined, durability: string): System {
   return {
     name,
     role: 'peer',
     durability,
     only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects', 'results', 'service'],
     backlogMax: 60_000,
-    setup: `append-only file, appendfsync ${appendfsync}; ioredis; addBulk of ${BULK.toLocaleString('en-US')} jobs, ${BULKS} calls under way; workers with concurrency ${CONCURRENCY} in \`group\`, done jobs removed; values as base64, since jobs are JSON`,
+    setup: `${appendfsync === undefined ? 'the defaults of Redis' : `append-only file, appendfsync ${appendfsync}`}; ioredis; addBulk of ${BULK.toLocaleString('en-US')} jobs, ${BULKS} calls under way; workers with concurrency ${CONCURRENCY} in \`group\`, done jobs removed, except in \`add\` and \`results\`; values as base64, since jobs are JSON`,
     ...redisServer(appendfsync),
     version: () => {
       const manifest = createRequire(import.meta.url).resolve('bullmq/package.json')
@@ -50,13 +55,7 @@ class BullClient implements Client {
   #events: QueueEvents | undefined
   /** Finished jobs are kept, as in GoMQ: `waitUntilFinished` may have to read them. */
   readonly jobs: JobCalls = {
-    work: async (handler, concurrency) => {
-      this.#worker = new Worker(GROUP, async ({ data }: Job<number>) => handler(data), {
-        connection: this.#redis,
-        concurrency,
-      })
-      await this.#worker.waitUntilReady()
-    },
+    work: (concurrency) => this.service.work(() => undefined, concurrency, 'queue'),
     call: async (value) => {
       const queue = this.#openQueue().setMaxListeners(0)
       this.#events ??= new QueueEvents(GROUP, { connection: this.#redis }).setMaxListeners(0)
@@ -67,9 +66,14 @@ class BullClient implements Client {
 
   readonly service: ServiceCalls = {
     add: (order) => this.#openQueue().add('bench', order),
-    work: (handler, concurrency) => {
-      const options = { connection: this.#redis, concurrency, removeOnComplete: { count: 0 } }
-      this.#worker = new Worker(GROUP, async ({ data }: Job<Order>) => handler(data), options)
+    work: (handler, concurrency, variant) => {
+      const isKept = variant === 'queue'
+      const options = { connection: this.#redis, concurrency, ...(!isKept && { removeOnComplete: { count: 0 } }) }
+      const work = async ({ data }: Job<Order>) => {
+        handler(data)
+        return isKept ? data.id : undefined
+      }
+      this.#worker = new Worker(GROUP, work, options)
       return this.#worker.waitUntilReady()
     },
   }

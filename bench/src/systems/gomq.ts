@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { GomqClient, ConnectOptions as GomqOptions, OutgoingMessage } from '@gomq/client'
+import type { GomqClient, ConnectOptions as GomqOptions, Group, Job, OutgoingMessage, Queue } from '@gomq/client'
 import { PROFILE_ARGS } from '../profile/server-profile.js'
 import { ServerProcess } from '../servers/server-process.js'
 import { PATIENT } from '../state/fill.js'
@@ -10,8 +10,10 @@ import {
   type ConnectOptions,
   type ConsumeJob,
   GROUP,
+  type JobVariant,
   type Order,
   type PublishJob,
+  type ServiceVariant,
   type Subscriptions,
   type System,
   TOPIC,
@@ -24,6 +26,8 @@ const PORTION = 20_000
 const PORTIONS_UNDER_WAY = 8
 
 const SERVICE_DELAY_MS = 100
+
+const TENANTS = Array.from({ length: 100 }, (_, i) => `customer-${i}`)
 
 /** Path of the broker's built, bundled program. */
 const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
@@ -110,30 +114,62 @@ export async function prepareGomq(
 /** Connects to GoMQ, and adapts the connection to the benchmark's {@link Client} interface. */
 export async function connectGomq(address: string, { clientId, compression }: ConnectOptions): Promise<Client> {
   const mq = await connectTo(address, { clientId, compression: compression ?? 'none' })
+  const addJob = jobAdder(mq)
   return {
     publishAll: (job) => publishAll(mq, job),
     publishEach: (job) => publishEach(mq, job),
     publish: (value) => mq.publish(TOPIC, value),
     consume: (job) => consume(mq, job),
     jobs: {
-      work: (handler, concurrency) =>
-        mq.worker<number>(TOPIC, { group: GROUP, concurrency }, ({ value }) => handler(value)).ready,
-      call: async (value) => (await mq.group(GROUP).add(TOPIC, value)).result(),
+      work: (concurrency, variant) => workOnJobs(mq, () => undefined, concurrency, variant),
+      call: async (order, variant) => (await addJob(order, variant)).result(),
     },
     service: {
       add: (order, topic, variant) => {
+        if (isJobVariant(variant)) return addJob(order, variant)
         if (variant === 'ids') return mq.publish(topic, order, { dedupeId: `order-${lastId++}` })
         return variant === 'delays' ? mq.publish(topic, order, { delayMs: SERVICE_DELAY_MS }) : mq.publish(topic, order)
       },
-      work: (handler, concurrency, variant) =>
-        mq.worker<Order>([], { group: GROUP, concurrency, retry: { delaysMs: [0] } }, ({ value, attempt }) => {
+      work: (handler, concurrency, variant) => {
+        if (isJobVariant(variant)) return workOnJobs(mq, handler, concurrency, variant)
+        return mq.worker<Order>([], { group: GROUP, concurrency, retry: { delaysMs: [0] } }, ({ value, attempt }) => {
           if (variant === 'failures' && attempt === 1 && value.id % 20 === 0)
             throw new Error('the bank does not answer')
           handler(value)
-        }).ready,
+        }).ready
+      },
     },
     close: () => mq.close(),
   }
+}
+
+function isJobVariant(variant: ServiceVariant): variant is JobVariant {
+  return variant === 'queue' || variant === 'group' || variant === 'tenants'
+}
+
+/** Makes its queue or group at the first call, because the client of an earlier release may have none. */
+function jobAdder(mq: GomqClient): (order: object, variant: JobVariant) => Promise<Job> {
+  let queue: Queue | undefined
+  let group: Group | undefined
+  return (order, variant) => {
+    if (variant === 'group') return (group ??= mq.group(GROUP)).add(TOPIC, order)
+    queue ??= mq.queue(GROUP, { tenants: variant === 'tenants' })
+    return variant === 'tenants' ? queue.add(order, { tenant: TENANTS[lastId++ % TENANTS.length] }) : queue.add(order)
+  }
+}
+
+function workOnJobs(
+  mq: GomqClient,
+  onOrder: (order: Order) => void,
+  concurrency: number,
+  variant: JobVariant,
+): Promise<void> {
+  const handler = ({ value }: { readonly value: Order }) => {
+    onOrder(value)
+    return value.id
+  }
+  if (variant === 'group') return mq.worker<Order>(TOPIC, { group: GROUP, concurrency }, handler).ready
+  return mq.queue<Order>(GROUP, { tenants: variant === 'tenants' }).work(handler, { concurrency }).ready
 }
 
 /**
@@ -180,7 +216,7 @@ function* valuesOf(job: PublishJob, from: number, to: number): Generator<unknown
   else for (let i = from; i < to; i++) yield job.valueAt(i)
 }
 
-/** Counts the messages with an id of this process, so that none is a duplicate. */
+/** Counts the messages of this process that have an id or a tenant, so that each gets the next one. */
 let lastId = 0
 
 function* messagesOf(job: PublishJob, from: number, to: number): Generator<OutgoingMessage> {

@@ -41,16 +41,16 @@ function redis(name: string, appendfsync: string, durability: string): System {
   }
 }
 
-/** A Redis server with an append-only file. `appendfsync` is the Redis setting of that name. */
-export function redisServer(appendfsync: string): Pick<System, 'missing' | 'version' | 'start'> {
+/** @param appendfsync  that setting of its append-only file; undefined: it has none, and saves as it does by default */
+export function redisServer(appendfsync: string | undefined): Pick<System, 'missing' | 'version' | 'start'> {
   return {
     missing: (mayInstall) => missingProgram('redis-server', 'redis-server', mayInstall),
     version: () => execFileSync('redis-server', ['--version'], { encoding: 'utf8' }).split(' sha')[0]!,
     start: (workDirectory) =>
       ServerProcess.startOnPort(workDirectory, (directory, port) => {
         const args = [
-          ...['--port', `${port}`, '--bind', '127.0.0.1', '--dir', directory, '--daemonize', 'no', '--save', ''],
-          ...['--appendonly', 'yes', '--appendfsync', appendfsync],
+          ...['--port', `${port}`, '--bind', '127.0.0.1', '--dir', directory, '--daemonize', 'no'],
+          ...(appendfsync === undefined ? [] : ['--save', '', '--appendonly', 'yes', '--appendfsync', appendfsync]),
           // Slow readers are not disconnected.
           ...['--client-output-buffer-limit', 'pubsub 0 0 0'],
         ]

@@ -103,19 +103,22 @@ export interface Client {
   consume(job: ConsumeJob): Promise<void>
   /** Only for systems whose jobs have results. */
   readonly jobs?: JobCalls
-  /** Only for systems that run the workload `service`. */
+  /** Only for systems that run the workloads `service` or `add`. */
   readonly service?: ServiceCalls
   /** Closes the connection after pending acknowledgements were sent. */
   close(): Promise<void>
 }
 
-/** Jobs of {@link GROUP} with a number as their value and as their result. */
+/** Jobs whose result is the `id` of their value. For GoMQ, `variant` says whether a queue or a group has them. */
 export interface JobCalls {
   /** Starts a worker. Settles when it is ready. */
-  work(handler: (value: number) => number, concurrency: number): Promise<void>
+  work(concurrency: number, variant: JobVariant): Promise<unknown>
   /** Adds a job, and settles with its result. */
-  call(value: number): Promise<unknown>
+  call(order: object, variant: JobVariant): Promise<unknown>
 }
+
+/** Jobs that return a result and are kept: those of a queue, of a group, or of a queue with 100 tenants. */
+export type JobVariant = 'queue' | 'group' | 'tenants'
 
 /**
  * The cases of the workload `service`. `ids`: each job has an id. `topics`: the jobs have many topics. `delays`: each
@@ -123,7 +126,7 @@ export interface JobCalls {
  */
 export const SERVICE_VARIANTS = ['plain', 'ids', 'topics', 'delays', 'failures'] as const
 
-export type ServiceVariant = (typeof SERVICE_VARIANTS)[number]
+export type ServiceVariant = (typeof SERVICE_VARIANTS)[number] | JobVariant
 
 /** The value of a job. Its `id` is its slot. */
 export interface Order {

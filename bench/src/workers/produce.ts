@@ -56,6 +56,7 @@ export async function produce(task: WorkerTask & ProduceTask, orders: Orders): P
     qos: task.qos,
     style: task.style,
     variant: task.variant,
+    callers: task.callers,
     isOneTopic: topics.length === 1,
     topicAt: (index: number) => topics[index % topics.length]!,
     valueAt: objectAt
@@ -81,6 +82,7 @@ type Messages = Omit<PublishJob, 'count' | 'onAcked'> & Style
 interface Style {
   readonly style?: PublishStyle | undefined
   readonly variant?: ServiceVariant | undefined
+  readonly callers?: number | undefined
 }
 
 /** Measures from before the first publish on any connection until all messages of all connections are acknowledged. */
@@ -138,7 +140,7 @@ function plainMessages(messageBytes: number): Messages {
 }
 
 /** Publishes in the given style; undefined means as fast as the client can. */
-async function publishAs({ style, variant = 'plain' }: Style, client: Client, job: PublishJob): Promise<void> {
+async function publishAs({ style, variant = 'plain', callers }: Style, client: Client, job: PublishJob): Promise<void> {
   if (style === 'promises') return publishInWindow(job, PROMISES, (_topic, value) => client.publish(value))
   if (style === 'each') return client.publishEach!(job)
   if (style !== 'tasks' && style !== 'service') return client.publishAll(job)
@@ -151,7 +153,7 @@ async function publishAs({ style, variant = 'plain' }: Style, client: Client, jo
       job.onAcked(1)
     }
   }
-  await Promise.all(Array.from({ length: style === 'tasks' ? TASKS : CALLERS }, publishOneByOne))
+  await Promise.all(Array.from({ length: callers ?? (style === 'tasks' ? TASKS : CALLERS) }, publishOneByOne))
 }
 
 async function publishShares(

@@ -1,6 +1,6 @@
 import type { LoopProfile } from '../profile/profiler.js'
 import type { LatencySummary } from '../statistics.js'
-import type { ServiceVariant } from '../systems/system.js'
+import type { JobVariant, ServiceVariant } from '../systems/system.js'
 import type { Warmed } from './warm-up.js'
 
 /** The task of a worker process, and the system to use. */
@@ -28,6 +28,8 @@ export interface ProduceTask {
   readonly style?: PublishStyle
   /** For the style `service`. */
   readonly variant?: ServiceVariant
+  /** For the styles `tasks` and `service`: another number of tasks. */
+  readonly callers?: number
 }
 
 /**
@@ -81,6 +83,7 @@ export interface AwaitedTask {
 export interface CallTask {
   readonly kind: 'call'
   readonly callers: number
+  readonly variant: JobVariant
   readonly sec: number
 }
 

@@ -1,7 +1,8 @@
 import { connections } from './connections.js'
-import { group, results, worker } from './group.js'
+import { group, worker } from './group.js'
 import { http } from './http.js'
 import { idle } from './idle.js'
+import { add, results } from './jobs.js'
 import { awaited, latency, mixed } from './latency.js'
 import { service } from './service.js'
 import {
@@ -25,12 +26,13 @@ import type { Workload } from './workload.js'
 
 /** Every workload that compares systems, in the order in which they run. */
 export const WORKLOADS: readonly Workload[] = [
+  add,
+  results,
   service,
   publish,
   endToEnd,
   group,
   worker,
-  results,
   catchUp,
   loop,
   qos0,

@@ -35,29 +35,6 @@ export const worker: Workload = {
   },
 }
 
-/** Callers that wait for the results of their jobs. */
-export const results: Workload = {
-  name: 'results',
-  about: '1 or 100 callers each add a job and await its result, one after the other. Counted are jobs a second',
-  by: 'rate',
-  systems: ['gomq', 'bullmq-always'],
-  run: async (system, context) => {
-    const figures: Figure[] = []
-    for (const callers of [1, 100])
-      figures.push(
-        await measure(system, context, caseOf(`results ${callers}`, context), async (stage) => {
-          const caller = await stage.worker({ kind: 'call', callers, sec: context.seconds })
-          await caller.warmUp(0, context.seconds)
-          stage.begin()
-          caller.start(0)
-          const figure = await caller.done
-          return { figure, all: [figure], messages: figure.messages }
-        }),
-      )
-    return figures
-  },
-}
-
 /** Measures one producer, and `count` members of a group that share its messages. */
 export function sharing(
   system: System,
@@ -66,6 +43,7 @@ export function sharing(
   count: number,
   how: Pick<ShareTask, 'concurrency' | 'variant'> = {},
   producerHow: Partial<ProduceTask> = {},
+  warmUpSec: number = WARM_UP_LONG_SEC,
 ): Promise<Figure> {
   return measure(system, context, what, async (stage) => {
     const filter = (producerHow.topics ?? 1) > 1 ? 'bench/topics/#' : TOPIC
@@ -79,7 +57,7 @@ export function sharing(
         await allHave(members, messages)
       },
     }
-    const { warmed, messages } = await warmUp(what, context.seconds, producer, group, WARM_UP_LONG_SEC)
+    const { warmed, messages } = await warmUp(what, context.seconds, producer, group, warmUpSec)
     stage.begin()
     for (const member of members) member.start(messages)
     const startMs = performance.now()

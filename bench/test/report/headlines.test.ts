@@ -6,20 +6,24 @@ import { rowsOf } from '../support/table-rows.js'
 const README = 'A\n<!-- begin: npm run bench -- --reprint -->\nstale\n<!-- end -->\nB\n'
 
 test('the best figure of a row is bold also if GoMQ loses, and a broker without a result borrows none', () => {
-  const awaited = { workload: 'awaited' }
+  const [many, one] = [{ workload: 'add 1000' }, { workload: 'add 1' }]
   const results = resultsOf([
-    comparisonOf('rate', [figureOf('gomq', 1_234_567), figureOf('slow', 45_678), figureOf('fast', 98_765)]),
     comparisonOf('rate', [
-      figureOf('gomq', 2000, { ...awaited, ratesPerSec: [2100, 1500, 2000] }),
-      figureOf('fast', 8000, awaited),
+      figureOf('gomq', 1_234_567, many),
+      figureOf('slow', 45_678, many),
+      figureOf('fast', 98_765, many),
+    ]),
+    comparisonOf('rate', [
+      figureOf('gomq', 2000, { ...one, ratesPerSec: [2100, 1500, 2000] }),
+      figureOf('fast', 8000, one),
     ]),
   ])
   const after = withHeadlines(README, results)
   expect(after).toMatch(/^A\n[\s\S]*\| +slow \| +fast † \|[\s\S]*median of 3 short runs[\s\S]*\nB\n$/)
   expect(after).not.toContain('stale')
   expect(rowsOf(after.match(/^\|.*$/gm)!.join('\n'))).toEqual([
-    ['publish many at a time (messages/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
-    ['publish one, await it, repeat (messages/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
+    ['`queue.add`, 1,000 callers (jobs/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
+    ['`queue.add`, one caller (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
   ])
 })
 

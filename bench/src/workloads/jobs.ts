@@ -1,0 +1,87 @@
+import { bestOf } from '../compare.js'
+import type { Figure } from '../figure.js'
+import type { ServiceVariant, System } from '../systems/system.js'
+import { caseOf } from './course.js'
+import { sharing } from './group.js'
+import { measure } from './measure.js'
+import type { Workload, WorkloadContext } from './workload.js'
+
+const OBJECT_BYTES = 500
+const CONCURRENCY = 10
+
+/** BullMQ's worker takes each job with a call of its own, so with many callers it gets the best of these. */
+const BULLMQ_CONCURRENCIES = [10, 100, 1000]
+
+/** With few callers a round is short, and V8 has compiled all its code only after some 10,000 of them. */
+const WARM_UP_SEC = { few: 16, many: 4 }
+const WARM_UP_ROUNDS = 15_000
+
+const BULLMQ = ['bullmq-default', 'bullmq-always']
+
+/** Jobs with an id, a state and a result. */
+export const add: Workload = {
+  name: 'add',
+  about: `1, 10 or 1,000 callers each add a job of ${OBJECT_BYTES} bytes and await that, one after the other, and a worker with concurrency ${CONCURRENCY} returns a small result for each. GoMQ uses queue.add; \`group\` is group.add, \`tenants\` a queue with 100 tenants, and \`publish\` a message that is no job. With 1,000 callers BullMQ has the best of the concurrencies ${BULLMQ_CONCURRENCIES.join(', ')}. Counted are handled jobs a second`,
+  by: 'rate',
+  systems: ['floor', 'gomq', ...BULLMQ],
+  run: async (system, context) => {
+    const figures: Figure[] = []
+    for (const callers of system.role === 'floor' ? [10, 1] : [1000, 10, 1]) {
+      const tried: Figure[] = []
+      for (const concurrency of system.role === 'peer' && callers === 1000 ? BULLMQ_CONCURRENCIES : [CONCURRENCY])
+        tried.push(await adding(system, context, `add ${callers}`, { callers, concurrency, variant: 'queue' }))
+      figures.push(bestOf(tried, 'rate')!)
+      if (system.role !== 'gomq') continue
+      for (const variant of callers === 1000 ? (['group', 'tenants', 'plain'] as const) : (['group'] as const)) {
+        const name = `add ${callers} ${variant === 'plain' ? 'publish' : variant}`
+        figures.push(await adding(system, context, name, { callers, concurrency: CONCURRENCY, variant }))
+      }
+    }
+    return figures
+  },
+}
+
+/** Callers that wait for the results of their jobs. */
+export const results: Workload = {
+  name: 'results',
+  about: `100 callers or one each add a job of ${OBJECT_BYTES} bytes and await its result, one after the other. GoMQ uses queue.add; \`group\` is group.add. Counted are jobs a second`,
+  by: 'rate',
+  systems: ['gomq', ...BULLMQ],
+  run: async (system, context) => {
+    const figures: Figure[] = []
+    for (const callers of [100, 1])
+      for (const variant of system.role === 'gomq' ? (['queue', 'group'] as const) : (['queue'] as const)) {
+        const name = variant === 'queue' ? `results ${callers}` : `results ${callers} ${variant}`
+        const what = caseOf(name, { ...context, messageBytes: OBJECT_BYTES })
+        const figure = await measure(system, context, what, async (stage) => {
+          const caller = await stage.worker({ kind: 'call', callers, variant, sec: context.seconds })
+          await caller.warmUp(WARM_UP_ROUNDS * callers, warmUpSecFor(callers) * Math.min(1, context.seconds))
+          stage.begin()
+          caller.start(0)
+          const done = await caller.done
+          return { figure: done, all: [done], messages: done.messages }
+        })
+        figures.push(figure)
+      }
+    return figures
+  },
+}
+
+function adding(
+  system: System,
+  context: WorkloadContext,
+  name: string,
+  how: { readonly callers: number; readonly concurrency: number; readonly variant: ServiceVariant },
+): Promise<Figure> {
+  const { callers, concurrency, variant } = how
+  // A warm-up takes at most a quarter of the messages.
+  const messages = Math.min(context.messages, 4 * WARM_UP_ROUNDS * callers, system.backlogMax ?? context.messages)
+  const what = caseOf(name, { ...context, messages, messageBytes: OBJECT_BYTES })
+  const sec = warmUpSecFor(callers)
+  if (system.role === 'floor') return sharing(system, context, what, 1, {}, { style: 'tasks', callers }, sec)
+  return sharing(system, context, what, 1, { concurrency, variant }, { style: 'service', callers, variant }, sec)
+}
+
+function warmUpSecFor(callers: number): number {
+  return callers <= 10 ? WARM_UP_SEC.few : WARM_UP_SEC.many
+}
