@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { missing } from '../../../test-support/src/programs.js'
@@ -10,7 +10,7 @@ const fileOf = (path: string) => readFileSync(ROOT + path, 'utf8')
 
 test('the alerts and the dashboard use only existing metrics', () => {
   const known = new Set(ALL_METRICS.map(({ name, type }) => (type === 'histogram' ? `${name}_bucket` : name)))
-  for (const file of readdirSync(`${ROOT}ops`)) {
+  for (const file of ['alerts.yml', 'alerts.test.yml', 'dashboard.json']) {
     const named = fileOf(`ops/${file}`).match(/\bgomq_\w+/g) ?? []
     expect(named.length, file).toBeGreaterThan(0)
     expect(

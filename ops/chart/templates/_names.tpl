@@ -1,0 +1,48 @@
+{{- define "gomq.name" -}}
+{{- $own := ternary .Release.Name (printf "%s-gomq" .Release.Name) (contains "gomq" .Release.Name) -}}
+{{- default $own .Values.fullnameOverride -}}
+{{- end }}
+
+{{- define "gomq.secretName" -}}
+{{- default (include "gomq.name" .) .Values.existingSecret -}}
+{{- end }}
+
+{{/* The labels of all objects. Selectors use only `app`. No label has a version, which would restart etcd with each upgrade. */}}
+{{- define "gomq.labels" -}}
+app.kubernetes.io/name: gomq
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* The two conditions are "true" or empty. */}}
+{{- define "gomq.isCluster" -}}
+{{- if gt (int .Values.replicas) 1 }}true{{ end -}}
+{{- end }}
+
+{{- define "gomq.hasOwnEtcd" -}}
+{{- if and (include "gomq.isCluster" .) (not .Values.etcd.endpoints) }}true{{ end -}}
+{{- end }}
+
+{{/* The scheme of HTTP at the brokers and at the chart's own etcd. */}}
+{{- define "gomq.scheme" -}}
+{{- ternary "https" "http" .Values.tls.enabled -}}
+{{- end }}
+
+{{/* The names under which pods find a service, with commas between them. Takes (list service namespace root). */}}
+{{- define "gomq.dnsNames" -}}
+{{- $service := index . 0 }}{{ $namespace := index . 1 }}{{ $domain := (index . 2).Values.clusterDomain -}}
+{{ $service }},{{ $service }}.{{ $namespace }},{{ $service }}.{{ $namespace }}.svc,{{ $service }}.{{ $namespace }}.svc.{{ $domain }}
+{{- end }}
+
+{{/* The label `job` in Prometheus. It has the namespace, because alerts take all brokers of a job for one cluster. */}}
+{{- define "gomq.scrapeJob" -}}
+{{ .Release.Namespace }}/{{ include "gomq.name" . }}
+{{- end }}
+
+{{/* What a rollout cannot change, in words. */}}
+{{- define "gomq.layout" -}}
+{{- if include "gomq.isCluster" . -}}
+a cluster {{ ternary "with" "without" .Values.tls.enabled }} TLS on {{ if .Values.etcd.endpoints }}an existing{{ else }}its own{{ end }} etcd
+{{- else -}}
+a single broker
+{{- end -}}
+{{- end }}

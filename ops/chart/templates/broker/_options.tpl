@@ -1,0 +1,151 @@
+{{/* The variables of a broker. Kubernetes expands $(NAME) only if NAME stands further up. */}}
+{{- define "gomq.brokerEnv" -}}
+{{- $name := include "gomq.name" . -}}
+{{- $self := printf "$(GOMQ_NODE_ID).%s.$(NAMESPACE).svc" $name -}}
+- name: NAMESPACE
+  valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+- name: GOMQ_NODE_ID
+  valueFrom: { fieldRef: { fieldPath: metadata.name } }
+# The image turns it on.
+- { name: GOMQ_INSECURE, value: "false" }
+- { name: GOMQ_USERS_FILE, value: /secrets/users.json }
+- name: GOMQ_HTTP_HOSTS
+  value: >-
+    {{- if .Values.ingress.enabled }}
+    {{ .Values.ingress.host }},
+    {{- end }}
+    {{- if .Values.external.enabled }}
+    {{ $name }}.{{ .Values.external.domain }},
+    {{- end }}
+    {{- range list (printf "%s-clients" $name) $name }}
+    {{ include "gomq.dnsNames" (list . "$(NAMESPACE)" $) }},
+    {{- end }}
+    {{ include "gomq.dnsNames" (list (printf "$(GOMQ_NODE_ID).%s" $name) "$(NAMESPACE)" .) }}
+{{- if .Values.external.enabled }}
+# The port that a native client comes in by decides which address of the leader it gets.
+- { name: GOMQ_TCP, value: "0.0.0.0:9010" }
+- { name: GOMQ_TCP_INSIDE, value: "0.0.0.0:9000" }
+{{- end }}
+{{- if .Values.tls.enabled }}
+- { name: GOMQ_TLS_CERT, value: /secrets/tls.crt }
+- { name: GOMQ_TLS_KEY, value: /secrets/tls.key }
+{{- end }}
+{{- if include "gomq.isCluster" . }}
+{{ include "gomq.clusterEnv" . }}
+- { name: GOMQ_REPLICATION, value: "0.0.0.0:9100" }
+- name: GOMQ_CLUSTER_SECRET
+  valueFrom: { secretKeyRef: { name: {{ include "gomq.secretName" . }}, key: cluster-secret } }
+{{- if .Values.tls.enabled }}
+- { name: GOMQ_REPLICATION_TLS, value: only }
+- { name: GOMQ_CLUSTER_CA, value: /secrets/ca.crt }
+{{- end }}
+{{- if .Values.external.enabled }}
+- { name: GOMQ_ADVERTISE_TCP, value: "$(GOMQ_NODE_ID).{{ .Values.external.domain }}:9000" }
+- { name: GOMQ_ADVERTISE_TCP_INSIDE, value: "{{ $self }}:9000" }
+{{- else }}
+- { name: GOMQ_ADVERTISE_TCP, value: "{{ $self }}:9000" }
+{{- end }}
+- { name: GOMQ_ADVERTISE_HTTP, value: "{{ $self }}:8000" }
+- { name: GOMQ_ADVERTISE_REPLICATION, value: "{{ $self }}:9100" }
+{{- end }}
+{{- with .Values.archive.url }}
+- { name: GOMQ_ARCHIVE, value: {{ quote . }} }
+{{- end }}
+{{ include "gomq.sharedEnv" . }}
+{{- end }}
+
+{{/* The variables of a broker that the restore Job needs too. */}}
+{{- define "gomq.sharedEnv" -}}
+{{- $limit := .Values.resources.limits.memory -}}
+{{- $unit := regexFind "[A-Za-z]+" $limit -}}
+{{- $bytes := mulf (trimSuffix $unit $limit) (get (dict "M" 1e6 "G" 1e9 "Mi" 1048576 "Gi" 1073741824) $unit) -}}
+# Half of the memory limit, in MiB. The broker plans with at most twice its heap.
+- { name: NODE_OPTIONS, value: --max-old-space-size={{ div (int64 $bytes) 2097152 }} }
+{{- with .Values.archive.region }}
+- { name: AWS_REGION, value: {{ quote . }} }
+{{- end }}
+{{- with .Values.archive.endpoint }}
+- { name: AWS_ENDPOINT_URL, value: {{ quote . }} }
+{{- end }}
+{{- with $secret := .Values.archive.existingSecret }}
+{{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+- name: {{ . }}
+  valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ . }} } }
+{{- end }}
+{{- end }}
+{{- range .Values.env }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* Which cluster a broker belongs to, and how it reaches etcd. */}}
+{{- define "gomq.clusterEnv" -}}
+{{- $login := include "gomq.etcdLogin" . | fromJson -}}
+- { name: GOMQ_CLUSTER, value: {{ include "gomq.name" . }} }
+- name: GOMQ_REPLICAS
+  valueFrom: { configMapKeyRef: { name: {{ include "gomq.name" . }}, key: replicas } }
+# Only this broker may begin the cluster, so two empty ones never begin it beside a restored one.
+- { name: GOMQ_BOOTSTRAP_NODE, value: {{ include "gomq.name" . }}-0 }
+- { name: GOMQ_PRE_STOP_TIMEOUT_MS, value: "{{ mul .Values.preStopTimeoutSeconds 1000 }}" }
+{{- if include "gomq.hasOwnEtcd" . }}
+- name: GOMQ_ETCD
+  value: {{ range $i := until 3 }}{{ if $i }},{{ end }}{{ include "gomq.etcdOrigin" (list $i $) }}:2379{{ end }}
+{{- else }}
+- { name: GOMQ_ETCD, value: {{ join "," .Values.etcd.endpoints | quote }} }
+{{- end }}
+{{- if $login.caSecret }}
+- { name: GOMQ_ETCD_CA, value: /secrets/etcd-ca.crt }
+{{- end }}
+{{- if $login.certificateSecret }}
+- { name: GOMQ_ETCD_CERT, value: /secrets/etcd.crt }
+- { name: GOMQ_ETCD_KEY, value: /secrets/etcd.key }
+{{- end }}
+{{- with $login.userSecret }}
+- name: GOMQ_ETCD_USER
+  valueFrom: { secretKeyRef: { name: {{ . }}, key: username } }
+- name: GOMQ_ETCD_PASSWORD
+  valueFrom: { secretKeyRef: { name: {{ . }}, key: password } }
+{{- end }}
+{{- end }}
+
+{{/* The file of --users-file. The passwords are files beside it. */}}
+{{- define "gomq.users" -}}
+{{- $all := list "#" -}}
+{{- $users := list (dict "name" "admin" "passwordFile" "admin-password" "administer" $all "publish" $all "subscribe" $all) -}}
+{{- if .Values.monitoring.serviceMonitor -}}
+{{- $users = append $users (dict "name" "prometheus" "passwordFile" "prometheus-password" "roles" (list "monitor")) -}}
+{{- end -}}
+{{- toJson (dict "users" $users) -}}
+{{- end }}
+
+{{/* The volume with the files that the variables name. */}}
+{{- define "gomq.secretsVolume" -}}
+{{- $name := include "gomq.name" . -}}
+{{- $login := include "gomq.etcdLogin" . | fromJson -}}
+- name: secrets
+  projected:
+    sources:
+      - configMap:
+          name: {{ $name }}
+          items: [{ key: users.json, path: users.json }]
+      - secret:
+          name: {{ include "gomq.secretName" . }}
+          items:
+            - { key: admin-password, path: admin-password }
+            {{- if .Values.monitoring.serviceMonitor }}
+            - { key: prometheus-password, path: prometheus-password }
+            {{- end }}
+      {{- if .Values.tls.enabled }}
+      - secret: { name: {{ $name }}-tls }
+      {{- end }}
+      {{- with $login.caSecret }}
+      - secret:
+          name: {{ . }}
+          items: [{ key: ca.crt, path: etcd-ca.crt }]
+      {{- end }}
+      {{- with $login.certificateSecret }}
+      - secret:
+          name: {{ . }}
+          items: [{ key: tls.crt, path: etcd.crt }, { key: tls.key, path: etcd.key }]
+      {{- end }}
+{{- end }}

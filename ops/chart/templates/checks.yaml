@@ -1,0 +1,15 @@
+{{- /* Refuses what would fail later, or lose messages. `lookup` finds nothing under `helm template`. */}}
+{{- $name := include "gomq.name" . }}
+{{- if gt (len $name) 40 }}
+{{- fail (printf "the name %s has more than 40 characters, too many for the names that begin with it; set fullnameOverride" $name) }}
+{{- end }}
+{{- $before := dig "data" "layout" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
+{{- $after := include "gomq.layout" . }}
+{{- if and $before (ne $before $after) }}
+{{- if ne $before "a single broker" }}
+{{- fail (printf "%s is %s, and cannot become %s; install another release, and restore the archive into it" $name $before $after) }}
+{{- else if lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- /* Kubernetes would restart the first broker only after the others are ready, and they wait for it. */}}
+{{- fail (printf "a single broker must stop to become a cluster; run 'kubectl --namespace %s delete statefulset %s', which keeps the volume, and upgrade again" .Release.Namespace $name) }}
+{{- end }}
+{{- end }}

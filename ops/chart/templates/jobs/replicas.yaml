@@ -1,0 +1,23 @@
+{{- if and (include "gomq.isCluster" .) (not .Values.restore.enabled) }}
+{{- $name := include "gomq.name" . }}
+{{- $before := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+# Tells the cluster its number of brokers: before pods are removed, or after they are added.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ $name }}-replicas
+  labels:
+    {{- include "gomq.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ ternary "pre-upgrade" "post-upgrade" (gt (int $before) (int .Values.replicas)) }}
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+spec:
+  backoffLimit: 2
+  template:
+    metadata:
+      labels:
+        app: {{ $name }}-admin
+        {{- include "gomq.labels" . | nindent 8 }}
+    spec:
+      {{- include "gomq.adminPod" (list (list "cluster" "set" "--replicas" (toString .Values.replicas) "--wait" "30m") .) | nindent 6 }}
+{{- end }}

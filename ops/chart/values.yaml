@@ -1,0 +1,133 @@
+# The manual is docs/operating/kubernetes.md.
+
+# 1 is a single broker. 3, 5 or 7 is a cluster.
+replicas: 1
+
+image:
+  repository: gomq
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+# Such as [{ name: registry-login }].
+imagePullSecrets: []
+
+# The name of the StatefulSet, and the beginning of all other names. Empty: RELEASE-gomq, or RELEASE if it contains "gomq".
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# A Secret with the keys admin-password, cluster-secret (for a cluster) and prometheus-password (for the ServiceMonitor).
+# Empty: the chart generates one, which upgrades and an uninstall keep.
+existingSecret: ""
+
+# Each broker's volume. Kubernetes refuses a change after the install.
+storage:
+  size: 50Gi
+  # Empty: the default class.
+  className: ""
+
+# The heap gets half of the memory limit. The other half is for buffers.
+resources:
+  requests: { cpu: 500m, memory: 512Mi }
+  limits: { memory: 2Gi }
+
+# Further variables of the brokers, such as [{ name: GOMQ_LOG_LEVEL, value: debug }]: docs/reference/configuration.md.
+env: []
+
+# Where the pods of the brokers and of etcd run.
+placement:
+  # "required": each broker of a cluster needs a node of its own. "preferred" also runs on a single node.
+  separateNodes: required
+  # The same for an even spread over zones. "required" needs nodes that have a zone.
+  separateZones: preferred
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+
+podAnnotations: {}
+
+# How long a broker of a cluster that is told to stop may wait for the others to be in sync.
+preStopTimeoutSeconds: 300
+
+# The pods of the brokers and the restore Job use it. Annotate it to give them a role of your cloud.
+serviceAccount:
+  annotations: {}
+
+# Only a cluster uses etcd.
+etcd:
+  # The URLs of an existing etcd. Empty: the chart runs an etcd of three.
+  endpoints: []
+  # How the brokers log in to an existing etcd.
+  login:
+    # A Secret with the key ca.crt.
+    caSecret: ""
+    # A Secret with the keys tls.crt and tls.key.
+    certificateSecret: ""
+    # A Secret with the keys username and password.
+    userSecret: ""
+  # The other values are for the chart's own etcd.
+  image: quay.io/coreos/etcd:v3.5.21
+  # "existing" lets a member that has lost its volume join again.
+  initialClusterState: new
+  storage:
+    size: 4Gi
+    className: ""
+  resources:
+    requests: { cpu: 100m, memory: 128Mi }
+    limits: { memory: 512Mi }
+
+# TLS for clients, between brokers, and for the chart's own etcd. It needs cert-manager.
+tls:
+  enabled: false
+  # The issuer of the brokers' certificate, such as { kind: ClusterIssuer, name: company }. It must sign names of services,
+  # and fill in ca.crt. Empty: the chart makes an authority.
+  issuerRef: {}
+
+networkPolicy:
+  enabled: true
+  # Peers of a NetworkPolicy that may use the ports for clients, Prometheus and the ingress included. Empty: all.
+  clients: []
+
+# Load balancers for clients outside Kubernetes.
+external:
+  enabled: false
+  # Clients connect to NAME.DOMAIN. A cluster sends native clients on to NAME-0.DOMAIN, NAME-1.DOMAIN and so on.
+  domain: ""
+  annotations: {}
+  # Networks that may connect, such as [203.0.113.0/24]. Empty: all.
+  sourceRanges: []
+
+# The console and the HTTP API.
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  annotations: {}
+  # The Secret with the certificate for the host.
+  tlsSecret: ""
+
+monitoring:
+  # For the Prometheus operator, with the user "prometheus".
+  serviceMonitor: false
+  # The alerts of ops/alerts.yml as a PrometheusRule. They need the ServiceMonitor.
+  alerts: false
+  # The labels by which your Prometheus selects both, such as { release: kube-prometheus-stack }.
+  labels: {}
+  # ops/dashboard.json as a ConfigMap for Grafana's sidecar.
+  dashboard: false
+
+archive:
+  # s3://BUCKET/PREFIX. Empty: no archive.
+  url: ""
+  region: ""
+  # The server of another store than Amazon's.
+  endpoint: ""
+  # A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: the role of the service account.
+  existingSecret: ""
+
+# Stops the brokers, and runs a Job that restores the archive into the first broker's empty volume.
+restore:
+  enabled: false
+  # The id of the log, if the archive has several, or "latest".
+  log: ""
+  # The time to stop before, or an offset in quotation marks. Empty: everything.
+  to: ""
