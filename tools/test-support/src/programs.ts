@@ -33,6 +33,10 @@ export type ProgramName =
   | 'deno'
   | 'minio'
   | 'weed'
+  | 'helm'
+  | 'kubectl'
+  | 'kube-apiserver'
+  | 'kube-controller-manager'
 
 /** All programs that tests start, besides Node.js, npm, git and the basic tools of Linux. */
 export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
@@ -52,6 +56,10 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   deno: { conda: 'deno' },
   minio: { conda: 'minio-server' },
   weed: { conda: 'seaweedfs' },
+  helm: { conda: 'kubernetes-helm' },
+  kubectl: { conda: 'kubernetes-client' },
+  'kube-apiserver': { conda: 'kubernetes-server' },
+  'kube-controller-manager': { conda: 'kubernetes-server' },
 }
 
 /** The folder in the checkout for packages of conda-forge. */
