@@ -20,7 +20,8 @@ export function renderPage(results: Results): Map<string, string> {
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
-      "- **1,000 callers** each send an object of 500 bytes and await that. One worker with a concurrency of 10 decodes them. This row favours GoMQ: it sets `publish`, whose message has no id, state or result, against BullMQ's `add` on a Redis that syncs each write. Against BullMQ as people install it, and at its best concurrency, `publish` is about 10 times as fast, and `group.add` about 4 times. With ten callers `group.add` reaches at most half of BullMQ's rate.",
+      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. Both sides keep the ended jobs. With 1,000 callers BullMQ's worker has the best of three concurrencies. _As installed_ is a Redis with its defaults, which does not sync.",
+      "- **1,000 callers publish** the same objects, without an id, a state or a result. BullMQ's `add` does more than that, so compare jobs by the rows of `add`.",
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A worker** has a handler that does nothing, and a producer runs beside it. So this is the cost of the queue alone.',
       '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',
