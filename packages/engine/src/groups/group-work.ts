@@ -188,7 +188,7 @@ export class GroupWork {
       },
     })
     const shared = { context, reads: this.#reads, settings: () => this.#settings }
-    this.notices = new Notices(context, group.name, shared.settings)
+    this.notices = new Notices(context, shared.settings, () => this.#mayFetchAhead)
     this.#cancellations = new Cancellations(context, group.name, this.notices)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
@@ -420,7 +420,7 @@ export class GroupWork {
     const tenants = this.#messages.ready.tenantQueues?.tenants
     const tenant = tenants?.get(name)
     if (tenant !== undefined) tenants!.review(tenant)
-    this.notices.handleLimitsChanged(this.members)
+    this.notices.reviewFetching(this.members)
     this.#port.handOutLater(this)
   }
 
@@ -532,8 +532,9 @@ export class GroupWork {
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
+    const areTold = this.notices.reviewFetching(this.members)
     if (hasMoved) return this.#handleMoved()
-    for (const member of this.members) this.notices.send(member)
+    if (!areTold) for (const member of this.members) this.notices.send(member)
     if (mustRestart) return this.#messages.restart(this.held.toArray())
     this.#messages.ready.forgetRead()
     this.#messages.ready.tenantQueues?.reviewAll()
@@ -595,6 +596,7 @@ export class GroupWork {
   }
 
   #handOut(nowMs: number): void {
+    if (this.#settings.tenants !== undefined) this.notices.reviewFetching(this.members)
     const messages = this.#messages
     if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.readKeys()) return
     this.away.runWaiting()
@@ -679,6 +681,14 @@ export class GroupWork {
     return Math.max(this.pauses.untilMsOf(null), rate === undefined ? 0 : this.inheritedMs + restMsOf(rate))
   }
 
+  /** A message that waits in a worker would hold a place under a limit, or begin during a pause. */
+  get #mayFetchAhead(): boolean {
+    const { tenants, inWorkMax } = this.#settings
+    if (tenants === undefined || tenants.inWorkMax || tenants.rate || inWorkMax || this.#isPaused) return false
+    const { state, delivery } = this.#port.context
+    return this.pauses.lastEndMs <= delivery.nowMs && state.tenantLimits.ownOf(this.name).size === 0
+  }
+
   #pause(tenant: string | null, untilMs: number): void {
     const { context } = this.#port
     this.pauses.add(
@@ -687,7 +697,8 @@ export class GroupWork {
       tryFeatureLevel(context, TENANTS_LEVEL, 'a pause', context.delivery.nowMs),
     )
     this.#port.handleProgress(this)
-    if (tenant !== null) this.handleTenantChanged(tenant)
+    if (tenant === null) this.notices.reviewFetching(this.members)
+    else this.handleTenantChanged(tenant)
   }
 
   #backlogsFill(): number {

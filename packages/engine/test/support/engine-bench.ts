@@ -96,6 +96,8 @@ export class EngineBench {
   /** Searches by time that wait for an answer. */
   searches: { token: number; timeMs: number }[] = []
   wakes = 0
+  /** Whether the engine has asked for {@link wakeLater}. */
+  isLaterAsked = false
   /** Whether the committed state has requested a turn. */
   isStateWaiting = false
   #epoch = 1
@@ -192,6 +194,7 @@ export class EngineBench {
     this.reads = []
     this.searches = []
     this.wakes = 0
+    this.isLaterAsked = false
     this.#epoch++
     this.#hasPublisher = false
     this.engine = this.#boot()
@@ -440,6 +443,13 @@ export class EngineBench {
     this.engine.handleWake(this.nowMs)
   }
 
+  /** Lets the few milliseconds pass for which the engine has put something off. Nothing commits. */
+  wakeLater(): void {
+    if (!this.isLaterAsked) return
+    this.isLaterAsked = false
+    this.engine.handleLater(this.nowMs)
+  }
+
   /** Runs the turn that the committed state has requested, if any. */
   wakeState(): void {
     if (!this.isStateWaiting) return
@@ -592,6 +602,9 @@ export class EngineBench {
         release: (connectionId) => this.held.delete(connectionId),
         idsNearLimit: (ids) => void this.idWarnings.push(ids),
         wake: () => void this.wakes++,
+        wakeLater: () => {
+          this.isLaterAsked = true
+        },
       },
     })
     for (const batch of this.log) engine.replay(batch)

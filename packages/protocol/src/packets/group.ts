@@ -159,8 +159,8 @@ export interface JoinedPacket {
    */
   readonly revoked?: number[] | null | undefined
   /**
-   * For a group with tenants: whether no tenant has a limit, so that the member may ask for messages before it has room
-   * for them. Missing or null: it should not.
+   * For a group with tenants: whether no limit or pause applies, so that the member may ask for messages before it has
+   * room for them. Missing or null: it should not.
    */
   readonly mayFetchAhead?: boolean | null | undefined
 }

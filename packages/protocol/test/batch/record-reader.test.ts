@@ -1,4 +1,5 @@
 import { decodeRecord, encodeMsgpack, GomqError, recordBytesBound, writeRecord } from '@gomq/protocol'
+import { lacksKey } from '@gomq/protocol/internal'
 import { SeededRandom } from '@gomq/protocol/testing'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -10,6 +11,15 @@ const decode = (bytes: Uint8Array) => decodeRecord(bytes, 0, bytes.byteLength)
 function asInt64(value: number): number | bigint {
   return Math.abs(value) > 0x7fff_ffff ? BigInt(value) : value
 }
+
+test.each([0, 127, 128, 192, 0xc0c0, 0xc0c0c0c0, -64])(
+  'lacksKey is never true of a record with a key, also at the time %i',
+  (timestampDeltaMs) => {
+    const lacks = (key: string | null) => lacksKey(encodeMsgpack([timestampDeltaMs, key, 'value', null]), 0)
+    expect([lacks(''), lacks('key')]).toEqual([false, false])
+    if (timestampDeltaMs >= 0 && timestampDeltaMs < 128) expect(lacks(null)).toBe(true)
+  },
+)
 
 describe('decodeRecord', () => {
   test('reads the output of a general msgpack encoder, with every size of integer, text and bytes', () => {

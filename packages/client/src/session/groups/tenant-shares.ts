@@ -10,7 +10,7 @@ const EXACT_MS = 1_000
  * wait behind them. Therefore no message starts while a tenant with fewer running messages waits here.
  */
 export class TenantShares {
-  /** Whether the broker allows fetching ahead: no tenant has a limit. */
+  /** Whether the broker allows fetching ahead: no limit or pause applies. */
   isAllowed = false
   /** Whether messages may come for which no loop waits. Only then the order of the broker can be unfair. */
   isAhead = false

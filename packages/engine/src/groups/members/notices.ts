@@ -5,29 +5,30 @@ import type { Member } from './member.js'
 /** Sends members the JOINED packets that answer no request. Each has the current settings of the group. */
 export class Notices {
   readonly #context: EngineContext
-  readonly #group: string
   readonly #settings: () => GroupSettings
-  #hadOwnLimits: boolean
+  readonly #mayFetchAhead: () => boolean
+  /** What the members were told last. */
+  #couldFetchAhead: boolean
 
-  constructor(context: EngineContext, group: string, settings: () => GroupSettings) {
+  /** @param mayFetchAhead  see {@link JoinedPacket.mayFetchAhead} */
+  constructor(context: EngineContext, settings: () => GroupSettings, mayFetchAhead: () => boolean) {
     this.#context = context
-    this.#group = group
     this.#settings = settings
-    this.#hadOwnLimits = this.#hasOwnLimits
+    this.#mayFetchAhead = mayFetchAhead
+    this.#couldFetchAhead = mayFetchAhead()
   }
 
-  /** See {@link JoinedPacket.mayFetchAhead}. */
+  /** The field of that name in JOINED. */
   get mayFetchAhead(): true | undefined {
-    const { tenants } = this.#settings()
-    if (tenants === undefined || tenants.inWorkMax || tenants.rate) return undefined
-    return !this.#hasOwnLimits || undefined
+    return this.#couldFetchAhead || undefined
   }
 
-  /** Called when the own limits of a tenant have changed. Tells the members of the first ones, and of the last. */
-  handleLimitsChanged(members: Iterable<Member>): void {
-    if (this.#hadOwnLimits === this.#hasOwnLimits) return
-    this.#hadOwnLimits = this.#hasOwnLimits
+  /** Tells the members if they may now fetch ahead, or no longer. @returns whether they were told */
+  reviewFetching(members: Iterable<Member>): boolean {
+    if (this.#couldFetchAhead === this.#mayFetchAhead()) return false
+    this.#couldFetchAhead = !this.#couldFetchAhead
     for (const member of members) this.send(member)
+    return true
   }
 
   /** Does nothing for MQTT subscribers and HTTP requests, which cannot be told. */
@@ -43,10 +44,6 @@ export class Notices {
   sendRanges(member: Member, list: RangeList, ranges: readonly number[]): void {
     for (let at = 0; at < ranges.length; at += 2 * ACK_RANGES_MAX)
       this.send(member, { [list]: ranges.slice(at, at + 2 * ACK_RANGES_MAX) })
-  }
-
-  get #hasOwnLimits(): boolean {
-    return this.#context.state.tenantLimits.ownOf(this.#group).size > 0
   }
 }
 

@@ -8,10 +8,18 @@ export class Pauses {
   /** Pauses whose record has not committed. They apply at once. */
   readonly #coming = new Map<string | null, number>()
   readonly #unrecorded = new Set<string | null>()
+  #lastEndMs = 0
 
   constructor(context: Pick<EngineContext, 'state'>, group: string) {
     this.#context = context
     this.#group = group
+    for (const untilMs of context.state.tenantLimits.pausesOf(group).values())
+      this.#lastEndMs = Math.max(this.#lastEndMs, untilMs)
+  }
+
+  /** No pause lasts beyond this time. */
+  get lastEndMs(): number {
+    return this.#lastEndMs
   }
 
   /** When the pause ends, ms since 1970; not in the future if there is none. */
@@ -23,6 +31,7 @@ export class Pauses {
   add(tenant: string | null, untilMs: number, isStored: boolean): void {
     if (untilMs <= this.untilMsOf(tenant)) return
     this.#coming.set(tenant, untilMs)
+    this.#lastEndMs = Math.max(this.#lastEndMs, untilMs)
     if (isStored) this.#unrecorded.add(tenant)
   }
 

@@ -1,0 +1,57 @@
+import { DeliveredRecords, PacketType } from '@gomq/protocol'
+import { crc32 } from '@gomq/protocol/node'
+import { expect, test } from 'vitest'
+import type { Membership } from '../../../src/session/groups/membership.js'
+import { handoutOf, joinedMembership, SETTINGS } from '../../harness/group-member.js'
+import { batchAt } from '../../harness/scripted-broker.js'
+
+function tell(membership: Membership, mayFetchAhead: boolean): void {
+  const settings = { ...SETTINGS, tenants: { by: { topicLevel: 1 }, inWorkMax: 0 } }
+  membership.handleJoined({ type: PacketType.JOINED, requestId: 0, subscriptionId: 1, settings, mayFetchAhead }, false)
+}
+
+/** A worker with two loops that has asked for messages, and got one of each of these tenants. */
+function workerWith(mayFetchAhead: boolean, ...tenants: string[]): Membership {
+  const membership = joinedMembership({ handleReadable() {} }, 'worker')
+  tell(membership, mayFetchAhead)
+  membership.handleReaders(2)
+  membership.takeCredit()
+  for (const [offset, tenant] of tenants.entries()) {
+    const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
+    membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
+  }
+  return membership
+}
+
+const returned = (membership: Membership) =>
+  membership.takeSettlements().flatMap(({ outcome, messages }) => (outcome === 'returned' ? messages : []))
+
+test('messages that were fetched ahead start in their order while that is fair', () => {
+  const membership = workerWith(true, 'acme', 'globex', 'acme', 'acme')
+  expect([0, 1, 2, 3].map(() => membership.advance(0)?.tenant)).toEqual(['acme', 'globex', 'acme', 'acme'])
+  expect(membership.takeRecall()).toBe(false)
+})
+
+test('a tenant gets no second place while one without any waits: the messages go back to the broker', () => {
+  const membership = workerWith(true, 'slow', 'slow', 'quick')
+  expect([0, 1].map(() => membership.advance(0)?.tenant)).toEqual(['slow', undefined])
+  expect(returned(membership)).toEqual([2, 1, 2, 3, 2, 3])
+  expect(membership.takeRecall()).toBe(true)
+})
+
+test('a message that has ended no longer counts against its tenant', () => {
+  const membership = workerWith(true, 'acme', 'acme', 'globex')
+  membership.settle(membership.advance(0)!, 'done')
+  expect(membership.advance(0)?.tenant).toBe('acme')
+})
+
+test('the order of the broker stands if nothing was fetched ahead', () => {
+  const membership = workerWith(false, 'acme', 'acme', 'globex')
+  expect([0, 1].map(() => membership.advance(0)?.tenant)).toEqual(['acme', 'acme'])
+})
+
+test('a limit or a pause sends back what was fetched ahead, and takes back the credit', () => {
+  const membership = workerWith(true, 'acme')
+  tell(membership, false)
+  expect([membership.advance(0), returned(membership), membership.takeRecall()]).toEqual([undefined, [1, 0, 1], true])
+})
