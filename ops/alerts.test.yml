@@ -5,6 +5,7 @@ tests:
   - name: a cluster of which nobody leads
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x8 }
       - series: gomq_cluster_role{job="gomq", instance="b1"}
         values: 2 2 1x4 2x5
       - series: gomq_cluster_role{job="gomq", instance="b2"}
@@ -23,6 +24,7 @@ tests:
   - name: a single broker that is down
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1 stale _x3 1x5 }
       - series: up{job="gomq", instance="b1"}
         values: 1 0x4 1x5
     alert_rule_test:
@@ -259,6 +261,7 @@ tests:
   - name: a leader whose members are down
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_write_outage{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_disk_low{job="gomq", instance="b1"}', values: 0x20 }
@@ -271,6 +274,7 @@ tests:
   - name: a member that is cut off, while the others store
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_write_outage{job="gomq", instance="b1"}', values: 0x20 }
       - { series: 'gomq_in_sync_brokers{job="gomq", instance="b1"}', values: 2x20 }
@@ -288,6 +292,7 @@ tests:
   - name: etcd is away, and the leader is suspended
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 3x20 }
       - { series: 'gomq_write_outage{job="gomq", instance="b1"}', values: 1x20 }
     promql_expr_test:
@@ -300,6 +305,7 @@ tests:
   - name: a full disk
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_write_outage{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_disk_low{job="gomq", instance="b1"}', values: 1x20 }
@@ -312,6 +318,7 @@ tests:
   - name: a disk that hangs
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_write_outage{job="gomq", instance="b1"}', values: 0x20 }
       - { series: 'gomq_log_end_offset{job="gomq", instance="b1"}', values: 9x20 }
@@ -325,6 +332,7 @@ tests:
   - name: a busy disk
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_log_end_offset{job="gomq", instance="b1"}', values: 9+5x20 }
       - { series: 'gomq_high_watermark{job="gomq", instance="b1"}', values: 7+5x20 }
@@ -336,6 +344,7 @@ tests:
   - name: a failed disk that ends the broker soon after each start
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'process_start_time_seconds{job="gomq", instance="b1"}', values: 0+60x20 }
     promql_expr_test:
@@ -347,6 +356,7 @@ tests:
   - name: one broker of several is down or frozen
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'up{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'up{job="gomq", instance="b2"}', values: 0x20 }
@@ -359,6 +369,7 @@ tests:
   - name: service discovery has lost all brokers
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1 1 stale }
       - { series: 'up{job="gomq", instance="b1"}', values: 1 1 stale }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -369,6 +380,7 @@ tests:
   - name: dead letters before the first scrape of a new leader
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_group_dead_letters_total{job="gomq", instance="b2", group="g"}', values: 0x14 stale }
       - { series: 'gomq_group_dead_letters_total{job="gomq", instance="b1", group="g"}', values: _x15 3x5 }
@@ -381,6 +393,7 @@ tests:
   - name: as many dead letters before the first scrape after a restart as before it
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_group_dead_letters_total{job="gomq", instance="b1", group="g"}', values: 3x20 }
       - { series: 'gomq_group_dead_messages{job="gomq", instance="b1", group="g"}', values: 3x14 6x5 }
@@ -393,6 +406,7 @@ tests:
   - name: old dead letters at a new leader
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_group_dead_messages{job="gomq", instance="b2", group="g"}', values: 3x14 stale }
       - { series: 'gomq_group_dead_messages{job="gomq", instance="b1", group="g"}', values: _x15 3x5 }
@@ -405,6 +419,7 @@ tests:
   - name: a group in which everything fails, and one in which some messages fail
     interval: 1m
     input_series:
+      - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
       - { series: 'gomq_cluster_role{job="gomq", instance="b1"}', values: 2x20 }
       - { series: 'gomq_group_failed_total{job="gomq", instance="b1", group="all"}', values: 0+5x20 }
       - { series: 'gomq_group_done_total{job="gomq", instance="b1", group="all"}', values: 7x20 }
@@ -508,3 +523,21 @@ tests:
             exp_annotations:
               summary: Jobs wait for the group mialer, which does not exist or does not read their topic.
               runbook: docs/operating/monitoring.md#gomqjobsunread
+
+  - name: jobs of any name, beside a program that is no broker
+    interval: 1m
+    input_series:
+      - { series: 'gomq_build_info{job="shop/mq", instance="b1"}', values: 1 1 stale }
+      - { series: 'up{job="shop/mq", instance="b1"}', values: 1 1 0x18 }
+      - { series: 'gomq_build_info{job="mail/mq", instance="b1"}', values: 1x20 }
+      - { series: 'up{job="mail/mq", instance="b1"}', values: 1x20 }
+      - { series: 'process_start_time_seconds{job="mail/mq", instance="b1"}', values: 0+60x20 }
+      - { series: 'up{job="web", instance="w1"}', values: 0x20 }
+      - { series: 'process_start_time_seconds{job="web", instance="w1"}', values: 0+60x20 }
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="GomqNoLeader", job="shop/mq"}', value: 1 }
+          - { labels: '{alertname="GomqBrokerDown", job="shop/mq"}', value: 1 }
+          - { labels: '{alertname="GomqBrokerRestarting", job="mail/mq"}', value: 1 }

@@ -1,18 +1,19 @@
-# Alerts for GoMQ. docs/operating/monitoring.md says what to do for each. They expect the scrape job `gomq`.
+# Alerts for GoMQ. docs/operating/monitoring.md says what to do for each.
+# The brokers of one cluster share a scrape job of any name. It is known by its gomq_build_info of the last week.
 # The broker lists its troubles by the same rules, and a test compares the two.
 groups:
   - name: gomq
     rules:
       - alert: GomqNoLeader
-        # The last line: service discovery finds no broker at all.
+        # The last line: no broker has ever answered, or service discovery finds none.
         expr: |
           sum by (job) (gomq_cluster_role == bool 2) == 0
-          or sum by (job) (up{job="gomq"}) == 0
-          or (absent(up{job="gomq"}) unless on () gomq_cluster_role)
+          or (sum by (job) (up) == 0 and on (job) last_over_time(gomq_build_info[7d]))
+          or on () absent(gomq_build_info)
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: No broker of {{ $labels.job }} serves clients.
+          summary: No broker of {{ or $labels.job "any job" }} serves clients.
           runbook: docs/operating/monitoring.md#gomqnoleader
 
       - alert: GomqNothingStored
@@ -69,7 +70,7 @@ groups:
           runbook: docs/operating/monitoring.md#gomqarchivebehind
 
       - alert: GomqBrokerDown
-        expr: up{job="gomq"} == 0
+        expr: up == 0 and on (job) last_over_time(gomq_build_info[7d])
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -77,7 +78,7 @@ groups:
           runbook: docs/operating/monitoring.md#gomqbrokerdown
 
       - alert: GomqBrokerRestarting
-        expr: changes(process_start_time_seconds{job="gomq"}[15m]) > 2
+        expr: changes(process_start_time_seconds[15m]) > 2 and on (job, instance) last_over_time(gomq_build_info[15m])
         labels: { severity: critical }
         annotations:
           summary: The broker {{ $labels.instance }} starts again and again.
