@@ -57,6 +57,7 @@ export default defineConfig([
   {
     input: {
       gomq: 'dist/node/main.js',
+      'pre-stop': 'dist/node/pre-stop.js',
       index: 'dist/node/index.js',
       testing: 'dist/node/testing/index.js',
       // `bin/gomq.js` reads the flags before it loads the rest of the program.

@@ -6,7 +6,7 @@ import { type Epoch, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, GomqError, type LogRu
 import type { Log } from '@gomq/storage'
 import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions, ReplicationParts } from './broker-options.js'
-import { ARCHIVE_FINISH_MS, SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
+import { ARCHIVE_FINISH_MS, LEAVE_IN_SYNC_MS, SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
 import { Histogram, LATENCY_BOUNDS } from './measuring/histogram.js'
 import { memoryPlan } from './memory-plan.js'
 import { type OpenedLog, openBrokerLog } from './opened-log.js'
@@ -208,7 +208,7 @@ export class HostedLog {
     if (leaderRole !== undefined)
       await endLeaderRole(leaderRole, this.#replication, this.#log, scheduler, cluster === undefined)
     if (this.#hasFailed) throw new GomqError('STORAGE_FAILED', 'the broker has failed')
-    await this.#replication.stop()
+    await this.#replication.stop(LEAVE_IN_SYNC_MS)
     if (this.#archiver !== undefined) await atMost(scheduler, ARCHIVE_FINISH_MS, this.#archiver.finish())
     this.#archiver?.warnIfBehind()
     this.#archiver?.stop()

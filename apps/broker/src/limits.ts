@@ -106,6 +106,9 @@ export const ERASED_AT_ONCE_MAX = 1_000_000
 /** Messages that are erased in one step of the engine; more would delay other clients' messages. */
 export const ERASED_PER_STEP = 1_000
 
+/** Milliseconds that a shutdown waits for the leader to remove this broker from the in-sync set. */
+export const LEAVE_IN_SYNC_MS = 1_000
+
 /** Milliseconds that a shutdown waits for the archive to get the end of the log. The next start copies the rest. */
 export const ARCHIVE_FINISH_MS = 3_000
 

@@ -10,6 +10,7 @@ import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { addUser, ROOT } from '../support/clients/users.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { EtcdProcess, skipWithoutEtcd } from '../support/processes/etcd-process.js'
+import { preStop } from '../support/processes/pre-stop.js'
 
 skipWithoutEtcd()
 
@@ -61,6 +62,8 @@ test('a cluster uses TLS to etcd, between its brokers and to clients, and its us
   const password = await addUser(leader.httpUrl, { name: 'ann', publish: ['a'] }, ROOT)
   await using ann = await connect(cluster.urls, { username: 'ann', password, tls: { ca: pem(authority.ca) } })
   await ann.publish('a', 'before', { qos: 1 })
+  const hook = preStop(leader)
+  expect([await hook.ended, hook.stderr]).toEqual([0, expect.stringContaining('are in sync')])
   await leader.kill()
   await ann.publish('a', 'after', { qos: 1 })
   await expect(ann.publish('b', 'no', { qos: 1 })).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })

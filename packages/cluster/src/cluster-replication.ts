@@ -15,10 +15,12 @@ import type { Coordinator } from './coordinator.js'
 import { CoordinatorRounds } from './coordinator-rounds.js'
 import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
+import { leftInSyncSet } from './leaving.js'
 import { RETRY_MS, TICK_MS } from './limits.js'
 import { isNoRoom, isRefused, type LogChange, LogChanges } from './log-changes.js'
 import type { Outage, ReplicaMessage } from './messages.js'
 import { type OutageFacts, outageOf } from './outage.js'
+import { probe } from './probe.js'
 import { readableLevelOf } from './readable-level.js'
 import type { ReplicaLog, ReplicaRecord, ReplicaRecordStore, SnapshotStore } from './replica-log.js'
 import type { ClusterStatus, ReplicaRole, Replication, ReplicationHandler } from './replication.js'
@@ -191,11 +193,12 @@ export class ClusterReplication implements Replication {
   /**
    * Leaves the cluster: closes the links, revokes the lease, and stops listening. The port closes last, because other
    * brokers conclude from a closed port that the process has ended. Calling it again does nothing.
+   * @param leaveMs  see {@link Replication.stop}
    */
-  async stop(): Promise<void> {
+  async stop(leaveMs: number = 0): Promise<void> {
     if (this.#isOver) return
     this.#input((replica, nowMs) => replica.leave(nowMs))
-    await this.#end()
+    await this.#end(leaveMs)
   }
 
   async #join(): Promise<void> {
@@ -242,7 +245,7 @@ export class ClusterReplication implements Replication {
     recovery.onDone(await recoverCluster({ ...this.#options, word: recovery.word, skipOffsets, newUuid }))
   }
 
-  async #end(): Promise<void> {
+  async #end(leaveMs: number = 0): Promise<void> {
     this.#isOver = true
     this.#tick?.cancel()
     this.#resigned?.()
@@ -252,8 +255,10 @@ export class ClusterReplication implements Replication {
     await this.#rounds?.stop()
     await this.#sending.closeAll()
     await this.#changes.abandon().catch(() => undefined)
-    await this.#options.coordinator.close()
-    await this.#options.transport.close()
+    const { coordinator, transport, clock } = this.#options
+    await transport.close()
+    if (leaveMs > 0 && this.#replica !== undefined) await leftInSyncSet(this.#replica.self, coordinator, clock, leaveMs)
+    await coordinator.close()
   }
 
   #handleTick(): void {
@@ -312,7 +317,9 @@ export class ClusterReplication implements Replication {
       case 'dropLease':
         return this.#await(this.#rounds!.dropLease(item.leaseId))
       case 'probe':
-        return this.#probe(item.address, item.leaderRevision)
+        return probe(this.#options.transport, item.address, (result) =>
+          this.#input((replica, nowMs) => replica.handleProbed(item.leaderRevision, result, nowMs)),
+        )
       case 'openLink':
         return this.#open(item.link, item.address)
       case 'closeLink':
@@ -458,21 +465,6 @@ export class ClusterReplication implements Replication {
         this.#input((replica, nowMs) => replica.handleLinkClosed(id, nowMs))
       },
     }
-  }
-
-  /** Checks whether a broker listens at an address, by opening and closing a link. */
-  #probe(address: string, leaderRevision: number): void {
-    const tell = (result: 'open' | 'refused' | 'failed') =>
-      this.#input((replica, nowMs) => replica.handleProbed(leaderRevision, result, nowMs))
-    this.#options.transport.open(
-      address,
-      (link) => {
-        link.close()
-        tell('open')
-        return { handleMessage: () => undefined, handleDrained: () => undefined, handleClosed: () => undefined }
-      },
-      tell,
-    )
   }
 
   #fail(error: unknown): void {

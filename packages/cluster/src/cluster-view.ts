@@ -44,6 +44,9 @@ export interface RegisteredBroker extends Replica {
   readonly isEmpty: boolean
 }
 
+/** A broker's process that waits for its turn to stop. */
+export type StoppingBroker = Pick<RegisteredBroker, 'id' | 'startedAtMs'>
+
 /** The current leader, stored under a lease. */
 export interface LeaderKey extends Replica {
   readonly epoch: Epoch
@@ -95,4 +98,6 @@ export interface ClusterView {
   readonly brokers: readonly RegisteredBroker[]
   /** Brokers of the first release set no marks. The mark of a replaced disk stays until the new copy is in sync. */
   readonly copies: readonly CopyMark[]
+  /** In the order of their announcements; left out if there are none. Only the wait before a stop reads it. */
+  readonly stopping?: readonly StoppingBroker[]
 }

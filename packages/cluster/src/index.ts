@@ -6,7 +6,15 @@ export type {
   RecoveryWord,
 } from './cluster-recovery.js'
 export * from './cluster-replication.js'
-export type * from './cluster-view.js'
+export type {
+  BrokerAddresses,
+  ClusterView,
+  CopyMark,
+  InSyncKey,
+  LeaderKey,
+  RegisteredBroker,
+  Replica,
+} from './cluster-view.js'
 export type * from './coordinator.js'
 export * from './message-codec.js'
 export type * from './messages.js'

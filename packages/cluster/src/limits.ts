@@ -31,6 +31,15 @@ export const NOTE_MS = 1000
 /** How long a broker waits before it repeats a write that failed on a full disk. */
 export const RETRY_MS = 1000
 
+/** How often a stopping broker reads whether it has left the in-sync set. */
+export const LEAVE_POLL_MS = 50
+
+/** How often the wait before a stop looks at the cluster. */
+export const STOP_POLL_MS = 500
+
+/** How long a broker keeps its place among the stopping ones after its wait. It must have left the cluster by then. */
+export const STOP_ANNOUNCED_MS = 30_000
+
 /** Bytes that may be sent to a member before it confirms. More would only queue up at a slow member. */
 export const WINDOW_BYTES: number = 8 * 1024 * 1024
 

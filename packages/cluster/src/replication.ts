@@ -115,6 +115,9 @@ export interface Replication {
    * @throws GomqError COORDINATOR_UNAVAILABLE  it is unknown whether n has changed
    */
   resize(replicas: number): Promise<void>
-  /** Leaves the cluster: revokes the lease and closes the links. */
-  stop(): Promise<void>
+  /**
+   * Leaves the cluster: revokes the lease and closes the links.
+   * @param leaveMs  how long to wait then for the leader to remove this copy from the in-sync set; 0 by default
+   */
+  stop(leaveMs?: number): Promise<void>
 }

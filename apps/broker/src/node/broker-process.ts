@@ -30,7 +30,7 @@ import { type DescriptorBudget, descriptorLimit, shareDescriptors } from './sock
 import { listenOn } from './sockets/listen-on.js'
 import { OpenConnections } from './sockets/open-connections.js'
 import { StatusTopics } from './status/status-topics.js'
-import { ServerCertificates } from './tls/server-certificates.js'
+import { certificatesOf, type ServerCertificates } from './tls/server-certificates.js'
 import { withTls } from './tls/tls-handshake.js'
 import { DeclaredUsers } from './users/declared-users.js'
 import { makeFirstAdministrator } from './users/first-administrator.js'
@@ -373,11 +373,6 @@ export class BrokerProcess {
       this.#clients.destroyConnections()
     }
   }
-}
-
-async function certificatesOf(configuration: Configuration, log: Logger): Promise<ServerCertificates | undefined> {
-  const { tlsCert: cert, tlsKey: key, tlsCa: ca, clusterCa } = configuration
-  return cert === undefined ? undefined : await ServerCertificates.load({ cert, key, ca, clusterCa }, log)
 }
 
 /** The connections that the limit of open files allows. Logs a warning if they are fewer than configured. */

@@ -1,5 +1,4 @@
 import type { BrokerAddresses, ReplicaLog, SnapshotStore } from '@gomq/cluster'
-import type { LinkTls } from '@gomq/cluster/node'
 import type { Offset } from '@gomq/protocol'
 import { crc32, systemRandom } from '@gomq/protocol/node'
 import { type FileSystem, replicaLog, replicaRecordStore, snapshotStore } from '@gomq/storage'
@@ -8,13 +7,13 @@ import type { BrokerLog } from '../broker-log.js'
 import type { ClusterMembership } from '../broker-options.js'
 import { memoryPlan } from '../memory-plan.js'
 import type { Protocol } from '../protocols/protocol.js'
-import { NodeScheduler } from './clock/node-scheduler.js'
+import { clusterPorts, replicationAddress } from './cluster-ports.js'
 import type { Configuration } from './configuration/configuration.js'
 import { formatEndpoint } from './configuration/values.js'
 import { ClientForwarder, type ClientForwarderOptions } from './forwarding/client-forwarder.js'
 import { takeForwardedClients } from './forwarding/forwarded-clients.js'
 import { ClientIntake, type ClientIntakeOptions } from './sockets/client-intake.js'
-import { readCredentials, type ServerCertificates } from './tls/server-certificates.js'
+import type { ServerCertificates } from './tls/server-certificates.js'
 import { GOMQ_VERSION } from './version.js'
 
 /** The parts that connect a broker to its cluster. */
@@ -43,33 +42,12 @@ export async function joinCluster(
   log: BrokerLog,
   certificates: ServerCertificates | undefined,
 ): Promise<ClusterParts> {
-  const {
-    etcd,
-    cluster,
-    replication,
-    clusterSecret,
-    dataDir: directory,
-    nodeId: id,
-    leaseMs,
-    recoverAt,
-  } = configuration
-  const { replicationTls, etcdUser, etcdPassword } = configuration
-  const etcdTls = await etcdCredentials(configuration)
-  const { ClientLinks, EtcdCoordinator, TcpTransport } = await import('@gomq/cluster/node')
+  const { clusterSecret, dataDir: directory, nodeId: id, leaseMs, recoverAt } = configuration
+  const { shared, transport, clock, newCoordinator } = await clusterPorts(configuration, log, certificates)
+  const { ClientLinks } = await import('@gomq/cluster/node')
   const { ClusterReplication } = await import('@gomq/cluster')
   const place = { fs, directory, crc32 }
   const records = replicaRecordStore(place)
-  const scheduler = new NodeScheduler()
-  const tls: LinkTls | undefined =
-    certificates === undefined || replicationTls === 'off'
-      ? undefined
-      : { mode: replicationTls, credentials: () => certificates.towardsBrokers }
-  const shared = { cluster, secrets: clusterSecret.length === 0 ? [''] : [...clusterSecret], tls }
-  const transport = new TcpTransport({
-    ...shared,
-    listen: replication,
-    onRefused: (remote, reason) => log.warn({ remote, reason }, 'a link with another broker was refused or broke'),
-  })
   const membership: ClusterMembership = {
     isFilling: (await records.load())?.isFilling ?? false,
     replicate: ({ log: ours, handler, appliedOffset, ownOutage, scrubbedTo, quietly, skipOffsets }) => {
@@ -87,16 +65,7 @@ export async function joinCluster(
         replicas: configuration.replicas,
         leaseMs,
         lagMs: configuration.replicaLagMs,
-        coordinator: new EtcdCoordinator({
-          endpoints: etcd,
-          cluster,
-          ...(etcdUser !== undefined && { auth: { username: etcdUser, password: etcdPassword } }),
-          ...(etcdTls && { tls: etcdTls }),
-          onTrouble: (reason) =>
-            reason === undefined
-              ? log.info({}, 'etcd does again what the broker asks for')
-              : log.warn({ reason }, 'etcd does not do what the broker asks for; it is asked again'),
-        }),
+        coordinator: newCoordinator(),
         transport,
         log: emptied,
         snapshots: {
@@ -104,12 +73,7 @@ export async function joinCluster(
           install: (...snapshot: Parameters<SnapshotStore['install']>) => quietly(() => snapshots.install(...snapshot)),
         },
         records,
-        clock: {
-          // This clock also counts the time that the machine was asleep. After a sleep, a leader must notice at once
-          // that its lease has expired.
-          monotonicMs: () => scheduler.elapsedMs(),
-          schedule: (delayMs: number, run: () => void) => scheduler.schedule(delayMs, run),
-        },
+        clock,
         random: systemRandom,
         handler,
         appliedOffset,
@@ -154,25 +118,15 @@ export async function joinCluster(
   }
 }
 
-/**
- * The certificates for the connection to etcd.
- * @throws GomqError CONFIG_INVALID  a file cannot be read or used
- */
-async function etcdCredentials({ etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration) {
-  if (ca === undefined && cert === undefined && key === undefined) return undefined
-  const credentials = await readCredentials({ ca, cert, key }, 'etcd')
-  return Object.fromEntries(Object.entries(credentials).map(([name, pem]) => [name, Buffer.from(pem)]))
-}
-
 /** The addresses at which clients and other brokers reach this broker. */
 function addressesOf(configuration: Configuration): BrokerAddresses {
-  const { tcp, http, replication, advertiseTcp, advertiseHttp, advertiseReplication } = configuration
+  const { tcp, http, advertiseTcp, advertiseHttp } = configuration
   const advertisedHttp = advertiseHttp ?? http
   const tcpInside = configuration.advertiseTcpInside ?? configuration.tcpInside
   return {
     tcp: formatEndpoint(advertiseTcp ?? tcp),
     ...(tcpInside !== undefined && { tcpInside: formatEndpoint(tcpInside) }),
     http: advertisedHttp === undefined ? '' : formatEndpoint(advertisedHttp),
-    replication: formatEndpoint(advertiseReplication ?? replication),
+    replication: replicationAddress(configuration),
   }
 }

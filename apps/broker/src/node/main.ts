@@ -1,14 +1,10 @@
-import { readFileSync } from 'node:fs'
-import { decodeFileText, GomqError } from '@gomq/protocol'
-import { errorMessage, unmarkVariables } from '@gomq/protocol/internal'
-import { hideSecretArguments } from '@gomq/protocol/node'
+import { GomqError } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
 import { BrokerProcess } from './broker-process.js'
-import { parseCommandLine } from './configuration/command-line.js'
-import { type LoadedConfiguration, loadConfiguration } from './configuration/load-configuration.js'
-import { environmentName, flagOf, SECRETS } from './configuration/option-table.js'
+import type { LoadedConfiguration } from './configuration/load-configuration.js'
+import { configureProcess } from './configuration/process-configuration.js'
 import { DiagnosticOutput } from './logging/diagnostic-output.js'
 import { createStderrLogger, type StderrLogger } from './logging/logger.js'
-import { memoryLimit } from './memory-limit.js'
 import { ExitCode, exitCodeFor } from './status/exit-code.js'
 import { ReadyFile } from './status/ready-file.js'
 import { GOMQ_VERSION } from './version.js'
@@ -24,44 +20,8 @@ const IS_WINDOWS = process.platform === 'win32'
 // The reader of the output may go away, and the disk behind stdout may be full. The broker must survive both.
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 
-const loaded = configure()
+const loaded = configureProcess()
 if (loaded !== undefined) await run(loaded)
-
-/** Loads the configuration. Returns undefined after printing help, the version or a configuration error. */
-function configure(): LoadedConfiguration | undefined {
-  try {
-    const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION)
-    if (commandLine.kind === 'run') {
-      unmarkVariables(process.env)
-      const environment = { ...process.env }
-      hideSecrets()
-      return loadConfiguration(commandLine, {
-        memoryBytes: memoryLimit(),
-        environment,
-        readFile: (path) => decodeFileText(readFileSync(path)),
-      })
-    }
-    process.stdout.write(commandLine.text)
-    return undefined
-  } catch (error) {
-    if (!(error instanceof GomqError)) throw error
-    const stderr = new DiagnosticOutput(2)
-    stderr.write(`gomq: ${error.message}\n`)
-    stderr.flushSync()
-    process.exitCode = ExitCode.CONFIGURATION
-    return undefined
-  }
-}
-
-/** Removes secrets from the process list, and from the diagnostic reports of Node.js. */
-function hideSecrets(): void {
-  hideSecretArguments(
-    'gomq',
-    SECRETS.map((key) => `--${flagOf(key)}`),
-  )
-  // GOMQ_PASSWORD is an option of gomqctl, but may be in the same environment.
-  for (const name of [...SECRETS.map(environmentName), 'GOMQ_PASSWORD']) delete process.env[name]
-}
 
 async function run({ configuration, emptyFile, unknownVariables }: LoadedConfiguration): Promise<void> {
   const stderr = createStderrLogger(configuration)

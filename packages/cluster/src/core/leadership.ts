@@ -101,6 +101,7 @@ export class Leadership {
       member.address = broker.addresses.replication
       this.#openLink(member)
     }
+    if (this.inSync.members.some((replica) => !includesReplica(view.brokers, replica))) this.#review(nowMs)
     this.advance(nowMs)
   }
 
@@ -280,7 +281,7 @@ export class Leadership {
     const member = this.#progressOf(replica)
     // There is no `member` if the broker has not been registered since this leader was elected, or has registered with
     // another disk. Either way, this copy is gone.
-    if (member === undefined || member.isGone) return true
+    if (member === undefined || member.isGone || this.#hasLeft(replica)) return true
     if (member.isBehind && !member.isCaughtUp(this.#floor)) return true
     return nowMs - this.#sinceOf(member) > this.#context.lagMs
   }
@@ -291,6 +292,14 @@ export class Leadership {
   confirming(nowMs: number): readonly Replica[] {
     const inSync = this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs))
     return [...inSync, ...this.#caughtUp(nowMs)]
+  }
+
+  /**
+   * Whether a member has closed its link and given up its registration, as it does when it stops. One of the two is not
+   * enough: a link may break, and a member that has only lost etcd still confirms.
+   */
+  #hasLeft(replica: Replica): boolean {
+    return this.#progressOf(replica)?.isLinked === false && !includesReplica(this.#registered, replica)
   }
 
   /** Copies outside the in-sync set that may join it (R11). */

@@ -78,6 +78,11 @@ export class MemberProgress {
     return this.#hasConfirmed
   }
 
+  /** Whether the member has answered over the current link. */
+  get isLinked(): boolean {
+    return this.#state !== 'closed' && this.#state !== 'opening' && this.#state !== 'greeting'
+  }
+
   /** Whether the member's process is known to have ended: its host answers, but refuses connections to its port. */
   get isGone(): boolean {
     return this.#isGone

@@ -8,7 +8,7 @@ import {
   type IOptions,
   type IRequestOp,
 } from 'etcd3'
-import type { ClusterView, RegisteredBroker, Replica } from '../cluster-view.js'
+import type { ClusterView, RegisteredBroker, Replica, StoppingBroker } from '../cluster-view.js'
 import type {
   AppointRequest,
   CampaignRequest,
@@ -112,11 +112,12 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   register(broker: RegisteredBroker, ttlMs: number): Promise<Lease> {
-    return this.#safely('register', async ({ kv, leaseClient }) => {
-      const { ID: id, TTL: ttlSec } = await leaseClient.leaseGrant({ TTL: Math.ceil(ttlMs / 1000) })
-      await kv.put({ key: this.#keys.member(broker.id), value: encodeValue(broker), lease: id })
-      return { id, ttlMs: 1000 * Number(ttlSec) }
-    })
+    return this.#putUnderLease(this.#keys.member(broker.id), encodeValue(broker), ttlMs)
+  }
+
+  /** Puts a broker at the end of {@link ClusterView.stopping}, under a new lease. @internal */
+  announceStop(broker: StoppingBroker, ttlMs: number): Promise<Lease> {
+    return this.#putUnderLease(this.#keys.stopping(broker.id), encodeValue(broker), ttlMs)
   }
 
   keepAlive(lease: Lease): Promise<number> {
@@ -280,6 +281,14 @@ export class EtcdCoordinator implements Coordinator {
     const client = new Etcd3(options)
     allowAddress(client, host)
     return client
+  }
+
+  #putUnderLease(key: Buffer, value: Buffer, ttlMs: number): Promise<Lease> {
+    return this.#safely('register', async ({ kv, leaseClient }) => {
+      const { ID: id, TTL: ttlSec } = await leaseClient.leaseGrant({ TTL: Math.ceil(ttlMs / 1000) })
+      await kv.put({ key, value, lease: id })
+      return { id, ttlMs: 1000 * Number(ttlSec) }
+    })
   }
 
   /** Runs one transaction. Whether it succeeds or not, it also returns all keys. */

@@ -1,5 +1,5 @@
 import { type Epoch, GomqError } from '@gomq/protocol'
-import type { BrokerAddresses, ClusterView, CopyMark, LeaderKey, RegisteredBroker, Replica } from '../cluster-view.js'
+import type { BrokerAddresses, ClusterView, CopyMark, LeaderKey, RegisteredBroker, Replica, StoppingBroker } from '../cluster-view.js'
 
 /** The parts of an etcd key that are used. etcd3 returns revisions as text. */
 interface KeyValue {
@@ -11,6 +11,9 @@ interface KeyValue {
 
 /** Prefix of the keys with the marks of copies. The broker's id and the store id follow. */
 const COPIES = 'copies/'
+
+/** Prefix of the keys of the brokers that wait to stop. The broker's id follows. */
+const STOPPING = 'stopping/'
 
 /** The keys of a cluster in etcd, and their values. Values are JSON, so that people can read them with etcdctl. */
 export class EtcdKeys {
@@ -53,6 +56,10 @@ export class EtcdKeys {
     return this.#key(`members/${id}`)
   }
 
+  stopping(id: string): Buffer {
+    return this.#key(STOPPING + id)
+  }
+
   /** Key of the mark of a copy. */
   copy({ id, storeId }: Replica): Buffer {
     return this.#key(`${COPIES}${id}/${storeId}`)
@@ -72,7 +79,12 @@ export class EtcdKeys {
     const leader = values.get('leader')
     const inSync = values.get('isr')
     const cluster = values.get('cluster')
+    const stopping = [...values]
+      .filter(([name]) => name.startsWith(STOPPING))
+      .sort(([, a], [, b]) => Number(a.mod_revision) - Number(b.mod_revision))
+      .map(([, kv]) => this.#parse<StoppingBroker>(kv, ['id']))
     return {
+      ...(stopping.length > 0 && { stopping }),
       coordinatorId: header.cluster_id,
       revision: Number(header.revision),
       cluster: cluster && this.#parse<{ uuid: string; replicas: number }>(cluster, ['uuid', 'replicas']),
@@ -120,6 +132,7 @@ export class EtcdKeys {
 export function encodeValue(
   value:
     | RegisteredBroker
+    | StoppingBroker
     | (Replica & { readonly epoch: Epoch; readonly addresses: BrokerAddresses })
     | Omit<CopyMark, 'modRevision'>
     | { readonly uuid: string; readonly replicas: number }

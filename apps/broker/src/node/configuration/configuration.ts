@@ -70,6 +70,7 @@ export interface Configuration {
   readonly etcdPassword: string
   readonly leaseMs: number
   readonly replicaLagMs: number
+  readonly preStopTimeoutMs: number
   readonly recoverAt: RecoverAt | undefined
   readonly advertiseTcp: Endpoint | undefined
   readonly tcpInside: Endpoint | undefined

@@ -364,6 +364,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Time that a member may be behind. Then acknowledgements no longer wait for it.',
     schema: durationMs(500, 60_000),
   },
+  preStopTimeoutMs: {
+    placeholder: 'milliseconds',
+    fallback: '300000',
+    description: 'Time that gomq-pre-stop waits for the other brokers to be a majority in sync. Then it gives up.',
+    schema: durationMs(0, 86_400_000),
+  },
   recoverAt: {
     placeholder: 'offset@epoch',
     description:

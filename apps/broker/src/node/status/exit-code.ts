@@ -9,6 +9,8 @@ export const ExitCode = {
   INTERNAL: 70,
   /** A write or a sync failed, or stored data is damaged. */
   STORAGE: 74,
+  /** `gomq-pre-stop` has given up its wait. */
+  TEMPORARY: 75,
   /** The configuration is not valid. */
   CONFIGURATION: 78,
 } as const

@@ -5,6 +5,7 @@ import { GomqError, type TlsCredentials } from '@gomq/protocol'
 import { parseCertificates, tlsCredentials } from '@gomq/protocol/node'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { BrokerLog } from '../../broker-log.js'
+import type { Configuration } from '../configuration/configuration.js'
 
 /** Interval between checks of the files. */
 const LOOK_INTERVAL_MS = 10_000
@@ -28,6 +29,18 @@ export interface CertificatePaths {
 /** The content of the files. */
 interface LoadedCertificates extends TlsCredentials {
   readonly clusterCa?: string
+}
+
+/**
+ * Reads the configured certificates; undefined without TLS.
+ * @throws GomqError CONFIG_INVALID  names the file and what is wrong with it
+ */
+export async function certificatesOf(
+  configuration: Configuration,
+  log: BrokerLog,
+): Promise<ServerCertificates | undefined> {
+  const { tlsCert: cert, tlsKey: key, tlsCa: ca, clusterCa } = configuration
+  return cert === undefined ? undefined : await ServerCertificates.load({ cert, key, ca, clusterCa }, log)
 }
 
 /** The broker's own certificate, and the CAs that it trusts. Changed files are used without a restart. */
