@@ -5,8 +5,8 @@ import type { BrokerProcess } from '../support/processes/broker-process.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 /** Changes the number of replicas through this broker. */
-const resize = (broker: BrokerProcess, replicas: number) =>
-  gomqctl(broker, ['--http', broker.httpUrl, 'cluster', 'set', '--replicas', String(replicas)])
+const resize = (broker: BrokerProcess, replicas: number, ...more: string[]) =>
+  gomqctl(broker, ['--http', broker.httpUrl, 'cluster', 'set', '--replicas', String(replicas), ...more])
 
 skipWithoutEtcd()
 
@@ -15,8 +15,10 @@ test('the number of replicas can rise and fall under load, and the cluster then 
     const leader = await cluster.leader()
     const [one, two] = cluster.others(leader) as [BrokerProcess, BrokerProcess]
     expect(await resize(one, 5)).toMatchObject({ code: 64, stderr: expect.stringContaining('start more brokers') })
+    expect(await resize(one, 5, '--wait', '1ms')).toMatchObject({ code: 75 })
+    expect(await resize(one, 500, '--wait', '1h')).toMatchObject({ code: 64 })
     // The spare brokers may still be copying the log.
-    await expect.poll(async () => (await resize(one, 3)).code).toBe(0)
+    expect(await resize(one, 3, '--wait', '2m')).toMatchObject({ code: 0 })
     await cluster.settled(20_000, 3)
     await gaps.across(() => leader.kill())
 

@@ -82,13 +82,31 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
     await options.skipOffsets(view.inSync!.epoch)
     return true
   }
-  refuse(others ?? reasonAgainst(options, self, record, view))
+  const reason = others ?? reasonAgainst(options, self, record, view)
+  if (reason !== undefined) throw refusal(reason)
+  const appointed = await appointCopy(options, record, view)
+  if (appointed === undefined) throw refusal('the cluster has changed meanwhile')
+  await records.save(appointed)
+  await options.skipOffsets(appointed.epoch)
+  return true
+}
+
+/**
+ * Makes this copy the whole in-sync set, with an epoch above all that are known.
+ * @returns the replica record to save; undefined if a broker leads, or the set has changed since `view`
+ * @throws GomqError COORDINATOR_UNAVAILABLE  the outcome is unknown
+ */
+export async function appointCopy(
+  { id, log, coordinator, replicas, newUuid }: Omit<ClusterRecoveryOptions, 'word' | 'skipOffsets'>,
+  record: ReplicaRecord | undefined,
+  view: ClusterView,
+): Promise<ReplicaRecord | undefined> {
+  const self = { id, storeId: log.storeId }
   // No broker has led in this epoch, so no other copy has records of it.
   const epoch = (1 + Math.max(record?.epoch ?? 0, log.epochStarts.at(-1)?.epoch ?? 0, view.inSync?.epoch ?? 0)) as Epoch
-  const clusterUuid = isOfNone ? (view.cluster?.uuid ?? options.newUuid()) : record.clusterUuid
-  const cluster = { uuid: clusterUuid, replicas: view.cluster?.replicas ?? options.replicas }
+  const clusterUuid = record?.clusterUuid || (view.cluster?.uuid ?? newUuid())
   const outcome = await coordinator.appoint({
-    cluster,
+    cluster: { uuid: clusterUuid, replicas: view.cluster?.replicas ?? replicas },
     epoch,
     member: self,
     inSyncRevision: view.inSync?.modRevision ?? 0,
@@ -98,16 +116,15 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
       'COORDINATOR_UNAVAILABLE',
       'the coordinator did not say whether the cluster is recovered; start the broker in the same way again',
     )
-  if (outcome.kind === 'refused') refuse('the cluster has changed meanwhile')
+  if (outcome.kind === 'refused') return undefined
   const { coordinatorId } = outcome.view
   const coordinatorRevision = outcome.view.inSync?.modRevision ?? 0
+  const mark = view.copies.find((copy) => isSameReplica(copy, self))
   // The higher mark makes this directory count as the broker's newest copy, even if it lacks records.
-  await records.save({
+  return {
     ...{ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling: false },
     mark: { count: 1 + Math.max(mark?.count ?? 0, record?.mark?.count ?? 0), run: '' },
-  })
-  await options.skipOffsets(epoch)
-  return true
+  }
 }
 
 /** Whether this copy is the only member of the in-sync set. */
@@ -141,10 +158,9 @@ function reasonAgainst(
   return `this log ends at ${log.logEndOffset} with epoch ${log.epochStarts.at(-1)?.epoch ?? 0}, and everything below ${Math.max(log.highWatermark, record?.highWatermark ?? 0)} was known to be committed; to continue with it, give --recover-at ${log.logEndOffset}@${inSync?.epoch ?? 0}`
 }
 
-function refuse(reason: string | undefined): void {
-  if (reason !== undefined)
-    throw new GomqError(
-      'CONFIG_INVALID',
-      `the cluster was not recovered, and nothing was changed: ${reason}; see docs/operating/cluster.md, "recover"`,
-    )
+function refusal(reason: string): GomqError {
+  return new GomqError(
+    'CONFIG_INVALID',
+    `the cluster was not recovered, and nothing was changed: ${reason}; see docs/operating/cluster.md, "recover"`,
+  )
 }

@@ -8,6 +8,7 @@ import {
   randomInteger,
 } from '@gomq/protocol'
 import type { Clock, ScheduledCall } from './clock.js'
+import { bootstrapCluster, type ClusterBootstrap } from './cluster-bootstrap.js'
 import { type ClusterRecovery, recoverCluster } from './cluster-recovery.js'
 import { statusOf } from './cluster-status.js'
 import type { BrokerAddresses } from './cluster-view.js'
@@ -53,6 +54,8 @@ export interface ClusterReplicationOptions {
   readonly records: ReplicaRecordStore
   /** Set if an operator has decided that the cluster continues with this copy, see `recoverCluster`. */
   readonly recovery?: ClusterRecovery | undefined
+  /** Set if only one broker may begin the cluster, see `bootstrapCluster`. */
+  readonly bootstrap?: ClusterBootstrap | undefined
   /** Returns why this broker cannot accept publishes if it leads, regardless of the other brokers. */
   ownOutage?(): Outage | undefined
   /** Reports a problem for the operator; the broker continues. */
@@ -85,6 +88,8 @@ export class ClusterReplication implements Replication {
   #replica: Replica | undefined
   #rounds: CoordinatorRounds | undefined
   #tick: ScheduledCall | undefined
+  /** Why this broker has not begun the cluster with its log yet. */
+  #bootstrapWait: string | undefined
   #isPumping = false
   #isOver = false
   #resigned: (() => void) | undefined
@@ -115,6 +120,8 @@ export class ClusterReplication implements Replication {
       ...{ id, replicas, log, replica: this.#replica, coordinatorTrouble: coordinator.trouble },
       coordinatorFailedMs: failedSinceMs === undefined ? undefined : this.#nowMs() - failedSinceMs,
       ownOutage: ownOutage?.(),
+      bootstrapId: this.#options.bootstrap?.id,
+      bootstrapWait: this.#bootstrapWait,
     }
   }
 
@@ -205,11 +212,13 @@ export class ClusterReplication implements Replication {
     const { id, replicas, lagMs, leaseMs, log, records, coordinator, clock } = this.#options
     if (this.#isOver) return
     await this.#recover()
+    await this.#bootstrap()
     const record = await records.load()
     if (this.#isOver) return
     const { appliedOffset } = this.#options
     const run = this.#newUuid()
-    const replica = new Replica({ id, replicas, lagMs, restMs: leaseMs, run, appliedOffset }, log, record)
+    const bootstrapId = this.#options.bootstrap?.id
+    const replica = new Replica({ id, replicas, bootstrapId, lagMs, restMs: leaseMs, run, appliedOffset }, log, record)
     this.#replica = replica
     this.#rounds = new CoordinatorRounds({
       coordinator,
@@ -243,6 +252,15 @@ export class ClusterReplication implements Replication {
     const skipOffsets = (epoch: Epoch) => recovery.skipOffsets(epoch)
     const newUuid = () => this.#newUuid()
     recovery.onDone(await recoverCluster({ ...this.#options, word: recovery.word, skipOffsets, newUuid }))
+  }
+
+  async #bootstrap(): Promise<void> {
+    const { bootstrap } = this.#options
+    while (bootstrap !== undefined && !this.#isOver) {
+      this.#bootstrapWait = await bootstrapCluster({ ...this.#options, newUuid: () => this.#newUuid() }, bootstrap)
+      if (this.#bootstrapWait === undefined) return
+      await this.#pause()
+    }
   }
 
   async #end(leaveMs: number = 0): Promise<void> {

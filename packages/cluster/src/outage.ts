@@ -19,6 +19,10 @@ export interface OutageFacts {
   readonly coordinatorTrouble: string | undefined
   /** A local problem, such as a full disk, that stops publishes if this broker leads. */
   readonly ownOutage: Outage | undefined
+  /** The only broker that may begin the cluster, if one is chosen. */
+  readonly bootstrapId?: string | undefined
+  /** Why this broker has not begun the cluster with its log yet. */
+  readonly bootstrapWait?: string | undefined
 }
 
 /**
@@ -30,8 +34,11 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   const view = replica?.view
   // While the coordinator refuses writes, no cluster can be formed and no leader elected.
   const trouble = coordinatorTroubleOf(facts)
-  if (replica === undefined || view === undefined) return waiting(trouble ?? NO_ANSWER)
+  if (replica === undefined || view === undefined) return waiting(facts.bootstrapWait ?? trouble ?? NO_ANSWER)
   if (view.cluster === undefined) {
+    const { bootstrapId } = facts
+    if (bootstrapId !== undefined && !view.brokers.some(({ id }) => id === bootstrapId))
+      return waiting(trouble ?? `only ${bootstrapId} may begin the cluster (--bootstrap-node): start it with --etcd`)
     const empty = view.brokers.filter((broker) => broker.isEmpty).length
     return waiting(
       trouble ??

@@ -86,7 +86,8 @@ class StopWait {
     this.#heardMs = clock.monotonicMs()
     if (view.cluster === undefined) return go('the cluster has not formed')
     const { replicas } = view.cluster
-    if (!canSpareOne(replicas)) return go(`a cluster of ${replicas} has no majority without ${id}, however long it waits`)
+    if (!canSpareOne(replicas))
+      return go(`a cluster of ${replicas} has no majority without ${id}, however long it waits`)
     if (!stopLine(view).some((broker) => broker.id === id))
       return own === 'open' ? wait(`${id} is not registered in etcd`) : go(`${id} does not run`)
     if (this.#isEveryoneStopping(view)) return go('every running broker is stopping')

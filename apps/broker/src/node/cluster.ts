@@ -42,7 +42,7 @@ export async function joinCluster(
   log: BrokerLog,
   certificates: ServerCertificates | undefined,
 ): Promise<ClusterParts> {
-  const { clusterSecret, dataDir: directory, nodeId: id, leaseMs, recoverAt } = configuration
+  const { clusterSecret, dataDir: directory, nodeId: id, leaseMs, recoverAt, bootstrapNode } = configuration
   const { shared, transport, clock, newCoordinator } = await clusterPorts(configuration, log, certificates)
   const { ClientLinks } = await import('@gomq/cluster/node')
   const { ClusterReplication } = await import('@gomq/cluster')
@@ -80,6 +80,14 @@ export async function joinCluster(
         ...(scrubbedTo && { scrubbedTo }),
         ownOutage,
         onWarning: (reason) => log.warn({}, reason),
+        bootstrap:
+          bootstrapNode === undefined
+            ? undefined
+            : {
+                id: bootstrapNode,
+                skipOffsets,
+                onDone: () => log.info({}, "the cluster begins with this broker's log"),
+              },
         recovery:
           recoverAt === undefined
             ? undefined

@@ -1,5 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { GomqError } from '@gomq/client'
-import type { BrokerInfo, ClusterInfo } from '@gomq/protocol/api/internal'
+import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/protocol/api/internal'
 import { type Command, Option } from 'commander'
 import { ask, isObjectList, noBroker } from '../connecting/admin.js'
 import { Exit, ExitCode } from '../output/exit.js'
@@ -9,11 +10,14 @@ import { print } from '../output/output.js'
 import { yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
-import { parseCount } from '../program/options.js'
+import { parseCount, parseDurationMs } from '../program/options.js'
 import { addScrub } from './erase.js'
 
 /** Most troubles that are printed. */
 const TROUBLES_MAX = 20
+
+/** Pause between two attempts of `cluster set --wait`. */
+const RESIZE_AGAIN_MS = 1000
 
 /** Adds `cluster`. */
 export function addCluster(program: Command): void {
@@ -43,16 +47,49 @@ a stuck cluster or a queue without a worker. Exits with 75 if no publish is stor
     help: `
 Examples:
   gomqctl cluster set --replicas 5
+  gomqctl cluster set --replicas 5 --wait 30m             while the new brokers start and copy
 
 Start the new brokers first, and wait until each has the LAG 0. If fewer brokers should keep
 the log, stop the extra brokers afterwards.
 `,
-    action: async (run, { replicas }: { replicas: number }) =>
-      printCluster(await run.call({ replicas }), run, `replicas: ${replicas}`),
-  }).addOption(
-    new Option('--replicas <count>', 'number of brokers that keep the log').argParser(parseCount).makeOptionMandatory(),
-  )
+    action: async (run, { replicas, wait }: { replicas: number; wait?: number }) => {
+      const cluster = await (wait === undefined ? run.call({ replicas }) : resizeWithin(run, replicas, wait))
+      await printCluster(cluster, run, `replicas: ${replicas}`)
+    },
+  })
+    .addOption(
+      new Option('--replicas <count>', 'number of brokers that keep the log')
+        .argParser(parseCount)
+        .makeOptionMandatory(),
+    )
+    .option('--wait <duration>', 'try again for this long while the cluster is not ready for it', parseDurationMs)
   addScrub(cluster)
+}
+
+/**
+ * Tries to change the number of brokers until the cluster accepts it, and stores publishes.
+ * @throws Exit  75: the time is over
+ */
+async function resizeWithin(
+  { call, notes }: AdminRun<'resizeCluster'>,
+  replicas: number,
+  waitMs: number,
+): Promise<ClusterInfo> {
+  const untilMs = performance.now() + waitMs
+  for (let told = ''; ; await sleep(RESIZE_AGAIN_MS)) {
+    try {
+      const cluster = await call({ replicas })
+      if (!isCluster(cluster) || cluster.publishes !== 'waiting' || performance.now() >= untilMs) return cluster
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      // A valid number is refused only while brokers are missing, or have not joined the cluster.
+      const isEarly = error.code === 'INVALID_ARGUMENT' && replicas >= 1 && replicas <= REPLICAS_MAX
+      if (!isEarly && !error.retriable) throw error
+      if (error.message !== told) notes.warn(printable(error.message))
+      told = error.message
+      if (performance.now() >= untilMs) throw new Exit(ExitCode.TEMPORARY)
+    }
+  }
 }
 
 /** Whether an answer has the form of a cluster. Another server may listen at the address. */

@@ -8,6 +8,7 @@ import {
   dumpArchive,
   listLogs,
   listObjects,
+  readReceipt,
   restoreArchive,
   SKIPPED_OFFSETS_MIN,
   verifyArchive,
@@ -102,6 +103,29 @@ async function refuseUnixTime(log: ArchivedLog, flag: string, { offset = 0 }: Lo
   throw usageError(
     `${flag} ${offset} is read as an offset, which the log does not have; if it is a Unix time, write ${flag} ${timeText(timeMs)}`,
   )
+}
+
+/**
+ * Whether the same command has made the directory before; if so, says it. A broker may have run on the directory since,
+ * and have added a log to the archive. The archive is not asked, so it may be away.
+ */
+export async function reportIfRestored(
+  address: string,
+  { directory, to = {}, log = 'latest' }: { readonly directory: string; readonly to?: LogPlace } & ArchiveFlags,
+  { json }: OutputOptions,
+  notes: Notes,
+): Promise<boolean> {
+  const receipt = await readReceipt({ fs: nodeFileSystem(), directory, crc32 })
+  if (receipt === undefined) return false
+  const store = await openStore(address)
+  store.close()
+  const isSameLog = receipt.address === store.address && (log === 'latest' || log === receipt.logId)
+  if (!isSameLog || receipt.to.offset !== to.offset || receipt.to.timeMs !== to.timeMs) return false
+  const { logId, timeMs, logStartOffset, logEndOffset, nextOffset } = receipt
+  const answer = { log: logId, time: timeText(timeMs), logStartOffset, logEndOffset, nextOffset, wasRestored: true }
+  if (json) await print(`${JSON.stringify(answer)}\n`)
+  notes.warn(`${directory} was restored from this archive before, as of ${answer.time}; nothing was changed`)
+  return true
 }
 
 /** Creates a data directory from an archive. */

@@ -6,7 +6,14 @@ import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
 import { type LogPlace, type OutputOptions, parseCount, parseOffset, parsePlace } from '../program/options.js'
 import { userPath } from '../program/user-path.js'
-import { type ArchiveFlags, exportFromArchive, onArchiveOr, restoreFromArchive, verifyLogs } from './log-archive.js'
+import {
+  type ArchiveFlags,
+  exportFromArchive,
+  onArchiveOr,
+  reportIfRestored,
+  restoreFromArchive,
+  verifyLogs,
+} from './log-archive.js'
 import { type BackupFlags, backup, restoreBackup } from './log-backup.js'
 import { backups } from './log-backups.js'
 import { type DumpFlags, dump } from './log-dump.js'
@@ -212,7 +219,8 @@ Examples:
   gomqctl log restore s3://shop-backups/gomq gomq-data --to 2026-03-01T12:00:00Z
 
 The directory must be new or empty. Then start a broker on it. The restored log has a new identity.
-If a restore from an archive is interrupted, the same command continues it.
+If a restore from an archive is interrupted, the same command continues it. If it has finished, the
+same command changes nothing and exits with 0.
 `,
   })
     .argument('<backup>', 'a backup, or the address of an archive', userPath)
@@ -220,8 +228,9 @@ If a restore from an archive is interrupted, the same command continues it.
     .option('--to <end>', 'offset or time to stop before; only for an archive', parsePlace)
     .option(...WHICH_LOG)
     .action((backup: string, directory: string, flags: { to?: LogPlace } & ArchiveFlags) =>
-      run(STOP_FIRST, (options, notes) =>
-        onArchiveOr(
+      run(STOP_FIRST, async (options, notes) => {
+        if (await reportIfRestored(backup, { directory, ...flags }, options, notes)) return
+        await onArchiveOr(
           backup,
           flags,
           (logs) => restoreFromArchive(logs, { directory, ...flags }, options, notes),
@@ -229,8 +238,8 @@ If a restore from an archive is interrupted, the same command continues it.
             if (flags.to === undefined) return restoreBackup({ backup, directory }, options, notes)
             throw usageError(`--to needs an archive, and ${backup} is none; a backup is restored whole`)
           },
-        ),
-      ),
+        )
+      }),
     )
 }
 

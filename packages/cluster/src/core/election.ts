@@ -32,13 +32,19 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
 /**
  * The members with which a new cluster is formed: the first `replicas` brokers, by id, that are registered with an
  * empty log. Undefined while they are fewer than a majority of `replicas`, and on a broker that would not be a member.
+ * @param bootstrapId  only this broker forms the cluster, and is always a member (R27)
  */
-export function formationOf(view: ClusterView, self: Replica, replicas: number): readonly Replica[] | undefined {
-  if (view.cluster !== undefined) return undefined
+export function formationOf(
+  view: ClusterView,
+  self: Replica,
+  replicas: number,
+  bootstrapId?: string,
+): readonly Replica[] | undefined {
+  if (view.cluster !== undefined || (bootstrapId ?? self.id) !== self.id) return undefined
   const empty = view.brokers
     .filter((broker) => broker.isEmpty)
     .map(({ id, storeId }) => ({ id, storeId }))
-    .sort((a, b) => (a.id < b.id ? -1 : 1))
+    .sort((a, b) => Number(b.id === bootstrapId) - Number(a.id === bootstrapId) || (a.id < b.id ? -1 : 1))
     .slice(0, replicas)
   return empty.length >= copiesMin(replicas) && includesReplica(empty, self) ? empty : undefined
 }

@@ -26,6 +26,8 @@ export interface ReplicaOptions {
   readonly id: string
   /** Number of brokers if this broker forms a new cluster. */
   readonly replicas: number
+  /** The only broker that may form the cluster; undefined: any broker. */
+  readonly bootstrapId?: string | undefined
   /** How long a member may lag before it leaves the in-sync set, in ms. */
   readonly lagMs: number
   /** How long a broker waits after resigning before it tries to become the leader again, in ms. */
@@ -41,7 +43,7 @@ export interface ReplicaOptions {
  * with the time of a monotonic clock in ms. After each call it executes the actions from {@link takeReady}, in order.
  * The replica reads offsets and epochs of the log, but changes nothing itself.
  *
- * The comments refer to the rules R1 to R26 in docs/internals/replication.md.
+ * The comments refer to the rules R1 to R27 in docs/internals/replication.md.
  *
  * This class joins three parts: `Leadership` does the work of a leader, `Member` does the work of a member, and
  * `Candidacy` runs the election.
@@ -424,11 +426,11 @@ export class Replica {
     if (this.#isOver || view === undefined) return
     this.#copies.proceed(nowMs)
     if (this.#leadership === undefined) {
-      const members =
-        this.#isForming || !this.isEmpty ? undefined : formationOf(view, this.self, this.#options.replicas)
+      const { replicas, bootstrapId } = this.#options
+      const members = this.#isForming || !this.isEmpty ? undefined : formationOf(view, this.self, replicas, bootstrapId)
       if (members !== undefined) {
         this.#isForming = true
-        this.#ready.push({ kind: 'form', replicas: this.#options.replicas, members })
+        this.#ready.push({ kind: 'form', replicas, members })
       }
       // This broker is listed as the leader but does not know it: the answer to its request was lost, or the process
       // was restarted.

@@ -1,5 +1,13 @@
 import { type Epoch, GomqError } from '@gomq/protocol'
-import type { BrokerAddresses, ClusterView, CopyMark, LeaderKey, RegisteredBroker, Replica, StoppingBroker } from '../cluster-view.js'
+import type {
+  BrokerAddresses,
+  ClusterView,
+  CopyMark,
+  LeaderKey,
+  RegisteredBroker,
+  Replica,
+  StoppingBroker,
+} from '../cluster-view.js'
 
 /** The parts of an etcd key that are used. etcd3 returns revisions as text. */
 interface KeyValue {

@@ -34,6 +34,7 @@ export interface NodeOptions {
   readonly disk: Disk
   readonly onFailure: (error: Error) => void
   readonly recovery?: Omit<ClusterRecovery, 'skipOffsets'> | undefined
+  readonly bootstrapId?: string | undefined
   readonly featureLevelHeld?: number | undefined
 }
 
@@ -100,6 +101,10 @@ export class Node implements ReplicationHandler {
       appliedOffset: () => this.appliedOffset,
       ownOutage: () => this.ownOutage,
       recovery: options.recovery && { ...options.recovery, skipOffsets: (epoch) => this.skipOffsets(epoch) },
+      bootstrap:
+        options.bootstrapId === undefined
+          ? undefined
+          : { id: options.bootstrapId, skipOffsets: (epoch) => this.skipOffsets(epoch), onDone: () => undefined },
       onWarning: (reason) => this.warnings.push(reason),
     })
   }

@@ -12,7 +12,7 @@ import { type Disk, Node, type NodeOptions } from './node.js'
 import { ProcessClock } from './process-clock.js'
 
 /** A cluster in virtual time. */
-export function world() {
+export function world(bootstrapId?: string) {
   const clock = new VirtualClock()
   const random = new SeededRandom(1)
   const coordinator = new SimCoordinator(clock, random)
@@ -37,7 +37,7 @@ export function world() {
       coordinator: client,
       transport: received === sameMessage ? transport : changedTransport(transport, received),
     }
-    const node = new Node({ id, replicas: 3, ...ports, disk: made, onFailure, recovery, featureLevelHeld })
+    const node = new Node({ id, replicas: 3, ...ports, disk: made, onFailure, recovery, featureLevelHeld, bootstrapId })
     node.replication.start()
     let isOver = false
     const crash = () => {
@@ -53,8 +53,8 @@ export function world() {
 }
 
 /** A cluster of three brokers with 20 committed messages. */
-export async function cluster() {
-  const made = world()
+export async function cluster(bootstrapId?: string) {
+  const made = world(bootstrapId)
   const brokers = ['a', 'b', 'c'].map((id) => made.start(id))
   await made.clock.run(4000)
   const leader = brokers.find(({ node }) => node.isServing)!

@@ -89,6 +89,8 @@ export async function restoreArchive(options: ArchiveRestoreOptions): Promise<Re
   warnOfEarlyEnd(options, objects)
   const lock = await fs.lock(directory)
   try {
+    // Another restore, or a broker, may have used the directory meanwhile.
+    await checkIsFree(options)
     return await restore.run(candidates)
   } finally {
     await lock.release()
@@ -177,6 +179,7 @@ class Restore {
         { storeId: randomIdentity(random).toString(36), logStartOffset, snapshotNeededFrom },
         offsetAfterLoss(await usedTo(log, Math.max(endOffset, this.#objects.at(-1)?.to ?? 0)), nowMs),
         erased.length > 0 ? await this.#options.recordErasures(erased) : [],
+        { address: log.store.address, logId: log.logId, to },
       )
       return { logStartOffset, logEndOffset: endOffset, timeMs, nextOffset, resumedAt: progress?.endOffset }
     }

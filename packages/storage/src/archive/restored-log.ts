@@ -21,10 +21,14 @@ import { type CleanedRange, CleanedSegmentWriter } from '../segment/cleaned-segm
 import { writeIndex } from '../segment/index-file.js'
 import { segmentName } from '../segment/segment.js'
 import { writeSkipped } from '../skipped-offsets.js'
+import { type RestoreReceipt, writeReceipt } from './restore-receipt.js'
 
 const PROGRESS_NAME = 'restoring'
 const MAGIC = 0x50514d47 // "GMQP"
 const VERSION = 1
+
+/** What a restore leaves if it is killed before it has written a checkpoint. */
+const BEFORE_CHECKPOINT = /^(LOCK|claim|staging)\.|^checkpoint\.tmp$/
 
 /** The index of a segment holds times up to 49 days apart. */
 const SEGMENT_SPAN_MS_MAX = 0xffff_ffff
@@ -51,7 +55,7 @@ export interface RestoreProgress {
 /** @throws GomqError INVALID_ARGUMENT  the directory is neither empty nor that of an unfinished restore */
 export async function checkIsFree({ fs, directory, crc32 }: RestoreTarget): Promise<void> {
   const checkpoint = await readCheckpoint(fs, directory, crc32).catch(() => undefined)
-  if (checkpoint?.syncedOffset !== RESTORING) await checkIsEmpty(fs, directory)
+  if (checkpoint?.syncedOffset !== RESTORING) await checkIsEmpty(fs, directory, BEFORE_CHECKPOINT)
 }
 
 /** The progress of an interrupted restore; undefined if there is none. */
@@ -164,6 +168,7 @@ export class RestoredLog {
     checkpoint: { storeId: string; logStartOffset: Offset; snapshotNeededFrom: Offset },
     nextOffset: Offset,
     closing: readonly Uint8Array[],
+    request: Pick<RestoreReceipt, 'address' | 'logId' | 'to'>,
   ): Promise<Offset> {
     const { fs, directory, crc32 } = this.#target
     const { endOffset, epoch, timeMs } = this.#progress
@@ -175,6 +180,13 @@ export class RestoredLog {
     }
     await writeSkipped(fs, this.#folder, { from: endOffset, to: nextOffset }, crc32)
     await replaceFile(fs, this.#folder, segmentName(nextOffset), (file) => file.writev(closing, 0))
+    await writeReceipt(this.#target, {
+      ...request,
+      ...checkpoint,
+      logEndOffset: endOffset,
+      timeMs,
+      nextOffset: syncedOffset,
+    })
     await writeCheckpoint(fs, directory, { ...checkpoint, syncedOffset, epoch }, crc32)
     await fs.remove(`${directory}/${PROGRESS_NAME}`)
     return syncedOffset

@@ -91,9 +91,13 @@ export async function backUp(options: BackupOptions): Promise<BackupManifest> {
   return manifest
 }
 
-/** @throws GomqError INVALID_ARGUMENT  the directory is not empty */
-export async function checkIsEmpty(fs: FileSystem, directory: string): Promise<void> {
-  if ((await fs.list(directory)).length > 0)
+/**
+ * The root of a new volume counts as empty.
+ * @param ignored  more names that do not count
+ * @throws GomqError INVALID_ARGUMENT  the directory is not empty
+ */
+export async function checkIsEmpty(fs: FileSystem, directory: string, ignored?: RegExp): Promise<void> {
+  if ((await fs.list(directory)).some((name) => name !== 'lost+found' && !ignored?.test(name)))
     throw new GomqError('INVALID_ARGUMENT', `${directory} is not empty; name a new directory`)
 }
 

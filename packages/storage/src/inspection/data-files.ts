@@ -73,7 +73,8 @@ export async function listDataFiles(fs: FileSystem, directory: string): Promise<
     else if (name === SYNC_FAILED_MARKER) hasSyncMarker = true
     else if (name === REPLICA_RECORD) hasReplicaRecord = true
     else if (/\.tmp$|^repaired-/.test(name)) leftovers.push(name)
-    else if (!/^(log|snapshots|backup-manifest|(LOCK|claim|staging)\..*)$/.test(name)) strangers.push(name)
+    else if (!/^(log|snapshots|backup-manifest|restored|lost\+found|(LOCK|claim|staging)\..*)$/.test(name))
+      strangers.push(name)
   }
   for (const name of await fs.list(`${directory}/log`)) {
     const segment = segmentFileOf(directory, name)

@@ -5,6 +5,7 @@ import { expect, test } from 'vitest'
 import { putBase } from '../../src/archive/archive-base.js'
 import { type ArchiveRestoreOptions, restoreArchive } from '../../src/archive/archive-restore.js'
 import { erasuresOf, putErasures } from '../../src/archive/archived-erasures.js'
+import { readReceipt } from '../../src/archive/restore-receipt.js'
 import { dumpLog } from '../../src/inspection/log-dump.js'
 import { verifyDirectory } from '../../src/inspection/verification.js'
 import { range, TestArchive } from '../support/archived-log.js'
@@ -133,6 +134,32 @@ test('no broker starts on an interrupted restore, and the next restore fetches o
   expect((await restore()).resumedAt).toBeGreaterThan(70)
   expect(log.store.counts.get).toBe(3)
   expect(await offsets()).toEqual(range(0, 100))
+})
+
+test('a restore into a new volume that fails at any rename is finished by the next one, and only then has a receipt', async () => {
+  for (let failing = 1, isDone = false; !isDone; failing++) {
+    const { disk, restore, offsets } = restorer(new TestArchive(20))
+    const place = locationOf(disk)
+    await place.fs.makeDirectory(`${place.directory}/lost+found`)
+    let renames = 0
+    const isAlive = () => renames < failing
+    const killed = () => Promise.reject(new Error('killed'))
+    // A killed process removes no temporary file.
+    const fs = new Proxy(place.fs, {
+      get: (target, name: keyof typeof place.fs) => {
+        if (name === 'rename') renames++
+        const member = target[name]
+        return typeof member !== 'function' ? member : isAlive() ? member.bind(target) : killed
+      },
+    })
+    const first = await restore({ fs }).catch(() => undefined)
+    isDone = first !== undefined
+    if (!isDone) expect(await readReceipt(place)).toBeUndefined()
+    const { resumedAt: _, ...restored } = first ?? (await restore())
+    expect(await offsets()).toEqual(range(0, 20))
+    expect(await readReceipt(place)).toMatchObject({ ...restored, logId: 'log' })
+    if (isDone) expect(failing).toBeGreaterThan(5)
+  }
 })
 
 test('an interrupted restore begins again for a moment that it has passed', async () => {

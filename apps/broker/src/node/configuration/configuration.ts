@@ -71,6 +71,8 @@ export interface Configuration {
   readonly leaseMs: number
   readonly replicaLagMs: number
   readonly preStopTimeoutMs: number
+  /** Undefined: any brokers may form the cluster. */
+  readonly bootstrapNode: string | undefined
   readonly recoverAt: RecoverAt | undefined
   readonly advertiseTcp: Endpoint | undefined
   readonly tcpInside: Endpoint | undefined

@@ -370,6 +370,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Time that gomq-pre-stop waits for the other brokers to be a majority in sync. Then it gives up.',
     schema: durationMs(0, 86_400_000),
   },
+  bootstrapNode: {
+    placeholder: 'name',
+    description:
+      'The --node-id of the only broker that may begin the cluster; the same at all brokers. If its data directory was restored, or is that of a single broker, the cluster begins with these messages.',
+    schema: nameOrNone,
+  },
   recoverAt: {
     placeholder: 'offset@epoch',
     description:
