@@ -56,7 +56,8 @@ describe('a member that stops', () => {
 it('a member that has lost only the coordinator stays in sync', async () => {
   const { clock, others, inSync, coordinator } = await cluster()
   const { client } = others[0]!
-  client.keepAlive = client.register = () => Promise.reject(new Error('away'))
+  const away = () => Promise.reject(new Error('away'))
+  Object.assign(client, { keepAlive: away, register: away })
   await clock.run(7000)
   const before = coordinator.store.view()
   await clock.run(7000)
