@@ -1,5 +1,5 @@
-# Publishes what has a new version: the packages, their git tags and the container image. A second run continues where
-# the first one stopped. See docs/internals/releasing.md.
+# Publishes what has a new version: the packages, their git tags, the container image and the Helm chart. A second run
+# continues where the first one stopped. See docs/internals/releasing.md.
 name: release
 on: workflow_dispatch
 concurrency: release
@@ -91,3 +91,38 @@ jobs:
           docker build --file apps/broker/Dockerfile --tag "$IMAGE:$version" --tag "$IMAGE:latest" .
           docker push "$IMAGE:latest"
           docker push "$IMAGE:$version"
+
+  chart:
+    needs: image
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    environment: release
+    permissions:
+      contents: read
+      packages: write
+    env:
+      IMAGE: ${{ vars.IMAGE }}
+      REGISTRY_USER: ${{ secrets.REGISTRY_USER || github.actor }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: helm
+          create-args: kubernetes-helm
+      - name: Package the chart with the broker's version and image
+        shell: bash -el {0}
+        run: |
+          version=$(node -p "require('./apps/broker/package.json').version")
+          sed --in-place "s|^  repository: gomq$|  repository: $IMAGE|" ops/chart/values.yaml
+          helm package ops/chart --version "$version" --app-version "$version"
+      - name: Push it to charts/gomq beside the image, unless the registry has it
+        shell: bash -el {0}
+        env:
+          REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
+        run: |
+          version=$(node -p "require('./apps/broker/package.json').version")
+          helm registry login "${IMAGE%%/*}" --username "$REGISTRY_USER" --password-stdin <<< "$REGISTRY_TOKEN"
+          charts="oci://${IMAGE%/*}/charts"
+          helm show chart "$charts/gomq" --version "$version" > /dev/null || helm push "gomq-$version.tgz" "$charts"

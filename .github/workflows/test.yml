@@ -17,7 +17,7 @@ jobs:
         with:
           node-version-file: .node-version
           package-manager-cache: false
-      # The tests install Bun and Deno from conda-forge.
+      # The tests install Bun, Deno, Helm and the programs of Kubernetes from conda-forge.
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2
       # As root the tests install the other programs that they need, and mount small disks.

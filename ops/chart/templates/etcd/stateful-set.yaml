@@ -63,6 +63,13 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: STATE
               valueFrom: { configMapKeyRef: { name: {{ $name }}, key: initial-cluster-state } }
+            {{- if .Values.tls.enabled }}
+            # For kubectl exec.
+            - { name: ETCDCTL_ENDPOINTS, value: "https://localhost:2379" }
+            - { name: ETCDCTL_CACERT, value: /tls/ca.crt }
+            - { name: ETCDCTL_CERT, value: /tls/tls.crt }
+            - { name: ETCDCTL_KEY, value: /tls/tls.key }
+            {{- end }}
           ports:
             - { name: client, containerPort: 2379 }
             - { name: peer, containerPort: 2380 }

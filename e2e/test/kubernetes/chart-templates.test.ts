@@ -1,0 +1,157 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { get } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { missing } from '@gomq/test-support/node'
+import type { IStatefulSetSpec } from 'kubernetes-models/apps/v1'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
+import { parse, parseAllDocuments } from 'yaml'
+import { readPage } from '../support/installing/doc-pages.js'
+import { finish } from '../support/installing/packed-project.js'
+import { EVERY_OPTION, RELEASES } from '../support/kubernetes/chart-values.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
+const MANIFEST = 'docs/operating/kubernetes.yaml'
+const MANIFEST_HEAD = `# Three brokers over an etcd that exists already. Read docs/operating/kubernetes.md before you apply it.
+# Rendered from ops/chart with ops/manifest-values.yaml; a test compares them.
+`
+
+interface Rendered {
+  readonly kind: string
+  readonly metadata: { readonly name: string }
+  readonly data: Readonly<Record<string, string>>
+  readonly spec: object
+}
+
+beforeEach(({ skip }) => skip(missing('helm') !== undefined, missing('helm')))
+
+test.each(Object.entries(RELEASES))('helm lint --strict passes for %s', async (_, values) => {
+  expect(await helm(['lint', '--strict', 'ops/chart', '--values=-'], values)).toContain('0 chart(s) failed')
+})
+
+test.each([
+  [{ replicas: 2 }, 'replicas'],
+  [{ replica: 3 }, 'replica'],
+  [{ resources: { limits: { memory: null } } }, 'memory'],
+  [{ ingress: { enabled: true } }, 'host'],
+  [{ external: { enabled: true } }, 'domain'],
+  [{ restore: { enabled: true } }, 'url'],
+  [{ monitoring: { alerts: true } }, 'serviceMonitor'],
+  [{ fullnameOverride: 'x'.repeat(41) }, 'more than 40 characters'],
+])('the chart refuses %j', async (values, named) => {
+  await expect(render(values)).rejects.toThrow(named)
+})
+
+test('the manifest is rendered from the chart, and keeps its names', async () => {
+  const rendered = await helm(['template', 'gomq', 'ops/chart', '--values=ops/manifest-values.yaml', '--no-hooks'])
+  const manifest = MANIFEST_HEAD + rendered.replace(/^# Source: .*\n|^\n/gm, '')
+  if (process.env['GOMQ_UPDATE_DOCS'] === '1') writeFileSync(join(ROOT, MANIFEST), manifest)
+  expect(readPage(MANIFEST), 'run this test with GOMQ_UPDATE_DOCS=1').toBe(manifest)
+  const objects = objectsOf(manifest)
+  expect(objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).toEqual(
+    expect.arrayContaining(['Service/gomq', 'Service/gomq-clients', 'PodDisruptionBudget/gomq']),
+  )
+  // Kubernetes refuses a change of the other fields.
+  const { replicas, template, ...fixed } = find(objects, 'StatefulSet', 'gomq').spec as IStatefulSetSpec
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '50Gi' } } }
+  expect(fixed).toEqual({
+    ...{ serviceName: 'gomq', podManagementPolicy: 'Parallel', selector: { matchLabels: { app: 'gomq' } } },
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+  })
+})
+
+test.each(Object.entries(RELEASES))('the variables are options, and turn --insecure off: %s', async (_, values) => {
+  const env = await brokerEnv(values)
+  const help = await finish(process.execPath, [BROKER_MAIN, '--help'], '.')
+  for (const name of [...env.keys()].filter((name) => name.startsWith('GOMQ_')))
+    expect(help.stdout).toContain(`--${name.slice(5).toLowerCase().replaceAll('_', '-')} `)
+  expect(env.get('GOMQ_INSECURE')).toBe('false')
+})
+
+test.each([
+  ['512Mi', 256],
+  ['1.5Gi', 768],
+  ['16Gi', 8192],
+  ['2G', 953],
+])('a memory limit of %s gives a heap of %i MiB', async (memory, heapMib) => {
+  const env = await brokerEnv({ resources: { limits: { memory } } })
+  expect(env.get('NODE_OPTIONS')).toBe(`--max-old-space-size=${heapMib}`)
+})
+
+test('a broker answers HTTP under the names of its services, its load balancer and its ingress', async () => {
+  const env = await brokerEnv(EVERY_OPTION)
+  await using broker = await BrokerProcess.start({ args: ['--http-hosts', env.get('GOMQ_HTTP_HOSTS')!] })
+  const statusOf = (host: string) =>
+    new Promise((resolve) =>
+      get(`${broker.httpUrl}/version`, { headers: { host } }, (answer) => resolve(answer.resume().statusCode)),
+    )
+  const inside = ['mq-gomq-clients', 'mq-gomq-clients.shop', 'mq-gomq-clients.shop.svc.cluster.local']
+  for (const host of [...inside, env.get('GOMQ_ADVERTISE_HTTP')!, 'mq-gomq.mq.example', 'console.example'])
+    expect(await statusOf(host), host).toBe(200)
+  expect(await statusOf('other.example')).not.toBe(200)
+})
+
+test("a client outside is sent to the leader's load balancer, and one inside to its pod", async () => {
+  const env = await brokerEnv(EVERY_OPTION)
+  expect(env.get('GOMQ_ADVERTISE_TCP_INSIDE')).toBe('mq-gomq-0.mq-gomq.shop.svc:9000')
+  expect(env.get('GOMQ_ADVERTISE_TCP')).toBe('mq-gomq-0.mq.example:9000')
+  expect(find(await render(EVERY_OPTION), 'Service', 'mq-gomq-0-external')).toMatchObject({
+    metadata: { annotations: { 'external-dns.alpha.kubernetes.io/hostname': 'mq-gomq-0.mq.example' } },
+    spec: { selector: { 'statefulset.kubernetes.io/pod-name': 'mq-gomq-0' }, ports: [{ port: 9000 }] },
+  })
+})
+
+test('the packaged chart has the dashboard of ops/, and its alerts for its own scrape job', async ({ skip }) => {
+  skip(missing('promtool') !== undefined, missing('promtool'))
+  const directory = mkdtempSync(join(tmpdir(), 'gomq-chart-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  await helm(['package', 'ops/chart', '--version=1.2.3', '--app-version=1.2.3', `--destination=${directory}`])
+  const objects = await render(EVERY_OPTION, join(directory, 'gomq-1.2.3.tgz'))
+
+  const { data } = find(objects, 'ConfigMap', 'mq-gomq-dashboard')
+  expect(JSON.parse(data['gomq.json']!)).toEqual(JSON.parse(readPage('ops/dashboard.json')))
+  expect(find(objects, 'ServiceMonitor', 'mq-gomq').spec).toMatchObject({
+    endpoints: [{ relabelings: [{ targetLabel: 'job', replacement: 'shop/mq-gomq' }, { targetLabel: 'instance' }] }],
+  })
+  const rules = JSON.stringify(find(objects, 'PrometheusRule', 'mq-gomq').spec)
+  expect(rules).not.toMatch(/\bgomq_\w+\b(?!{job=)/)
+  expect(JSON.parse(rules.replaceAll('{job=\\"shop/mq-gomq\\"}', ''))).toEqual(parse(readPage('ops/alerts.yml')))
+  writeFileSync(join(directory, 'rules.yml'), rules)
+  expect(await finish('promtool', ['check', 'rules', 'rules.yml'], directory)).toMatchObject({ code: 0 })
+})
+
+/** @returns the standard output  @throws if Helm fails */
+async function helm(args: readonly string[], values?: object): Promise<string> {
+  const { code, stdout, stderr } = await finish('helm', args, ROOT, values && JSON.stringify(values))
+  if (code !== 0) throw new Error(stdout + stderr)
+  return stdout
+}
+
+/** The objects of the release `mq` in the namespace `shop`. */
+async function render(values: object, chart = 'ops/chart'): Promise<Rendered[]> {
+  return objectsOf(await helm(['template', 'mq', chart, '--namespace=shop', '--values=-'], values))
+}
+
+function objectsOf(manifest: string): Rendered[] {
+  return parseAllDocuments(manifest).map((each) => each.toJS() as Rendered)
+}
+
+function find(objects: readonly Rendered[], kind: string, name: string): Rendered {
+  return objects.find((each) => each.kind === kind && each.metadata.name === name)!
+}
+
+/** The variables of the first broker. Those from Secrets and ConfigMaps are empty. */
+async function brokerEnv(values: object): Promise<Map<string, string>> {
+  const { template } = find(await render(values), 'StatefulSet', 'mq-gomq').spec as IStatefulSetSpec
+  const fields: Record<string, string> = { NAMESPACE: 'shop', GOMQ_NODE_ID: 'mq-gomq-0' }
+  const expanded = new Map<string, string>()
+  // Kubernetes expands only the variables that are defined further up.
+  for (const { name, value = fields[name] ?? '' } of template.spec!.containers[0]!.env!)
+    expanded.set(
+      name,
+      value.replace(/\$\((\w+)\)/g, (text, other: string) => expanded.get(other) ?? text),
+    )
+  return expanded
+}

@@ -1,0 +1,5 @@
+# The values with which docs/operating/kubernetes.yaml is rendered from the chart, as the release "gomq".
+replicas: 3
+existingSecret: gomq
+etcd:
+  endpoints: ["http://etcd:2379"]
