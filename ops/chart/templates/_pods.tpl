@@ -89,6 +89,8 @@ containers:
     env:
       - name: GOMQ_CONNECT
         value: {{ ternary "gomqs" "gomq" .Values.tls.enabled }}://{{ include "gomq.name" . }}-clients.{{ .Release.Namespace }}.svc:9000
+      # The image sets it for a broker, and gomqctl would look for that broker in this pod.
+      - { name: GOMQ_HTTP, value: "" }
       - { name: GOMQ_USERNAME, value: admin }
       - { name: GOMQ_PASSWORD_FILE, value: /secrets/admin-password }
       {{- if .Values.tls.enabled }}
