@@ -18,8 +18,10 @@ export interface Program {
 /** The name of a program that tests start. */
 export type ProgramName =
   | 'etcd'
+  | 'etcdctl'
   | 'chromium'
   | 'strace'
+  | 'ip'
   | 'mosquitto'
   | 'mosquitto_sub'
   | 'python3'
@@ -41,8 +43,10 @@ export type ProgramName =
 /** All programs that tests start, besides Node.js, npm, git and the basic tools of Linux. */
 export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   etcd: { debian: 'etcd-server', conda: 'etcd', isQuick: true },
+  etcdctl: { debian: 'etcd-client', conda: 'etcd' },
   chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium', isQuick: true },
   strace: { debian: 'strace' },
+  ip: { debian: 'iproute2' },
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
   python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', isQuick: true },

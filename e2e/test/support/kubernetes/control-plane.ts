@@ -91,7 +91,7 @@ export class ControlPlane implements AsyncDisposable {
         const read = text(answer).then((said) => {
           if (answer.statusCode === 404) return undefined
           if (answer.statusCode! >= 300) throw new Error(`${method} ${path}: ${said}`)
-          return JSON.parse(said) as Answer
+          return (answer.headers['content-type'] === 'application/json' ? JSON.parse(said) : said) as Answer
         })
         resolve(read)
       })
@@ -137,9 +137,14 @@ export class ControlPlane implements AsyncDisposable {
       ...['--advertise-address=127.0.0.1', '--endpoint-reconciler-type=none'],
       ...[`--tls-cert-file=${cert}`, `--tls-private-key-file=${key}`, `--token-auth-file=${tokens}`],
       ...[`--service-account-key-file=${cert}`, `--service-account-signing-key-file=${key}`],
-      ...[`--service-account-issuer=${server}`, '--service-cluster-ip-range=10.96.0.0/16', '--authorization-mode=RBAC'],
+      ...[
+        `--service-account-issuer=${server}`,
+        '--service-cluster-ip-range=10.96.0.0/16',
+        '--authorization-mode=AlwaysAllow',
+      ],
     ])
-    await this.#untilExists('/api/v1/namespaces/default')
+    // The controllers end if the API server is not healthy within 10 s.
+    await this.#untilExists('/readyz')
     this.#spawn('kube-controller-manager', [
       ...[`--kubeconfig=${this.#kubeconfig}`, '--secure-port=0', '--leader-elect=false'],
       ...[`--root-ca-file=${this.#authority.ca}`, `--flex-volume-plugin-dir=${this.#directory}/plugins`],
