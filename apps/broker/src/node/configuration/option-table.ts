@@ -367,7 +367,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   preStopTimeoutMs: {
     placeholder: 'milliseconds',
     fallback: '300000',
-    description: 'Time that gomq-pre-stop waits for the other brokers to be a majority in sync. Then it gives up.',
+    description: 'Longest time that gomq-pre-stop waits for the other brokers to be a majority in sync.',
     schema: durationMs(0, 86_400_000),
   },
   bootstrapNode: {
