@@ -59,7 +59,7 @@ export {
 export * from './batch/holes.js'
 export * from './batch/publisher-tag.js'
 export * from './batch/record.js'
-export * from './batch/record-reader.js'
+export { decodeRecord, recordHeaders } from './batch/record-reader.js'
 export { recordBytesBound, recordOverheadBytes, writeRecord } from './batch/record-writer.js'
 export * from './batch/reply-topics.js'
 export * from './batch/text-cache.js'
