@@ -66,25 +66,25 @@ export function useKubernetes(): () => Promise<ChartRelease> {
 export class ChartRelease {
   readonly kubelet: Kubelet
   readonly namespace: string
-  readonly #plane: ControlPlane
+  readonly plane: ControlPlane
 
   constructor(plane: ControlPlane, kubelet: Kubelet, namespace: string) {
-    this.#plane = plane
+    this.plane = plane
     this.kubelet = kubelet
     this.namespace = namespace
   }
 
   helm(...args: string[]): Promise<string> {
-    return this.#plane.helm(args)
+    return this.plane.helm(args)
   }
 
   kubectl(...args: string[]): Promise<string> {
-    return this.#plane.kubectl(args)
+    return this.plane.kubectl(args)
   }
 
   /** Runs the lines of a shell script in `directory`. @throws if one of them fails */
   async shell(script: string, directory: string): Promise<void> {
-    const { code, stdout, stderr } = await finish('sh', ['-exc', script], directory, '', this.#plane.env)
+    const { code, stdout, stderr } = await finish('sh', ['-exc', script], directory, '', this.plane.env)
     if (code !== 0) throw new Error(`the script has ended with ${code}:\n${stdout}${stderr}`)
   }
 
@@ -113,7 +113,7 @@ export class ChartRelease {
 
   /** Starts a pod with one container, and waits until it is ready. */
   async startPod(name: string, container: object, spec: object = {}): Promise<PodWorker> {
-    await this.#plane.call('POST', `/api/v1/namespaces/${this.namespace}/pods`, {
+    await this.plane.call('POST', `/api/v1/namespaces/${this.namespace}/pods`, {
       metadata: { name, labels: { app: name } },
       spec: { containers: [{ name, securityContext: RESTRICTED, ...container }], ...spec },
     })
@@ -138,7 +138,7 @@ export class ChartRelease {
   /** The cluster as its leader sees it, asked through `broker`. @returns undefined if the broker does not answer */
   async cluster(broker: PodWorker): Promise<ClusterInfo | undefined> {
     const path = `/api/v1/namespaces/${this.namespace}/secrets/${NAME}`
-    const { data } = (await this.#plane.call<{ data: Record<string, string> }>('GET', path))!
+    const { data } = (await this.plane.call<{ data: Record<string, string> }>('GET', path))!
     const headers = { authorization: `Basic ${btoa(`admin:${atob(data['admin-password']!)}`)}` }
     const answer = await broker.get(8000, '/v1/cluster', { headers }).catch(() => undefined)
     return answer?.status === 200 ? JSON.parse(answer.body) : undefined
