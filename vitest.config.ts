@@ -79,9 +79,11 @@ const withoutExtraCertificates = {
 const LONGEST = [
   'cluster-etcd',
   'packed-install',
+  'chart-rollouts',
   'cluster-disks',
   'cluster-networks',
   'git-install',
+  'chart-install',
   'machine-faults',
   'cluster-clocks',
   'cluster-kills',

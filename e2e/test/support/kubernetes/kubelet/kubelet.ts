@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { IEndpointSlice } from 'kubernetes-models/discovery.k8s.io/v1'
-import type { IPod } from 'kubernetes-models/v1'
+import type { IPersistentVolumeClaim, IPod } from 'kubernetes-models/v1'
 import type { ControlPlane } from '../control-plane.js'
 import { PodInputs } from './pod-inputs.js'
 import { PodNetwork } from './pod-network.js'
@@ -14,9 +14,9 @@ const NODE = 'the-node'
 const SYNC_MS = 200
 
 /**
- * A stand-in for the scheduler, the kubelet and DNS: it binds every pod to one node, runs it from its spec as local
- * processes, and reports its status. It ignores affinity, limits of resources, and network policies. An error of its
- * own is an unhandled rejection, which fails the run.
+ * A stand-in for the scheduler, the kubelet, storage and DNS: it binds every pod to one node, runs it from its spec as
+ * local processes, and reports its status. It ignores affinity, limits of resources, and network policies. An error of
+ * its own is an unhandled rejection, which fails the run.
  */
 export class Kubelet implements AsyncDisposable {
   /** Called for each new pod, before its first container starts. */
@@ -31,6 +31,8 @@ export class Kubelet implements AsyncDisposable {
   /** By the pod's uid. */
   readonly #workers = new Map<string, PodWorker>()
   readonly #reported = new WeakMap<PodWorker, string>()
+  /** The uids of the claims that have a volume. */
+  readonly #provisioned = new Set<string>()
   readonly #syncing: Promise<void>
   #isClosed = false
 
@@ -71,6 +73,8 @@ export class Kubelet implements AsyncDisposable {
       writeFileSync(join(folder, 'next'), hostsFile(slices, namespace))
       renameSync(join(folder, 'next'), join(folder, 'hosts'))
     }
+    for (const claim of await this.#list<IPersistentVolumeClaim>('/api/v1/persistentvolumeclaims'))
+      await this.#provision(claim)
     for (const [uid, worker] of this.#workers) {
       if (pods.some(({ metadata }) => metadata!.uid === uid)) continue
       await worker.stop(0)
@@ -100,6 +104,20 @@ export class Kubelet implements AsyncDisposable {
     }
     if (deletionTimestamp !== undefined && hasEnded)
       await this.#plane.call('DELETE', path, { gracePeriodSeconds: 0, preconditions: { uid } })
+  }
+
+  /** Gives a claim a volume, because `helm --wait` waits until the claims of a chart are bound. */
+  async #provision({ metadata, spec }: IPersistentVolumeClaim): Promise<void> {
+    const { name, namespace, uid } = metadata!
+    if (this.#provisioned.has(uid!)) return
+    this.#provisioned.add(uid!)
+    await this.#plane.call('POST', '/api/v1/persistentvolumes', {
+      metadata: { name: uid },
+      spec: {
+        ...{ claimRef: { name, namespace, uid }, hostPath: { path: join(this.#directory, uid!) } },
+        ...{ accessModes: spec!.accessModes, capacity: spec!.resources!.requests },
+      },
+    })
   }
 
   /** A volume is attached to one node at a time, and in a real cluster each pod may be on another node. */
