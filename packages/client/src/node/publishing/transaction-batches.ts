@@ -66,7 +66,11 @@ export class TransactionBatches {
     const { topic, attributes, ttlMs, delay = 0, dedupe, timestampMs } = request
     const shape = { topic, attributes, ttlMs, delay, dedupe, timestampMs }
     const last = this.#open.length - 1
-    if (!job?.settings?.tenants || this.#tools.keepsOrder) return void this.#put(last, shape, request, job)
+    if (!job?.settings?.tenants || this.#tools.keepsOrder) {
+      // No later job passes this message. It may be of the same queue, from a `Queue` without the setting.
+      if (this.#lastOfTenant.size > 0) this.#lastOfTenant.clear()
+      return void this.#put(last, shape, request, job)
+    }
     // Such a queue keeps no order between its tenants, so a job may pass those of other tenants.
     const tenant = `${job.group}\0${jobTraitsOf(topic).tenant}`
     const mayPass = request.key === null && job.name === null && dedupe === undefined && delay === 0
