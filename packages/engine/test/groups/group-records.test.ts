@@ -1,11 +1,13 @@
+import { ATOMIC_UNIT_BYTES_MAX, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { JobBench, textOf } from '../support/job-bench.js'
+import { batchOf } from '../support/client-batch.js'
+import { CALLER, JobBench, textOf } from '../support/job-bench.js'
 
 const WORKER = 1
 
 /** A worker that has been given the jobs 1 and 2. */
-function running() {
-  const bench = new JobBench()
+function running(init?: ConstructorParameters<typeof JobBench>[0]) {
+  const bench = new JobBench(init)
   bench.work(WORKER)
   bench.add({ number: 1 }, { number: 2 })
   const handed = bench.takeHanded(WORKER)
@@ -56,6 +58,15 @@ describe('the end of a job that nobody waits for', () => {
     end(1, true)
     bench.publishFrom('other', ['a'])
     expect(answers()).toBe(1)
+  })
+
+  test('is stored before a transaction that leaves no room for its result', () => {
+    const { bench, handed, answers } = running({ messageBytesMax: ATOMIC_UNIT_BYTES_MAX })
+    bench.sendDone(WORKER, handed[0]!, 'r'.repeat(2000), true)
+    const requestId = bench.requestId()
+    const batches = [batchOf('other', ['x'.repeat(ATOMIC_UNIT_BYTES_MAX - 1000)])]
+    bench.packet(CALLER, { type: PacketType.TRANSACT, requestId, acks: [], batches })
+    expect([bench.answerTo(requestId)?.type, answers()]).toEqual([PacketType.TRANSACTED, 1])
   })
 
   test('is stored at once when a caller asks for the result', () => {

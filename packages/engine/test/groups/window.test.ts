@@ -33,6 +33,13 @@ test('if too many separate messages are not done, members get no new ones and le
   bench.join(2, 'g', { settings: {}, messages: 0 })
   expect(told(bench, 2)).toEqual([true])
 
+  // An end that frees a place is stored at once, also if its worker does not wait for that.
+  const { handout, offset } = left.pop()!
+  const end = { outcome: 'done' as const, messages: [handout, offset, offset + 1], delayMs: null, reason: null }
+  bench.packet(1, { type: PacketType.SETTLE, requestId: bench.requestId(), subscriptionId: 1, ...end, canWait: true })
+  bench.commitAll()
+  expect(bench.takeSettled(1)).toHaveLength(1)
+
   const some = Math.floor(GROUP_OPEN_RANGES_MAX / 5)
   bench.settle(1, left.slice(0, some))
   expect([told(bench, 1), isFull()]).toEqual([[], true])

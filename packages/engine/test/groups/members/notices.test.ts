@@ -37,6 +37,14 @@ describe('workers of a group with tenants', () => {
     expect(told(bench, WORKER)).toEqual([true])
   })
 
+  test('stop fetching ahead while an operator has paused the group', () => {
+    const { bench } = running()
+    for (const isPaused of [true, false]) {
+      bench.command(({ groups }, nowMs) => groups.put('g', { isPaused }, undefined, nowMs))
+      expect(told(bench, WORKER).at(-1)).toBe(!isPaused)
+    }
+  })
+
   test.each(['tenant', 'group'] as const)('stop fetching ahead while a handler has paused the %s', (pauses) => {
     const { bench, handed } = running()
     bench.settle(WORKER, [handed[0]!], 'returned', { delayMs: 5000, pauses })
