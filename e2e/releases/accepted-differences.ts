@@ -29,6 +29,20 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'unsafe',
+    reason: 'The single broker lacked acknowledged messages, and the cluster dropped those that it had acknowledged.',
+    line: "A broker without `--etcd` refuses the data directory of a cluster's member",
+    releases: ['0.1.0', '0.2.0', '0.3.0', '0.4.0'],
+    shownBy: [],
+  },
+  {
+    ground: 'wrong',
+    reason: 'A restore that had succeeded was reported as a mistake when its Job ran again.',
+    line: '`gomqctl log restore` exits with 0 and changes nothing if the same restore',
+    releases: ['0.4.0'],
+    shownBy: [],
+  },
+  {
     ground: 'wrong',
     reason: 'An erasure reported success while a broker or the archive still had the bytes.',
     line: 'An erasure answers only when the files of all brokers and the archive are clean',

@@ -28,6 +28,21 @@ test('a single broker becomes a cluster with its messages', async () => {
   expect(await readAll((await cluster.leader()).url, 'orders')).toEqual(['alone', 'together'])
 })
 
+test("a single broker refuses a member's data directory, and starts on a restored backup of it", async () => {
+  await using cluster = await ClusterProcesses.start()
+  await publish(cluster.urls, 'together')
+  const member = await cluster.leader()
+  await member.stop()
+  await using single = BrokerProcess.prepare({ dataDirectory: member.dataDirectory })
+  await expect(single.restart()).rejects.toThrow(/ended \(78\).*belongs to a cluster/s)
+
+  const [backup, dataDirectory] = [temporaryDirectory(), temporaryDirectory()]
+  expect(await gomqctl(member, ['log', 'backup', member.dataDirectory, backup])).toMatchObject({ code: 0 })
+  expect(await gomqctl(member, ['log', 'restore', backup, dataDirectory])).toMatchObject({ code: 0 })
+  await using restored = await BrokerProcess.start({ dataDirectory })
+  expect(await readAll(restored.url, 'orders')).toEqual(['together'])
+})
+
 test.each(['survives', 'is lost too'])(
   'one command restores a cluster that lost all volumes; etcd %s',
   async (etcd) => {

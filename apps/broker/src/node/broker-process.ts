@@ -3,7 +3,7 @@ import type { Authorizer } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
 import { crc32, deflate, inflate, joinBytes, systemRandom } from '@gomq/protocol/node'
 import { checkRealTimers, clearTimeout, immediate, setTimeout } from '@gomq/protocol/node/internal'
-import { createCleaner, type FileSystem } from '@gomq/storage'
+import { createCleaner, type FileSystem, replicaRecordStore } from '@gomq/storage'
 import { createWorkerCleaner, DescriptorWait, nodeFileSystem, PRIVATE_MODE } from '@gomq/storage/node'
 import type { Logger } from 'pino'
 import { Broker } from '../broker.js'
@@ -436,6 +436,7 @@ function cleanerFor(
 /** Opens the broker. Adds advice to errors of the operating system. */
 async function open(options: BrokerOptions): Promise<Broker> {
   try {
+    if (options.cluster === undefined) await refuseCopyOfCluster(options)
     return await Broker.open(options)
   } catch (cause) {
     if (!(cause instanceof Error && 'syscall' in cause)) throw cause
@@ -445,4 +446,16 @@ async function open(options: BrokerOptions): Promise<Broker> {
       { cause },
     )
   }
+}
+
+/**
+ * A member's copy may lack acknowledged messages. And the cluster would drop what a single broker has added to it.
+ * @throws GomqError CONFIG_INVALID  the directory belongs to a cluster
+ */
+async function refuseCopyOfCluster({ fs, directory }: BrokerOptions): Promise<void> {
+  if (!(await replicaRecordStore({ fs, directory, crc32 }).load())?.clusterUuid) return
+  throw new GomqError(
+    'CONFIG_INVALID',
+    `the data directory ${directory} belongs to a cluster, and may lack messages that the cluster has acknowledged; start the broker with --etcd. For a single broker, restore a backup or the archive into a new directory`,
+  )
 }
