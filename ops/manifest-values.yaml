@@ -2,4 +2,5 @@
 replicas: 3
 existingSecret: gomq
 etcd:
+  clusterName: gomq
   endpoints: ["http://etcd:2379"]

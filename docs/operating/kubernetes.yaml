@@ -151,32 +151,50 @@ spec:
             capabilities: { drop: [ALL] }
           env:
             - name: NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: GOMQ_NODE_ID
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            # The image turns it on.
-            - { name: GOMQ_INSECURE, value: "false" }
-            - { name: GOMQ_USERS_FILE, value: /secrets/users.json }
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: GOMQ_INSECURE
+              value: "false"
+            - name: GOMQ_USERS_FILE
+              value: /secrets/users.json
             - name: GOMQ_HTTP_HOSTS
-              value: >-
+              value:
                 gomq-clients,gomq-clients.$(NAMESPACE),gomq-clients.$(NAMESPACE).svc,gomq-clients.$(NAMESPACE).svc.cluster.local,
                 gomq,gomq.$(NAMESPACE),gomq.$(NAMESPACE).svc,gomq.$(NAMESPACE).svc.cluster.local,
                 $(GOMQ_NODE_ID).gomq,$(GOMQ_NODE_ID).gomq.$(NAMESPACE),$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc,$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc.cluster.local
-            - { name: GOMQ_CLUSTER, value: gomq }
+            - name: GOMQ_CLUSTER
+              value: gomq
             - name: GOMQ_REPLICAS
-              valueFrom: { configMapKeyRef: { name: gomq, key: replicas } }
-            # Only this broker may begin the cluster, so two empty ones never begin it beside a restored one.
-            - { name: GOMQ_BOOTSTRAP_NODE, value: gomq-0 }
-            - { name: GOMQ_PRE_STOP_TIMEOUT_MS, value: "300000" }
-            - { name: GOMQ_ETCD, value: "http://etcd:2379" }
-            - { name: GOMQ_REPLICATION, value: "0.0.0.0:9100" }
+              valueFrom:
+                configMapKeyRef:
+                  key: replicas
+                  name: gomq
+            - name: GOMQ_BOOTSTRAP_NODE
+              value: gomq-0
+            - name: GOMQ_PRE_STOP_TIMEOUT_MS
+              value: "300000"
+            - name: GOMQ_ETCD
+              value: http://etcd:2379
+            - name: GOMQ_REPLICATION
+              value: 0.0.0.0:9100
             - name: GOMQ_CLUSTER_SECRET
-              valueFrom: { secretKeyRef: { name: gomq, key: cluster-secret } }
-            - { name: GOMQ_ADVERTISE_TCP, value: "$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:9000" }
-            - { name: GOMQ_ADVERTISE_HTTP, value: "$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:8000" }
-            - { name: GOMQ_ADVERTISE_REPLICATION, value: "$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:9100" }
-            # Half of the memory limit, in MiB. The broker plans with at most twice its heap.
-            - { name: NODE_OPTIONS, value: --max-old-space-size=1024 }
+              valueFrom:
+                secretKeyRef:
+                  key: cluster-secret
+                  name: gomq
+            - name: GOMQ_ADVERTISE_TCP
+              value: $(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:9000
+            - name: GOMQ_ADVERTISE_HTTP
+              value: $(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:8000
+            - name: GOMQ_ADVERTISE_REPLICATION
+              value: $(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc:9100
+            - name: NODE_OPTIONS
+              value: --max-old-space-size=1024
           ports:
             - { name: gomq, containerPort: 9000 }
             - { name: http, containerPort: 8000 }
@@ -219,7 +237,7 @@ spec:
                   name: gomq
                   items: [{ key: users.json, path: users.json }]
               - secret:
-                  name: gomq
+                  name: "gomq"
                   items:
                     - { key: admin-password, path: admin-password }
         - { name: tmp, emptyDir: {} }

@@ -31,6 +31,7 @@ resources:
   limits: { memory: 2Gi }
 
 # Further variables of the brokers, such as [{ name: GOMQ_LOG_LEVEL, value: debug }]: docs/reference/configuration.md.
+# They replace the chart's variables of the same names.
 env: []
 
 # Where the pods of the brokers and of etcd run.
@@ -56,6 +57,8 @@ serviceAccount:
 etcd:
   # The URLs of an existing etcd. Empty: the chart runs an etcd of three.
   endpoints: []
+  # The cluster's name in etcd. Clusters that share an etcd need different names. Empty: NAMESPACE.NAME.
+  clusterName: ""
   # How the brokers log in to an existing etcd.
   login:
     # A Secret with the key ca.crt.

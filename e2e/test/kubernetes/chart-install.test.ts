@@ -36,6 +36,14 @@ test('a cluster with its own etcd follows a change of `replicas`, and an uninsta
     expect(await replicas()).toBe(3)
     await expect.poll(() => release.brokers.length).toBe(3)
     await release.untilInSync(0, 1, 2)
+    for (const [revision, count] of [
+      [2, 5],
+      [1, 3],
+    ]) {
+      await release.helm('rollback', 'mq', String(revision), '--wait', TIMEOUT)
+      expect(await replicas()).toBe(count)
+      await expect.poll(() => release.brokers.length).toBe(count)
+    }
   })
   expect(brokers.filter(({ isStopping }) => isStopping)).toEqual([])
 

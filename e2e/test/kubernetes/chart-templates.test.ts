@@ -40,6 +40,10 @@ test.each([
   [{ restore: { enabled: true } }, 'url'],
   [{ monitoring: { alerts: true } }, 'serviceMonitor'],
   [{ fullnameOverride: 'x'.repeat(41) }, 'more than 40 characters'],
+  [{ fullnameOverride: '1mq' }, 'cannot name a service'],
+  [{ fullnameOverride: 'my.mq' }, 'cannot name a service'],
+  [{ fullnameOverride: 'on' }, 'cannot name a service'],
+  [{ preStopTimeoutSeconds: 86_401 }, 'preStopTimeoutSeconds'],
 ])('the chart refuses %j', async (values, named) => {
   await expect(render(values)).rejects.toThrow(named)
 })
@@ -78,6 +82,27 @@ test.each([
 ])('a memory limit of %s gives a heap of %i MiB', async (memory, heapMib) => {
   const env = await brokerEnv({ resources: { limits: { memory } } })
   expect(env.get('NODE_OPTIONS')).toBe(`--max-old-space-size=${heapMib}`)
+})
+
+test('releases of one name in different namespaces are different clusters in a shared etcd', async () => {
+  const namespaces = ['shop', 'staging', `${'n'.repeat(62)}a`, `${'n'.repeat(62)}b`]
+  const names = new Set<string>()
+  for (const namespace of namespaces) {
+    const manifest = await helm(['template', 'mq', 'ops/chart', `--namespace=${namespace}`, '--set=replicas=3'])
+    names.add(/name: GOMQ_CLUSTER\s+value: ([\w.-]{1,64})\n/.exec(manifest)![1]!)
+  }
+  expect(names.size).toBe(namespaces.length)
+  expect(readPage(MANIFEST)).toMatch(/name: GOMQ_CLUSTER\s+value: gomq\n/)
+})
+
+test("a variable in `env` replaces the chart's own, and the others are added", async () => {
+  const env = [
+    { name: 'NODE_OPTIONS', value: '--trace-warnings' },
+    { name: 'GOMQ_SEGMENT_BYTES', value: '100000000' },
+  ]
+  const { template } = find(await render({ env }), 'StatefulSet', 'mq-gomq').spec as IStatefulSetSpec
+  const given = template.spec!.containers[0]!.env!.filter(({ name }) => env.some((each) => each.name === name))
+  expect(given).toEqual(env)
 })
 
 test('a broker answers HTTP under the names of its services, its load balancer and its ingress', async () => {

@@ -40,7 +40,7 @@ test('a cluster with TLS lets Prometheus in, and gets back an etcd member that h
     if (code !== 0) throw new Error(stderr)
     return stdout
   }
-  expect(await etcdctl('get', '--prefix', '--keys-only', '/')).toContain(`/gomq/${NAME}/`)
+  expect(await etcdctl('get', '--prefix', '--keys-only', '/')).toContain(`/gomq/${release.namespace}.${NAME}/`)
   const stranger = { host: release.pod(`${ETCD}-0`)!.link.address, port: 2379, rejectUnauthorized: false }
   expect(await getFromPod(release, { ...stranger, path: '/version' })).toMatch(
     /alert (bad certificate|certificate required)/,

@@ -3,8 +3,16 @@
 {{- default $own .Values.fullnameOverride -}}
 {{- end }}
 
+{{/* In quotation marks, because the name of a Secret may look like a number. */}}
 {{- define "gomq.secretName" -}}
-{{- default (include "gomq.name" .) .Values.existingSecret -}}
+{{- default (include "gomq.name" .) .Values.existingSecret | quote -}}
+{{- end }}
+
+{{/* The value of --cluster, of 64 characters at most. It has the namespace, because releases may share an etcd. */}}
+{{- define "gomq.clusterName" -}}
+{{- $own := printf "%s.%s" .Release.Namespace (include "gomq.name" .) -}}
+{{- if gt (len $own) 64 }}{{ $own = printf "%s.%s" (trunc 55 $own) (sha256sum $own | trunc 8) }}{{ end -}}
+{{- default $own .Values.etcd.clusterName -}}
 {{- end }}
 
 {{/* The labels of all objects. Selectors use only `app`. No label has a version, which would restart etcd with each upgrade. */}}

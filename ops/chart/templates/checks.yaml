@@ -3,6 +3,9 @@
 {{- if gt (len $name) 40 }}
 {{- fail (printf "the name %s has more than 40 characters, too many for the names that begin with it; set fullnameOverride" $name) }}
 {{- end }}
+{{- if not (and (regexMatch "^[a-z][a-z0-9-]*$" $name) (kindIs "string" (printf "name: %s" $name | fromYaml).name)) }}
+{{- fail (printf "%s cannot name a service: it must begin with a letter, have no dot, and not be a word of YAML such as on; set fullnameOverride" $name) }}
+{{- end }}
 {{- $before := dig "data" "layout" "" (lookup "v1" "ConfigMap" .Release.Namespace $name) }}
 {{- $after := include "gomq.layout" . }}
 {{- if and $before (ne $before $after) }}

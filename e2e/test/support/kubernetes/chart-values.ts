@@ -27,10 +27,12 @@ export const RELEASES: Readonly<Record<string, object>> = {
   'every option for one broker': { ...EVERY_OPTION, replicas: 1 },
   'an existing etcd, Secret and issuer': {
     ...EVERY_OPTION,
-    existingSecret: 'passwords',
+    // These names look like numbers.
+    existingSecret: '1',
+    archive: { url: 's3://backups/mq', existingSecret: '2' },
     etcd: {
       endpoints: ['https://etcd-a:2379', 'https://etcd-b:2379'],
-      login: { caSecret: 'etcd-ca', certificateSecret: 'etcd-client', userSecret: 'etcd-user' },
+      login: { caSecret: '3', certificateSecret: '4', userSecret: '5' },
     },
     tls: { enabled: true, issuerRef: { kind: 'ClusterIssuer', name: 'company' } },
   },

@@ -70,18 +70,25 @@
 {{- with $secret := .Values.archive.existingSecret }}
 {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
 - name: {{ . }}
-  valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ . }} } }
+  valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: {{ . }} } }
 {{- end }}
 {{- end }}
-{{- range .Values.env }}
-- {{ toJson . }}
 {{- end }}
+
+{{/* Adds the value `env` to variables, or replaces them: Kubernetes refuses a name twice. Takes (list template root). */}}
+{{- define "gomq.env" -}}
+{{- $root := index . 1 }}{{ $names := list }}{{ $byName := dict }}{{ $all := list -}}
+{{- range concat (include (index . 0) $root | fromYamlArray) $root.Values.env -}}
+{{- $names = append $names .name }}{{ $_ := set $byName .name . -}}
+{{- end -}}
+{{- range uniq $names }}{{ $all = append $all (get $byName .) }}{{ end -}}
+{{- toYaml $all -}}
 {{- end }}
 
 {{/* Which cluster a broker belongs to, and how it reaches etcd. */}}
 {{- define "gomq.clusterEnv" -}}
 {{- $login := include "gomq.etcdLogin" . | fromJson -}}
-- { name: GOMQ_CLUSTER, value: {{ include "gomq.name" . }} }
+- { name: GOMQ_CLUSTER, value: {{ include "gomq.clusterName" . | quote }} }
 - name: GOMQ_REPLICAS
   valueFrom: { configMapKeyRef: { name: {{ include "gomq.name" . }}, key: replicas } }
 # Only this broker may begin the cluster, so two empty ones never begin it beside a restored one.
@@ -102,9 +109,9 @@
 {{- end }}
 {{- with $login.userSecret }}
 - name: GOMQ_ETCD_USER
-  valueFrom: { secretKeyRef: { name: {{ . }}, key: username } }
+  valueFrom: { secretKeyRef: { name: {{ quote . }}, key: username } }
 - name: GOMQ_ETCD_PASSWORD
-  valueFrom: { secretKeyRef: { name: {{ . }}, key: password } }
+  valueFrom: { secretKeyRef: { name: {{ quote . }}, key: password } }
 {{- end }}
 {{- end }}
 
@@ -140,12 +147,12 @@
       {{- end }}
       {{- with $login.caSecret }}
       - secret:
-          name: {{ . }}
+          name: {{ quote . }}
           items: [{ key: ca.crt, path: etcd-ca.crt }]
       {{- end }}
       {{- with $login.certificateSecret }}
       - secret:
-          name: {{ . }}
+          name: {{ quote . }}
           items: [{ key: tls.crt, path: etcd.crt }, { key: tls.key, path: etcd.key }]
       {{- end }}
 {{- end }}

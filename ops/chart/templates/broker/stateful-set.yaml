@@ -37,7 +37,7 @@ spec:
         - name: gomq
           {{- include "gomq.container" . | nindent 10 }}
           env:
-            {{- include "gomq.brokerEnv" . | nindent 12 }}
+            {{- include "gomq.env" (list "gomq.brokerEnv" .) | nindent 12 }}
           ports:
             - { name: gomq, containerPort: 9000 }
             - { name: http, containerPort: 8000 }

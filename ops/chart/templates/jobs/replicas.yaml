@@ -2,6 +2,7 @@
 {{- $name := include "gomq.name" . }}
 {{- $before := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
 # Tells the cluster its number of brokers: before pods are removed, or after they are added.
+# A rollback runs the Job of the older revision, which cannot know the direction.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -9,7 +10,7 @@ metadata:
   labels:
     {{- include "gomq.labels" . | nindent 4 }}
   annotations:
-    helm.sh/hook: {{ ternary "pre-upgrade" "post-upgrade" (gt (int $before) (int .Values.replicas)) }}
+    helm.sh/hook: {{ ternary "pre-upgrade" "post-upgrade" (gt (int $before) (int .Values.replicas)) }},post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
   backoffLimit: 2
