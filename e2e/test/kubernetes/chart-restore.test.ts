@@ -57,3 +57,41 @@ test("a cluster whose volumes are all lost comes back from its archive by the ma
   expect(await client.readAll('before')).toEqual(acked)
   await client.publishDuring('after', () => release.helm('test', 'mq', TIMEOUT))
 })
+
+test("a cluster whose etcd and first broker lose their volumes is recovered by the manual's steps", async () => {
+  const release = await newRelease()
+  await release.deploy('replicas=3')
+  const client = await release.startClient()
+  await client.publish('orders', 'one')
+  await release.untilInSync(0, 1, 2)
+  const logged = async (pattern: RegExp) => {
+    const find = () => pattern.exec(release.kubelet.journal.join('\n'))
+    await expect.poll(find).not.toBeNull()
+    return find()![1]!
+  }
+  const empty = (...pods: string[]) =>
+    release.kubectl('delete', ...pods.flatMap((pod) => [`pvc/data-${pod}`, `pod/${pod}`]))
+  const restartWith = async (recoverAt?: string) => {
+    const env = JSON.stringify(recoverAt === undefined ? [] : [{ name: 'GOMQ_RECOVER_AT', value: recoverAt }])
+    await release.helm('upgrade', 'mq', './ops/chart', '--no-hooks', '--set=replicas=3', `--set-json=env=${env}`)
+    await release.kubectl('delete', 'pod', `--selector=app=${NAME}`)
+  }
+  const pods = release.kubelet.workers(release.namespace).filter(({ name }) => name.startsWith(NAME))
+  await Promise.all(pods.map((pod) => pod.crash()))
+  await empty(`${NAME}-0`, ...[0, 1, 2].map((ordinal) => `${NAME}-etcd-${ordinal}`))
+  for (const pod of pods) pod.recover()
+  await logged(/etcd was (wiped|restored)/)
+
+  await restartWith('0')
+  const value = await logged(/give --recover-at (\d+@\d+)/)
+  release.kubelet.journal.length = 0
+  await restartWith(value)
+  const leader = await logged(/"node":"([\w-]+)".*this broker leads/)
+  await empty(...[0, 1, 2].map((ordinal) => `${NAME}-${ordinal}`).filter((name) => name !== leader))
+  await release.untilInSync(0, 1, 2)
+  await restartWith()
+
+  await release.untilInSync(0, 1, 2)
+  await client.publish('orders', 'two')
+  expect(await client.readAll('orders')).toEqual(['one', 'two'])
+})
