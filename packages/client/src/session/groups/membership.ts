@@ -343,7 +343,9 @@ export class Membership {
       tenants: tenants ? this.#shares.handleArrived(tenants, records) : undefined,
     })
     this.#queue.push(records, 0)
-    if (this.#isLeaving) return this.#giveBack()
+    // These left the broker before it knew of the messages that were given back, and must not start before them.
+    const isOutOfTurn = this.#shares.isAhead && this.#recall !== undefined
+    if (this.#isLeaving || isOutOfTurn) return this.#giveBack()
     this.#waitingSinceMs ??= nowMs
     this.#listener.handleReadable()
   }
@@ -695,6 +697,9 @@ export class Membership {
 
   /** @param cancelled  these messages are done instead */
   #giveBack(cancelled?: OffsetRanges): void {
+    // Later messages of the same tenants may be on their way.
+    if (this.#shares.isAhead && this.#queue.messages > 0 && this.#grantedMessages > 0 && !this.isOver)
+      this.#recall ??= { isSent: false, waiting: [] }
     this.#waitingSinceMs = undefined
     while (this.#queue.advance()) {
       const { records, index } = this.#queue

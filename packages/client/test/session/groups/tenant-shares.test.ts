@@ -2,6 +2,7 @@ import { DeliveredRecords, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import type { Membership } from '../../../src/session/groups/membership.js'
+import { GROUP_WAIT_MS_MAX } from '../../../src/session/limits.js'
 import { handoutOf, joinedMembership, SETTINGS } from '../../harness/group-member.js'
 import { batchAt } from '../../harness/scripted-broker.js'
 
@@ -10,16 +11,18 @@ function tell(membership: Membership, mayFetchAhead: boolean): void {
   membership.handleJoined({ type: PacketType.JOINED, requestId: 0, subscriptionId: 1, settings, mayFetchAhead }, false)
 }
 
+function handOut(membership: Membership, offset: number, tenant: string): void {
+  const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
+  membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
+}
+
 /** A worker with two loops that has asked for messages, and got one of each of these tenants. */
 function workerWith(mayFetchAhead: boolean, ...tenants: string[]): Membership {
   const membership = joinedMembership({ handleReadable() {} }, 'worker')
   tell(membership, mayFetchAhead)
   membership.handleReaders(2)
   membership.takeCredit()
-  for (const [offset, tenant] of tenants.entries()) {
-    const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
-    membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
-  }
+  for (const [offset, tenant] of tenants.entries()) handOut(membership, offset, tenant)
   return membership
 }
 
@@ -54,4 +57,22 @@ test('a limit or a pause sends back what was fetched ahead, and takes back the c
   const membership = workerWith(true, 'acme')
   tell(membership, false)
   expect([membership.advance(0), returned(membership), membership.takeRecall()]).toEqual([undefined, [1, 0, 1], true])
+})
+
+test.each<[string, (membership: Membership) => void]>([
+  ['as unfair', (membership) => void [membership.advance(0), membership.advance(0)]],
+  ['after a wait', (membership) => membership.handleTick(GROUP_WAIT_MS_MAX)],
+])('a message that was on its way does not start before those that were given back %s', (_, giveBack) => {
+  const membership = workerWith(true)
+  membership.handleReaders(8)
+  membership.takeCredit()
+  for (const [offset, tenant] of ['slow', 'slow', 'quick'].entries()) handOut(membership, offset, tenant)
+  giveBack(membership)
+  expect([returned(membership).slice(-3), membership.takeRecall()]).toEqual([[3, 2, 3], true])
+  handOut(membership, 3, 'quick')
+  expect([membership.advance(0)?.offset, returned(membership)]).toEqual([undefined, [4, 3, 4]])
+  membership.handleRecalled()
+  membership.takeCredit()
+  handOut(membership, 2, 'quick')
+  expect(membership.advance(0)?.offset).toBe(2)
 })
