@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { connect, type GroupMessage } from '@gomq/client'
+import { connect, type GomqClient, type GroupMessage } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { connectAsync } from 'mqtt'
 import { expect, test } from 'vitest'
@@ -21,20 +21,34 @@ async function post(path: string, body: object): Promise<{ items: Record<string,
   return (await answer.json()) as never
 }
 
-test('14. a worker holds no more than it works on, also after many quick jobs', async () => {
-  await using mq = await connect(broker.url)
-  const [stop, seen] = [new AbortController(), [] as unknown[]]
-  const options = { group: 'quick', concurrency: 2, tenants: { by: byLevel }, signal: stop.signal }
-  await mq.worker<number>('quick/+', options, async ({ value, tenant, signal }) => {
-    seen.push(tenant)
+/** Starts a worker with two places, which ends 2,000 of 5,000 jobs at once, and then hangs in the next two. */
+async function hangAfterQuickJobs(mq: GomqClient, group: string, inWorkMax: number, stop: AbortSignal): Promise<void> {
+  let started = 0
+  const options = { group, concurrency: 2, tenants: { by: byLevel, inWorkMax }, signal: stop }
+  await mq.worker<number>(`${group}/+`, options, async ({ value, signal }) => {
+    started++
     if (value >= 2000) await new Promise((resolve) => signal.addEventListener('abort', resolve))
   }).ready
   await mq.publishAll(
-    'quick/acme',
+    `${group}/acme`,
     Array.from({ length: 5000 }, (_, i) => i),
   )
-  await expect.poll(() => seen.length).toBe(2002)
+  await expect.poll(() => started).toBe(2002)
+}
+
+test('14. under a limit a worker holds no more than it works on, also after many quick jobs', async () => {
+  await using mq = await connect(broker.url)
+  const stop = new AbortController()
+  await hangAfterQuickJobs(mq, 'quick', 1000, stop.signal)
   expect(await mq.group('quick').tenants()).toMatchObject([{ name: 'acme', inWork: 2, queued: 2998 }])
+  stop.abort()
+})
+
+test('without a limit a worker gives back what it has fetched ahead when its jobs become slow', async () => {
+  await using mq = await connect(broker.url)
+  const stop = new AbortController()
+  await hangAfterQuickJobs(mq, 'ahead', 0, stop.signal)
+  await expect.poll(() => mq.group('ahead').tenants(), POLL).toMatchObject([{ name: 'acme', inWork: 2, queued: 2998 }])
   stop.abort()
 })
 
