@@ -163,10 +163,7 @@ spec:
             - name: GOMQ_USERS_FILE
               value: /secrets/users.json
             - name: GOMQ_HTTP_HOSTS
-              value:
-                gomq-clients,gomq-clients.$(NAMESPACE),gomq-clients.$(NAMESPACE).svc,gomq-clients.$(NAMESPACE).svc.cluster.local,
-                gomq,gomq.$(NAMESPACE),gomq.$(NAMESPACE).svc,gomq.$(NAMESPACE).svc.cluster.local,
-                $(GOMQ_NODE_ID).gomq,$(GOMQ_NODE_ID).gomq.$(NAMESPACE),$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc,$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc.cluster.local
+              value: gomq-clients,gomq-clients.$(NAMESPACE),gomq-clients.$(NAMESPACE).svc,gomq-clients.$(NAMESPACE).svc.cluster.local,gomq,gomq.$(NAMESPACE),gomq.$(NAMESPACE).svc,gomq.$(NAMESPACE).svc.cluster.local,$(GOMQ_NODE_ID).gomq,$(GOMQ_NODE_ID).gomq.$(NAMESPACE),$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc,$(GOMQ_NODE_ID).gomq.$(NAMESPACE).svc.cluster.local
             - name: GOMQ_CLUSTER
               value: gomq
             - name: GOMQ_REPLICAS

@@ -9,18 +9,13 @@
 # The image turns it on.
 - { name: GOMQ_INSECURE, value: "false" }
 - { name: GOMQ_USERS_FILE, value: /secrets/users.json }
-- name: GOMQ_HTTP_HOSTS
-  value: >-
-    {{- if .Values.ingress.enabled }}
-    {{ .Values.ingress.host }},
-    {{- end }}
-    {{- if .Values.external.enabled }}
-    {{ $name }}.{{ .Values.external.domain }},
-    {{- end }}
-    {{- range list (printf "%s-clients" $name) $name }}
-    {{ include "gomq.dnsNames" (list . "$(NAMESPACE)" $) }},
-    {{- end }}
-    {{ include "gomq.dnsNames" (list (printf "$(GOMQ_NODE_ID).%s" $name) "$(NAMESPACE)" .) }}
+{{- $hosts := list }}
+{{- if .Values.ingress.enabled }}{{ $hosts = append $hosts .Values.ingress.host }}{{ end }}
+{{- if .Values.external.enabled }}{{ $hosts = append $hosts (printf "%s.%s" $name .Values.external.domain) }}{{ end }}
+{{- range list (printf "%s-clients" $name) $name (printf "$(GOMQ_NODE_ID).%s" $name) }}
+{{- $hosts = append $hosts (include "gomq.dnsNames" (list . "$(NAMESPACE)" $)) }}
+{{- end }}
+- { name: GOMQ_HTTP_HOSTS, value: {{ join "," $hosts | quote }} }
 {{- if .Values.external.enabled }}
 # The port that a native client comes in by decides which address of the leader it gets.
 - { name: GOMQ_TCP, value: "0.0.0.0:9010" }
