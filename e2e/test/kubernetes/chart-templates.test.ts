@@ -105,6 +105,15 @@ test("a variable in `env` replaces the chart's own, and the others are added", a
   expect(given).toEqual(env)
 })
 
+test("only brokers and its own members may reach the chart's etcd", async () => {
+  const from = (app: string) => [{ podSelector: { matchLabels: { app } } }]
+  expect(find(await render({ replicas: 3 }), 'NetworkPolicy', 'mq-gomq-etcd').spec).toEqual({
+    podSelector: { matchLabels: { app: 'mq-gomq-etcd' } },
+    policyTypes: ['Ingress'],
+    ingress: [{ from: from('mq-gomq-etcd') }, { ports: [{ port: 2379 }], from: from('mq-gomq') }],
+  })
+})
+
 test('a broker answers HTTP under the names of its services, its load balancer and its ingress', async () => {
   const env = await brokerEnv(EVERY_OPTION)
   await using broker = await BrokerProcess.start({ args: ['--http-hosts', env.get('GOMQ_HTTP_HOSTS')!] })

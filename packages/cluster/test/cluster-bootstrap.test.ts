@@ -1,6 +1,6 @@
 import type { StoredLog } from '@gomq/cluster/testing'
 import { describe, expect, it } from 'vitest'
-import type { Disk } from './support/node.js'
+import { type Disk, SKIPPED_OFFSETS } from './support/node.js'
 import { cluster, world } from './support/small-cluster.js'
 
 type World = ReturnType<typeof world>
@@ -13,13 +13,14 @@ async function restored(): Promise<Disk> {
   return { log: { ...(log as StoredLog), storeId: 'restored' }, record: undefined, snapshot }
 }
 
-/** Expects that the three brokers commit, and that all have the restored records. */
+/** Expects that the three brokers commit, and that all have the restored records. Used offsets are skipped. */
 async function expectBegun({ clock, failures }: World, brokers: ReturnType<World['start']>[], disk: Disk) {
   await clock.run(10_000)
   const end = brokers.find(({ node }) => node.isServing)!.node.append(300, 1)
   await clock.run(1000)
   const { entries } = disk.log as StoredLog
   expect([failures, brokers.map(({ node }) => node.log.highWatermark)]).toEqual([[], [end, end, end]])
+  expect(end).toBeGreaterThan(SKIPPED_OFFSETS)
   for (const broker of brokers)
     expect((broker.crash().log as StoredLog).entries.slice(0, entries.length)).toEqual(entries)
 }
@@ -34,6 +35,17 @@ describe('[R27] the bootstrap node', () => {
     start('z')
     await clock.run(5000)
     expect(coordinator.store.view().leader).toBeDefined()
+  })
+
+  it('is the only broker whose restored log begins the cluster', async () => {
+    const [{ clock, start, coordinator, failures }, disk] = [world('a'), await restored()]
+    start('b', disk)
+    start('c')
+    await clock.run(10_000)
+    expect(coordinator.store.view().cluster).toBeUndefined()
+    start('a')
+    await clock.run(10_000)
+    expect(failures).toEqual([expect.stringContaining('start this broker with an empty one')])
   })
 
   it('begins the cluster with a restored log, also if it crashes at any moment of that', async () => {

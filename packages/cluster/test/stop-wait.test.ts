@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { describe, expect, it } from 'vitest'
 import type { StoppingBroker } from '../src/cluster-view.js'
+import { STOP_ANNOUNCED_MS } from '../src/limits.js'
 import { type StopVerdict, type StopWaitOptions, waitToStop } from '../src/stop-wait.js'
 import { cluster } from './support/small-cluster.js'
 
@@ -9,16 +10,24 @@ async function stoppable() {
   const made = await cluster()
   const { clock, network } = made
   const client = made.coordinator.client()
-  const etcd = { isAway: false, stopping: [] as StoppingBroker[] }
+  const etcd = { isAway: false, stopping: [] as StoppingBroker[], unregistered: [] as string[] }
+  const renewedMs = new Map<string, number>()
   const coordinator: StopWaitOptions['coordinator'] = {
     read: async () => {
       if (etcd.isAway) throw new GomqError('COORDINATOR_UNAVAILABLE', 'etcd is away')
-      return { ...(await client.read()), stopping: etcd.stopping }
+      const view = await client.read()
+      const hasExpired = (id: string) => clock.monotonicMs() - (renewedMs.get(id) ?? Infinity) > STOP_ANNOUNCED_MS
+      const brokers = view.brokers.filter(({ id }) => !etcd.unregistered.includes(id))
+      return { ...view, brokers, stopping: etcd.stopping.filter(({ id }) => !hasExpired(id)) }
     },
-    keepAlive: async () => 1,
+    keepAlive: async ({ id }) => {
+      renewedMs.set(id, clock.monotonicMs())
+      return 1
+    },
     announceStop: async (broker, ttlMs) => {
       await clock.sleep(5)
       etcd.stopping = [...etcd.stopping.filter(({ id }) => id !== broker.id), broker]
+      renewedMs.set(broker.id, clock.monotonicMs())
       return { id: broker.id, ttlMs }
     },
   }
@@ -88,6 +97,40 @@ describe('the wait before a stop', () => {
     const waits = ['a', 'b', 'c'].map(wait)
     await clock.run(4000)
     expect(waits.map(({ verdict }) => verdict?.mayStop)).toEqual([true, true, true])
+  })
+
+  it('ends for the running brokers if they all stop while another is down', async () => {
+    const { clock, wait, leader, first, second } = await stoppable()
+    first.crash()
+    await clock.run(10_000)
+    const alone = wait(second.node.id)
+    await clock.run(20_000)
+    expect(alone).toEqual({})
+    const last = wait(leader.node.id)
+    await clock.run(4000)
+    expect([alone.verdict?.mayStop, last.verdict?.mayStop]).toEqual([true, true])
+  })
+
+  it('does not take it for an uninstall if the others register again a moment later', async () => {
+    const { clock, wait, etcd, leader, first, second } = await stoppable()
+    first.crash()
+    await clock.run(10_000)
+    etcd.unregistered = [leader.node.id]
+    const seen = wait(second.node.id)
+    await clock.run(1500)
+    etcd.unregistered = []
+    await clock.run(10_000)
+    expect(seen).toEqual({})
+  })
+
+  it('keeps its place in the line during a long wait', async () => {
+    const { clock, wait, etcd, first, second } = await stoppable()
+    first.crash()
+    wait(second.node.id)
+    await clock.run(1000)
+    const [announced] = etcd.stopping
+    await clock.run(STOP_ANNOUNCED_MS + 10_000)
+    expect(etcd.stopping[0]).toBe(announced)
   })
 
   it('goes by the number of brokers that the cluster has now', async () => {
