@@ -385,6 +385,12 @@ export const LEASE_AFTER_MS = 10
  */
 export const LEASE_AFTER_MS_MAX = 250
 
+/**
+ * Milliseconds after which a message that its member has not begun no longer counts for its tenant's share. A healthy
+ * worker has begun it or given it back by then. The group looks for such messages at the same interval.
+ */
+export const GROUP_STUCK_MS = 250
+
 /** Largest number of held messages for which a group records leases after {@link LEASE_AFTER_MS}. */
 export const LEASED_SOON_MAX = 100
 

@@ -177,7 +177,7 @@ export const GROUP_LEAVING_MS_MAX = 30_000
 
 /**
  * Milliseconds that a message of a group may wait in the client while the program takes none. Then another consumer may
- * get it.
+ * get it. In a group with tenants no message that was fetched ahead waits longer.
  */
 export const GROUP_WAIT_MS_MAX = 100
 

@@ -8,6 +8,7 @@ import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import {
   GROUP_AWAY_MS,
   GROUP_MESSAGES_PER_TURN,
+  GROUP_STUCK_MS,
   leaseMsFor,
   SETTLE_DOUBT_MS,
   SPARSE_READ_BYTES_MAX,
@@ -131,6 +132,7 @@ export class GroupWork {
   #group: Group
   #settings: GroupSettings
   #isPaused: boolean
+  #stuckSoughtMs = Number.NEGATIVE_INFINITY
   #isHeld = false
   /** When a request to take messages or a lease last ended. */
   #takerLeftMs = Number.NEGATIVE_INFINITY
@@ -596,7 +598,7 @@ export class GroupWork {
   }
 
   #handOut(nowMs: number): void {
-    if (this.#settings.tenants !== undefined) this.notices.reviewFetching(this.members)
+    if (this.#settings.tenants !== undefined) this.#reviewFetched(nowMs)
     const messages = this.#messages
     if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.readKeys()) return
     this.away.runWaiting()
@@ -679,6 +681,16 @@ export class GroupWork {
   get #resumesMs(): number {
     const { rate } = this.#settings
     return Math.max(this.pauses.untilMsOf(null), rate === undefined ? 0 : this.inheritedMs + restMsOf(rate))
+  }
+
+  #reviewFetched(nowMs: number): void {
+    this.notices.reviewFetching(this.members)
+    if (Math.abs(nowMs - this.#stuckSoughtMs) < GROUP_STUCK_MS) return
+    this.#stuckSoughtMs = nowMs
+    const stuck = [...this.members, ...this.away.members].flatMap((each) => [
+      ...each.unbegunSince(nowMs - GROUP_STUCK_MS),
+    ])
+    this.#messages.ready.tenantQueues?.inWork.setStuck(stuck)
   }
 
   /** A message that waits in a worker would hold a place under a limit, or begin during a pause. */

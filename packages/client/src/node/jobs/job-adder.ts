@@ -104,7 +104,7 @@ export class JobAdder {
     this.sendBefore(topic)
     let settle!: Gathering['settle']
     const stored = new Promise<void>((resolve) => (settle = resolve))
-    const batches = new TransactionBatches(this.#port)
+    const batches = new TransactionBatches(this.#port, true)
     const gathering = { topic, group, timeoutMs, openedMs: nowMs, batches, jobs: [], bytes: 0, stored, settle }
     this.#open.set(topic, gathering)
     // Behind a transaction with a longer timeout, these jobs could miss their own.

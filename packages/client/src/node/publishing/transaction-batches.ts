@@ -51,14 +51,17 @@ interface OpenBatch {
  */
 export class TransactionBatches {
   readonly #tools: Tools
+  readonly #sortsTenants: boolean
   #open: OpenBatch[] = []
   /** The groups of the jobs in {@link #open}. */
   readonly #groups = new Set<string>()
   /** By queue and tenant: the last batch with a job of a queue whose tenants take turns. */
   readonly #lastOfTenant = new Map<string, number>()
 
-  constructor(tools: Tools) {
+  /** @param areSeparate  whether the messages come from separate calls, which only happen to be sent together */
+  constructor(tools: Tools, areSeparate = false) {
     this.#tools = tools
+    this.#sortsTenants = areSeparate && !tools.keepsOrder
   }
 
   /** Copies a message into a batch. @param job  set if the message is a job */
@@ -66,7 +69,7 @@ export class TransactionBatches {
     const { topic, attributes, ttlMs, delay = 0, dedupe, timestampMs } = request
     const shape = { topic, attributes, ttlMs, delay, dedupe, timestampMs }
     const last = this.#open.length - 1
-    if (!job?.settings?.tenants || this.#tools.keepsOrder) {
+    if (!this.#sortsTenants || !job?.settings?.tenants) {
       // No later job passes this message. It may be of the same queue, from a `Queue` without the setting.
       if (this.#lastOfTenant.size > 0) this.#lastOfTenant.clear()
       return void this.#put(last, shape, request, job)

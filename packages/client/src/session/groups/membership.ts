@@ -413,7 +413,7 @@ export class Membership {
   take(nowMs: number): HeldMessage | undefined {
     this.#nowMs = nowMs
     // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
-    if (this.#hasStoodStill(nowMs)) this.#giveBack()
+    if (this.#hasStoodStill(nowMs) || (this.#shares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.#giveBack()
     if (this.isOver || !this.#queue.advance()) return undefined
     const { records, index } = this.#queue
     if (index === 0) this.#handout = this.#handouts.get(records)!
@@ -650,8 +650,9 @@ export class Membership {
   /** Whether messages have waited here for so long that the group may have a more urgent one by now. */
   #mayHoldUpUrgent(nowMs: number): boolean {
     const [oldest] = this.#handouts.values()
-    if (oldest === undefined || nowMs - oldest.arrivedMs < GROUP_QUEUED_MS_MAX) return false
-    return this.#shares.isAhead || new Set(this.#settings?.priorities).size > 1
+    const waitedMs = oldest === undefined ? 0 : nowMs - oldest.arrivedMs
+    if (this.#shares.isAhead) return waitedMs >= GROUP_WAIT_MS_MAX
+    return waitedMs >= GROUP_QUEUED_MS_MAX && new Set(this.#settings?.priorities).size > 1
   }
 
   /** Whether this process was stopped for so long that the group may have given the waiting messages to others. */

@@ -10,8 +10,8 @@ import { type QueueJobOptions, queueJobRequest, queueTarget } from '../../../src
  * The numbers of the jobs in each batch, and whether the batch has the settings of the queue.
  * @param isFair  whether the program has named `tenants` for the queue, for all jobs or for each
  */
-function batchesOf(isFair: boolean | readonly boolean[], jobs: readonly QueueJobOptions[]) {
-  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1), keepsOrder: false })
+function batchesOf(isFair: boolean | readonly boolean[], jobs: readonly QueueJobOptions[], areSeparate = true) {
+  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1), keepsOrder: false }, areSeparate)
   for (const [number, given] of jobs.entries()) {
     const queue = queueTarget(
       'mail',
@@ -59,4 +59,8 @@ test('no job passes one that was added without the setting `tenants`', () => {
 test('the first batch has the settings of the queue also when the jobs were sorted by topic', () => {
   const jobs = Array.from({ length: TRANSACTION_BATCHES_MAX + 1 }, (_, i) => (i % 2 === 0 ? a : b))
   expect(batchesOf(false, jobs).haveSettings).toEqual([true, false])
+})
+
+test('a transaction keeps the order of all jobs', () => {
+  expect(batchesOf(true, [a, b, a], false).numbers).toEqual([[0], [1], [2]])
 })

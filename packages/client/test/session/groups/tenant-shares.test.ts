@@ -76,3 +76,9 @@ test.each<[string, (membership: Membership) => void]>([
   handOut(membership, 2, 'quick')
   expect(membership.advance(0)?.offset).toBe(2)
 })
+
+test('a message that has waited for 100 ms goes back, because another tenant may have its turn by now', () => {
+  const membership = workerWith(true, 'acme', 'acme', 'acme')
+  expect([60, 99, 100].map((nowMs) => membership.advance(nowMs)?.tenant)).toEqual(['acme', 'acme', undefined])
+  expect(returned(membership)).toEqual([3, 2, 3])
+})

@@ -196,6 +196,13 @@ export class Member {
     return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
   }
 
+  /** The messages that the member got before this time and has not begun, if it reports its starts. */
+  *unbegunSince(timeMs: number): Generator<number> {
+    if (this.#begun === undefined) return
+    for (const { offsets, handedMs = this.servedMs } of this.#held)
+      if (handedMs < timeMs) yield* offsetsOf(this.#begun.missingIn(offsets.toArray()))
+  }
+
   /** Whether the member holds the message. */
   has(offset: number): boolean {
     return this.#held.has(offset)

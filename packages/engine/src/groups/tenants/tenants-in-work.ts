@@ -24,6 +24,8 @@ export class TenantsInWork {
   readonly #known = new Map<number, Tenant>()
   /** The messages in work that are not in `#known`. */
   readonly #unknown = new ScatteredOffsets()
+  /** See {@link setStuck}. All are in `#known`. */
+  readonly #stuck = new Set<number>()
   /** When the pauses end that were asked for with unread messages. */
   readonly #pauses = new Map<number, number>()
 
@@ -59,6 +61,25 @@ export class TenantsInWork {
     if (this.#unknown.count > 0) this.#unknown.remove(from, to)
     if (to - from <= this.#known.size) for (let offset = from; offset < to; offset++) this.#stop(offset)
     else for (const offset of this.#known.keys()) if (offset >= from && offset < to) this.#stop(offset)
+  }
+
+  /**
+   * Names the messages that a member has fetched ahead and does not begin, because it hangs or is gone. If they counted
+   * for the shares, their tenants would get nothing from the other members.
+   */
+  setStuck(offsets: Iterable<number>): void {
+    const changed = new Set<Tenant>()
+    for (const offset of this.#stuck) changed.add(this.#known.get(offset)!)
+    for (const tenant of changed) tenant.stuck = 0
+    this.#stuck.clear()
+    for (const offset of offsets) {
+      const tenant = this.#known.get(offset)
+      if (tenant === undefined || this.#stuck.has(offset)) continue
+      this.#stuck.add(offset)
+      changed.add(tenant)
+      tenant.stuck++
+    }
+    for (const tenant of changed) this.#tenants.review(tenant)
   }
 
   /** Pauses the tenant of a message in work. */
@@ -100,6 +121,7 @@ export class TenantsInWork {
 
   #stop(offset: number): void {
     const tenant = this.#known.get(offset)
+    if (this.#stuck.delete(offset)) tenant!.stuck--
     if (this.#known.delete(offset)) this.#tenants.count(tenant!, -1)
   }
 }

@@ -34,6 +34,8 @@ export interface Tenant {
   readonly name: string
   readonly queues: TenantQueue[]
   inWork: number
+  /** How many of these are stuck in a member, and do not count for the tenant's share. */
+  stuck: number
   /** Orders the tenants by when they appeared, or last began or ended a message. */
   turn: number
 }
@@ -110,7 +112,7 @@ export class Tenants {
   of(name: string): Tenant {
     let tenant = this.#byName.get(name)
     if (tenant !== undefined) return tenant
-    tenant = { name, queues: [], inWork: 0, turn: this.#turn++ }
+    tenant = { name, queues: [], inWork: 0, stuck: 0, turn: this.#turn++ }
     this.#byName.set(name, tenant)
     return tenant
   }
@@ -164,7 +166,7 @@ export class Tenants {
     const { queues } = tenant
     const waits = queues.some((queue) => queue.again !== undefined || queue.backlog !== undefined)
     const hold = waits ? this.holdOf(tenant) : undefined
-    const rank = tenant.inWork * TURNS + (tenant.turn % TURNS)
+    const rank = (tenant.inWork - tenant.stuck) * TURNS + (tenant.turn % TURNS)
     for (const queue of queues) {
       const { ranking } = queue.lane
       if (hold === undefined && this.#isOpen(queue)) ranking.set(queue, rank)
