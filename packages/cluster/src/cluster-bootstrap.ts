@@ -31,7 +31,9 @@ export async function bootstrapCluster(
     const view = await coordinator.read()
     const obstacle = obstacleIn(view, { id, storeId: log.storeId })
     if (obstacle !== undefined) return `${id} does not begin the cluster with its log: ${obstacle}`
-    const appointed = await appointCopy(options, record, view)
+    // A new identity keeps out the copies of a replaced cluster, which may have this log's epochs and other records.
+    const cluster = view.cluster && { ...view.cluster, uuid: options.newUuid() }
+    const appointed = await appointCopy(options, record, { ...view, cluster })
     if (appointed === undefined) return 'the cluster has changed meanwhile'
     await bootstrap.skipOffsets(appointed.epoch)
     // Last, because a log that belongs to the cluster is not bootstrapped again.

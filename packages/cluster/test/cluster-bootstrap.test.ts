@@ -73,6 +73,21 @@ describe('[R27] the bootstrap node', () => {
     await expectBegun(made, [...two, start('c', empty('c'))], disk)
   })
 
+  it('begins another cluster, which a copy of the replaced one does not join', async () => {
+    const [made, disk] = [await cluster('a'), await restored()]
+    const { clock, start, brokers, failures, inSync } = made
+    const old = brokers[2]!.crash()
+    await clock.run(10_000)
+    for (const broker of brokers.slice(0, 2)) broker.crash()
+    start('b', empty('b'))
+    await clock.run(10_000)
+    start('a', disk)
+    await clock.run(10_000)
+    start('c', old)
+    await clock.run(10_000)
+    expect([inSync(), failures]).toEqual([['a', 'b'], [expect.stringContaining('belongs to the cluster')]])
+  })
+
   it.each(['in sync', 'behind'])('does not replace a cluster of which a copy runs that is %s', async (state) => {
     const [{ clock, start, brokers, coordinator }, disk] = [await cluster('a'), await restored()]
     await clock.run(5000)

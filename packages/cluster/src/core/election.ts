@@ -18,7 +18,8 @@ export function mismatchOf(record: ReplicaRecord, log: LogView, view: ClusterVie
   if (record.clusterUuid !== '' && view.cluster === undefined)
     return `the coordinator does not know the cluster ${record.clusterUuid} of this data directory: etcd was wiped, or the cluster's name is different; ${way}`
   if (view.cluster === undefined) return undefined
-  if (record.clusterUuid !== '' && record.clusterUuid !== view.cluster.uuid)
+  // An empty log has nothing of its cluster, and joins the one that has replaced it (R27).
+  if (record.clusterUuid !== '' && record.clusterUuid !== view.cluster.uuid && log.logEndOffset > 0)
     return `the data directory belongs to the cluster ${record.clusterUuid}, the coordinator has ${view.cluster.uuid}; ${way}`
   // Later writes can raise the overall revision of a restored etcd, and so pass the check above. But the revision of
   // the in-sync set rises only with a change of the set or an election, so it still reveals the restore.

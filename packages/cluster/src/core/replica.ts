@@ -415,7 +415,7 @@ export class Replica {
   #adopt(view: ClusterView): void {
     const { current } = this.records
     if (view.cluster === undefined) return
-    if (current.clusterUuid === '')
+    if (current.clusterUuid !== view.cluster.uuid)
       this.records.update({ clusterUuid: view.cluster.uuid, coordinatorId: view.coordinatorId })
     this.records.handleView(view)
   }
