@@ -29,10 +29,9 @@ test.for(['guide', 'example'] as const)(
       .replace("from 'gomq'", "from '@gomq/client'")
       .replace("from 'gomq/postgres'", "from '@gomq/postgres'")
       .replace('gomq://127.0.0.1:9000', broker.url)
-    const { hostname, port } = new URL(server.url)
     const child = spawn(process.execPath, ['--input-type=module', '-e', code], {
       cwd: new URL('.', import.meta.url),
-      env: { DATABASE_URL: server.url, PGHOST: hostname, PGPORT: port, PGUSER: 'postgres' },
+      env: { DATABASE_URL: server.url },
       stdio: 'ignore',
     })
     onTestFinished(async () => {
