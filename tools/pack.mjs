@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Packs the built packages. Each package that users install gets a folder in `tarballs/`, with all of ours that it
-// needs: docs/guides/client.md.
+// needs: docs/guides/connecting.md.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, rmSync } from 'node:fs'
 import { basename, join } from 'node:path'

@@ -15,7 +15,7 @@ export function renderPage(results: Results): Map<string, string> {
   const page = [
     '<!-- Generated from results.json by `npm run bench -- --reprint`. The words are in bench/src/report/. -->',
     '# Benchmarks',
-    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. All ran in turn on one small machine, which they shared with their clients. Your machine will give other figures: [measure it](../guides/measuring.md).',
+    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. All ran in turn on one small machine, which they shared with their clients. Your machine will give other figures: [measure it](../operating/measuring.md).',
     '## Summary',
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),

@@ -63,9 +63,9 @@ export function finish(
   })
 }
 
-/** The commands of the section "Install" of the client's guide: one that packs, and those that install. */
+/** The commands of the section "Install" of the guide to connecting: one that packs, and those that install. */
 export function installCommands(): DocCommand[] {
-  const [section = ''] = /^## Install\n.*?^## /ms.exec(readPage('docs/guides/client.md')) ?? []
+  const [section = ''] = /^## Install\n.*?^## /ms.exec(readPage('docs/guides/connecting.md')) ?? []
   return blocksOf(section).flatMap(commandsOf)
 }
 

@@ -45,7 +45,7 @@ import { logger } from '../harness/start-app.js'
 
 /*
  * One application runs on Nest's MQTT transport, at GoMQ's MQTT port, and on GoMQ's transporter. Each use of `either`
- * is a difference, which docs/guides/nestjs.md lists.
+ * is a difference, which docs/reference/nestjs.md lists.
  */
 
 const seen: unknown[] = []
