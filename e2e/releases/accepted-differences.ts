@@ -13,7 +13,7 @@ type Ground = 'wrong' | 'unsafe' | 'kept' | 'words' | 'inner'
 export interface AcceptedDifference {
   readonly ground: Ground
   readonly reason: string
-  /** What tells users, as it stands in docs/operating/upgrading.md. */
+  /** What tells users, as it stands on a page of docs/releases/. */
   readonly line: string
   /** Releases that did otherwise. */
   readonly releases: readonly string[]
@@ -25,7 +25,7 @@ const OTHER_WORDS = 'Texts for people may have other words: what `gomqctl` write
 
 /**
  * Every difference that the comparison with released programs and their old tests accept. Any other one fails. All
- * exceptions of docs/operating/upgrading.md are here, also those that no call shows.
+ * exceptions of docs/releases/ are here, also those that no call shows.
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
@@ -339,7 +339,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'kept',
     reason: 'People look for the console at the address of the broker.',
-    line: '`GET /` is the [console](console.md), and no longer 404.',
+    line: '`GET /` is the [console](../operating/console.md), and no longer 404.',
     releases: ['0.1.0', '0.2.0'],
     shownBy: ['["GET","/"]'],
   },

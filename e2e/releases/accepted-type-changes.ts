@@ -3,7 +3,7 @@ export interface AcceptedTypeChange {
   /** As in `accepted-differences.ts`. */
   readonly ground: 'inner' | 'kept'
   readonly reason: string
-  /** What tells users, as it stands in docs/operating/upgrading.md. */
+  /** What tells users, as it stands on a page of docs/releases/. */
   readonly line: string
   /** The releases whose types differ. Later ones are compared. */
   readonly releases: readonly string[]

@@ -128,11 +128,16 @@ test('a difference from the newest release corrects a wrong or unsafe result', (
   expect(newest.filter(({ ground }) => ground === 'kept')).toEqual([])
 })
 
-test('the page on upgrading lists exactly the accepted differences', () => {
-  const page = readFileSync(join(ROOT, 'docs/operating/upgrading.md'), 'utf8')
-  for (const { line } of ACCEPTED_DIFFERENCES) expect(page).toContain(line)
-  const [, exceptions = ''] = /^## Before you upgrade\n(.*?)^## /ms.exec(page) ?? []
-  const lines = exceptions.split('\n').filter((line) => line.startsWith('- '))
+test('the pages of the releases list exactly the accepted differences', () => {
+  const upgrading = readFileSync(join(ROOT, 'docs/operating/upgrading.md'), 'utf8')
+  const names = readdirSync(join(ROOT, 'docs/releases'))
+  for (const name of names) expect(upgrading).toContain(`(../releases/${name})`)
+  const sections = names.flatMap((name) => readFileSync(join(ROOT, 'docs/releases', name), 'utf8').split(/^## /m))
+  for (const { line } of ACCEPTED_DIFFERENCES) expect(sections.join('')).toContain(line)
+  const lines = sections
+    .filter((section) => !/^(While older versions run|Feature level)/.test(section))
+    .flatMap((section) => section.split('\n'))
+    .filter((line) => line.startsWith('- '))
   expect(lines.length).toBeGreaterThan(10)
   for (const each of lines)
     expect(
