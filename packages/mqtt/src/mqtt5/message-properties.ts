@@ -18,8 +18,8 @@ import {
 import { FieldWriter } from '../codec/field-writer.js'
 import { fitsField, type Properties, type UserProperty, writeProperties } from '../codec/properties.js'
 
-// Messages have the same keys and headers in every protocol. `docs/guides/mqtt.md` has a table of the MQTT 5 properties
-// that correspond to them.
+// Messages have the same keys and headers in every protocol. `docs/reference/mqtt-clients.md` has a table of the MQTT 5
+// properties that correspond to them.
 
 /** The user property that holds the key of the message. */
 export const KEY_PROPERTY = 'gomq-key'

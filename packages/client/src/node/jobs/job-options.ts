@@ -37,8 +37,8 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    */
   readonly uniqueWhile?: 'open' | 'waiting' | undefined
   /**
-   * Milliseconds for which the broker keeps the job and its result after its end: a second to 30 days; an hour by
-   * default.
+   * Milliseconds for which the broker keeps the job's state and result after its end: a second to 30 days; an hour by
+   * default. Outside a queue, the job's value stays in the log until a retention policy removes it.
    */
   readonly keepMs?: number | undefined
   /**

@@ -87,7 +87,7 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
     keepMs: milliseconds(
       JOB_KEEP_MS_MIN,
       JOB_KEEP_MS_MAX,
-      'Milliseconds that it is kept after its end: an hour by default, or as its queue says.',
+      'Milliseconds that its state and result are kept after its end: an hour by default, or as its queue says. Outside a queue, its value stays in the log.',
     ),
     after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must end first.'),
   },
