@@ -10,7 +10,7 @@ import { print } from '../output/output.js'
 import { yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
-import { parseCount, parseDurationMs } from '../program/options.js'
+import { parseAgeMs, parseCount } from '../program/options.js'
 import { addScrub } from './erase.js'
 
 /** Most troubles that are printed. */
@@ -62,7 +62,7 @@ the log, stop the extra brokers afterwards.
         .argParser(parseCount)
         .makeOptionMandatory(),
     )
-    .option('--wait <duration>', 'try again for this long while the cluster is not ready for it', parseDurationMs)
+    .option('--wait <duration>', 'try again for this long while the cluster is not ready for it', parseAgeMs)
   addScrub(cluster)
 }
 
