@@ -111,8 +111,10 @@ export class JobAdding {
       this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
-      for (const id of each.jobs.ids)
-        if (earlier.size === earlier.add(id).size) refuse(`the id ${id} is that of two jobs of the transaction`)
+      for (const id of each.jobs.ids) {
+        if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
+        earlier.add(id)
+      }
     }
     if (earlier.size === 0) return undefined
     if (earlier.size > TRANSACTION_JOBS_MAX)

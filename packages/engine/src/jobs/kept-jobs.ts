@@ -5,7 +5,6 @@ import type { Room } from '../memory/room.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Job } from '../state/jobs/job.js'
 import { extraBytesOfJob } from '../state/jobs/job-holdings.js'
-
 import { DueRows } from './due-rows.js'
 
 /** Number of one user's jobs that make room before the largest user is searched for again. */

@@ -4,7 +4,7 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
-import { type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
+import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
@@ -122,10 +122,8 @@ export class Jobs implements Feature {
   get(key: number): Job | undefined {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return undefined
-    const { stage, offset, atMs, attempt, detail, finisher, cancelledBy } = this.rows.stepAt(row)
-    const name = this.#nameOf(key)
     const wait = this.#waits.size === 0 ? undefined : this.#waits.get(key)
-    return { key, kind: this.rows.kindAt(row), stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait }
+    return afterStep({ key, kind: this.rows.kindAt(row), name: this.#nameOf(key), wait }, this.rows.stepAt(row))
   }
 
   /** @param id  any text */
