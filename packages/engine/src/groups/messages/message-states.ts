@@ -215,7 +215,7 @@ export class MessageStates {
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(name),
         handleInherited: (from, to) => {
-          this.ready.addAgain(from, to)
+          this.ready.addGivenBack(from, to)
           this.#notes.open(from, to)
           this.#keys?.unknown.unread.add(from, to)
         },
@@ -276,7 +276,7 @@ export class MessageStates {
 
   /** When {@link takeDue} has something to do; undefined: nothing at the moment. */
   get nextDueMs(): number | undefined {
-    return this.#hasMore ? undefined : this.#dueTimes.nextMs
+    return this.#hasMore || this.ready.isReadingGivenBack ? undefined : this.#dueTimes.nextMs
   }
 
   /** Number of separate ranges of messages that were handed out since the last record and are not done. */
@@ -636,6 +636,8 @@ export class MessageStates {
 
   /** Waiting -> ready, or dying if no attempt is left. */
   takeDue(nowMs: number): void {
+    // A stream of retries could keep the reads from ever reaching the messages that the group waits for.
+    if (this.ready.isReadingGivenBack) return
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
     for (const offset of due)
       if (this.inherited.has(offset)) this.#endInherited(offset)
@@ -825,11 +827,13 @@ export class MessageStates {
   /** Puts the messages that the log lists as unfinished into their states. Yields after each. */
   *#recover(): Generator<void> {
     const { open, waiting } = this.#group
-    for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addAgain(from, to)
+    for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addGivenBack(from, to)
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
-      const { reason, dueMs } = wait
+      const { reason, failures, dueMs } = wait
+      const isFree = (reason === 'returned' || reason === 'requeued') && failures < this.maxAttemptsOf(offset)
       if (reason === 'dying') this.dying.add(offset, this.#lastCauseOf(offset))
+      else if (isFree) this.ready.addGivenBack(offset, offset + 1)
       else this.#dueTimes.add(offset, dueMs)
       if (reason === 'returned' || reason === 'redriven') this.#givenBack.set(offset, 0)
       if (hasCrashed(wait)) this.suspect([offset, offset + 1], [])
@@ -926,7 +930,8 @@ export class MessageStates {
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(this.endRevoked(ranges))) {
       this.#stop(from, to)
-      this.#makeReady(from, to)
+      this.ready.addGivenBack(from, to)
+      this.#keys?.order.stop(from, to)
       this.#leases.release(from, to)
     }
   }

@@ -56,6 +56,8 @@ export class ReadyQueue {
   #reader!: BacklogReader
   #formerClaims!: FormerTopicClaims
   #tenantQueues: TenantQueues | undefined
+  /** The messages of {@link addGivenBack} that are not read yet are below this offset; 0: there are none. */
+  #givenBackEnd = 0
 
   /** The parameters are those of {@link restart}. */
   constructor(port: ReadyQueuePort, positions: readonly number[], stored: BacklogPlaces | undefined) {
@@ -93,6 +95,21 @@ export class ReadyQueue {
   /** Whether a group with tenants has yet to find the tenants of some messages, and can do so. */
   get isReadingAhead(): boolean {
     return this.#tenantQueues !== undefined && this.#levels.some((level) => this.#hasUnsorted(level))
+  }
+
+  /**
+   * Whether nothing is handed out, because the tenants of messages that were given back are not read yet. The lowest
+   * offsets are read first, so other redeliveries that are added meanwhile prolong this.
+   */
+  get isReadingGivenBack(): boolean {
+    const end = this.#givenBackEnd
+    return end > 0 && this.#levels.some(({ redeliveries }) => (redeliveries.unread.min ?? end) < end)
+  }
+
+  /** Like {@link addAgain}, for messages that may not have begun. No later message of their tenant passes them. */
+  addGivenBack(from: number, to: number): void {
+    this.addAgain(from, to)
+    if (this.#port.settings().tenants !== undefined) this.#givenBackEnd = Math.max(this.#givenBackEnd, to)
   }
 
   /** Adds the messages in [from, to), which were handed out before. */
@@ -135,6 +152,7 @@ export class ReadyQueue {
         if (!port.isGone(level.slices[0]!)) queues.addNew(index, level.slices[0]!)
       if (!level.isTailing && level.isLow(port.cacheBytesMax())) this.#readLevel(level)
     }
+    if (!this.isReadingGivenBack) this.#givenBackEnd = 0
     return this.#bufferedCount < buffered
   }
 
@@ -255,7 +273,8 @@ export class ReadyQueue {
     )
     for (const [index, level] of this.#levels.entries())
       if (port.jobLevels?.isEmpty(index)) level.advance(port.highWatermark, port.highWatermark)
-    for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addAgain(from, to)
+    this.#givenBackEnd = 0
+    for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addGivenBack(from, to)
     this.#formerClaims = new FormerTopicClaims()
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
     this.#reader = new BacklogReader(this.#backlogs, {
@@ -291,6 +310,7 @@ export class ReadyQueue {
   }
 
   #nextTurn(queues: TenantQueues, demand: Demand): TenantTurn | undefined {
+    if (this.isReadingGivenBack) return undefined
     queues.setTakesNew(!this.#port.isWindowFull())
     for (const [index, level] of this.#levels.entries()) {
       const turn = queues.next(index, demand)
