@@ -28,6 +28,7 @@ import {
   NOTED_RESULTS_BYTES_MAX,
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
+  TENANT_CACHE_BYTES_MAX,
 } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -100,13 +101,16 @@ export class ConsumerGroups {
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
     const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
-    const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
+    const shareOfBuffer = () => Math.max(groupsBufferBytesMax / this.#works.size, SPARSE_READ_BYTES_MAX)
     this.#port = {
       context,
       readable: inflate && new ReadableBatches(inflate, crc32),
       read: this.read,
       get groupBufferBytesMax() {
-        return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
+        return Math.min(shareOfBuffer(), READ_BYTES_MAX)
+      },
+      get tenantCacheBytesMax() {
+        return Math.min(shareOfBuffer(), TENANT_CACHE_BYTES_MAX)
       },
       handleProgress: (work) => {
         if (isThere(work)) this.records.dirty.add(work)

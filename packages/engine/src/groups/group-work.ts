@@ -49,6 +49,8 @@ export interface GroupPort {
   readonly read: GroupReadsPort['read']
   /** Bytes of new messages that one group may keep in memory for each priority. */
   readonly groupBufferBytesMax: number
+  /** Bytes of batches that a group with tenants may keep in memory for each purpose. */
+  readonly tenantCacheBytesMax: number
   /** Called when the state of some messages has changed, so that the changes are recorded soon. */
   handleProgress(work: GroupWork): void
   /**
@@ -213,7 +215,7 @@ export class GroupWork {
       isChanging: () => this.#isHeld || port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
       backlogsFill: () => this.#backlogsFill(),
-      cacheBytesMax: () => port.groupBufferBytesMax,
+      cacheBytesMax: () => port.tenantCacheBytesMax,
       topics: () => this.#topics,
       mayRead: (topic) =>
         this.wants(topic) ||

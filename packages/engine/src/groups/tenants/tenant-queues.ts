@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
+import { READ_BYTES_MAX, TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
@@ -20,8 +20,8 @@ import { BatchCache } from './batch-cache.js'
 import { Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
 
-/** A pending read probably covers this many offsets, so that no other read is begun for them. */
-const READ_OFFSETS = 128
+/** A pending read probably covers one offset for this many bytes, so that no other read is begun for these. */
+const BYTES_PER_OFFSET = 256
 
 /** What {@link TenantQueues} needs from the group. */
 export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
@@ -77,6 +77,8 @@ export class TenantTurn {
 /** A read of the batches of messages whose turn it is. */
 interface Lookup {
   readonly from: number
+  /** An estimate. */
+  readonly to: number
   readonly queues: TenantQueue[]
 }
 
@@ -100,6 +102,7 @@ export class TenantQueues {
   readonly #lookups = new Set<Lookup>()
   /** Queues that wait for a read, and have a place kept for them. */
   readonly #reading = new Set<TenantQueue>()
+  #lastRead = { from: 0, to: 0, bytesMax: 0 }
   #takesNew = true
 
   constructor(backlogs: Backlogs, reader: BacklogReader, port: TenantQueuesPort) {
@@ -397,12 +400,14 @@ export class TenantQueues {
   #lookUp(queue: TenantQueue, from: number): void {
     this.#reading.add(queue)
     for (const pending of this.#lookups)
-      if (from >= pending.from && from < pending.from + READ_OFFSETS) return void pending.queues.push(queue)
-    const lookup = { from, queues: [queue] }
+      if (from >= pending.from && from < pending.to) return void pending.queues.push(queue)
+    const bytesMax = this.#readBytesFrom(from)
+    const lookup = { from, to: from + bytesMax / BYTES_PER_OFFSET, queues: [queue] }
     this.#lookups.add(lookup)
     // A redelivery may have a topic that the group no longer has.
     const wants = (topic: string) => topic !== ''
-    this.#port.reads.read(lookup, from, TENANT_READ_BYTES_MAX, wants, (batches, nextOffset) => {
+    this.#port.reads.read(lookup, from, bytesMax, wants, (batches, nextOffset) => {
+      this.#lastRead = { from, to: nextOffset, bytesMax }
       this.handleBatches(batches)
       for (const waiting of lookup.queues) {
         const first = firstOf(waiting)
@@ -413,6 +418,14 @@ export class TenantQueues {
       }
       this.#endLookup(lookup)
     })
+  }
+
+  /** Reads grow while each follows the last one, as with tenants that take turns in the log, too. */
+  #readBytesFrom(from: number): number {
+    const last = this.#lastRead
+    const follows = from > last.from && from - last.to < last.to - last.from
+    const grown = follows ? Math.min(2 * last.bytesMax, READ_BYTES_MAX, this.#port.cacheBytesMax() / 4) : 0
+    return Math.max(TENANT_READ_BYTES_MAX, Math.floor(grown))
   }
 
   #endLookup(lookup: Lookup): void {
