@@ -11,9 +11,9 @@ function tell(membership: Membership, mayFetchAhead: boolean): void {
   membership.handleJoined({ type: PacketType.JOINED, requestId: 0, subscriptionId: 1, settings, mayFetchAhead }, false)
 }
 
-function handOut(membership: Membership, offset: number, tenant: string): void {
+function handOut(membership: Membership, offset: number, tenant: string, nowMs = 0): void {
   const packet = handoutOf(membership, offset + 1, 1, batchAt(offset, tenant, 'a'))
-  membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), 0)
+  membership.handleHandout(packet, DeliveredRecords.ofBatch(packet.payload, crc32), nowMs)
 }
 
 /** A worker with two loops that has asked for messages, and got one of each of these tenants. */
@@ -40,6 +40,29 @@ test('a tenant gets no second place while one without any waits: the messages go
   expect([0, 1].map(() => membership.advance(0)?.tenant)).toEqual(['slow', undefined])
   expect(returned(membership)).toEqual([2, 1, 2, 3, 2, 3])
   expect(membership.takeRecall()).toBe(true)
+})
+
+test.each([
+  [999, 2],
+  [1000, 9],
+])('%i ms after it would have been unfair, a quick worker with two free loops asks for %i messages', (nowMs, count) => {
+  const membership = workerWith(true, 'slow', 'slow', 'quick')
+  const first = membership.advance(0)!
+  membership.advance(0)
+  membership.handleRecalled()
+  membership.handleTick(nowMs - 7)
+  membership.settle(first, 'done')
+  membership.handleTick(nowMs)
+  expect(membership.takeCredit()?.messages).toBe(count)
+})
+
+test('a tenant whose messages were given back no longer holds up another', () => {
+  const membership = workerWith(true, 'globex')
+  membership.handleTick(GROUP_WAIT_MS_MAX)
+  membership.handleRecalled()
+  membership.takeCredit()
+  for (const offset of [1, 2]) handOut(membership, offset, 'acme', GROUP_WAIT_MS_MAX)
+  expect([0, 1].map(() => membership.advance(GROUP_WAIT_MS_MAX)?.tenant)).toEqual(['acme', 'acme'])
 })
 
 test('a message that has ended no longer counts against its tenant', () => {

@@ -26,6 +26,20 @@ test('no later message of a tenant passes those of a worker that leaves', () => 
   expect(orderAfter((bench) => bench.sendLeave(FIRST))).toBe('1234')
 })
 
+test('messages that were given back stay the first when the settings of the group change', () => {
+  const bench = new JobBench()
+  bench.work(FIRST, { settings, messages: 2 })
+  bench.publishFrom('jobs/a', ['1', '2', '3', '4'])
+  const fetched = bench.takeHanded(FIRST)
+  bench.command(({ groups }, nowMs) => groups.put('g', { isPaused: true }, undefined, nowMs))
+  bench.settle(FIRST, fetched, 'returned')
+  bench.credit(FIRST, 4)
+  // At the second priority, they need one read more than the new messages.
+  const change = { filters: ['mail/#', 'jobs/#'], priorities: [9, 0], isPaused: false }
+  bench.command(({ groups }, nowMs) => groups.put('g', change, undefined, nowMs))
+  expect(texts(bench.takeHanded(FIRST)).join('')).toBe('1234')
+})
+
 test.each([0, 5000])('messages that were given back after %i ms are also the first for the next leader', (heldMs) => {
   const bench = new JobBench()
   bench.work(FIRST, { settings, messages: 2 })

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { GROUPS_BUFFER_BYTES_MAX } from '../../../src/limits.js'
 import { JobBench } from '../../support/job-bench.js'
 
 const [TENANTS, BATCH_MESSAGES, MESSAGE_BYTES] = [100, 10, 600]
@@ -29,6 +30,14 @@ test('the newest batches of a hundred tenants are handed out without a read', ()
   const bench = idleWorker()
   publish(bench, 2)
   expect(readsFor(bench, 2)).toEqual([])
+})
+
+test('a group keeps no more batches than fit into its part of the buffers', () => {
+  const bench = idleWorker()
+  const others = GROUPS_BUFFER_BYTES_MAX / (ROUND_MESSAGES * MESSAGE_BYTES)
+  for (let i = 0; i < others; i++) bench.work(100 + i, { settings: { filters: ['mail'] } }, `other${i}`)
+  publish(bench, 2)
+  expect(readsFor(bench, 2)).not.toEqual([])
 })
 
 test('the backlog of tenants that took turns in the log is read about once, in large parts', () => {
