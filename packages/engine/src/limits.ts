@@ -344,8 +344,8 @@ export const BACKLOG_READ_BYTES_MAX: number = 256 * 1024
 export const KEY_BACKLOG_NAME_LENGTH_MAX = 1_024
 
 /**
- * Bytes of batches that a group with tenants keeps for the next turns, within its part of
- * {@link GROUPS_BUFFER_BYTES_MAX}. If one batch of each waiting tenant does not fit, each message needs a read.
+ * Bytes of batches that a group with tenants keeps for the next turns, in each of two caches. If one batch of each
+ * waiting tenant does not fit, each message needs a read. All caches share half of {@link GROUPS_BUFFER_BYTES_MAX}.
  */
 export const TENANT_CACHE_BYTES_MAX: number = 4 * 1024 * 1024
 

@@ -28,7 +28,6 @@ import {
   NOTED_RESULTS_BYTES_MAX,
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
-  TENANT_CACHE_BYTES_MAX,
 } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -40,6 +39,7 @@ import { Idling } from './idling.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
 import { RetentionLosses } from './retention-losses.js'
+import { BatchCaches } from './tenants/batch-cache.js'
 
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
@@ -101,17 +101,15 @@ export class ConsumerGroups {
     // A read for a deleted group may finish after a new group with the same name was created.
     const isThere = (work: GroupWork) => this.#works.get(work.name) === work
     const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
-    const shareOfBuffer = () => Math.max(groupsBufferBytesMax / this.#works.size, SPARSE_READ_BYTES_MAX)
+    const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
     this.#port = {
       context,
       readable: inflate && new ReadableBatches(inflate, crc32),
       read: this.read,
       get groupBufferBytesMax() {
-        return Math.min(shareOfBuffer(), READ_BYTES_MAX)
+        return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
       },
-      get tenantCacheBytesMax() {
-        return Math.min(shareOfBuffer(), TENANT_CACHE_BYTES_MAX)
-      },
+      caches: new BatchCaches(groupsBufferBytesMax / 2),
       handleProgress: (work) => {
         if (isThere(work)) this.records.dirty.add(work)
       },
@@ -190,6 +188,17 @@ export class ConsumerGroups {
     this.whenReady(name, (work) => {
       if (!work?.waitsForReturn(this.#context.delivery.nowMs, () => this.whenMembersAreKnown(name, run))) run(work)
     })
+  }
+
+  /** The reply to a change that may pause or limit a group. After it no worker begins what it had fetched ahead. */
+  afterRecall<Result>(name: string, reply: Reply<Result> | undefined): Reply<Result> | undefined {
+    if (reply === undefined) return undefined
+    const later = (result: Result) => {
+      const work = this.#works.get(name)
+      if (work === undefined) reply(result)
+      else work.whenRecalled(() => reply(result))
+    }
+    return Object.assign(later, reply)
   }
 
   /** The key of a stored message. */
@@ -369,6 +378,7 @@ export class ConsumerGroups {
       this.records.dirty.delete(work)
       // Clients that wait to rejoin get an error, or create the group again.
       work.away.runWaiting()
+      work.notices.reviewRecall([])
     } else {
       work.handleChanged(group, hasMoved)
       work.noteMemory()

@@ -37,6 +37,7 @@ import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
 import type { TakingPort } from './taking/taking-port.js'
 import { WaitingTakes } from './taking/waiting-takes.js'
+import type { BatchCaches } from './tenants/batch-cache.js'
 import { Pauses } from './tenants/pauses.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
 import { TenantRates } from './tenants/tenant-rates.js'
@@ -49,8 +50,7 @@ export interface GroupPort {
   readonly read: GroupReadsPort['read']
   /** Bytes of new messages that one group may keep in memory for each priority. */
   readonly groupBufferBytesMax: number
-  /** Bytes of batches that a group with tenants may keep in memory for each purpose. */
-  readonly tenantCacheBytesMax: number
+  readonly caches: BatchCaches
   /** Called when the state of some messages has changed, so that the changes are recorded soon. */
   handleProgress(work: GroupWork): void
   /**
@@ -215,7 +215,8 @@ export class GroupWork {
       isChanging: () => this.#isHeld || port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
       backlogsFill: () => this.#backlogsFill(),
-      cacheBytesMax: () => port.tenantCacheBytesMax,
+      caches: port.caches,
+      readBytesMax: () => port.groupBufferBytesMax,
       topics: () => this.#topics,
       mayRead: (topic) =>
         this.wants(topic) ||
@@ -433,6 +434,12 @@ export class GroupWork {
     this.handOut(nowMs)
   }
 
+  /** See {@link Notices.whenRecalled}. */
+  whenRecalled(then: () => void): void {
+    this.notices.whenRecalled(this.members, then)
+    this.#port.handOutLater(this)
+  }
+
   /** The connection of the member with this key; undefined: there is none. */
   connectionOf(key: number | null | undefined): Connection | undefined {
     return this.#memberSet.withKey(key)?.connection
@@ -596,6 +603,7 @@ export class GroupWork {
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
     this.takes.look(nowMs)
+    this.notices.reviewRecall(this.members)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
 
@@ -697,8 +705,9 @@ export class GroupWork {
 
   /** A message that waits in a worker would hold a place under a limit, or begin during a pause. */
   get #mayFetchAhead(): boolean {
-    const { tenants, inWorkMax } = this.#settings
-    if (tenants === undefined || tenants.inWorkMax || tenants.rate || inWorkMax || this.#isPaused) return false
+    const { tenants, inWorkMax, rate, ratePerSec } = this.#settings
+    if (tenants === undefined || tenants.inWorkMax || tenants.rate) return false
+    if (inWorkMax || rate || ratePerSec || this.#isPaused) return false
     const { state, delivery } = this.#port.context
     return this.pauses.lastEndMs <= delivery.nowMs && state.tenantLimits.ownOf(this.name).size === 0
   }
@@ -767,6 +776,7 @@ export class GroupWork {
       this.#watch.nextMs,
       this.#leases.nextMs,
       this.takes.nextMs,
+      this.notices.nextMs,
       Math.max(this.taken.nextMs, this.away.returnUntilMs),
       this.#keysFreeMs,
       this.#tenantRates.nextMs ?? Number.POSITIVE_INFINITY,

@@ -30,6 +30,7 @@ import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
+import type { BatchCaches } from '../tenants/batch-cache.js'
 import type { Pauses } from '../tenants/pauses.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
 import type { TenantRates } from '../tenants/tenant-rates.js'
@@ -61,6 +62,7 @@ export interface MessageStatesPort {
   readonly reads: GroupReads
   readonly rates: TenantRates
   readonly pauses: Pauses
+  readonly caches: BatchCaches
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
@@ -81,8 +83,8 @@ export interface MessageStatesPort {
   isChanging(): boolean
   /** Pauses a tenant, or with null the whole group. */
   pause(tenant: string | null, untilMs: number): void
-  /** Bytes of batches that the group may keep in memory for each purpose. */
-  cacheBytesMax(): number
+  /** Most bytes of one read of a group with tenants. */
+  readBytesMax(): number
   /** Bytes of new messages that are worth reading ahead. */
   bufferBytes(): number
   /** Must be called when there is something to record soon. */
@@ -211,7 +213,8 @@ export class MessageStates {
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
         isChanging: port.isChanging,
         backlogsFill: port.backlogsFill,
-        cacheBytesMax: port.cacheBytesMax,
+        caches: port.caches,
+        readBytesMax: port.readBytesMax,
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(name),
         handleInherited: (from, to) => {

@@ -150,7 +150,7 @@ export class ReadyQueue {
       if (!redeliveries.isEmpty) this.#readAgain(level)
       for (; level.count > 0 && !this.#hasManyTenants(isForced) && !port.waitsForRecord(); level.dropFirst())
         if (!port.isGone(level.slices[0]!)) queues.addNew(index, level.slices[0]!)
-      if (!level.isTailing && level.isLow(this.#sortedBytes)) this.#readLevel(level)
+      if (!level.isTailing && level.isLow(port.readBytesMax())) this.#readLevel(level)
     }
     if (!this.isReadingGivenBack) this.#givenBackEnd = 0
     return this.#bufferedCount < buffered
@@ -305,11 +305,6 @@ export class ReadyQueue {
     return this.#levels.reduce((sum, level) => sum + level.count + level.redeliveries.count, 0)
   }
 
-  /** Bytes of one read for messages that are to be sorted by tenant. */
-  get #sortedBytes(): number {
-    return Math.min(this.#port.cacheBytesMax(), READ_BYTES_MAX)
-  }
-
   get #isPassingOver(): boolean {
     return this.#port.reads.isPending(this.#levels)
   }
@@ -370,7 +365,7 @@ export class ReadyQueue {
   #readLevel(level: PriorityLevel, then?: () => void): void {
     const index = this.#levels.indexOf(level)
     const wants = (topic: string) => this.#port.topics().levelOf(topic) === index
-    const bytesMax = this.#tenantQueues === undefined ? this.#port.bufferBytes() : this.#sortedBytes
+    const bytesMax = this.#tenantQueues === undefined ? this.#port.bufferBytes() : this.#port.readBytesMax()
     this.#port.reads.read(level, level.nextOffset, bytesMax, wants, (batches, nextOffset) => {
       for (const found of batches) level.add(found.batch, found.topic, this.#reader.newIn(found, level.nextOffset))
       level.advance(nextOffset, this.#port.highWatermark)

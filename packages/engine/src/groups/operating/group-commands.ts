@@ -87,7 +87,8 @@ export class GroupCommands {
     const group = { settings, isPaused, history }
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
-    if (known !== undefined) records.changeSettings(name, group, { isOperator: true, more }, nowMs, onCommitted)
+    const reply = this.#consumerGroups.afterRecall(name, onCommitted)
+    if (known !== undefined) records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
     else
       records.change(
         name,
@@ -130,7 +131,8 @@ export class GroupCommands {
     const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)
     const { records } = this.#consumerGroups
     const more = isPaused ? [] : records.endOfPause(name, null, nowMs)
-    records.change(name, [{ kind: 'group', name, settings, isPaused }, ...more], nowMs, onCommitted)
+    const reply = this.#consumerGroups.afterRecall(name, onCommitted)
+    records.change(name, [{ kind: 'group', name, settings, isPaused }, ...more], nowMs, reply)
   }
 
   /**

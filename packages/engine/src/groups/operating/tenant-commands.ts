@@ -100,7 +100,7 @@ export class TenantCommands {
     if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))
     this.#context.queue.appendControl([...records, ...recordsOf(onCommitted, 1)], nowMs, () => {
       this.#groups.workOf(name)?.handleTenantChanged(tenant)
-      onCommitted?.(1)
+      this.#groups.afterRecall(name, onCommitted)?.(1)
     })
   }
 

@@ -1,4 +1,5 @@
 import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
+import { TENANT_CACHE_BYTES_MAX } from '../../limits.js'
 import type { TopicBatch } from '../group-reads.js'
 
 /** A run gets no further batch when it has this many bytes. Keeps the number of runs small. */
@@ -12,30 +13,47 @@ interface Run {
   bytes: number
 }
 
+/** The memory that the caches of all groups share. The oldest batches make room, whichever cache has them. */
+export class BatchCaches {
+  readonly bytesMax: number
+  bytes = 0
+  /** The cache of each run, the oldest run first. */
+  readonly runs: Map<Run, BatchCache> = new Map()
+
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax
+  }
+}
+
 /** The batches that a group has seen last. Tenants take turns, so their messages leave a batch at different times. */
 export class BatchCache {
+  readonly #all: BatchCaches
   readonly #open: (batch: Uint8Array) => Uint8Array
   /** The oldest first. */
-  #runs: Run[] = []
+  readonly #runs: Run[] = []
   #bytes = 0
 
   /** @param open  decompresses a batch */
-  constructor(open: (batch: Uint8Array) => Uint8Array) {
+  constructor(all: BatchCaches, open: (batch: Uint8Array) => Uint8Array) {
+    this.#all = all
     this.#open = open
   }
 
-  /** Adds batches, after it has dropped the oldest ones beyond `bytesMax`. So the new ones are always kept. */
-  add(batches: readonly TopicBatch[], bytesMax: number): void {
-    while (this.#bytes > bytesMax) this.#bytes -= this.#runs.shift()!.bytes
+  /** Adds batches, after it has dropped the oldest ones beyond the limits. So the new ones are always kept. */
+  add(batches: readonly TopicBatch[]): void {
+    const all = this.#all
+    while (this.#bytes > TENANT_CACHE_BYTES_MAX) this.#dropOldest()
+    while (all.bytes > all.bytesMax) all.runs.values().next().value!.#dropOldest()
     for (const { batch, topic } of batches) {
       const from = baseOffsetOf(batch)
       let run = this.#runs.at(-1)
-      if (run === undefined || from < run.to || run.bytes >= RUN_BYTES)
+      if (run === undefined || from < run.to || run.bytes >= RUN_BYTES) {
         this.#runs.push((run = { entries: [], from, to: from, bytes: 0 }))
+        all.runs.set(run, this)
+      }
       run.entries.push({ batch, topic })
       run.to = nextOffsetOf(batch)
-      run.bytes += batch.byteLength
-      this.#bytes += batch.byteLength
+      this.#count(run, batch.byteLength)
     }
   }
 
@@ -53,8 +71,7 @@ export class BatchCache {
       const entry = run.entries[low]!
       if (offset >= nextOffsetOf(entry.batch)) continue
       const batch = this.#open(entry.batch)
-      run.bytes += batch.byteLength - entry.batch.byteLength
-      this.#bytes += batch.byteLength - entry.batch.byteLength
+      this.#count(run, batch.byteLength - entry.batch.byteLength)
       entry.batch = batch
       return entry
     }
@@ -62,7 +79,18 @@ export class BatchCache {
   }
 
   clear(): void {
-    this.#runs = []
-    this.#bytes = 0
+    while (this.#runs.length > 0) this.#dropOldest()
+  }
+
+  #dropOldest(): void {
+    const run = this.#runs.shift()!
+    this.#count(run, -run.bytes)
+    this.#all.runs.delete(run)
+  }
+
+  #count(run: Run, bytes: number): void {
+    run.bytes += bytes
+    this.#bytes += bytes
+    this.#all.bytes += bytes
   }
 }

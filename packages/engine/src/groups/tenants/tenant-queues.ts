@@ -9,14 +9,14 @@ import {
 } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { READ_BYTES_MAX, TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
+import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
-import { BatchCache } from './batch-cache.js'
+import { BatchCache, type BatchCaches } from './batch-cache.js'
 import { Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
 
@@ -26,8 +26,9 @@ const BYTES_PER_OFFSET = 256
 /** What {@link TenantQueues} needs from the group. */
 export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
   readonly reads: GroupReads
-  /** Bytes of batches that the group may keep in memory for each purpose. */
-  cacheBytesMax(): number
+  readonly caches: BatchCaches
+  /** Most bytes of one read. */
+  readBytesMax(): number
   /** The batch without compression. */
   open(batch: Uint8Array): Uint8Array
   /** Whether new messages have expired, or were removed. */
@@ -109,8 +110,8 @@ export class TenantQueues {
     this.#backlogs = backlogs
     this.#reader = reader
     this.#port = port
-    this.#passed = new BatchCache(port.open)
-    this.#lookedUp = new BatchCache(port.open)
+    this.#passed = new BatchCache(port.caches, port.open)
+    this.#lookedUp = new BatchCache(port.caches, port.open)
     this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
     this.inWork = new TenantsInWork(this.tenants, {
       reads: port.reads,
@@ -178,7 +179,7 @@ export class TenantQueues {
 
   /** Keeps batches whose messages may have their turn soon. */
   handleBatches(batches: readonly TopicBatch[]): void {
-    this.#lookedUp.add(batches, this.#port.cacheBytesMax())
+    this.#lookedUp.add(batches)
   }
 
   /** Drops the batches in memory. */
@@ -328,7 +329,7 @@ export class TenantQueues {
     const isByKey = this.#port.settings().tenants!.by === 'key'
     const found = { batch: isByKey ? this.#port.open(slice.batch) : slice.batch, topic }
     const base = baseOffsetOf(found.batch)
-    this.#passed.add([found], this.#port.cacheBytesMax())
+    this.#passed.add([found])
     for (const [from, to] of pairsOf(offsets)) {
       let [start, name] = [from, this.#tenantAt(found, from - base)]
       for (let offset = from + 1; isByKey && offset < to; offset++) {
@@ -424,7 +425,7 @@ export class TenantQueues {
   #readBytesFrom(from: number): number {
     const last = this.#lastRead
     const follows = from > last.from && from - last.to < last.to - last.from
-    const grown = follows ? Math.min(2 * last.bytesMax, READ_BYTES_MAX, this.#port.cacheBytesMax() / 4) : 0
+    const grown = follows ? Math.min(2 * last.bytesMax, this.#port.readBytesMax()) : 0
     return Math.max(TENANT_READ_BYTES_MAX, Math.floor(grown))
   }
 

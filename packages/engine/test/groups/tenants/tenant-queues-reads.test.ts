@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest'
-import { GROUPS_BUFFER_BYTES_MAX } from '../../../src/limits.js'
+import { GROUPS_BUFFER_BYTES_MAX, TENANT_CACHE_BYTES_MAX } from '../../../src/limits.js'
 import { JobBench } from '../../support/job-bench.js'
 
 const [TENANTS, BATCH_MESSAGES, MESSAGE_BYTES] = [100, 10, 600]
 const ROUND_MESSAGES = TENANTS * BATCH_MESSAGES
+const tenants = { by: { topicLevel: 2 } }
 
 function idleWorker(): JobBench {
   const bench = new JobBench()
-  bench.work(1, { settings: { filters: ['jobs/#'], tenants: { by: { topicLevel: 2 } } }, messages: 0 })
+  bench.work(1, { settings: { filters: ['jobs/#'], tenants }, messages: 0 })
   return bench
 }
 
@@ -32,11 +33,13 @@ test('the newest batches of a hundred tenants are handed out without a read', ()
   expect(readsFor(bench, 2)).toEqual([])
 })
 
-test('a group keeps no more batches than fit into its part of the buffers', () => {
+test('all groups together keep no more batches than fit into the buffers', () => {
   const bench = idleWorker()
-  const others = GROUPS_BUFFER_BYTES_MAX / (ROUND_MESSAGES * MESSAGE_BYTES)
-  for (let i = 0; i < others; i++) bench.work(100 + i, { settings: { filters: ['mail'] } }, `other${i}`)
   publish(bench, 2)
+  for (let i = 0; i < GROUPS_BUFFER_BYTES_MAX / TENANT_CACHE_BYTES_MAX; i++) {
+    bench.work(100 + i, { settings: { filters: [`mail/${i}`], tenants }, messages: 0 }, `other${i}`)
+    for (let part = 0; part < 128; part++) bench.publishFrom(`mail/${i}`, ['x'.repeat(TENANT_CACHE_BYTES_MAX / 128)])
+  }
   expect(readsFor(bench, 2)).not.toEqual([])
 })
 
