@@ -14,14 +14,15 @@ import {
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-node'
 import { connectAsync } from 'mqtt'
-import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const exporter = new InMemorySpanExporter()
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] })
 provider.register()
 const tracer = trace.getTracer('test')
-afterEach(() => exporter.reset())
+// Not after each test: a span may end later, when the test's client closes.
+beforeEach(() => exporter.reset())
 afterAll(() => provider.shutdown())
 
 const group = { from: 'earliest', retry: { delaysMs: [0] } } as const
