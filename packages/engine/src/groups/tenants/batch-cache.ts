@@ -28,15 +28,13 @@ export class BatchCaches {
 /** The batches that a group has seen last. Tenants take turns, so their messages leave a batch at different times. */
 export class BatchCache {
   readonly #all: BatchCaches
-  readonly #open: (batch: Uint8Array) => Uint8Array
   /** The oldest first. */
   readonly #runs: Run[] = []
   #bytes = 0
 
-  /** @param open  decompresses a batch */
-  constructor(all: BatchCaches, open: (batch: Uint8Array) => Uint8Array) {
+  /** `all` keeps a cache with batches after its group is gone, so a cache must not refer to its group. */
+  constructor(all: BatchCaches) {
     this.#all = all
-    this.#open = open
   }
 
   /** Adds batches, after it has dropped the oldest ones beyond the limits. So the new ones are always kept. */
@@ -57,8 +55,8 @@ export class BatchCache {
     }
   }
 
-  /** The batch with this offset, without compression; undefined: it is not here. */
-  find(offset: number): TopicBatch | undefined {
+  /** The batch with this offset, without compression; undefined: it is not here. @param open  decompresses a batch */
+  find(offset: number, open: (batch: Uint8Array) => Uint8Array): TopicBatch | undefined {
     for (let at = this.#runs.length - 1; at >= 0; at--) {
       const run = this.#runs[at]!
       if (offset < run.from || offset >= run.to) continue
@@ -70,7 +68,7 @@ export class BatchCache {
       }
       const entry = run.entries[low]!
       if (offset >= nextOffsetOf(entry.batch)) continue
-      const batch = this.#open(entry.batch)
+      const batch = open(entry.batch)
       this.#count(run, batch.byteLength - entry.batch.byteLength)
       entry.batch = batch
       return entry

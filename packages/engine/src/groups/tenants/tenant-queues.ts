@@ -110,8 +110,8 @@ export class TenantQueues {
     this.#backlogs = backlogs
     this.#reader = reader
     this.#port = port
-    this.#passed = new BatchCache(port.caches, port.open)
-    this.#lookedUp = new BatchCache(port.caches, port.open)
+    this.#passed = new BatchCache(port.caches)
+    this.#lookedUp = new BatchCache(port.caches)
     this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
     this.inWork = new TenantsInWork(this.tenants, {
       reads: port.reads,
@@ -349,7 +349,8 @@ export class TenantQueues {
   }
 
   #find(offset: number): TopicBatch | undefined {
-    return this.#lookedUp.find(offset) ?? this.#passed.find(offset)
+    const { open } = this.#port
+    return this.#lookedUp.find(offset, open) ?? this.#passed.find(offset, open)
   }
 
   #sliceOf({ again }: TenantQueue, offset: number, { batch, topic }: TopicBatch): BatchSlice {
