@@ -1,0 +1,12 @@
+/**
+ * The faults of queues that are known and not mended yet. The model of a queue and the simulator tolerate these and no
+ * others. For each one a test shows that random steps still find it, so a mended fault must leave this list.
+ */
+export const KNOWN_FAULTS = {
+  'removed-job-runs': 'A delayed or blocked job that is removed just as it becomes due is handed to a worker.',
+  'removed-job-keeps-id': 'A removed job keeps its dedupeId, so the next job with this id is dropped as a duplicate.',
+  'errors-pushed-out': 'The errors of a job are in a bounded list of its group, from which other jobs push them out.',
+} as const
+
+/** The name of an entry of {@link KNOWN_FAULTS}. */
+export type KnownFault = keyof typeof KNOWN_FAULTS
