@@ -5,19 +5,23 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './packages.mjs'
 
+/** Versions that changesets do not know: the file, the text in front of the version, and the package that it is of. */
+const COPIES = [
+  ['package.json', '"version": "', 'apps/broker'],
+  ['apps/broker/package.json', '"gomqctl": "', 'apps/gomqctl'],
+  ['ops/chart/Chart.yaml', '^(version|appVersion): ', 'apps/broker'],
+  ['docs/operating/kubernetes.yaml', 'gomq:', 'apps/broker'],
+  ['docs/operating/kubernetes.md', 'gomq:', 'apps/broker'],
+  ['docs/tutorial.md', 'gomq-', 'apps/broker'],
+  ['README.md', 'gomq-', 'apps/broker'],
+]
+
 const run = (command, ...args) => execFileSync(join(root, command), args, { cwd: root, stdio: 'inherit' })
+const read = (...path) => readFileSync(join(root, ...path), 'utf8')
 
 run('tools/tidy/node_modules/.bin/changeset', 'version')
-
-// Changesets leave out the package that git addresses install, the version of gomqctl that the broker reports, and the
-// lockfile.
-copyVersion('apps/broker', '.', 'version')
-copyVersion('apps/gomqctl', 'apps/broker', 'gomqctl')
-run('node_modules/.bin/pnpm', 'install', '--lockfile-only')
-
-/** Writes the version of the package in one folder into a field of the manifest in another. */
-function copyVersion(from, to, field) {
-  const manifestOf = (folder) => JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'))
-  const manifest = { ...manifestOf(to), [field]: manifestOf(from).version }
-  writeFileSync(join(root, to, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+for (const [file, before, folder] of COPIES) {
+  const { version } = JSON.parse(read(folder, 'package.json'))
+  writeFileSync(join(root, file), read(file).replace(new RegExp(`(?<=${before})\\d+\\.\\d+\\.\\d+`, 'gm'), version))
 }
+run('node_modules/.bin/pnpm', 'install', '--lockfile-only')

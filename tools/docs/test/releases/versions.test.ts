@@ -1,0 +1,90 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { FEATURE_LEVEL_MAX, releaseOfLevel } from '../../../../packages/protocol/src/feature-level.js'
+import { packages } from '../../../packages.mjs'
+import { isShipped } from '../../../tidy/src/layout.js'
+import { readTree } from '../../../tidy/src/tree.js'
+import { pages, root } from '../support/pages.js'
+
+/** A version, with the word in front of it. Addresses, clauses of MQTT and `v1.2.3` do not match. */
+const VERSION = /(?:([@\w/]+)`?[ @])?(?<![\w.]|MQTT-)(\d+\.\d+\.\d+)(?!\.?\d)/g
+
+const read = (path: string) => readFileSync(new URL(path, root), 'utf8')
+const isAbove = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true }) > 0
+const versions = new Map(packages.map(({ name, version }) => [name, version]))
+const release = versions.get('@gomq/broker')!
+const sources = [...readTree(fileURLToPath(root)).values()].filter(isShipped)
+
+/** The versions in a text that do not exist yet. A bare number of another major version is of another product. */
+function futureVersions(text: string): string[] {
+  return [...text.matchAll(VERSION)]
+    .filter(([, word = '', version = '']) => {
+      const isOurs = versions.has(word) || /^(releases?|broker|client|gomq)$/i.test(word)
+      return (
+        (isOurs || version.split('.')[0] === release.split('.')[0]) && isAbove(version, versions.get(word) ?? release)
+      )
+    })
+    .map(([found]) => found)
+}
+
+test('each feature level has a later release than the one before, and the packages have reached the last', () => {
+  for (let level = 2; level <= FEATURE_LEVEL_MAX; level++)
+    expect(isAbove(releaseOfLevel(level), releaseOfLevel(level - 1)), `level ${level}`).toBe(true)
+  const needed = releaseOfLevel(FEATURE_LEVEL_MAX)
+  const behind = ['@gomq/protocol', '@gomq/broker'].filter((name) => isAbove(needed, versions.get(name)!))
+  expect(behind, `raise them to ${needed}: docs/internals/releasing.md`).toEqual([])
+  expect(read('apps/broker/CHANGELOG.md')).toContain(`feature level ${FEATURE_LEVEL_MAX}`)
+})
+
+test("no message or page names a version above the package's", () => {
+  const ops = readdirSync(new URL('ops', root), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.\w+$/.test(name))
+    .map((name) => `ops/${name}`)
+  const changelogs = new Set(sources.map(({ home }) => `${home}/CHANGELOG.md`))
+  const texts = [...sources, ...[...pages, ...changelogs, ...ops].map((path) => ({ path, text: read(path) }))]
+  expect(texts.flatMap(({ path, text }) => futureVersions(text).map((found) => `${path}: ${found}`))).toEqual([])
+})
+
+test('a future version is found, and the numbers of others are not', () => {
+  const ours = ['needs 0.99.0', 'release 9.0.0', '@gomq/postgres` 9.0.0']
+  expect(futureVersions(`${ours.join('. ')}. MQTT 3.1.1 [MQTT-0.99.0-1] at 10.0.99.1 since 0.1.0`)).toEqual(ours)
+})
+
+test('each changelog begins with the version of its package', () => {
+  for (const { name, version, folder } of packages.filter(({ name }) => name !== 'gomq'))
+    expect(/^## (.*)/m.exec(readFileSync(`${folder}/CHANGELOG.md`, 'utf8'))?.[1], name).toBe(version)
+})
+
+test("the package `gomq`, the chart, the manifest and the commands of the manual have the broker's version", () => {
+  expect(JSON.parse(read('package.json')).version).toBe(release)
+  expect(JSON.parse(read('apps/broker/package.json')).gomqctl).toBe(versions.get('gomqctl'))
+  expect(read('ops/chart/Chart.yaml')).toContain(`version: ${release}\nappVersion: ${release}\n`)
+  const named = [...pages, 'docs/operating/kubernetes.yaml', 'docker-compose.yml'].flatMap(
+    (path) => read(path).match(/(?<=\bgomq[-:])(\d+\.\d+\.\d+|latest)/g) ?? [],
+  )
+  expect(new Set(named)).toEqual(new Set([release]))
+})
+
+test('a package pins exactly each package whose `/internal` it imports', () => {
+  const pairs = new Set(
+    sources
+      // The console is published only as a bundle.
+      .filter(({ home }) => home !== 'apps/console')
+      .flatMap(({ home, imports }) =>
+        imports.flatMap(
+          ({ specifier }) => specifier.match(/^@gomq\/\w+(?=.*\/internal$)/)?.map((name) => `${home} ${name}`) ?? [],
+        ),
+      ),
+  )
+  expect(pairs).toContain('packages/postgres @gomq/client')
+  for (const pair of pairs) {
+    const [home, name] = pair.split(' ') as [string, string]
+    expect(JSON.parse(read(`${home}/package.json`)).dependencies?.[name], pair).toBe(versions.get(name))
+  }
+})
+
+test('a peer among our packages has an open range, so that its minor change is no major one of another', () => {
+  const peers = packages.flatMap(({ peerDependencies = {} }) => Object.entries(peerDependencies))
+  expect(peers.filter(([name, range]) => versions.has(name) && !/^>=[\d.]+$/.test(range))).toEqual([])
+})
