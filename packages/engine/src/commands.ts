@@ -56,8 +56,11 @@ export interface Commands {
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
   whenJobsReviewed?(then: () => void): void
-  /** @internal For tests and the simulator: the open jobs that nothing will move; undefined: not at rest. */
-  strandedJobs?(nowMs: number): string[] | undefined
+  /**
+   * @internal For tests and the simulator: compares the tables, lists, counts and pins of all groups and jobs, and
+   * looks for jobs that nothing will move. Each returned text is a bug. Undefined: the engine is not at rest.
+   */
+  verify?(nowMs: number): string[] | undefined
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
   /** @internal */

@@ -257,7 +257,7 @@ export class Engine extends DeprecatedEngineMethods {
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,
       whenJobsReviewed: (then) => this.#jobs.whenReviewed(then),
-      strandedJobs: (nowMs) => this.#jobs.stranded(nowMs),
+      verify: (nowMs) => this.#jobs.verify(nowMs),
       needFeatureLevel: this.#context.needFeatureLevel,
     }
   }

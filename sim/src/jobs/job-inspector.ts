@@ -16,7 +16,7 @@ export class JobInspector extends Caller {
       for (const text of stranded ?? []) this.world.report('an open job has something that moves it', text)
     }
     // A broker that stops leading has nothing to check.
-    broker.command(({ strandedJobs }, nowMs) => check(strandedJobs!(nowMs))).catch(() => undefined)
+    broker.command(({ verify }, nowMs) => check(verify!(nowMs))).catch(() => undefined)
     this.callLater()
   }
 }

@@ -5,21 +5,24 @@ import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { DeadLimits } from '../groups/failures/dead-limits.js'
 import type { GroupCommands } from '../groups/operating/group-commands.js'
+import { verifyGroups } from '../groups/verify-groups.js'
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
+import { verifyJobTable } from '../state/jobs/verify-job-table.js'
+import { pinnedOffsetsOf } from '../state/retention/retention-rules.js'
 import type { Timed } from '../timed.js'
 import { JobAdding } from './job-adding.js'
 import { JobCancelling } from './job-cancelling.js'
 import { JobCommands } from './job-commands.js'
 import { JobLists } from './job-lists.js'
 import { JobParents } from './job-parents.js'
-import { JobQueries } from './job-queries.js'
+import { JobQueries, type JobQueryParts } from './job-queries.js'
 import { JobReports } from './job-reports.js'
 import { JobRequests } from './job-requests.js'
 import { JobUpkeep } from './job-upkeep.js'
 import { JobWaiters } from './job-waiters.js'
 import { QueueRequests } from './queue-requests.js'
-import { strandedJobs } from './stranded-jobs.js'
+import { verifyJobs } from './verify-jobs.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
@@ -30,7 +33,7 @@ export class JobService {
   readonly queueRequests: QueueRequests
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #parts: JobQueryParts
   readonly #upkeep: JobUpkeep
   readonly #waiters: JobWaiters
   readonly #deadLimits: DeadLimits
@@ -52,11 +55,11 @@ export class JobService {
       waiters.handleChanged(key)
     }
     this.#context = context
-    this.#groups = groups
     this.#waiters = waiters
     const lists = new JobLists(context.state.jobs.rows)
     const upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, lists, reports, handleChanged })
-    const queries = new JobQueries(context, { groups, reports, lists, upkeep })
+    this.#parts = { groups, reports, lists, upkeep }
+    const queries = new JobQueries(context, this.#parts)
     const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, reports, upkeep, reads })
     this.#upkeep = upkeep
     this.#deadLimits = new DeadLimits(context, groups)
@@ -96,12 +99,18 @@ export class JobService {
     this.#upkeep.whenReviewed(then)
   }
 
-  /** See {@link strandedJobs}. Undefined: the engine is not at rest. */
-  stranded(nowMs: number): string[] | undefined {
-    const { queue, turns } = this.#context
-    const isDue = [this.#groups, this.#upkeep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
-    if (isDue || !queue.isEmpty || turns.isAsked || this.#groups.isReading) return undefined
-    return strandedJobs(this.#context, this.#groups, (job) => this.#upkeep.hasDeadline(job), nowMs)
+  /** Describes the contradictions in groups and jobs, and changes nothing. Undefined: the engine is not at rest. */
+  verify(nowMs: number): string[] | undefined {
+    const { state, queue, turns } = this.#context
+    const { groups, upkeep } = this.#parts
+    const isDue = [groups, upkeep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
+    if (isDue || !queue.isEmpty || turns.isAsked || groups.isReading) return undefined
+    const pinned = new Set<number>(pinnedOffsetsOf(state).offsets)
+    return [
+      ...verifyGroups(state, groups, pinned),
+      ...verifyJobTable(state.jobs, pinned),
+      ...verifyJobs(this.#context, this.#parts, nowMs),
+    ]
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */

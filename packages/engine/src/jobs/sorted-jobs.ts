@@ -1,3 +1,4 @@
+import { invariant } from '@gomq/protocol'
 import type { JobKind } from '../state/jobs/job.js'
 
 /** Most jobs in one chunk. Adding or deleting a job moves half as many on average. */
@@ -29,6 +30,7 @@ export class SortedJobs {
       kinds.push(kind)
     } else {
       const at = firstFrom(keys, key)
+      invariant(keys[at] !== key, 'a list has each job once')
       keys.splice(at, 0, key)
       kinds.splice(at, 0, kind)
     }
@@ -42,8 +44,9 @@ export class SortedJobs {
     this.#count--
     const index = this.#chunkIndexOf(key)
     const { keys, kinds } = this.#chunks[index]!
-    if (keys.length === 1) return void this.#chunks.splice(index, 1)
     const at = firstFrom(keys, key)
+    invariant(keys[at] === key, 'a job leaves the list that has it')
+    if (keys.length === 1) return void this.#chunks.splice(index, 1)
     if (at === 0) {
       keys.shift()
       kinds.shift()

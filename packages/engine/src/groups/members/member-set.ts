@@ -1,4 +1,4 @@
-import type { OffsetRanges } from '@gomq/protocol'
+import { invariant, type OffsetRanges } from '@gomq/protocol'
 import { countOf } from '../../flat-ranges.js'
 import { Ranking } from '../../ranking.js'
 import type { Member } from './member.js'
@@ -65,6 +65,7 @@ export class MemberSet {
 
   /** Must be called when a member's messages have changed, or whether it is ready to take more. */
   update(member: Member): void {
+    invariant(this.inWork >= 0, 'members give up no more messages than they have got')
     this.inWorkRanges += member.heldRanges - member.countedRanges
     member.countedRanges = member.heldRanges
     if (!member.isReady || !this.members.has(member)) this.#ready.delete(member)

@@ -1,3 +1,4 @@
+import { invariant } from '@gomq/protocol'
 import { bytesOfTexts, Holdings } from '../holdings.js'
 import type { JobKind } from './job.js'
 
@@ -37,6 +38,7 @@ export class JobHoldings extends Holdings {
 /** Changes a count. @returns whether it was 0 before, or is now */
 function isFirstOrLast<K>(counts: Map<K, number>, key: K, by: number): boolean {
   const count = (counts.get(key) ?? 0) + by
+  invariant(count >= 0, 'only a counted job is taken back')
   if (count === 0) counts.delete(key)
   else counts.set(key, count)
   return count === 0 || count === by

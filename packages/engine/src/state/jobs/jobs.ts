@@ -1,4 +1,4 @@
-import type { Offset } from '@gomq/protocol'
+import { invariant, type Offset } from '@gomq/protocol'
 import { isJobEnd, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { OffsetNumbers } from '../offset-numbers.js'
@@ -124,6 +124,11 @@ export class Jobs implements Feature {
     if (row === NO_ROW) return undefined
     const wait = this.#waits.size === 0 ? undefined : this.#waits.get(key)
     return afterStep({ key, kind: this.rows.kindAt(row), name: this.#nameOf(key), wait }, this.rows.stepAt(row))
+  }
+
+  /** All jobs. Reads the state while it is iterated. */
+  *values(): Generator<Job> {
+    for (const row of this.rows.rows()) yield this.get(this.rows.keyAt(row))!
   }
 
   /** @param id  any text */
@@ -287,6 +292,7 @@ export class Jobs implements Feature {
     const group = this.#groups.get(this.rows.kindAt(row).group)!
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
     if (group.open.delete(offset)) this.#openCount--
+    invariant(group.unpublishedCount >= 0, 'a job leaves the stage that it has entered')
     this.#count(group, row, stage, -1)
   }
 

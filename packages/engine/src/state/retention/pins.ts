@@ -1,4 +1,4 @@
-import type { Offset } from '@gomq/protocol'
+import { invariant, type Offset } from '@gomq/protocol'
 import { OffsetNumbers } from '../offset-numbers.js'
 
 /** Options for releasing many pins. */
@@ -33,6 +33,11 @@ export class Pins {
     return this.#times.size
   }
 
+  /** Whether released offsets still wait for their removal. */
+  get isReleasing(): boolean {
+    return this.#leaving.length > 0
+  }
+
   /**
    * The pinned offsets, in any order. They may change while they are iterated: every offset that is pinned from the
    * start to the end is returned. Some may be returned twice, and some may have just been released.
@@ -53,7 +58,8 @@ export class Pins {
 
   /** Undoes one {@link add}. */
   remove(offset: number): void {
-    const times = this.#times.get(offset)!
+    const times = this.#times.get(offset)
+    invariant(times !== undefined, 'only a pinned offset is released')
     if (times > 1) this.#times.set(offset, times - 1)
     else this.#times.delete(offset)
   }

@@ -1,0 +1,67 @@
+import { isJobEnd, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
+import { type Job, resultOffsetOf } from './job.js'
+import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
+import type { Jobs } from './jobs.js'
+
+/**
+ * Describes where the indexes, counts and pins of the jobs differ from their rows.
+ * @param pinned  the offsets that the cleaner leaves alone
+ */
+export function* verifyJobTable(jobs: Jobs, pinned: ReadonlySet<number>): Generator<string> {
+  const all = [...jobs.values()]
+  for (const job of all) for (const text of verifyRow(jobs, job, pinned)) yield `${describeJob(jobs, job)}, and ${text}`
+  for (const [what, counted, found] of countsOf(jobs, all))
+    if (counted !== found) yield `${what}: the table counts ${counted}, and its rows have ${found}`
+}
+
+/** Names a job in a finding. */
+export function describeJob(jobs: Jobs, { key, offset, stage }: Job): string {
+  return `job ${jobs.idOf(key)} at offset ${offset} is ${stage}`
+}
+
+function* verifyRow(jobs: Jobs, job: Job, pinned: ReadonlySet<number>): Generator<string> {
+  const { key, offset, kind, name } = job
+  const group = jobs.ofGroup(kind.group)
+  if (jobs.keyOfId(jobs.idOf(key)!) !== key) yield 'its id does not find it'
+  if (jobs.keyAt(offset) !== key) yield 'its offset does not find it'
+  if ((group?.open.get(offset) === key) !== isOpen(job)) yield 'the index of open jobs says otherwise'
+  for (const needed of neededBy(job)) if (!pinned.has(needed)) yield `its value or result at ${needed} is not pinned`
+  if (name !== undefined && isOpen(job) && group?.byName.get(name) !== key && !group?.namesakes.get(name)?.has(key))
+    yield 'its name does not find it'
+}
+
+function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, counted: number, found: number]> {
+  yield ['open jobs', jobs.openCount, all.filter(isOpen).length]
+  const needed = new Set(all.flatMap((job) => neededBy(job)))
+  yield ['pins', new Set(jobs.pinnedOffsets()).size, needed.size]
+  const lasting = all.filter((job) => isOpen(job) || (job.stage === 'dead' && isOfQueue(job.kind.group)))
+  for (const what of ['kept', 'lasting'] as const) {
+    const found = new JobHoldings()
+    for (const { kind, name, wait } of what === 'kept' ? all : lasting)
+      found.change(kind, extraBytesOfJob(name, wait?.after.length ?? 0), 1)
+    yield [`${what} jobs`, jobs[what].count, found.count]
+    yield [`bytes of ${what} jobs`, jobs[what].extraBytes, found.extraBytes]
+  }
+  for (const name of jobs.groupNames) {
+    const { count, open, unpublishedCount, queuedCounts = [] } = jobs.ofGroup(name)!
+    const own = all.filter(({ kind }) => kind.group === name)
+    const queued = own.filter(({ stage }) => stage === 'queued')
+    yield [`jobs of ${name}`, count, own.length]
+    yield [`open jobs of ${name}`, open.size, own.filter(isOpen).length]
+    yield [`unpublished jobs of ${name}`, unpublishedCount, own.filter(isOpen).length - queued.length]
+    for (const [priority, counted = 0] of queuedCounts.entries()) {
+      const found = queued.filter(({ kind }) => jobTraitsOf(kind.topic).priority === priority)
+      yield [`queued jobs of ${name} with priority ${priority}`, counted, found.length]
+    }
+  }
+}
+
+/** The offsets that must stay in the log. A queue shows the values of ended jobs, too. */
+function neededBy(job: Job): number[] {
+  const value = isOpen(job) || isOfQueue(job.kind.group) ? job.offset : undefined
+  return [value, resultOffsetOf(job)].filter((offset) => offset !== undefined)
+}
+
+function isOpen({ stage }: Job): boolean {
+  return !isJobEnd(stage)
+}
