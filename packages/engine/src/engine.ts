@@ -537,6 +537,12 @@ export class Engine extends DeprecatedEngineMethods {
     return this.#commands
   }
 
+  /** @internal Like {@link commands}, and tells the engine the time. An idle engine has not heard it for long. */
+  commandsAt(nowMs: number): Commands {
+    this.#context.delivery.nowMs = nowMs
+    return this.commands
+  }
+
   /** Handles everything that is due: keep-alives, wills, expiries. */
   handleTick(nowMs: number): void {
     const { connections, delivery, options } = this.#context

@@ -1,7 +1,7 @@
 import { BatchBuilder, type Crc32 } from '@gomq/protocol'
 import { isJobEnd, type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { offsetsOf } from './flat-ranges.js'
-import { JobRunNotes } from './job-run-notes.js'
+import { JobRunNotes, type RunEvent } from './job-run-notes.js'
 import type { Outbox } from './outbox.js'
 import type { ControlRecord } from './state/control-record.js'
 import {
@@ -186,7 +186,7 @@ export class JobChanges {
    * @param begunMs  for an end: when the worker got them
    */
   handleRun(
-    event: 'handleBegun' | 'handleEnded',
+    event: RunEvent,
     group: string,
     ranges: readonly number[],
     { worker, begunMs }: Omit<JobRun, 'attempt'>,

@@ -106,7 +106,10 @@ export class LeaderRole implements SnapshotState {
    * @throws GomqError  the engine has refused the command, or the role has ended first
    */
   command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
-    return this.#append(() => run(this.driver.engine.commands, this.#scheduler.nowMs()))
+    return this.#append(() => {
+      const nowMs = this.#scheduler.nowMs()
+      return run(this.driver.engine.commandsAt(nowMs), nowMs)
+    })
   }
 
   /**

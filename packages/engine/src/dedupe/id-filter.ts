@@ -38,6 +38,8 @@ export interface Filtered {
   readonly baseOffsets: Offset[]
   /** For each given batch, its duplicates as in PUBACK. */
   readonly duplicates: number[][]
+  /** By offset, the times of the messages that `maxWaitMs` makes due earlier, and 0 for those that are replaced. */
+  readonly debounced: ReadonlyMap<number, number>
   /** To call when the unit has committed. */
   handleCommitted(): void
 }
@@ -109,7 +111,7 @@ export class IdFilter {
    */
   filter(given: readonly IdentifiedBatch[], user: string | null, heldMs: number, nowMs: number): Filtered {
     const { queue, options, state } = this.#context
-    const unit: Unit = { runs: [], records: [], due: [], replaced: [], nextOffset: queue.logEndOffset }
+    const unit: Unit = { runs: [], records: [], debounced: new Map(), replaced: [], nextOffset: queue.logEndOffset }
     const batches: Filtered['batches'] = []
     const baseOffsets: Offset[] = []
     const duplicates = given.map((each) => {
@@ -123,7 +125,8 @@ export class IdFilter {
       else if (isStored) batches.push({ batch: batchOfRanges(batch, otherRanges(own, batch), options.crc32), topic })
       return own
     })
-    const { runs, records, due, replaced } = unit
+    const { runs, records, debounced, replaced } = unit
+    const due = [...debounced].flatMap(([offset, dueMs]) => [offset, offset + 1, dueMs])
     const isHeld = user !== null && given.some(({ batch, ids }) => ids !== null || isDelayed(batch))
     const holders = isHeld ? holderRecords(user, queue.logEndOffset, unit.nextOffset) : []
     // The table has the ids of the runs already.
@@ -131,7 +134,7 @@ export class IdFilter {
     if (runs.length > 0)
       batches.push({ batch: encodeIdBatch(runs, queue.featureLevel, nowMs, options.crc32), topic: '' })
     return {
-      ...{ batches, baseOffsets, duplicates },
+      ...{ batches, baseOffsets, duplicates, debounced },
       records: [...(due.length > 0 ? [{ kind: 'delays', due } as const] : []), ...records, ...holders],
       handleCommitted: () => {
         for (const free of replaced) free()
@@ -212,7 +215,7 @@ export class IdFilter {
       known !== undefined && this.#isWaiting(known.offset, nowMs) && !this.#delayed.isLeaving(known.offset)
     if (isReplaced) {
       unit.replaced.push(this.#delayed.takeOut(known.offset))
-      unit.due.push(known.offset, known.offset + 1, 0)
+      unit.debounced.set(known.offset, 0)
     }
     if (maxWaitMs === DEDUPE_MS_MAX) return Math.max(dueMs, nowMs + maxWaitMs)
     // A burst begins with its first message that has `replace`.
@@ -220,7 +223,7 @@ export class IdFilter {
       nowMs + maxWaitMs,
       isReplaced && known.isReplacing ? known.untilMs : Number.POSITIVE_INFINITY,
     )
-    if (dueMs > untilMs) unit.due.push(offset, offset + 1, Math.max(nowMs + 1, untilMs))
+    if (dueMs > untilMs) unit.debounced.set(offset, Math.max(nowMs + 1, untilMs))
     return untilMs
   }
 
@@ -255,8 +258,7 @@ interface Unit {
   readonly runs: IdRunRecord[]
   /** The ids of delayed messages. */
   readonly records: DedupeRecord[]
-  /** For a `delays` record: messages that are replaced, or due earlier than their batch says. */
-  readonly due: number[]
+  readonly debounced: Map<number, number>
   /** Functions that end the reservation of the replaced messages. */
   readonly replaced: (() => void)[]
   nextOffset: number

@@ -812,6 +812,7 @@ export class GroupWork {
     const messages = countOf(all)
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
+    this.settling.handleLost(member, begun, nowMs)
     if (member.reportsStarts) this.#messages.suspect(begun, waiting)
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, { cause, clientId, reason: 'lost', isFinal: false, delayMs: 0, atMs: nowMs })

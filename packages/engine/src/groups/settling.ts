@@ -13,6 +13,7 @@ import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
+import type { RunEvent } from '../job-run-notes.js'
 import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { CAUSES } from './failures/causes.js'
@@ -122,7 +123,7 @@ export class Settling {
       if (outcome !== 'returned' || isPostponed) {
         member.handleProcessed(handout, ranges)
         if (this.#hasJobs) this.#noteRun('handleEnded', member, ranges, handedMs)
-      }
+      } else if (this.#hasJobs) this.#noteRun('handleReleased', member, ranges, handedMs)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         late.add(from, to)
@@ -158,11 +159,16 @@ export class Settling {
     )
   }
 
+  /** Called with the messages that a lost member had begun. */
+  handleLost(member: Member, ranges: readonly number[], nowMs: number): void {
+    if (this.#hasJobs) this.#noteRun('handleReleased', member, ranges, nowMs)
+  }
+
   get #hasJobs(): boolean {
     return this.#port.context.state.jobs.ofGroup(this.#port.name) !== undefined
   }
 
-  #noteRun(event: 'handleBegun' | 'handleEnded', member: Member, ranges: readonly number[], begunMs: number): void {
+  #noteRun(event: RunEvent, member: Member, ranges: readonly number[], begunMs: number): void {
     const { context, name, messages } = this.#port
     const worker = partsOfSessionKey(member.connection.clientId).clientId.slice(0, JOB_NAME_BYTES_MAX)
     context.jobs.handleRun(event, name, ranges, { worker, begunMs }, (offset) => messages().attempts.attemptOf(offset))

@@ -63,6 +63,8 @@ interface Adding {
   /** By the index of each job: its key, or that of the job that it repeats; -1 if that is no job. */
   readonly keys: number[]
   readonly knownJobs: string[]
+  /** See {@link Filtered.debounced}. */
+  readonly debounced: ReadonlyMap<number, number>
   readonly records: ControlRecord[]
   readonly onCommitted: (() => void)[]
 }
@@ -197,6 +199,7 @@ export class JobAdding {
       jobs,
       keys: [],
       knownJobs: [],
+      debounced: filtered.debounced,
       records: [],
       onCommitted: [],
     }
@@ -208,7 +211,7 @@ export class JobAdding {
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
     return {
-      batches: filtered.batches,
+      ...filtered,
       baseOffsets,
       duplicates,
       knownJobs: adding.knownJobs,
@@ -259,7 +262,8 @@ export class JobAdding {
       else repeated.push([i, earlier])
     }
     if (stored.length > 0) {
-      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMsOf(batch, nowMs) } : undefined
+      const dueMs = adding.debounced.get(baseOffset)
+      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsOf(batch, nowMs) } : undefined
       // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
       const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
       const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
@@ -279,7 +283,7 @@ export class JobAdding {
       if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
-        adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
+        if (dueMs !== 0) adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
         this.#parents.hold(baseOffset, wait.after)
       }
     }

@@ -105,7 +105,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         const named = known.holderOf(group, name, topic)
         const isOpen = named !== undefined && !known.isEnding(named)
         const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
-        if (!sharesName) job.earlier = isTaken ? named.key : byName.get(nameIn(group, name))
+        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? (isTaken ? named.key : undefined)
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined

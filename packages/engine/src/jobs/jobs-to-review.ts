@@ -46,6 +46,8 @@ export class JobsToReview {
     switch (record.kind) {
       case 'jobsAdded':
         for (let i = 0; i < record.ids.length; i++) this.add(record.offset + i)
+        // Children that have ended no longer count for `keep`.
+        for (const child of record.wait?.after ?? []) this.add(child)
         return
       case 'jobsChanged':
         for (const { key } of record.changes) this.add(key)

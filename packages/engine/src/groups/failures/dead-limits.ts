@@ -64,7 +64,7 @@ export class DeadLimits implements Timed {
       this.#groups.findOffset(Math.max(0, nowMs - keepMs), (result) => {
         if (this.#watched.get(watched.group.name) !== watched) return
         if ('offset' in result) watched.oldBefore = result.offset
-        if (watched.group.dead.size > 0) this.#lookSoon(watched)
+        if (watched.group.dead.size + watched.order.count > 0) this.#lookSoon(watched)
         this.#checkLater(watched)
       })
     }

@@ -777,6 +777,8 @@ export class MessageStates {
       this.#port.context.jobs.handleRevived(this.#group.name, offset)
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, followsCrash: false })
       this.#makeReady(offset, offset + 1)
+      // It gets its place in its key back before a later message is handed out.
+      this.#keys?.unknown.unread.add(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
@@ -834,9 +836,11 @@ export class MessageStates {
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
       const { reason, failures, dueMs } = wait
-      const isFree = (reason === 'returned' || reason === 'requeued') && failures < this.maxAttemptsOf(offset)
+      const isFree = !isLease(reason) && failures < this.maxAttemptsOf(offset)
       if (reason === 'dying') this.dying.add(offset, this.#lastCauseOf(offset))
-      else if (isFree) this.ready.addGivenBack(offset, offset + 1)
+      else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
+      // Until the next tick, messages of a lower priority would pass it.
+      else if (isFree && dueMs <= this.#port.context.delivery.nowMs) this.ready.addAgain(offset, offset + 1)
       else this.#dueTimes.add(offset, dueMs)
       if (reason === 'returned' || reason === 'redriven') this.#givenBack.set(offset, 0)
       if (hasCrashed(wait)) this.suspect([offset, offset + 1], [])

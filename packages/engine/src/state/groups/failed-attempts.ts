@@ -36,6 +36,8 @@ export interface FailedDelivery extends FailedAttempt {
  * group has filled its part of the memory.
  */
 export class FailedAttempts {
+  /** @internal */
+  messagesMax: number = GROUP_ERRORS_MAX
   readonly #byOffset = new BoundedMap<number, readonly FailedAttempt[]>(Number.POSITIVE_INFINITY)
   readonly #memory: MemoryPart
   #hasForgotten = false
@@ -46,7 +48,7 @@ export class FailedAttempts {
 
   /** Whether the failures of some messages may have been forgotten. After a restart only the fill tells. */
   get isFull(): boolean {
-    return this.#hasForgotten || this.#byOffset.size >= GROUP_ERRORS_MAX || this.#memory.fill > 0.9
+    return this.#hasForgotten || this.#byOffset.size >= this.messagesMax || this.#memory.fill > 0.9
   }
 
   /** Failed attempts of a message, the oldest first. */
@@ -69,7 +71,7 @@ export class FailedAttempts {
     if (index >= 0) return
     this.#delete(offset)
     this.#set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
-    while (this.#byOffset.size > (this.#memory.fill > 1 ? 1 : GROUP_ERRORS_MAX)) {
+    while (this.#byOffset.size > (this.#memory.fill > 1 ? 1 : this.messagesMax)) {
       this.#memory.bytes -= bytesOf(this.#byOffset.takeOldest())
       this.#hasForgotten = true
     }

@@ -107,10 +107,6 @@ export class JobRows {
     }
   }
 
-  offsetAt(row: number): number {
-    return this.#number(row, OFFSET)
-  }
-
   setStep(row: number, { stage, offset, atMs, attempt, detail, finisher, cancelledBy }: JobStep): void {
     if (cancelledBy !== undefined) this.#cancellers[row >> CHUNK_BITS] ??= new Array(1 << CHUNK_BITS)
     const cancellers = this.#cancellers[row >> CHUNK_BITS]

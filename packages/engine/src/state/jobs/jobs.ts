@@ -85,7 +85,7 @@ export class Jobs implements Feature {
   #openCount = 0
   /** Jobs that were cancelled together share the name, also after a snapshot was read. */
   #lastCanceller = ''
-  #countOfQueues = 0
+  #pinnedByQueues = 0
 
   /** @param onCancelled  gets the message of each cancelled job whose group must not hand it out */
   constructor(onCancelled: (group: string, offset: number) => void) {
@@ -175,16 +175,21 @@ export class Jobs implements Feature {
   }
 
   get pinnedCount(): number {
-    return this.#openCount + this.#countOfQueues + this.#results.size
+    return this.#openCount + this.#pinnedByQueues + this.#results.size
   }
 
   /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
     for (const [name, { open }] of this.#groups) if (!isOfQueue(name)) yield* open.keys() as Iterable<Offset>
     // A job keeps its row in every state, so none is missed while it ends or is retried.
-    if (this.#countOfQueues > 0)
-      for (const row of this.rows.rows())
-        if (isOfQueue(this.rows.kindAt(row).group)) yield this.rows.offsetAt(row) as Offset
+    if (this.#pinnedByQueues > 0)
+      for (const row of this.rows.rows()) {
+        if (!isOfQueue(this.rows.kindAt(row).group)) continue
+        const { offset, stage, detail } = this.rows.stepAt(row)
+        yield offset as Offset
+        // The letter has the cause, and its group forgets it before the job is forgotten.
+        if (stage === 'dead') yield detail as Offset
+      }
     yield* this.#results.keys() as Iterable<Offset>
   }
 
@@ -309,7 +314,7 @@ export class Jobs implements Feature {
     if (!isJobEnd(stage) || (stage === 'dead' && queuedCounts !== undefined))
       this.lasting.change(this.rows.kindAt(row), this.#extraBytesOf(this.rows.keyAt(row)), change)
     if (queuedCounts === undefined) return
-    this.#countOfQueues += change
+    this.#pinnedByQueues += stage === 'dead' ? 2 * change : change
     if (stage !== 'queued') return
     const { priority = 0 } = jobTraitsOf(this.rows.kindAt(row).topic)
     queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change

@@ -58,6 +58,7 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
 
 /** The offsets that must stay in the log. A queue shows the values of ended jobs, too. */
 function neededBy(job: Job): number[] {
+  if (job.stage === 'dead' && isOfQueue(job.kind.group)) return [job.offset, job.detail]
   const value = isOpen(job) || isOfQueue(job.kind.group) ? job.offset : undefined
   return [value, resultOffsetOf(job)].filter((offset) => offset !== undefined)
 }
