@@ -4,8 +4,13 @@
  */
 export const KNOWN_FAULTS = {
   'removed-job-runs': 'A delayed or blocked job that is removed just as it becomes due is handed to a worker.',
+  'lost-job-stays-in-work': "A lost worker's job stays `inWork` until another worker has room.",
+  'purge-forgets-attempts': 'A retrying job that a purge cancels is shown with no attempt.',
+  'running-job-forgotten': '`keep` forgets a cancelled job while its handler still runs.',
+  'name-loses-job': 'If several jobs have had a unique name, `find` may miss the newest that is kept.',
   'removed-job-keeps-id': 'A removed job keeps its dedupeId, so the next job with this id is dropped as a duplicate.',
   'errors-pushed-out': 'The errors of a job are in a bounded list of its group, from which other jobs push them out.',
+  'key-shared-by-tenants': 'Jobs with the same key run at the same time if their tenants differ.',
 } as const
 
 /** The name of an entry of {@link KNOWN_FAULTS}. */

@@ -10,6 +10,7 @@ import {
   epoch,
   GomqError,
   isControl,
+  isDelayed,
   isExpired,
   nextOffsetOf,
   type Offset,
@@ -22,6 +23,7 @@ import {
   type StartPosition,
   topicOf,
 } from '@gomq/protocol'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/authorizer.js'
@@ -61,6 +63,11 @@ export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
 
 type BacklogLimits = Pick<EngineOptions['limits'], 'groupQueueRangesMax' | 'groupCrowdedRanges'>
 
+interface Snapshot {
+  readonly offset: number
+  readonly entries: Uint8Array[]
+}
+
 interface SubscribeOptions {
   name?: string
   qos?: number
@@ -82,7 +89,7 @@ export class EngineBench {
   highWatermark = 0
   /** Start of the log. Reads below this offset fail. */
   logStart = 0
-  nowMs = 1_000_000
+  nowMs: number
   /** Offset ranges that the log skips because it was restored. */
   readonly skipped: SkippedOffsets[] = []
   /** Packets sent to each connection since they were last taken. */
@@ -104,6 +111,9 @@ export class EngineBench {
   #nextRequest = 1
   #hasPublisher = false
   #state!: CommittedState
+  /** The snapshot from which the next engine starts, and the one that is being written. */
+  #snapshot: Snapshot = { offset: 0, entries: [] }
+  #writing: (Snapshot & { readonly rest: Iterator<Uint8Array> }) | undefined
   /** Connections that can read compressed batches. */
   readonly #readers = new Set<number>()
   readonly #authorizer: Authorizer | undefined
@@ -125,6 +135,7 @@ export class EngineBench {
     init: {
       authorizer?: Authorizer
       log?: readonly Uint8Array[]
+      nowMs?: number
       decompresses?: boolean
       readableLevel?: () => ReadableLevel
       groupMessagesPerTurn?: number
@@ -142,6 +153,7 @@ export class EngineBench {
       options?: Partial<EngineOptions>
     } = {},
   ) {
+    this.nowMs = init.nowMs ?? 1_000_000
     this.#authorizer = init.authorizer
     this.#options = init.options
     this.#decompresses = init.decompresses ?? true
@@ -199,6 +211,22 @@ export class EngineBench {
     this.#hasPublisher = false
     this.engine = this.#boot()
     if (commits) this.commitAll()
+  }
+
+  /**
+   * Begins a snapshot. As in a broker, the state changes meanwhile: each commit writes a few entries. A crash after the
+   * last one starts from the snapshot.
+   */
+  snapshot(): void {
+    this.#writing = { offset: this.highWatermark, entries: [], rest: this.#state.entries(this.highWatermark, 2) }
+  }
+
+  #writeSnapshot(): void {
+    for (let left = 4; left > 0 && this.#writing !== undefined; left--) {
+      const { done, value } = this.#writing.rest.next()
+      if (done) [this.#snapshot, this.#writing] = [this.#writing, undefined]
+      else this.#writing.entries.push(value.slice())
+    }
   }
 
   /** Opens a connection and completes CONNECT. Commits as much as that needs. */
@@ -324,8 +352,12 @@ export class EngineBench {
   clean(isGone?: (batch: Uint8Array) => boolean): void {
     const pinned = new Set<number>(isGone === undefined ? this.engine.pinnedOffsets().offsets : [])
     const rules = new PolicyTable(this.engine.retentionRules().rules.map((rule) => ({ ...rule, ...rule.policy })))
+    const isForPins = (batch: Uint8Array) =>
+      isDelayed(batch) || isOfQueue(topicOf(batch)) || topicOf(batch).startsWith(RESULTS_PREFIX)
     const isDead = (batch: Uint8Array) =>
-      this.engine.listing.isDead(topicOf(batch), batch) || isExpired(batch, this.nowMs - EXPIRY_MARGIN_MS)
+      isForPins(batch) ||
+      this.engine.listing.isDead(topicOf(batch), batch) ||
+      isExpired(batch, this.nowMs - EXPIRY_MARGIN_MS)
     const kept = this.log.flatMap((batch) => {
       if (isControl(batch) || nextOffsetOf(batch) > this.highWatermark || !(isGone ?? isDead)(batch)) return [batch]
       const isDeleted = nextOffsetOf(batch) <= (rules.for(topicOf(batch))?.deletedBefore ?? 0)
@@ -424,6 +456,7 @@ export class EngineBench {
     if (last === undefined || nextOffsetOf(last) <= this.highWatermark) return
     this.highWatermark = nextOffsetOf(last)
     this.engine.handleCommitted(this.highWatermark as Offset, this.nowMs)
+    this.#writeSnapshot()
   }
 
   /** Commits, answers reads and runs turns until nothing is left to do. */
@@ -555,6 +588,8 @@ export class EngineBench {
       },
     })
     this.#state = state
+    this.#writing = undefined
+    for (const entry of this.#snapshot.entries) state.restore(entry)
     const engine = new Engine({
       state,
       brokerId: 'b1',
@@ -607,7 +642,7 @@ export class EngineBench {
         },
       },
     })
-    for (const batch of this.log) engine.replay(batch)
+    for (const batch of this.log) if (baseOffsetOf(batch) >= this.#snapshot.offset) engine.replay(batch)
     engine.start(this.nowMs)
     return engine
   }

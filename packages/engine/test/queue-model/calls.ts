@@ -1,0 +1,94 @@
+import type { RetryDelays } from '@gomq/protocol'
+import type { JobState, JobTraits } from '@gomq/protocol/internal'
+
+/** The settings of a queue. An `inWorkMax` of 0 is no limit. */
+export interface Settings {
+  readonly maxAttempts: number
+  readonly retry: RetryDelays
+  readonly inWorkMax: number
+  readonly tenants: false | { readonly inWorkMax: number }
+  readonly keep: Readonly<Record<'done' | 'dead', { readonly count: number; readonly ms: number }>>
+}
+
+/** A job with the options of `add`. Its value and its headers follow from its id. */
+export interface NewJob extends JobTraits {
+  readonly id: number
+  readonly key?: string
+  readonly delayMs?: number
+  /** Whether the delay is sent as a time, as with `deliverAt`. */
+  readonly isAtTime?: boolean
+  readonly ttlMs?: number
+  readonly keepMs?: number
+  readonly unique?: string
+  readonly uniqueWhile?: 'open' | 'waiting'
+  readonly dedupeId?: string
+  readonly dedupeMs?: number
+  readonly replace?: boolean
+  readonly maxWaitMs?: number
+  readonly after?: readonly number[]
+}
+
+/** How a handler ends its attempt: it returns, throws, calls `fail`, or releases or postpones the job. */
+export type Outcome =
+  | { readonly is: 'done'; readonly result: string | null }
+  | { readonly is: 'retry'; readonly error: string; readonly delayMs: number | null }
+  | { readonly is: 'dead'; readonly error: string }
+  | { readonly is: 'returned'; readonly delayMs: number | null }
+
+/** Chooses jobs. No states: all. `error` is a part of the last error. */
+export interface Filter {
+  readonly states: readonly JobState[]
+  readonly kind?: string
+  readonly tenant?: string
+  readonly ids?: readonly number[]
+  readonly error?: string
+}
+
+/** What `job.status()` and `job.result()` tell. */
+export interface Status {
+  readonly id: number
+  readonly state: JobState
+  readonly attempt: number
+  /** When it is due, or when it has ended. */
+  readonly atMs: number | null
+  readonly result: string | null
+  readonly error: string | null
+}
+
+/** What `job.get()` and lists tell. */
+export interface Details extends Status {
+  readonly unique: string | null
+  readonly progress: string | null
+  readonly hasRun: boolean
+}
+
+/** The commands for one job or many. */
+export type Action = 'retry' | 'runNow' | 'remove'
+
+/** All that programs and operators do with a queue. The model and the engine both have it. A refusal is a GomqError. */
+export interface QueueCalls {
+  /** Adds all jobs or none. @returns for each its id, or that of the job that it repeats; null if that one is gone */
+  add(jobs: readonly NewJob[]): (number | null)[]
+  cancel(id: number): boolean
+  change(action: Action, id: number): void
+  /** @returns the number of changed jobs */
+  changeAll(action: Action, filter: Filter): number
+  configure(settings: Settings): void
+  /** @param tenant  undefined: the whole queue */
+  pause(isPaused: boolean, tenant?: string): void
+  purge(): void
+  erase(id: number): void
+
+  progress(id: number, value: string): void
+  settle(id: number, outcome: Outcome): void
+
+  status(id: number): Status
+  get(id: number): Details
+  find(unique: string): Status
+  children(id: number): (Status | null)[]
+  counts(): Record<JobState, number>
+  list(filter: Filter, isNewestFirst: boolean): Details[]
+}
+
+/** The name of one of {@link QueueCalls}, and its arguments. */
+export type Call = { [Name in keyof QueueCalls]: [Name, ...Parameters<QueueCalls[Name]>] }[keyof QueueCalls]

@@ -1,0 +1,283 @@
+import assert from 'node:assert/strict'
+import { inspect } from 'node:util'
+import { GomqError } from '@gomq/protocol'
+import { groupOfQueue } from '@gomq/protocol/internal'
+import type { KnownFault } from '@gomq/test-support/faults'
+import { GROUP_AWAY_MS } from '../../src/limits.js'
+import type { Call, Filter, NewJob } from './calls.js'
+import { DETOURS } from './detours.js'
+import { EngineQueue, type Limits } from './engine-queue.js'
+import { isOpen, isWaiting, ModelQueue, type Row } from './model-queue.js'
+import { type JobPlan, NAMES, type Program, ROUND_MS, type Step } from './steps.js'
+
+const TINY_LIMITS: Limits = {
+  groupMessagesPerTurn: 2,
+  backlogLimits: { groupQueueRangesMax: 2, groupCrowdedRanges: 2 },
+}
+
+/** The steps in which time passes, in ms. */
+const TICK_MS = 500
+/** How late the engine's timers may be, in ms. */
+const LATE_MS = 350
+
+/**
+ * Runs a program on the model and on the engine.
+ * @param sought  the known faults around which it does not steer
+ * @throws  if the two differ, with all calls until then
+ */
+export function compare(program: Program, sought: readonly KnownFault[] = []): void {
+  const avoided = (Object.keys(DETOURS) as KnownFault[]).filter((fault) => !sought.includes(fault))
+  const comparison = new Comparison(program, avoided)
+  try {
+    for (const step of program.steps) comparison.take(step)
+    comparison.finish()
+  } catch (error) {
+    const { steps: _, ...queue } = program
+    throw new Error([shown(queue), ...comparison.calls.map((call) => call.map(shown).join(' '))].join('\n'), {
+      cause: error,
+    })
+  }
+}
+
+class Comparison {
+  /** What has happened, for people. */
+  readonly calls: unknown[][] = []
+  readonly #model: ModelQueue
+  readonly #engine: EngineQueue
+  readonly #avoided: readonly KnownFault[]
+  readonly #added: NewJob[] = []
+
+  constructor({ settings, hasTinyLimits }: Program, avoided: readonly KnownFault[]) {
+    this.#avoided = avoided
+    this.#engine = new EngineQueue(settings, hasTinyLimits ? TINY_LIMITS : {})
+    this.#model = new ModelQueue(settings, (id) => {
+      const job = answerOf(() => this.#engine.listed(id))
+      return typeof job === 'string' ? undefined : job
+    })
+  }
+
+  take(step: Step): void {
+    const engine = this.#engine
+    if (step.crashesAfter !== undefined) {
+      engine.stopIdleWorker()
+      this.calls.push(['crashesAfter', step.crashesAfter])
+    }
+    if (!this.#avoided.includes('errors-pushed-out')) engine.limitErrors(3)
+    engine.crashesAfter = step.crashesAfter
+    this.#run(step)
+    engine.crashesAfter = undefined
+    if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])
+    this.#rest()
+    if (step.ending === 'compare') this.#compareAll()
+  }
+
+  /** Whether the next call has one right answer, however far the engine is with the last one. */
+  #mayHurry(): boolean {
+    const model = this.#model
+    const { rows } = model
+    if (this.#engine.hasIdleWorker || rows.some((row) => isWaiting(row) && model.hasExpired(row))) return false
+    model.catchUp()
+    const isFreeingId = ({ dedupeId, after, delayMs, queued }: Row) =>
+      dedupeId && (after ?? delayMs) && queued === model.now
+    return model.rows === rows && !rows.some(isFreeingId)
+  }
+
+  /** Works off all jobs. None may be left, and no other may come. */
+  finish(): void {
+    const model = this.#model
+    this.calls.push(['finish'])
+    this.#rest()
+    this.#compareAll()
+    for (const tenant of [...model.paused]) this.#both('pause', false, tenant)
+    for (let waits = 0; waits < 100; ) {
+      this.#startWorker()
+      const running = model.rows.find((row) => row.isRunning)
+      if (running !== undefined) this.#both('settle', running.id, { is: 'done', result: null })
+      else if (!model.rows.some(isOpen)) return this.#compareAll()
+      else {
+        this.#wait()
+        waits++
+      }
+      this.#rest()
+    }
+    assert.fail('some jobs never end')
+  }
+
+  #run(step: Step): unknown {
+    const [model, engine] = [this.#model, this.#engine]
+    switch (step.does) {
+      case 'add':
+        return this.#both('add', this.#jobsOf(step.jobs))
+      case 'addElsewhere':
+        this.calls.push([step.does, step.jobs])
+        return engine.add(this.#jobsOf(step.jobs.map(({ after: _, ...job }) => job)), groupOfQueue('other'))
+      case 'cancel':
+        return this.#both('cancel', this.#anyJob(step.job, isOpen))
+      case 'erase':
+        return this.#withJob(
+          step.job,
+          (row) => !row.isRunning,
+          (id) => this.#both('erase', id),
+        )
+      case 'change': {
+        const states = {
+          retry: ['dead'],
+          runNow: ['delayed', 'retrying'],
+          remove: ['queued', 'blocked', 'delayed', 'retrying'],
+        }[step.action]
+        return this.#both(
+          'change',
+          step.action,
+          this.#anyJob(step.job, ({ state }) => states.includes(state)),
+        )
+      }
+      case 'changeAll':
+        // It takes several turns, in which a worker could get a job.
+        engine.stopIdleWorker()
+        return this.#both('changeAll', step.action, this.#filterOf(step.filter))
+      case 'list':
+        return this.#both('list', this.#filterOf(step.filter), step.isNewestFirst)
+      case 'configure':
+        return this.#both('configure', { ...model.settings, ...step.settings })
+      case 'pause':
+        return this.#both('pause', step.isPaused, model.settings.tenants ? step.tenant : undefined)
+      case 'purge':
+        return this.#both('purge')
+      case 'startWorker':
+        return this.#startWorker()
+      case 'work':
+      case 'settle':
+        if (step.does === 'work') this.#startWorker()
+        return this.#withJob(step.job, isRunning, (id) => this.#both('settle', id, step.outcome))
+      case 'progress':
+        return this.#withJob(step.job, isRunning, (id) => this.#both('progress', id, `step ${step.job}`))
+      case 'killWorker':
+        return this.#withJob(step.job, isRunning, (id) => this.#killWorker(id))
+      case 'wait':
+        return this.#wait()
+      default:
+        this.calls.push([step.does])
+        return step.does === 'crash' ? engine.crash() : engine.bench[step.does]()
+    }
+  }
+
+  /** Makes a call on both sides, unless it would meet a known fault. */
+  #both(...call: Call): void {
+    const detours = this.#avoided.map((fault) => DETOURS[fault]!)
+    if (detours.some(({ delays }) => delays?.(call, this.#model))) this.#rest()
+    if (detours.some(({ skips }) => skips?.(call, this.#model, this.#added))) return
+    const [name, ...given] = call
+    this.calls.push(call)
+    const [actual, expected] = [this.#engine, this.#model].map((queue) =>
+      JSON.stringify(answerOf(() => Reflect.apply(queue[name], queue, given)) ?? null, inRounds),
+    )
+    if (actual !== expected) assert.deepEqual(JSON.parse(actual!), JSON.parse(expected!))
+  }
+
+  #compareAll(): void {
+    const length = this.calls.push(['compare'])
+    const same = (...call: Call) => {
+      this.#both(...call)
+      this.calls.length = length
+    }
+    for (const { id, after } of this.#model.rows) {
+      same(id % 2 === length % 2 ? 'get' : 'status', id)
+      if (after !== undefined) same('children', id)
+    }
+    same('list', { states: [] }, false)
+    same('counts')
+    for (const name of NAMES) same('find', name)
+    this.#engine.verify()
+  }
+
+  /** Both sides do all that is due. A worker that waits must then have one of the jobs that are next. */
+  #rest(): void {
+    const [model, engine] = [this.#model, this.#engine]
+    engine.rest()
+    model.pass(0)
+    if (!engine.hasIdleWorker) return
+    const job = engine.begin()
+    const next = model.next(job?.id).map(({ id }) => id)
+    if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
+    this.calls.push(['begins', job])
+    assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
+    assert.equal(job.attempt, model.start(job.id))
+  }
+
+  #startWorker(): void {
+    this.#rest()
+    this.calls.push(['startWorker'])
+    this.#engine.startWorker()
+    this.#rest()
+  }
+
+  #killWorker(id: number): void {
+    const needsWorker = this.#avoided.includes('lost-job-stays-in-work')
+    if (needsWorker && this.#model.paused.has(undefined)) return
+    this.#wait(ROUND_MS - GROUP_AWAY_MS)
+    this.calls.push(['killWorker', id])
+    this.#engine.killWorker(id)
+    this.#wait(GROUP_AWAY_MS)
+    this.#model.loseWorker(id)
+    if (needsWorker) this.#engine.startWorker()
+    this.#rest()
+  }
+
+  #wait(ms: number = ROUND_MS): void {
+    this.calls.push(['wait', ms])
+    this.#engine.stopIdleWorker()
+    this.#rest()
+    for (let left = ms - TICK_MS; left >= 0; left -= TICK_MS) {
+      this.#engine.passTo(this.#model.now.ms + TICK_MS + (left > 0 ? LATE_MS : 0))
+      this.#model.pass(TICK_MS)
+    }
+  }
+
+  /** Gives the jobs their ids and their children. Flows with duplicates in one call have tests of their own. */
+  #jobsOf(plans: readonly JobPlan[]): NewJob[] {
+    const jobs: NewJob[] = []
+    const isPlain = (job: JobPlan) => (job.unique ?? job.dedupeId) === undefined
+    for (const { after, ...plan } of plans) {
+      const earlier = [...this.#model.rows, ...(isPlain(plan) ? jobs.filter(isPlain) : [])].slice(-6)
+      const children = earlier.length > 0 && after?.map((n) => earlier[n % earlier.length]!.id)
+      jobs.push({ id: this.#added.length + jobs.length + 1, ...plan, ...(children && { after: children }) })
+    }
+    this.#added.push(...jobs)
+    return jobs
+  }
+
+  #filterOf({ ids, ...filter }: Filter): Filter {
+    return { ...filter, ...(ids && { ids: ids.map((n) => this.#anyJob(n, () => true)) }) }
+  }
+
+  /** Mostly a job that fits. Otherwise any, also one that is gone. */
+  #anyJob(n: number, fits: (row: Row) => boolean): number {
+    return (n < 40 && this.#withJob(n, fits, (id) => id)) || 1 + (n % (this.#added.length + 1))
+  }
+
+  #withJob<Result>(n: number, fits: (row: Row) => unknown, run: (id: number) => Result): Result | undefined {
+    const rows = this.#model.rows.filter(fits)
+    return rows.length === 0 ? undefined : run(rows[n % rows.length]!.id)
+  }
+}
+
+const isRunning = (row: Row) => row.isRunning
+const shown = (value: unknown) =>
+  typeof value === 'string'
+    ? value
+    : inspect(value, { depth: null, breakLength: Number.POSITIVE_INFINITY, compact: true })
+
+/** Times are compared by their rounds. */
+function inRounds(key: string, value: unknown): unknown {
+  return key === 'atMs' && value !== null ? ROUND_MS * Math.floor((value as number) / ROUND_MS) : value
+}
+
+/** The result of a call, or the code of its refusal. */
+function answerOf<Result>(call: () => Result): Result | string {
+  try {
+    return call()
+  } catch (error) {
+    if (error instanceof GomqError) return error.code
+    throw error
+  }
+}

@@ -1,0 +1,445 @@
+import assert from 'node:assert/strict'
+import {
+  appendTimeMsOf,
+  baseOffsetOf,
+  DEDUPE_MS_MAX,
+  decodeUtf8,
+  GomqError,
+  GROUP_ACK_TIMEOUT_MS_MAX,
+  nextOffsetOf,
+  type Offset,
+  type Packet,
+  PacketType,
+  topicOf,
+} from '@gomq/protocol'
+import {
+  type DescribedJob,
+  groupOfQueue,
+  JOB_STATES,
+  type JobreqPacket,
+  type JobState,
+  jobTopicOf,
+  type ListedJob,
+  type QueuereqPacket,
+  tenantLevelOf,
+} from '@gomq/protocol/internal'
+import { Principal } from '../../src/access/principal.js'
+import { allowAll } from '../../src/authorizer.js'
+import type { Commands } from '../../src/commands.js'
+import type { ChangedJobs } from '../../src/jobs/job-commands.js'
+import type { JobFilter } from '../../src/jobs/job-filter.js'
+import type { JobPage } from '../../src/jobs/job-queries.js'
+import { storedRecord } from '../../src/stored-record.js'
+import { batchOf } from '../support/client-batch.js'
+import { GroupBench, type Handed } from '../support/group-bench.js'
+import { CALLER, idOf, numberOf } from '../support/job-bench.js'
+import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status } from './calls.js'
+
+const QUEUE = groupOfQueue('q')
+const OPERATOR = new Principal(allowAll, { user: null })
+const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
+const PAGE_JOBS = 3
+/** Far below the default, so that a crash takes next to no time. */
+const RETURN_MS = 5
+/** The longest that any call may wait for a timer of the engine. */
+const ANSWER_MS_MAX = 150
+/** The engine's time when the model's is 0. It is a date, as `deliverAt` needs. */
+const START_MS = 1_800_000_000_000
+
+/** The limits of an engine. Tiny ones let a few jobs do what otherwise takes thousands. */
+export type Limits = NonNullable<ConstructorParameters<typeof GroupBench>[0]>
+
+/** A worker with a concurrency of 1. */
+interface Worker {
+  readonly connection: number
+  readonly job: Handed
+  readonly progress?: string
+}
+
+/**
+ * A queue in the real engine, used by packets and by the commands behind HTTP. A call returns as soon as it has its
+ * answer, so the engine may still be busy with its consequences.
+ */
+export class EngineQueue implements QueueCalls {
+  readonly bench: GroupBench
+  /** If set, the broker crashes after so many turns of the next change, and the client sends that call again. */
+  crashesAfter: number | undefined
+  /** By the id of its job. */
+  readonly #workers = new Map<number, Worker>()
+  readonly #added = new Map<number, NewJob>()
+  /** The connection of the worker that waits for a job. */
+  #idle: number | undefined
+  #nextConnection = CALLER + 1
+
+  constructor(settings: Settings, limits: Limits) {
+    this.bench = new GroupBench({ ...limits, groupReturnMs: RETURN_MS, nowMs: START_MS })
+    this.bench.features = FEATURES
+    this.bench.connect(CALLER, 'caller', { features: FEATURES })
+    this.#askQueue('create', { settings: groupSettingsOf(settings) })
+  }
+
+  add(jobs: readonly NewJob[], group: string = QUEUE): (number | null)[] {
+    for (const job of jobs) this.#added.set(job.id, job)
+    const batches = inBatches(jobs)
+    const { knownJobs } = this.#request(PacketType.TRANSACTED, true, () => ({
+      ...{ type: PacketType.TRANSACT, acks: [] },
+      batches: batches.map((alike) => this.#batchOf(group, alike)),
+      ids: batches.map((alike) => {
+        const { id, dedupeId, dedupeMs, maxWaitMs = DEDUPE_MS_MAX, replace = false } = alike[0]!
+        const ids = alike.map((job) => job.dedupeId!)
+        return dedupeId === undefined
+          ? null
+          : { ids, dedupeMs: dedupeMs ?? maxWaitMs, isReplacing: replace, callId: id }
+      }),
+      jobs: batches.map((alike) => {
+        const { keepMs = 0, after, uniqueWhile, unique } = alike[0]!
+        return {
+          ...{ group, keepMs, ids: alike.map(({ id }) => idOf(id)), after: after?.map(idOf) ?? null },
+          names: unique === undefined ? null : alike.map((job) => job.unique!),
+          isUniqueWhileWaiting: uniqueWhile === 'waiting',
+        }
+      }),
+    }))
+    return jobs.map(({ id }) => {
+      const earlier = knownJobs?.find((_, i) => i % 2 === 1 && knownJobs[i - 1] === idOf(id)) ?? idOf(id)
+      return earlier === '' ? null : Number.parseInt(earlier, 16)
+    })
+  }
+
+  #batchOf(group: string, alike: readonly NewJob[]): Uint8Array {
+    const { key, delayMs, isAtTime, after, ttlMs = 0 } = alike[0]!
+    // A parent travels as a delayed message, whose time has passed.
+    const delay = delayMs === undefined ? (after ? START_MS : 0) : delayMs + (isAtTime ? this.bench.nowMs : 0)
+    const keys = key === undefined ? {} : { keys: alike.map((job) => job.key!) }
+    const values = alike.map(({ id }) => `job ${id}`)
+    return batchOf(jobTopicOf(group, alike[0]!), values, { delay, ttlMs, ...keys, headers: HEADERS })
+  }
+
+  cancel(id: number): boolean {
+    return this.#askJob('cancel', { id: idOf(id) }).isCancelled
+  }
+
+  change(action: Action, id: number): void {
+    this.#askQueue(action, { id: idOf(id) })
+  }
+
+  /** Also checks the dry run. Between two pages, `keep` may take the children of the removed jobs. */
+  changeAll(action: Action, filter: Filter): number {
+    const released = new Map<number, number>()
+    const planned = this.#changeAll(action, filter, released)
+    const count = this.#changeAll(action, filter)
+    assert(count <= planned && count >= planned - released.size, `${count} jobs are changed, ${planned} in the dry run`)
+    return planned
+  }
+
+  #changeAll(action: Action, filter: Filter, dryRun?: Map<number, number>): number {
+    const pages = everyPage((after): ChangedJobs => {
+      const selection = selectionOf(filter, true, after)
+      if (action !== 'remove' || dryRun || needsHttp(filter))
+        return this.#command(({ jobCommands }, reply) =>
+          jobCommands!.changeAll(OPERATOR, QUEUE, { ...selection, action, dryRun }, reply),
+        )
+      const { counts, next } = this.#askQueue('remove', { selection })
+      return { count: counts[0]!, next }
+    })
+    return pages.reduce((sum, { count }) => sum + count, 0)
+  }
+
+  configure(settings: Settings): void {
+    this.#command(({ groups }, reply) =>
+      groups.put(QUEUE, groupSettingsOf(settings), undefined, this.bench.nowMs, reply),
+    )
+    this.rest()
+  }
+
+  pause(isPaused: boolean, tenant?: string): void {
+    if (tenant === undefined) this.#askQueue(isPaused ? 'pause' : 'resume')
+    else this.#command(({ groups }, reply) => groups.tenants.set(QUEUE, tenant, { isPaused }, this.bench.nowMs, reply))
+  }
+
+  purge(): void {
+    this.#command(({ groups }, reply) => groups.purge(QUEUE, this.bench.nowMs, reply))
+    this.#command((commands, reply) => commands.whenJobsReviewed!(() => reply(undefined)))
+  }
+
+  erase(id: number): void {
+    this.rest()
+    const { offset } = this.listed(id)
+    const topic = topicOf(this.bench.log.find((batch) => nextOffsetOf(batch) > offset)!)
+    this.#command(({ erasing }, reply) => erasing.erase([{ offset, topic }], this.bench.nowMs, reply))
+    this.rest()
+  }
+
+  // Workers
+
+  get hasIdleWorker(): boolean {
+    return this.#idle !== undefined
+  }
+
+  /** Starts a worker that waits for a job, unless there is one. */
+  startWorker(): void {
+    if (this.#idle !== undefined) return
+    this.#idle = this.#nextConnection++
+    this.bench.join(this.#idle, QUEUE, { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 })
+  }
+
+  stopIdleWorker(): void {
+    if (this.#idle !== undefined) this.bench.leave(this.#idle)
+    this.#idle = undefined
+  }
+
+  /** Lets the idle worker begin the job that it has got; undefined: it has none. */
+  begin(): { readonly id: number; readonly attempt: number } | undefined {
+    const connection = this.#idle!
+    const [job, ...more] = this.bench.takeHanded(connection)
+    if (job === undefined) return undefined
+    const id = numberOf(job)
+    assert.deepEqual([job.topic, { ...job.headers }, more], [jobTopicOf(QUEUE, this.#added.get(id)!), HEADERS, []])
+    this.#idle = undefined
+    this.#workers.set(id, { connection, job })
+    this.bench.sendBegin(connection, [job], 'stored')
+    assert.equal(this.#until(() => this.bench.takeSettled(connection)[0]).late, null)
+    return { id, attempt: job.attempt }
+  }
+
+  progress(id: number, text: string): void {
+    const { connection, job } = this.#workers.get(id)!
+    this.#workers.set(id, { connection, job, progress: text })
+    this.bench.packet(connection, {
+      type: PacketType.PROGRESS,
+      subscriptionId: 1,
+      offset: job.offset,
+      value: utf8(text),
+    })
+  }
+
+  settle(id: number, outcome: Outcome): void {
+    const { connection, job } = this.#workers.get(id)!
+    const { handout, offset } = job
+    const { is, result, error, delayMs } = { result: null, error: null, delayMs: null, ...outcome }
+    this.#workers.delete(id)
+    this.bench.packet(connection, {
+      ...{ type: PacketType.SETTLE, requestId: this.bench.requestId(), subscriptionId: 1 },
+      ...{ outcome: is, messages: [handout, offset, offset + 1], delayMs, reason: error },
+      results: result === null ? null : [{ offset, value: utf8(result), code: null, error: null }],
+    })
+    this.#until(() => this.bench.takeSettled(connection)[0])
+    this.bench.sendLeave(connection)
+  }
+
+  /** The process of the job's worker dies. */
+  killWorker(id: number): void {
+    const { connection } = this.#workers.get(id)!
+    this.#workers.delete(id)
+    // After a long silence the broker would take the process for busy.
+    this.bench.silentMs = 0
+    this.bench.lose(connection)
+  }
+
+  // Questions
+
+  listed(id: number): ListedJob {
+    return this.#askJob('result', { id: idOf(id) }).jobs[0]!
+  }
+
+  status(id: number): Status {
+    return statusOf(this.listed(id))
+  }
+
+  get(id: number): Details {
+    return this.#detailsOf(this.#askQueue('get', { id: idOf(id) }).jobs[0]!)
+  }
+
+  find(name: string): Status {
+    return statusOf(this.#askJob('result', { name }).jobs[0]!)
+  }
+
+  children(id: number): (Status | null)[] {
+    return this.#askJob('children', { id: idOf(id) }).jobs.map((job) => (job?.id ? statusOf(job) : null))
+  }
+
+  counts(): Record<JobState, number> {
+    return Object.fromEntries(this.#askQueue('counts').counts.map((count, i) => [JOB_STATES[i], count]))
+  }
+
+  list(filter: Filter, isNewestFirst: boolean): Details[] {
+    const pages = everyPage((after) => {
+      const selection = selectionOf(filter, isNewestFirst, after)
+      if (!needsHttp(filter)) return this.#askQueue('list', { selection })
+      return this.#command<JobPage>(({ jobQueries }, reply) => jobQueries!.list(OPERATOR, QUEUE, selection, reply))
+    })
+    assert(pages.every(({ jobs }) => jobs.length <= PAGE_JOBS))
+    return pages.flatMap(({ jobs }) => jobs.map((job) => this.#detailsOf(job)))
+  }
+
+  /** Also checks that the job still has all that it was added with. */
+  #detailsOf({ job, name, message, begunMs }: DescribedJob): Details {
+    const status = statusOf(job)
+    const added = this.#added.get(status.id)!
+    assert(message !== null, `the value of job ${status.id} is gone`)
+    const { value, key } = storedRecord(message, 0)
+    assert.deepEqual(
+      [decodeUtf8(value), key ?? undefined, job.topic, job.children],
+      [`job ${added.id}`, added.key, jobTopicOf(QUEUE, added), added.after?.length ?? 0],
+    )
+    return { ...status, unique: name, progress: job.progress && decodeUtf8(job.progress), hasRun: begunMs !== null }
+  }
+
+  // The broker
+
+  /** The broker loses what has not committed. The caller and the workers that have jobs come back at once. */
+  crash(): void {
+    const { bench } = this
+    this.#idle = undefined
+    bench.crash()
+    bench.closed.clear()
+    bench.connect(CALLER, 'caller', { features: FEATURES })
+    for (const [id, { connection: member, job, progress }] of this.#workers) {
+      bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0, claims: [job] })
+      bench.sendBegin(member, [job])
+      // A broker has progress only in its memory until the attempt ends.
+      if (progress !== undefined) this.progress(id, progress)
+    }
+    this.passTo(bench.nowMs + RETURN_MS - START_MS)
+  }
+
+  /** Lets the group keep the errors of so few messages, until the next crash. */
+  limitErrors(count: number): void {
+    this.bench.state.groups.get(QUEUE)!.failed.messagesMax = count
+  }
+
+  /** Checks that the tables of the engine agree with each other. */
+  verify(): void {
+    assert.deepEqual(this.bench.engine.commandsAt(this.bench.nowMs).verify!(this.bench.nowMs) ?? [], [])
+  }
+
+  /** Lets the engine do all that is due. That takes a millisecond. */
+  rest(): void {
+    this.passTo(this.bench.nowMs + 1 - START_MS)
+  }
+
+  /** @param timeMs  by the model's clock */
+  passTo(timeMs: number): void {
+    const { bench } = this
+    const endMs = START_MS + timeMs
+    for (;;) {
+      while (this.#turn());
+      if (bench.nowMs >= endMs) return
+      const dueMs = bench.engine.nextDeadlineMs() ?? Number.POSITIVE_INFINITY
+      bench.nowMs = Math.min(endMs, Math.max(dueMs, bench.nowMs + 1))
+      if (dueMs <= endMs) bench.engine.handleTick(bench.nowMs)
+    }
+  }
+
+  /** Does one thing that the engine waits for. @returns whether there was one */
+  #turn(): boolean {
+    const { bench } = this
+    if (bench.wakes > 0) bench.wake()
+    else if (bench.isStateWaiting) bench.wakeState()
+    else if (bench.reads.length > 0) bench.answerRead()
+    else if (bench.highWatermark < bench.logEnd) bench.commit(bench.log.length)
+    else if (bench.isLaterAsked) bench.wakeLater()
+    else if (bench.searches.length > 0) {
+      const { token, timeMs } = bench.searches.shift()!
+      const first = bench.log.find((batch) => appendTimeMsOf(batch) >= timeMs)
+      bench.engine.handleOffset(token, { offset: first ? baseOffsetOf(first) : (bench.logEnd as Offset) }, bench.nowMs)
+    } else return false
+    return true
+  }
+
+  #until<Found>(find: () => Found | undefined): Found {
+    const endMs = this.bench.nowMs + ANSWER_MS_MAX
+    for (;;) {
+      const found = find()
+      if (found !== undefined) return found
+      assert(this.bench.nowMs < endMs, 'the engine does not answer')
+      if (!this.#turn()) this.bench.engine.handleTick(++this.bench.nowMs)
+    }
+  }
+
+  #command<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): Result {
+    let answer: [Result | GomqError] | undefined
+    run(this.bench.engine.commandsAt(this.bench.nowMs), (result) => (answer = [result]))
+    const [result] = this.#until(() => answer)
+    if (result instanceof GomqError) throw result
+    return result
+  }
+
+  #askJob(action: JobreqPacket['action'], fields: Partial<JobreqPacket>) {
+    const usual = { type: PacketType.JOBREQ, group: QUEUE, id: null, name: null, waitMs: 0, seen: null, from: 0 }
+    return this.#request(PacketType.JOBRESP, action === 'cancel', () => ({ ...usual, action, ...fields }))
+  }
+
+  #askQueue(action: QueuereqPacket['action'], fields: Partial<QueuereqPacket> = {}) {
+    const usual = { type: PacketType.QUEUEREQ, group: QUEUE, id: null, selection: null, settings: null }
+    const isChange = !['counts', 'list', 'get'].includes(action)
+    return this.#request(PacketType.QUEUERESP, isChange, () => ({ ...usual, action, ...fields }))
+  }
+
+  #request<Type extends Packet['type']>(type: Type, isChange: boolean, make: () => object): Packet & { type: Type } {
+    const { bench } = this
+    const [requestId, sentMs] = [bench.requestId(), bench.nowMs]
+    const send = () => {
+      const call = isChange ? { caller: 1, number: requestId, floor: requestId, heldMs: bench.nowMs - sentMs } : null
+      bench.packet(CALLER, { ...make(), requestId, call } as Packet)
+    }
+    send()
+    if (isChange && this.crashesAfter !== undefined) {
+      for (let left = this.crashesAfter; left > 0; left--) this.#turn()
+      this.crashesAfter = undefined
+      this.crash()
+      send()
+    }
+    const answer = this.#until(() =>
+      bench.take(CALLER).find((each) => 'requestId' in each && each.requestId === requestId),
+    )
+    if (answer.type === PacketType.ERROR) throw new GomqError(answer.code, answer.message)
+    assert.equal(answer.type, type)
+    return answer as Packet & { type: Type }
+  }
+}
+
+const HEADERS = { from: 'the model' }
+const utf8 = (text: string) => new TextEncoder().encode(text)
+
+function groupSettingsOf({ tenants, ...settings }: Settings) {
+  const by = { topicLevel: tenantLevelOf(QUEUE) }
+  return { ...settings, tenants: tenants && { ...tenants, by }, ackTimeoutMs: GROUP_ACK_TIMEOUT_MS_MAX }
+}
+
+/** As in the client, jobs in a row that are alike share a batch. */
+function inBatches(jobs: readonly NewJob[]): NewJob[][] {
+  const shapeOf = ({ id, key, unique, dedupeId, ...job }: NewJob) =>
+    JSON.stringify([job, !key, !unique, !dedupeId, (job.after || job.replace) && id])
+  const batches: NewJob[][] = []
+  for (const [i, job] of jobs.entries())
+    if (i > 0 && shapeOf(jobs[i - 1]!) === shapeOf(job)) batches.at(-1)!.push(job)
+    else batches.push([job])
+  return batches
+}
+
+function needsHttp({ ids, error }: Filter): boolean {
+  return (ids ?? error) !== undefined
+}
+
+function selectionOf(
+  { states, kind, tenant, ids, error }: Filter,
+  isNewestFirst: boolean,
+  after: number | null,
+): JobFilter {
+  return {
+    ...{ states: [...states], kind: kind ?? null, tenant: tenant ?? null, isNewestFirst, after, limit: PAGE_JOBS },
+    ...{ ids: ids?.map(idOf), hasError: error === undefined ? undefined : (text) => text.includes(error) },
+  }
+}
+
+function everyPage<Page extends { readonly next: number | null }>(read: (after: number | null) => Page): Page[] {
+  const pages = [read(null)]
+  while (pages.at(-1)!.next !== null) assert(pages.push(read(pages.at(-1)!.next)) < 1000, 'the pages do not end')
+  return pages
+}
+
+function statusOf({ id, state, attempt, atMs, result, error }: ListedJob): Status {
+  const text = result && decodeUtf8(result)
+  return { id: Number.parseInt(id, 16), state, attempt, atMs: atMs && atMs - START_MS, result: text, error }
+}

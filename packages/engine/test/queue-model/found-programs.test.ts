@@ -1,0 +1,67 @@
+import { test } from 'vitest'
+import type { Outcome, Settings } from './calls.js'
+import { compare } from './comparison.js'
+import { type Deed, type JobPlan, KEEP_ALL, ROUND_MS } from './steps.js'
+
+// Programs that random steps have found, and find too seldom. A `job` of 0 is the first that fits.
+
+function run(settings: Partial<Settings>, ...deeds: Deed[]): void {
+  const usual = { maxAttempts: 2, retry: { delaysMs: [1_000] }, inWorkMax: 0, tenants: false } as const
+  compare({
+    settings: { ...usual, keep: { done: KEEP_ALL, dead: KEEP_ALL }, ...settings },
+    hasTinyLimits: false,
+    steps: deeds.map((deed) => ({ ending: 'rest', crashesAfter: undefined, ...deed })),
+  })
+}
+
+const add = (...jobs: JobPlan[]): Deed => ({ does: 'add', jobs })
+const work = (outcome: Outcome): Deed => ({ does: 'work', job: 0, outcome })
+const finish = work({ is: 'done', result: null })
+const fail = work({ is: 'retry', error: 'no', delayMs: null })
+const giveUp = work({ is: 'dead', error: 'no' })
+const retry: Deed = { does: 'change', action: 'retry', job: 0 }
+const start: Deed = { does: 'startWorker' }
+const wait: Deed = { does: 'wait' }
+const crash: Deed = { does: 'crash' }
+const keepDeadBriefly = { keep: { done: KEEP_ALL, dead: { ...KEEP_ALL, ms: 1_500 } } }
+
+test('a dead job that is retried runs before the later jobs of its key', () =>
+  run({}, add({ key: 'a' }), giveUp, add({}), finish, retry, add({ key: 'a' })))
+
+test('a new leader hands out a retry that is due before a job of a lower priority', () =>
+  run({}, add({ priority: 3 }), fail, wait, crash, add({})))
+
+test('maxWaitMs limits the delay of a parent', () =>
+  run({}, add({}), add({ after: [0], dedupeId: 'a', replace: true, delayMs: 3 * ROUND_MS, maxWaitMs: 1_000 })))
+
+test('a job replaces a parent that is added in the same call', () =>
+  run(
+    {},
+    add({}),
+    add({ after: [0], dedupeId: 'a', dedupeMs: 1_000 }, { dedupeId: 'a', replace: true, delayMs: 1_000 }),
+  ))
+
+test('a duplicate gives the newest open job of its name, also one of the same call', () =>
+  run({}, add({ unique: 'a' }), start, add({ unique: 'a', uniqueWhile: 'waiting' }, { unique: 'a' })))
+
+test.for<Deed>([
+  { does: 'killWorker', job: 0 },
+  { does: 'settle', job: 0, outcome: { is: 'returned', delayMs: null } },
+])('progress is stored when the attempt ends by $does', (end) =>
+  run({ maxAttempts: 1 }, add({}), start, { does: 'progress', job: 0 }, end, crash),
+)
+
+test('an ended job that gets a parent leaves its place in keep to others', () =>
+  run(
+    { keep: { done: { ...KEEP_ALL, count: 2 }, dead: KEEP_ALL } },
+    ...[add({}, {}, {}), finish, finish, add({ after: [1] }), finish, wait],
+  ))
+
+test('a command to an idle broker ends a job at the present time', () =>
+  run({}, add({}), start, wait, { does: 'purge' }))
+
+test('keep.dead removes a job that dies a second time', () =>
+  run(keepDeadBriefly, add({}), giveUp, retry, wait, giveUp, wait))
+
+test('a dead job keeps its cause while only its parent keeps the job', () =>
+  run(keepDeadBriefly, add({ ttlMs: 1_000 }, { after: [0] }), fail, wait, start, wait, { does: 'clean' }))

@@ -1,0 +1,378 @@
+import { type ErrorCode, GomqError } from '@gomq/protocol'
+import { isJobEnd, JOB_KEEP_MS_MIN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { CAUSES } from '../../src/groups/failures/causes.js'
+import { CANCEL_REASONS, type CancelReason } from '../../src/state/jobs/job.js'
+import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status } from './calls.js'
+
+/** A job. */
+export interface Row extends NewJob {
+  state: JobState
+  /** The number of the running attempt, or else of the last one that counted. */
+  attempt: number
+  /** It does not start before this time. */
+  dueMs: number
+  /** When it first became `queued`. That gives it its place in the queue, and starts its time to live. */
+  queued?: Moment
+  ended?: Moment & { readonly number: number }
+  /** Whether a handler runs. It may still do so after the job was cancelled. */
+  isRunning?: boolean
+  hasRun?: boolean
+  /** Whether it is beyond `keep.dead`, and whether it was ever beyond the count of `keep.done`. */
+  isDiscarded?: boolean
+  wasSurplus?: boolean
+  result?: string | null
+  error?: string
+  progress?: string
+}
+
+/** A time, and a number that orders what happens at that time. */
+interface Moment {
+  readonly ms: number
+  readonly turn: number
+}
+
+/** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
+export type Choice = (id: number) => { readonly state: JobState; readonly offset: number } | undefined
+
+const NEVER = Number.POSITIVE_INFINITY
+
+/** The specification of a queue: an array of rows. Crashes, snapshots and cleaning change nothing here. */
+export class ModelQueue implements QueueCalls {
+  /** In the order in which the jobs were added. */
+  rows: Row[] = []
+  settings: Settings
+  now: Moment = { ms: 0, turn: 0 }
+  /** The paused tenants; undefined stands for the whole queue. */
+  readonly paused: Set<string | undefined> = new Set()
+  /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
+  readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
+  readonly #choice: Choice
+  #ends = 0
+  #lastStep = this.now
+
+  constructor(settings: Settings, choice: Choice) {
+    this.settings = settings
+    this.#choice = choice
+  }
+
+  // Adding
+
+  add(jobs: readonly NewJob[]): (number | null)[] {
+    const isNew = (id: number) => jobs.some((job) => job.id === id)
+    for (const id of jobs.flatMap(({ after = [] }) => after)) if (!isNew(id)) this.#row(id)
+    return jobs.map((job) => {
+      const row = this.earlierOf(job) ?? this.#insert(job)
+      return this.rows.includes(row) ? row.id : null
+    })
+  }
+
+  /** The job of which this one is a duplicate. */
+  earlierOf({ unique, uniqueWhile, dedupeId, replace }: NewJob): Row | undefined {
+    const takesName = (row: Row) => isOpen(row) && !(uniqueWhile === 'waiting' && row.isRunning)
+    if (unique !== undefined) return this.rows.findLast((row) => row.unique === unique && takesName(row))
+    const known = this.#ids.get(dedupeId)
+    if (known === undefined || replace) return undefined
+    return isEarly(known.row) || (!known.row.replace && this.now.ms < known.untilMs) ? known.row : undefined
+  }
+
+  #insert(job: NewJob): Row {
+    const row: Row = { ...job, state: 'blocked', attempt: 0, dueMs: this.now.ms + (job.delayMs ?? 0) }
+    let untilMs = this.now.ms + (job.dedupeMs ?? job.maxWaitMs ?? NEVER)
+    const known = this.#ids.get(job.dedupeId)
+    if (job.replace && known !== undefined && isEarly(known.row)) {
+      this.#cancel(known.row, 'notPublished')
+      if (known.row.replace && job.maxWaitMs !== undefined) untilMs = Math.min(untilMs, known.untilMs)
+    }
+    if (job.replace) row.dueMs = Math.min(row.dueMs, untilMs)
+    if (job.dedupeId !== undefined) this.#ids.set(job.dedupeId, { row, untilMs })
+    if (job.after === undefined) this.#wait(row)
+    this.rows.push(row)
+    return row
+  }
+
+  // Working
+
+  /**
+   * The jobs of which a free worker must get one.
+   * @param chosen  the one that it has got
+   */
+  next(chosen: number | undefined): Row[] {
+    // The broker chooses the order of a key's jobs that differ in priority. And while it stores a step of a job, the
+    // jobs in line may pass the others.
+    const isStoring = chosen !== undefined && this.#lastStep.turn === this.now.turn - 1
+    const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && a.priority !== b.priority
+    const mayWait = (row: Row) =>
+      (isStoring && !isInLine(row)) || this.rows.some((other) => isWaiting(other) && isRival(row, other))
+    const ready = this.rows.filter((row) => this.#mayStart(row) && (row.id === chosen || !mayWait(row)))
+    const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
+    const fair = withLeast(urgent, (row) => this.#running(row).length)
+    const inLine = fair.filter(isInLine)
+    const passes = (row: Row, other: Row) => this.#shareTenant(row, other) && this.#isBefore(other, row)
+    return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
+  }
+
+  #mayStart(row: Row): boolean {
+    const { inWorkMax, tenants } = this.settings
+    if (!isWaiting(row) || row.dueMs > this.now.ms || this.hasExpired(row) || this.#hasOpenChild(row)) return false
+    if (this.paused.has(undefined) || this.#running().length >= (inWorkMax || NEVER)) return false
+    if (tenants && this.paused.has(row.tenant ?? '')) return false
+    if (tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)) return false
+    return !this.rows.some((other) => other !== row && this.#holdsUp(other, row))
+  }
+
+  #holdsUp(other: Row, row: Row): boolean {
+    const hasKey = row.key !== undefined && other.key === row.key
+    if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
+    return hasKey && isWaiting(other) && other.priority === row.priority && this.#isBefore(other, row)
+  }
+
+  /** A worker begins one of {@link next}. @returns the number of the attempt */
+  start(id: number): number {
+    return ++Object.assign(this.#row(id), { state: 'inWork', isRunning: true, hasRun: true }).attempt
+  }
+
+  progress(id: number, value: string): void {
+    if (this.#row(id).state === 'inWork') this.#row(id).progress = value
+  }
+
+  settle(id: number, outcome: Outcome): void {
+    const row = this.#row(id)
+    row.isRunning = false
+    this.#lastStep = this.now
+    if (row.state === 'cancelled') return
+    if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
+    if (outcome.is === 'returned') return this.#wait(row, outcome.delayMs ?? 0, row.attempt - 1)
+    const { maxAttempts, retry } = { ...this.settings, ...row }
+    row.error = outcome.error
+    if (outcome.is === 'dead' || row.attempt >= maxAttempts!) return this.#end(row, 'dead')
+    const usualMs = 'delaysMs' in retry! ? (retry.delaysMs[row.attempt - 1] ?? retry.delaysMs.at(-1)!) : retry!.maxMs
+    this.#wait(row, outcome.delayMs ?? usualMs)
+  }
+
+  /** The job's worker has been away for too long. */
+  loseWorker(id: number): void {
+    this.settle(id, { is: 'retry', error: CAUSES.notBack, delayMs: 0 })
+  }
+
+  // Commands
+
+  cancel(id: number): boolean {
+    const row = this.#row(id)
+    if (!isOpen(row)) return false
+    if (isEarly(row)) this.#freeId(row)
+    this.#cancel(row, 'asked')
+    return true
+  }
+
+  change(action: Action, id: number): void {
+    const row = this.#row(id)
+    if (!this.#allows(action, row)) refuse('WRONG_JOB_STATE')
+    if (action !== 'remove') return this.#wait(row, 0, action === 'retry' ? 0 : row.attempt)
+    this.cancel(id)
+    this.#freeId(row)
+    if (!this.#isNeeded(row)) this.#forget(row)
+  }
+
+  #allows(action: Action, row: Row): boolean {
+    if (action === 'retry') return row.state === 'dead' && !row.isDiscarded && !this.hasExpired(row)
+    if (action === 'runNow') return row.state === 'delayed' || row.state === 'retrying'
+    return !row.isRunning && (isOpen(row) || !this.#isNeeded(row))
+  }
+
+  changeAll(action: Action, filter: Filter): number {
+    const isTooWide = filter.states.length === 0 ? filter.ids === undefined : filter.states.includes('inWork')
+    if (action === 'remove' && isTooWide) refuse('INVALID_ARGUMENT')
+    let count = 0
+    for (const { id } of this.list(filter, true)) {
+      if (!this.#allows(action, this.#row(id))) continue
+      this.change(action, id)
+      count++
+    }
+    return count
+  }
+
+  configure(settings: Settings): void {
+    this.settings = settings
+  }
+
+  pause(isPaused: boolean, tenant?: string): void {
+    if (tenant !== undefined && !this.settings.tenants) refuse('INVALID_ARGUMENT')
+    if (isPaused) this.paused.add(tenant)
+    else this.paused.delete(tenant)
+  }
+
+  purge(): void {
+    for (const row of this.rows.filter(isEarly)) this.#freeId(row)
+    for (const row of this.rows.filter(isOpen)) this.#cancel(row, 'skipped')
+  }
+
+  erase(id: number): void {
+    this.cancel(id)
+    this.#forget(this.#row(id))
+  }
+
+  // What happens by itself
+
+  /** Takes all steps that are due. What follows is later than these. */
+  pass(ms: number): void {
+    this.now = { ms: this.now.ms + ms, turn: this.now.turn }
+    this.catchUp()
+    this.now = { ms: this.now.ms, turn: this.now.turn + 1 }
+  }
+
+  /** Takes all steps that are due. */
+  catchUp(): void {
+    for (const row of this.rows) {
+      if (row.state === 'delayed' || (row.state === 'blocked' && !this.#hasOpenChild(row))) this.#wait(row)
+      if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
+    }
+    const { dead, done } = this.settings.keep
+    const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded
+    for (const row of this.#surplus(isDead, dead.count, () => dead.ms)) row.isDiscarded = true
+    for (const row of this.rows.toReversed()) if (row.isDiscarded && this.#mayForget(row)) this.#forget(row)
+    const isDone = (row: Row) => !isOpen(row) && row.state !== 'dead' && !row.isRunning && !this.#isNeeded(row)
+    // The broker chooses among jobs that have ended together, and need not keep a job whose place is free again.
+    const kept = this.rows.filter(isDone)
+    for (const row of kept) {
+      row.wasSurplus ||=
+        kept.length > done.count && kept.filter(({ ended }) => ended!.turn >= row.ended!.turn).length > done.count
+      if (row.wasSurplus && this.#mayForget(row) && this.#choice(row.id) === undefined) this.#forget(row)
+    }
+    for (const row of this.#surplus(isDone, done.count, ({ keepMs }) => keepMs ?? done.ms))
+      if (this.#mayForget(row)) this.#forget(row)
+  }
+
+  hasExpired({ queued, ttlMs = NEVER }: Row): boolean {
+    return queued !== undefined && this.now.ms >= queued.ms + ttlMs
+  }
+
+  /** A job that is not in line may end only at its turn. One that has run may be dead, and is if it has failed. */
+  #expire(row: Row): void {
+    const { state = 'cancelled' } = this.#choice(row.id) ?? {}
+    if (!isInLine(row) && !isJobEnd(state)) return
+    if (row.attempt > 0 || (row.hasRun && state === 'dead')) this.#end(row, 'dead', { error: CAUSES.expired })
+    else this.#cancel(row, 'expired')
+  }
+
+  /** The ended jobs of a sort that are beyond the limits of `keep`. */
+  #surplus(isOfSort: (row: Row) => boolean, count: number, keepMsOf: (row: Row) => number): Row[] {
+    const newestFirst = this.rows.filter(isOfSort).sort((a, b) => b.ended!.number - a.ended!.number)
+    return newestFirst.filter((row, place) => place >= count || this.now.ms >= row.ended!.ms + keepMsOf(row))
+  }
+
+  #mayForget(row: Row): boolean {
+    return !this.#isNeeded(row) && this.now.ms >= row.ended!.ms + JOB_KEEP_MS_MIN
+  }
+
+  // Questions
+
+  status(id: number): Status {
+    const { state, attempt, dueMs, ended, result = null, error = null } = this.#row(id)
+    const atMs = isJobEnd(state) ? ended!.ms : state !== 'blocked' && dueMs > this.now.ms ? dueMs : null
+    const hasError = ['retrying', 'dead', 'cancelled'].includes(state) || (state === 'inWork' && attempt > 1)
+    return { id, state, attempt, atMs, result, error: hasError ? error : null }
+  }
+
+  get(id: number): Details {
+    const { unique = null, progress = null, hasRun = false } = this.#row(id)
+    return { ...this.status(id), unique, progress, hasRun }
+  }
+
+  find(unique: string): Status {
+    const named = this.rows.filter((row) => row.unique === unique)
+    return this.status((named.findLast(isOpen) ?? named.at(-1))?.id ?? refuse('NO_SUCH_JOB'))
+  }
+
+  children(id: number): (Status | null)[] {
+    return (this.#row(id).after ?? []).map((child) =>
+      this.rows.some((row) => row.id === child) ? this.status(child) : null,
+    )
+  }
+
+  counts(): Record<JobState, number> {
+    const counts = JOB_STATES.map((state) => [state, this.rows.filter((row) => row.state === state).length])
+    return Object.fromEntries(counts)
+  }
+
+  list({ states, kind, tenant, ids, error }: Filter, isNewestFirst: boolean): Details[] {
+    return (isNewestFirst ? this.rows.toReversed() : this.rows)
+      .filter((row) => (states.length === 0 || states.includes(row.state)) && (ids?.includes(row.id) ?? true))
+      .filter((row) => row.kind === (kind ?? row.kind) && row.tenant === (tenant ?? row.tenant))
+      .map(({ id }) => this.get(id))
+      .filter((job) => error === undefined || job.error?.includes(error))
+  }
+
+  // Rows
+
+  #row(id: number): Row {
+    return this.rows.find((row) => row.id === id) ?? refuse('NO_SUCH_JOB')
+  }
+
+  /** Lets a job wait for its time, and then for a worker. */
+  #wait(row: Row, delayMs = row.dueMs - this.now.ms, attempt = row.attempt): void {
+    const state = attempt > 0 ? 'retrying' : delayMs > 0 ? 'delayed' : 'queued'
+    Object.assign(row, { state, attempt, dueMs: this.now.ms + delayMs })
+    if (state !== 'delayed') this.#lastStep = this.now
+    if (state === 'queued') row.queued ??= this.now
+  }
+
+  #end(row: Row, state: JobState, more: Partial<Row> = {}): void {
+    Object.assign(row, { state, ended: { ...this.now, number: ++this.#ends } }, more)
+    this.#lastStep = this.now
+  }
+
+  #cancel(row: Row, reason: CancelReason): void {
+    this.#end(row, 'cancelled', { error: CANCEL_REASONS[reason] })
+  }
+
+  #forget(row: Row): void {
+    this.rows = this.rows.filter((other) => other !== row)
+  }
+
+  #freeId(row: Row): void {
+    if (this.#ids.get(row.dedupeId)?.row === row) this.#ids.delete(row.dedupeId)
+  }
+
+  #hasOpenChild({ after }: Row): boolean {
+    return after !== undefined && this.rows.some((row) => after.includes(row.id) && isOpen(row))
+  }
+
+  /** Whether a parent may still read the end of this job. */
+  #isNeeded({ id }: Row): boolean {
+    return this.rows.some((parent) => parent.after?.includes(id) && (isOpen(parent) || parent.state === 'dead'))
+  }
+
+  /** @param like  only those of this job's tenant */
+  #running(like?: Row): Row[] {
+    return this.rows.filter((row) => row.isRunning && this.#shareTenant(row, like ?? row))
+  }
+
+  #shareTenant(a: Row, b: Row): boolean {
+    return !this.settings.tenants || a.tenant === b.tenant
+  }
+
+  /** The broker chooses the order of jobs whose waits end together. */
+  #isBefore(a: Row, b: Row): boolean {
+    if (a.queued!.turn !== b.queued!.turn) return a.queued!.turn < b.queued!.turn
+    const haveWaited = (a.delayMs ?? a.after ?? b.delayMs ?? b.after) !== undefined
+    return haveWaited ? this.#choice(a.id)!.offset < this.#choice(b.id)!.offset : a.id < b.id
+  }
+}
+
+/** Whether a job has not ended. */
+export const isOpen = (row: Row): boolean => !isJobEnd(row.state)
+/** Whether a job waits for its first delay or for its children. */
+export const isEarly = (row: Row): boolean => isOpen(row) && row.queued === undefined
+/** Whether a job has its place in the queue, and does not run. */
+export const isWaiting = (row: Row): boolean => isOpen(row) && row.queued !== undefined && !row.isRunning
+/** Whether a job has only ever waited for its turn. Such jobs start in their order; the others may pass them. */
+const isInLine = (row: Row): boolean => !row.hasRun && (row.key ?? row.unique ?? row.after) === undefined
+
+function withLeast(rows: readonly Row[], measure: (row: Row) => number): Row[] {
+  const least = Math.min(...rows.map(measure))
+  return rows.filter((row) => measure(row) === least)
+}
+
+function refuse(code: ErrorCode): never {
+  throw new GomqError(code, 'the model refuses this call')
+}

@@ -1,0 +1,173 @@
+import { JOB_STATES } from '@gomq/protocol/internal'
+import fc from 'fast-check'
+import type { Action, Filter, NewJob, Outcome, Settings } from './calls.js'
+
+/**
+ * Time passes in rounds of this many ms. Calls come at the start of a round, and every timer ends a few seconds into
+ * one. So the small delays that a broker may have decide nothing.
+ */
+export const ROUND_MS = 20_000
+
+/** Limits of `keep` that no program reaches. */
+export const KEEP_ALL = { count: 1_000, ms: 86_400_000 } as const
+
+/** A job to add. `after` has numbers that choose among the earlier jobs. */
+export type JobPlan = Omit<NewJob, 'id'>
+
+/** What a step does. `job` and `ids` are numbers that choose among the jobs that exist then. */
+export type Deed =
+  | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
+  | { readonly does: 'cancel' | 'erase' | 'progress' | 'killWorker'; readonly job: number }
+  | { readonly does: 'change'; readonly action: Action; readonly job: number }
+  | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
+  | { readonly does: 'list'; readonly filter: Filter; readonly isNewestFirst: boolean }
+  | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
+  | { readonly does: 'configure'; readonly settings: Partial<Settings> }
+  | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
+  | { readonly does: 'startWorker' | 'purge' | 'wait' | 'crash' | 'snapshot' | 'clean' }
+
+/** One step of a program. */
+export type Step = Deed & {
+  /** What follows: the engine comes to rest; it is also compared; or the next step begins right after the answer. */
+  readonly ending: 'rest' | 'compare' | 'hurry'
+  /** See `EngineQueue.crashesAfter`. */
+  readonly crashesAfter: number | undefined
+}
+
+/** A queue, and what happens to it. */
+export interface Program {
+  readonly settings: Settings
+  readonly hasTinyLimits: boolean
+  readonly steps: readonly Step[]
+}
+
+/** The `unique` names, keys, kinds, tenants and `dedupeId`s. There are few, so that jobs meet. */
+export const NAMES: readonly string[] = ['a', 'b']
+
+const of = fc.constantFrom
+const record = <Value>(fields: { [Key in keyof Value]: fc.Arbitrary<Value[Key]> }) =>
+  fc.record(fields, { noNullPrototype: true }) as fc.Arbitrary<Value>
+const weighted = <Value>(...choices: (readonly [number, fc.Arbitrary<Value>])[]) =>
+  fc.oneof({ withCrossShrink: true }, ...choices.map(([weight, arbitrary]) => ({ weight, arbitrary })))
+/** Merges each of these parts with a chance of one in `odds`. */
+const someOf = <Value>(odds: number, parts: readonly fc.Arbitrary<Partial<Value>>[]): fc.Arbitrary<Partial<Value>> =>
+  fc
+    .tuple(...parts.map((part) => weighted<Partial<Value>>([odds - 1, fc.constant({})], [1, part])))
+    .map((chosen) => Object.assign({}, ...chosen))
+
+const name = of(...NAMES)
+const job = fc.nat(59)
+const ms = of(1_000, ROUND_MS + 1_000, 2 * ROUND_MS + 1_000)
+// Half a second apart from all other timers.
+const keepMs = of(KEEP_ALL.ms, ROUND_MS + 1_500, 1_500)
+const maxAttempts = of(3, 2, 1)
+const retry = of({ delaysMs: [1_000] }, { delaysMs: [1_000, ROUND_MS + 1_000] }, { firstMs: 8_000, maxMs: 16_000 })
+const kept = record({
+  count: of(KEEP_ALL.count, KEEP_ALL.count, 3, 1),
+  ms: weighted([3, of(KEEP_ALL.ms)], [2, keepMs]),
+})
+
+/** The settings that change while a program runs. */
+const SETTINGS = {
+  retry,
+  inWorkMax: of(0, 0, 1, 2),
+  tenants: of<Settings['tenants'][]>(false, false, { inWorkMax: 0 }, { inWorkMax: 1 }),
+  keep: record({ done: kept, dead: kept }),
+}
+
+const OPTIONS: fc.Arbitrary<JobPlan>[] = [
+  record({ kind: name }),
+  record({ priority: of(9, 3) }),
+  record({ tenant: name }),
+  record({ maxAttempts }),
+  record({ retry }),
+  record({ key: name }),
+  record({ delayMs: ms, isAtTime: fc.boolean() }),
+  record({ ttlMs: ms }),
+  record({ keepMs }),
+  record({ after: fc.array(job, { minLength: 1, maxLength: 3 }) }),
+  fc.oneof(
+    record({ unique: name, uniqueWhile: of('open', 'waiting') }),
+    record({ dedupeId: name, dedupeMs: ms }),
+    fc.oneof(
+      record({ dedupeId: name, replace: of(true), delayMs: ms }),
+      record({ dedupeId: name, replace: of(true), delayMs: ms, maxWaitMs: ms }),
+    ),
+  ),
+]
+
+const error = of('error x', 'error y')
+const outcome = weighted<Outcome>(
+  [3, record({ is: of('done'), result: of(null, 'result x', 'result y') })],
+  [4, record({ is: of('retry'), error, delayMs: weighted<number | null>([3, of(null, 0)], [1, ms]) })],
+  [2, record({ is: of('dead'), error })],
+  [1, record({ is: of('returned'), delayMs: fc.option<number, null>(ms, { freq: 2 }) })],
+)
+
+const filter = fc
+  .tuple(
+    fc.subarray([...JOB_STATES]),
+    someOf<Filter>(5, [
+      record({ kind: name }),
+      record({ tenant: name }),
+      record({ ids: fc.array(job, { minLength: 1, maxLength: 5 }) }),
+      record({ error: of('x', 'cancelled') }),
+    ]),
+  )
+  .map(([states, more]): Filter => ({ states, ...more }))
+
+const action = of<Action[]>('remove', 'retry', 'runNow')
+const jobs = fc.array(someOf(2, OPTIONS), { minLength: 1, maxLength: 4 })
+const settings = someOf<Settings>(
+  3,
+  Object.entries(SETTINGS).map(([key, value]) => record<object>({ [key]: value })),
+)
+
+const stepOf = (does: Step['does'], fields: object = {}) =>
+  record({
+    does: of(does),
+    ...fields,
+    ending: of('rest', 'compare', 'hurry'),
+    crashesAfter: weighted<number | undefined>([15, of(undefined)], [1, fc.nat(4)]),
+  }) as fc.Arbitrary<Step>
+
+const step = weighted(
+  [6, stepOf('wait')],
+  [16, stepOf('add', { jobs })],
+  [14, stepOf('work', { job, outcome })],
+  [8, stepOf('startWorker')],
+  [6, stepOf('settle', { job, outcome })],
+  [2, stepOf('progress', { job })],
+  [2, stepOf('killWorker', { job })],
+  [4, stepOf('cancel', { job })],
+  [12, stepOf('change', { action, job })],
+  [4, stepOf('changeAll', { action, filter })],
+  [2, stepOf('list', { filter, isNewestFirst: fc.boolean() })],
+  [2, stepOf('pause', { isPaused: of(false, false, true), tenant: of(undefined, ...NAMES) })],
+  [1, stepOf('configure', { settings })],
+  [1, fc.oneof(stepOf('purge'), stepOf('erase', { job }))],
+  [1, stepOf('addElsewhere', { jobs })],
+  [3, stepOf('crash')],
+  [3, stepOf('snapshot')],
+  [3, stepOf('clean')],
+)
+
+/** The options that a program may leave out. Options that belong together are one entry. */
+const LEFT_OUT = [
+  ...['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'key', 'ttlMs', 'keepMs', 'after'].map((one) => [one]),
+  ['delayMs', 'isAtTime', 'replace', 'maxWaitMs'],
+  ['unique', 'uniqueWhile'],
+  ['dedupeId', 'dedupeMs', 'replace', 'maxWaitMs'],
+]
+
+/** Random programs. Each uses only some of the options, or hardly any two jobs would be alike. */
+export const programs: fc.Arbitrary<Program> = record({
+  steps: fc.array(step, { maxLength: 80, size: 'max' }),
+  used: fc.subarray(LEFT_OUT),
+  settings: record<Settings>({ maxAttempts, ...SETTINGS }),
+  hasTinyLimits: fc.boolean(),
+}).map(({ steps, used, ...program }) => {
+  const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()
+  const plain = (plan: JobPlan) => Object.fromEntries(Object.entries(plan).filter(([key]) => !unused.includes(key)))
+  return { ...program, steps: steps.map((each) => ('jobs' in each ? { ...each, jobs: each.jobs.map(plain) } : each)) }
+})
