@@ -39,6 +39,9 @@ const TOOLS = {
   vitest: 'node_modules/vitest/vitest.mjs',
 }
 
+/** npm downloads these once. As dependencies they would slow down every first `npm start`. */
+const STRYKER_PACKAGES = ['@stryker-mutator/core@9.6.1', '@stryker-mutator/vitest-runner@9.6.1', 'vitest@4']
+
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 /** What this command has installed outside the checkout, for the summary of the tests. */
@@ -85,6 +88,19 @@ const commands = {
   sim: () => {
     build([])
     become([join(root, 'sim/dist/main.js'), ...args], env)
+  },
+  mutate: async () => {
+    install()
+    run('tsc', ['-p', 'tools/mutate'], 'the errors are above')
+    const { strykerOptions } = await import(new URL('mutate/dist/mutate/src/stryker-options.js', import.meta.url))
+    const file = 'tools/mutate/dist/stryker.json'
+    try {
+      writeFileSync(join(root, file), JSON.stringify(strykerOptions(args, root)))
+    } catch (error) {
+      fail(error.message)
+    }
+    const stryker = ['--yes', ...STRYKER_PACKAGES.map((name) => `--package=${name}`), 'stryker', 'run', file]
+    finish('Stryker', 'the errors are above', npx(stryker, { env, stdio: 'inherit' }))
   },
   format: () => {
     install()
