@@ -145,8 +145,8 @@ function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns
     ['VERSION', ({ version }) => version],
     [
       'FEATURE LEVEL',
-      ({ featureLevelMax, featureLevelHeld }) => {
-        const held = featureLevelHeld === undefined ? '' : ` (held at ${featureLevelHeld})`
+      ({ featureLevelMax, featureLevelHeld }, isTable) => {
+        const held = featureLevelHeld === undefined || !isTable ? '' : ` (held at ${featureLevelHeld})`
         return featureLevel == null ? undefined : cellOf(featureLevelMax, (max) => `${featureLevel} of ${max}${held}`)
       },
     ],

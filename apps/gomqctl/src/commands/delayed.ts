@@ -5,7 +5,8 @@ import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
 import { timeText } from '../output/format.js'
-import { type Columns, JOB_ID_COLUMN, printPages } from '../output/lists.js'
+import { type JobIdsOptions, jobIdColumn, jobIdsOption } from '../output/job-columns.js'
+import { type Columns, printPages } from '../output/lists.js'
 import { Notes } from '../output/notes.js'
 import { addCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
@@ -17,7 +18,6 @@ const PAGE_MESSAGES = 1000
 const COLUMNS: Columns<DelayedInfo> = [
   ['OFFSET', ({ offset }) => offset],
   ['DELIVERED', ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeText(deliverAt))],
-  JOB_ID_COLUMN,
 ]
 
 /** Adds `delayed`. Its commands use the client, because the native port of 0.3.0 serves them, too. */
@@ -35,10 +35,12 @@ export function addDelayed(program: Command): void {
     )
   add('list', 'print the offsets of the messages that wait, and when each is delivered')
     .alias('ls')
-    .action((topic: string) => {
+    .addOption(jobIdsOption())
+    .action((topic: string, options: JobIdsOptions) => {
+      const columns = [...COLUMNS, jobIdColumn(options)]
       const globals = globalsOf(program)
       return withBroker(globals, new Notes(process.stderr, globals.quiet), (mq) =>
-        printPages(pagesOf(mq, topic), { columns: COLUMNS, emptyHint: `no message waits for ${topic}` }, globals),
+        printPages(pagesOf(mq, topic), { columns, emptyHint: `no message waits for ${topic}` }, globals),
       )
     })
   for (const [verb, method, done, description] of [

@@ -26,7 +26,7 @@ export function behindCell({ lagSec }: GroupInfo, isTable: boolean): Cell {
 }
 
 /** Formats a group, without a newline at the end: tables on a terminal, tab-separated names and values in a pipe. */
-export function groupText(group: ShownGroup, isTable: boolean): string {
+export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolean): string {
   const rows: Cell[][] = [
     ...(isOfQueue(group.name)
       ? []
@@ -49,7 +49,7 @@ export function groupText(group: ShownGroup, isTable: boolean): string {
     ['changed', changeCell(group, isTable)],
     ['members', group.members],
   ]
-  const hasJobs = [...group.inWorkList, ...group.waitingList].some(({ jobId }) => jobId !== undefined)
+  const hasJobs = hasJobIds && [...group.inWorkList, ...group.waitingList].some(({ jobId }) => jobId !== undefined)
   const ofJobs = <T>(cell: T) => (hasJobs ? [cell] : [])
   const lists: readonly (readonly [name: string, head: string[], rows: Cell[][]])[] = [
     [

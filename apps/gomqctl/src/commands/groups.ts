@@ -9,7 +9,8 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
-import { JOB_ID_COLUMN, lagCell, printPages, timeCell } from '../output/lists.js'
+import { type JobIdsOptions, jobIdColumn, jobIdsOption, showsJobIds } from '../output/job-columns.js'
+import { lagCell, printPages, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
@@ -85,13 +86,18 @@ Ends with 75 if it has consumers, and with 65 if there is no such group.
 }
 
 /** Prints a group, which may be that of a queue. */
-export async function showGroup({ call, globals, notes }: AdminRun<'listGroups'>, name: string): Promise<void> {
+export async function showGroup(
+  { call, globals, notes }: AdminRun<'listGroups'>,
+  name: string,
+  options: JobIdsOptions,
+): Promise<void> {
   const about = (await call({ name })).items[0]!
   // An older broker does not have these lists, and a user who sees the group may not see its messages.
   const inWork = await ask(globals, 'listInProgress', { name }).catch(() => undefined)
   const waiting = await ask(globals, 'listWaiting', { name }).catch(() => undefined)
   const group = { ...about, inWorkList: inWork?.items ?? [], waitingList: waiting?.items ?? [] }
-  await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY)}\n`)
+  const hasJobIds = isOfQueue(name) || showsJobIds(options)
+  await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY, hasJobIds)}\n`)
   const hint = skippedHint(group)
   if (hint !== undefined) notes.hint(printable(hint))
 }
@@ -112,7 +118,7 @@ It lists the first 100 messages that consumers have, and the first 100 that wait
 Ends with 65 if there is none.
 `,
     action: showGroup,
-  })
+  }).addOption(jobIdsOption())
   const set = addVerb(groups, 'set', {
     operation: 'setGroup',
     aliases: ['create'],
@@ -218,7 +224,7 @@ Examples:
 
 Time, topic, key, attempts and cause are empty if the dead letter is gone.
 `,
-    action: ({ globals }, name: string) =>
+    action: ({ globals }, name: string, options: JobIdsOptions) =>
       printPages(
         pagesOf(globals, 'listDeadLetters', { name }),
         {
@@ -230,12 +236,12 @@ Time, topic, key, attempts and cause are empty if the dead letter is gone.
             ['KEY', ({ key }) => key],
             ['ATTEMPTS', ({ attempts }) => attempts],
             ['CAUSE', ({ cause }) => cause],
-            JOB_ID_COLUMN,
+            jobIdColumn(options),
           ],
         },
         globals,
       ),
-  })
+  }).addOption(jobIdsOption())
   addMessageVerb(groups, 'retry', {
     operation: 'retryNow',
     description: 'retry failed messages now instead of after their delay; all of them without offsets',

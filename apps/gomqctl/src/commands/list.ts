@@ -5,6 +5,7 @@ import { withBroker } from '../connecting/connection.js'
 import { withoutSession } from '../connecting/connection-options.js'
 import { readable } from '../messages/messages.js'
 import { formatMessage, toRow } from '../output/format.js'
+import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
 import { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
 import { orDash, tableOf } from '../output/table.js'
@@ -38,15 +39,18 @@ Examples:
   gomqctl -t 'orders/+' list --json | jq .value
   gomqctl -t A list | cut -f 5                            offset, time, topic, key, value
 
-A terminal gets a table, a pipe gets tab-separated fields. The id of a job follows its value.
+A terminal gets a table with the ids of jobs, a pipe gets five tab-separated fields.
 `,
   })
     .addArgument(filtersArgument())
-    .action((filters: string[], _options: object, command: Command) => list(globalsWithFilters(command, filters)))
+    .addOption(jobIdsOption())
+    .action((filters: string[], options: JobIdsOptions, command: Command) =>
+      list(globalsWithFilters(command, filters), showsJobIds(options)),
+    )
 }
 
 /** Prints the stored messages: a table on a terminal, tab-separated fields in a pipe, or JSON. */
-async function list(options: GlobalOptions): Promise<void> {
+async function list(options: GlobalOptions, hasJobIds: boolean): Promise<void> {
   const notes = new Notes(process.stderr, options.quiet)
   const filters = options.topic.length > 0 ? options.topic : ['#']
   noteWildcards(filters, notes)
@@ -55,19 +59,25 @@ async function list(options: GlobalOptions): Promise<void> {
     const output = new Output(process.stdout, () => void subscription.close().catch(() => {}))
     const messages = readable(subscription, notes)
     const isTable = process.stdout.isTTY && !options.json
-    const printing = isTable ? printTables(messages, output) : printLines(messages, output, options.json)
+    const printing = isTable ? printTables(messages, output) : printLines(messages, output, options.json, hasJobIds)
     const count = await printing.finally(() => output.flush())
     if (count === 0) notes.hint(`nothing is stored in ${filters.join(', ')}`)
   })
 }
 
-async function printLines(messages: AsyncIterable<Message>, output: Output, isJson: boolean): Promise<number> {
+async function printLines(
+  messages: AsyncIterable<Message>,
+  output: Output,
+  isJson: boolean,
+  hasJobIds: boolean,
+): Promise<number> {
+  const fieldsOf = hasJobIds ? rowWithJobId : toRow
   let count = 0
   for await (const message of messages) {
     count++
     const line = isJson
       ? formatMessage(message, 'json')
-      : Buffer.from(`${rowOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`)
+      : Buffer.from(`${fieldsOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`)
     const room = output.write(line)
     if (room !== undefined) await room
   }
@@ -89,7 +99,7 @@ export async function printTables(messages: AsyncIterable<Message>, output: Outp
   try {
     for await (const message of messages) {
       count++
-      if (rows.push(rowOf(message, width)) === TABLE_ROWS_MAX) await printTable()
+      if (rows.push(rowWithJobId(message, width)) === TABLE_ROWS_MAX) await printTable()
     }
   } finally {
     if (rows.length > 0) await printTable()
@@ -97,7 +107,7 @@ export async function printTables(messages: AsyncIterable<Message>, output: Outp
   return count
 }
 
-function rowOf(message: Message, valueWidth: number): string[] {
+function rowWithJobId(message: Message, valueWidth: number): string[] {
   const id = message.headers?.[JOB_HEADER]
   return [...toRow(message, valueWidth), ...(typeof id === 'string' && JOB_ID_PATTERN.test(id) ? [id] : [])]
 }

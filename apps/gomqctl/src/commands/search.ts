@@ -3,6 +3,7 @@ import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
 import type { Command } from 'commander'
 import { usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
+import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
 import { type Columns, printPages, timeCell } from '../output/lists.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
@@ -16,7 +17,7 @@ const TIMEOUT_MS_DEFAULT = 30_000
 /** Time limit of one request, so that the first messages are printed soon. */
 const REQUEST_MS_MAX = 2000
 
-interface SearchOptions extends Pick<MessageQuery, 'key' | 'header' | 'offset' | 'before'> {
+interface SearchOptions extends JobIdsOptions, Pick<MessageQuery, 'key' | 'header' | 'offset' | 'before'> {
   readonly count?: number
   /** Milliseconds. */
   readonly timeout?: number
@@ -33,6 +34,9 @@ const COLUMNS: Columns<FoundMessage> = [
   ['TOPIC', ({ topic }) => topic],
   ['KEY', ({ key }) => key],
   ['VALUE', ({ preview, bytes }) => preview ?? `${bytes} bytes`],
+]
+
+const JOB_COLUMNS: Columns<FoundMessage> = [
   ['JOB', ({ job, copyOf }) => job?.id ?? copyOf, isOfJob],
   ['STATE', ({ job, copyOf }) => job?.state ?? (copyOf && 'dead letter'), isOfJob],
 ]
@@ -68,6 +72,7 @@ got. 'gomqctl why' tells what has happened to a message.
     .option('--before <offset>', 'only messages below this offset, or before this job', parseOffsetOrJob)
     .option('-n, --count <n>', 'end after this many messages (default: 100)', parseCount)
     .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m (default: 30s)', parseDurationMs)
+    .addOption(jobIdsOption())
 }
 
 /** Prints the messages that are found, and says how far it has searched. */
@@ -97,7 +102,8 @@ async function search(
       before = last.next
     } while (before !== undefined && left > 0 && Date.now() < endMs)
   }
-  await printPages(pages(), { columns: COLUMNS, emptyHint: 'no such message was found' }, globals)
+  const columns = showsJobIds(options) ? [...COLUMNS, ...JOB_COLUMNS] : COLUMNS
+  await printPages(pages(), { columns, emptyHint: 'no such message was found' }, globals)
   if (last?.next !== undefined)
     notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
 }

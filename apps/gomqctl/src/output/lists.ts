@@ -5,21 +5,14 @@ import { Output } from './output.js'
 import { type Cell, rowsText } from './table.js'
 
 /**
- * The columns of a list: the title, the cell for an entry, and for an optional column whether an entry needs it. New
- * columns go to the end, because scripts count the fields of piped output. An older broker may leave out any field.
+ * The columns of a list: the title, the cell for an entry, and for an optional column whether an entry needs it. A pipe
+ * gets a new column only on request, because scripts count its fields. An older broker may leave out any field.
  */
 export type Columns<Entry> = readonly (readonly [
   head: string,
   cellOf: (entry: Entry, isTable: boolean) => Cell,
   isNeededBy?: (entry: Entry, isTable: boolean) => boolean,
 ])[]
-
-/** The last column of a list of messages, if some are jobs. */
-export const JOB_ID_COLUMN: Columns<{ readonly jobId?: string }>[number] = [
-  'JOB',
-  ({ jobId }) => jobId,
-  ({ jobId }) => jobId !== undefined,
-]
 
 /** How a list is printed. */
 export interface ListLayout<Entry> {

@@ -37,10 +37,11 @@ test('the brokers are shown with their positions; unknown values are dashes, and
   )
 })
 
-test('a broker that holds the feature level says so, beside the level that it reads', async () => {
+test('a broker that holds the feature level says so on a terminal, beside the level that it reads', async () => {
   const brokers = [{ ...CLUSTER.brokers[0], featureLevelMax: 4, featureLevelHeld: 3 }]
-  const { stdout } = await against('cluster', [{ ...CLUSTER, featureLevel: 4, brokers }])
-  expect(stdout).toMatch(/\t4 of 4 \(held at 3\)\n$/)
+  const answers = [{ ...CLUSTER, featureLevel: 4, brokers }]
+  expect((await against('cluster', answers, true)).stdout).toContain('4 of 4 (held at 3)')
+  expect((await against('cluster', answers)).stdout).toMatch(/\t4 of 4\n$/)
 })
 
 test('a single broker of the first release has no feature level, and no addresses on a terminal', async () => {
