@@ -25,8 +25,8 @@ for (const name of ['readFileSync', 'readlinkSync', 'openSync', 'existsSync']) {
 
 /** Flags for a file that only one process at a time can open: O_EXLOCK | O_NONBLOCK, and UV_FS_O_EXLOCK. */
 const SOLE = isWindows ? 0x1000_0000 : 0x24
-/** Handles that were opened only for reading. */
-const readOnly = new WeakSet()
+/** Descriptors that were opened only for reading. */
+const readOnly = new Set()
 
 fs.promises.open = async (path, flags = 'r', mode = 0o666) => {
   checkName(path)
@@ -37,7 +37,8 @@ fs.promises.open = async (path, flags = 'r', mode = 0o666) => {
     : undefined
   if (taken === null) throw refused(isWindows ? 'EBUSY' : 'EAGAIN', 'open', path)
   const handle = await open(path, isSole ? flags & ~SOLE : flags, mode)
-  if (flags === 'r') readOnly.add(handle)
+  if (flags === 'r') readOnly.add(handle.fd)
+  else readOnly.delete(handle.fd)
   if (taken !== undefined) {
     const close = handle.close.bind(handle)
     handle.close = () => {
@@ -63,10 +64,11 @@ if (isWindows) {
   for (const name of ['sync', 'datasync']) {
     const sync = prototype[name]
     prototype[name] = async function () {
-      if (readOnly.has(this)) throw refused('EPERM', 'fsync', '')
+      if (readOnly.has(this.fd)) throw refused('EPERM', 'fsync', '')
       return sync.call(this)
     }
   }
+  fs.fsync = (fd, done) => (readOnly.has(fd) ? done(refused('EPERM', 'fsync', '')) : real.fsync(fd, done))
   // MoveFileEx does not replace an open file, and does not move a directory that contains one.
   fs.promises.rename = async (from, to) => {
     checkName(to)

@@ -1,5 +1,6 @@
-import * as fs from 'node:fs'
+import fs from 'node:fs'
 import { dirname, resolve } from 'node:path'
+import { promisify } from 'node:util'
 import { fencedFileSystem } from '../fenced-file-system.js'
 import { type Fence, type FileSystem, isSystemError } from '../file-system.js'
 import { untilFree } from './busy-files.js'
@@ -74,7 +75,8 @@ async function makeDirectory(directory: string, fileMode: number): Promise<void>
 async function syncDirectory(directory: string): Promise<void> {
   const handle = await fs.promises.open(directory, 'r')
   try {
-    await handle.sync()
+    // Yarn's Plug'n'Play replaces the handle with one whose `sync` throws.
+    await promisify(fs.fsync)(handle.fd)
   } catch (error) {
     // Windows cannot sync directories; docs/operating/running.md describes the consequences.
     if (!isSystemError(error, 'EPERM')) throw error

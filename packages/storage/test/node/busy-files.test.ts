@@ -1,4 +1,4 @@
-import { promises as fs, readFileSync, writeFileSync } from 'node:fs'
+import callbacks, { promises as fs, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { nodeFileSystem } from '../../src/node/node-file-system.js'
@@ -38,12 +38,9 @@ test('a file that another program has opened exclusively is opened later, and mi
 })
 
 test('new directories can be used on a system that does not sync directories', async () => {
-  const handle = await fs.open(directory, 'r')
-  const prototype: { sync(): Promise<void> } = Object.getPrototypeOf(handle)
-  await handle.close()
-  const sync = vi.spyOn(prototype, 'sync')
-  sync.mockRejectedValue(systemError('EPERM'))
+  const sync = vi.spyOn(callbacks, 'fsync')
+  sync.mockImplementation((_, done) => done(systemError('EPERM')))
   await nodeFileSystem().makeDirectory(join(directory, 'a/b'))
-  sync.mockRejectedValue(systemError('EIO'))
+  sync.mockImplementation((_, done) => done(systemError('EIO')))
   await expect(nodeFileSystem().syncDirectory(directory)).rejects.toMatchObject({ code: 'EIO' })
 })
