@@ -1,4 +1,11 @@
-import { type ConnackPacket, type Offset, PacketType, partingOffset, type TransactedPacket } from '@gomq/protocol'
+import {
+  type ConnackPacket,
+  GomqError,
+  type Offset,
+  PacketType,
+  partingOffset,
+  type TransactedPacket,
+} from '@gomq/protocol'
 import {
   FENCE_TOPICS_MAX,
   FENCES_FEATURE,
@@ -160,7 +167,16 @@ function partsOf(topics: readonly string[]): string[][] {
   return parts
 }
 
-/** A fence of a `GomqClient`, which may be from another copy of this package. */
+/**
+ * A fence of a `GomqClient`, which may be from another copy of this package.
+ * @throws GomqError UNSUPPORTED_FEATURE  that copy is too old
+ */
 export function fenceOf(client: object, name: string): Fence {
-  return new Fence((client as { readonly fencePort: FencePort }).fencePort, name)
+  const { fencePort } = client as { readonly fencePort?: FencePort }
+  if (fencePort === undefined)
+    throw new GomqError(
+      'UNSUPPORTED_FEATURE',
+      'the outbox got a client older than @gomq/client 0.5.0; upgrade that package',
+    )
+  return new Fence(fencePort, name)
 }
