@@ -6,6 +6,8 @@ x-build: &build
   build:
     context: .
     dockerfile: apps/broker/Dockerfile
+  # The name of the image has no version, so one that is there may be of an older release.
+  pull_policy: build
 
 x-broker: &broker
   image: gomq
@@ -57,7 +59,7 @@ services:
 
   gomq1:
     # Builds the image for all three.
-    <<: [*member, *build]
+    <<: [*build, *member]
     environment:
       GOMQ_ETCD: http://etcd:2379
       GOMQ_CLUSTER: demo

@@ -7,7 +7,8 @@ image:
   repository: gomq
   # Empty: the chart's appVersion.
   tag: ""
-  pullPolicy: IfNotPresent
+  # Empty: Always for the tag "latest", else IfNotPresent.
+  pullPolicy: ""
 # Such as [{ name: registry-login }].
 imagePullSecrets: []
 

@@ -48,6 +48,15 @@ test.each([
   await expect(render(values)).rejects.toThrow(named)
 })
 
+test.each([
+  [{}, 'IfNotPresent'],
+  [{ tag: 'latest' }, 'Always'],
+  [{ tag: 'latest', pullPolicy: 'Never' }, 'Never'],
+])('the image %j has the pull policy %s', async (image, imagePullPolicy) => {
+  const { spec } = find(await render({ image }), 'StatefulSet', 'mq-gomq')
+  expect(spec).toMatchObject({ template: { spec: { containers: [{ imagePullPolicy }] } } })
+})
+
 test('the manifest is rendered from the chart, and keeps its names', async () => {
   const rendered = await helm(['template', 'gomq', 'ops/chart', '--values=ops/manifest-values.yaml', '--no-hooks'])
   const manifest = MANIFEST_HEAD + rendered.replace(/^# Source: .*\n|^\n/gm, '')

@@ -34,7 +34,7 @@ securityContext:
 {{/* What every container of GoMQ's image has. */}}
 {{- define "gomq.container" -}}
 image: "{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
+imagePullPolicy: {{ .Values.image.pullPolicy | default (eq (toString .Values.image.tag) "latest" | ternary "Always" "IfNotPresent") }}
 {{ include "gomq.containerSecurity" . }}
 {{- end }}
 
