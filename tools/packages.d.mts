@@ -7,3 +7,5 @@ export interface Manifest {
 }
 
 export const packages: readonly (Manifest & { readonly folder: string })[]
+export function withDependencies(wanted: readonly Manifest[]): Manifest[]
+export function manifestForFile(manifest: Manifest): Required<Manifest>

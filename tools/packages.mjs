@@ -5,13 +5,13 @@ import { fileURLToPath } from 'node:url'
 /** The folder of the repository. */
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
+const foldersIn = (parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name))
+
 /** The manifest of every package that is published, with its `folder`. */
-export const packages = ['packages', 'apps'].flatMap((parent) =>
-  readdirSync(join(root, parent)).map((name) => {
-    const folder = join(root, parent, name)
-    return { folder, ...JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) }
-  }),
-)
+export const packages = [...foldersIn('packages'), ...foldersIn('apps'), root].map((folder) => ({
+  folder,
+  ...JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')),
+}))
 
 /** These packages and all of ours that they need, each after the packages that it needs. */
 export function withDependencies(wanted) {
@@ -24,4 +24,15 @@ export function withDependencies(wanted) {
   }
   wanted.forEach(add)
   return [...ordered]
+}
+
+/**
+ * The manifest of a package that is installed from a file: our other packages are its peers. pnpm and Yarn ask the
+ * registry for a dependency even if the project has it as a file, but take a peer from the project.
+ */
+export function manifestForFile({ folder, dependencies = {}, peerDependencies, ...rest }) {
+  const manifest = { ...rest, dependencies: {}, peerDependencies: { ...peerDependencies } }
+  for (const [name, range] of Object.entries(dependencies))
+    manifest[packages.some((ours) => ours.name === name) ? 'peerDependencies' : 'dependencies'][name] = range
+  return manifest
 }

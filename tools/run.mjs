@@ -63,7 +63,7 @@ const commands = {
   // address.
   prepare: () => {
     if (env.GOMQ_INSTALLING === undefined)
-      build(['--filter=@gomq/client', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
+      build(['--filter=@gomq/nestjs', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
   },
   check: () => {
     build([])

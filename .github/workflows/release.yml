@@ -36,13 +36,14 @@ jobs:
         with:
           node-version: 26 # publishing without a token needs npm 11.5.1 or newer
           package-manager-cache: false
-      - run: npm run build
       - name: Name this repository in the manifests, as provenance requires
         run: |
+          repository=(repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git")
+          npm pkg set "${repository[@]}"
           for folder in packages/* apps/*; do
-            (cd "$folder" && npm pkg set repository.type=git "repository.directory=$folder" \
-              "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git")
+            (cd "$folder" && npm pkg set "${repository[@]}" "repository.directory=$folder")
           done
+      - run: npm run build
       - run: npm run release
 
   tags:
@@ -57,7 +58,7 @@ jobs:
           fetch-depth: 0
       - name: Tag each new version
         run: |
-          for manifest in packages/*/package.json apps/*/package.json; do
+          for manifest in package.json packages/*/package.json apps/*/package.json; do
             tag=$(jq --raw-output '.name + "@" + .version' "$manifest")
             git show-ref --quiet --verify "refs/tags/$tag" || git tag "$tag"
           done
@@ -78,6 +79,8 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
       - name: Log in to the registry
         env:
           REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
@@ -87,10 +90,9 @@ jobs:
       - name: Build and push the broker's version, unless the registry has it
         run: |
           version=$(jq --raw-output .version apps/broker/package.json)
-          if docker manifest inspect "$IMAGE:$version" > /dev/null; then exit 0; fi
-          docker build --file apps/broker/Dockerfile --tag "$IMAGE:$version" --tag "$IMAGE:latest" .
-          docker push "$IMAGE:latest"
-          docker push "$IMAGE:$version"
+          if docker buildx imagetools inspect "$IMAGE:$version" > /dev/null; then exit 0; fi
+          docker buildx build --platform linux/amd64,linux/arm64 --file apps/broker/Dockerfile \
+            --tag "$IMAGE:latest" --tag "$IMAGE:$version" --push .
 
   chart:
     needs: image
@@ -111,12 +113,11 @@ jobs:
         with:
           environment-name: helm
           create-args: kubernetes-helm
-      - name: Package the chart with the broker's version and image
+      - name: Package the chart with the name of the image
         shell: bash -el {0}
         run: |
-          version=$(node -p "require('./apps/broker/package.json').version")
           sed --in-place "s|^  repository: gomq$|  repository: $IMAGE|" ops/chart/values.yaml
-          helm package ops/chart --version "$version" --app-version "$version"
+          helm package ops/chart
       - name: Push it to charts/gomq beside the image, unless the registry has it
         shell: bash -el {0}
         env:

@@ -1,6 +1,7 @@
 # The build context is the root of the repository:  docker build -f apps/broker/Dockerfile -t gomq .
 
-FROM node:26-slim AS build
+# This stage makes only JavaScript, so it runs once, without emulation, for the images of all processors.
+FROM --platform=${BUILDPLATFORM:-linux} node:26-slim AS build
 WORKDIR /gomq
 COPY . .
 # Injected: our own packages are copied into /broker, not linked to this stage.

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { REQUIRES, USE_GOMQ } from '../support/clients/fake-timers-program.js'
 import {
-  installCommands,
+  addCommand,
+  copyCommand,
   type PackageName,
   type PackedFiles,
   PackedProject,
@@ -148,10 +149,10 @@ function installAll(type: 'module' | 'commonjs', nest: number): Promise<void> {
   ])
 }
 
-/** A new project beside the clone, in which the guide's line for a package has run. */
+/** A new project beside the clone, in which the guide's lines for a package have run. */
 async function installedAsInGuide(name: PackageName): Promise<PackedProject> {
   const project = new PackedProject(directory)
-  await project.installAsWritten(installCommands().find(({ comment }) => comment === name)!.text)
+  await project.installAsWritten(`${copyCommand(name)} && ${addCommand('npm')}`)
   return project
 }
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { copySources } from './copy-sources.js'
 import { blocksOf, commandsOf, type DocCommand } from './doc-blocks.js'
@@ -12,7 +12,8 @@ const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /** The compiler of this repository, of the newest major version. */
 export const TSC: string = join(ROOT, 'node_modules/typescript/bin/tsc')
-const PNPM = join(ROOT, 'node_modules/pnpm/bin/pnpm.cjs')
+/** The pnpm of this repository. */
+export const PNPM: string = join(ROOT, 'node_modules/pnpm/bin/pnpm.cjs')
 
 /** The outcome of a process. */
 export interface Finished {
@@ -63,13 +64,26 @@ export function finish(
   })
 }
 
-/** The commands of the section "Install" of the guide to connecting: one that packs, and those that install. */
-export function installCommands(): DocCommand[] {
+/** The commands of the section "Install" of the guide to connecting: one packs, two copy, and the others install. */
+function installCommands(): DocCommand[] {
   const [section = ''] = /^## Install\n.*?^## /ms.exec(readPage('docs/guides/connecting.md')) ?? []
   return blocksOf(section).flatMap(commandsOf)
 }
 
-/** Packs every published package as the guide says, in a copy of the repository: the folder `gomq` in `directory`. */
+/** The guide's commands that copy the packed files of a package into a project beside the clone. */
+export function copyCommand(name: PackageName): string {
+  const lines = installCommands()
+    .slice(1, 3)
+    .map(({ text }) => text)
+  return lines.join(' && ').replace('/client/', `/${basename(FOLDERS[name])}/`)
+}
+
+/** The guide's command that installs the copied files with `npm`, `pnpm` or `yarn`. */
+export function addCommand(program: string): string {
+  return installCommands().findLast(({ text }) => text.startsWith(`${program} `))!.text
+}
+
+/** Packs every single package as the guide says, in a copy of the repository: the folder `gomq` in `directory`. */
 export async function packAll(directory: string): Promise<Map<PackageName, PackedFiles>> {
   const clone = join(directory, 'gomq')
   copySources(clone)

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -70,7 +70,9 @@ describe('the image', () => {
   })
 
   test('has a version of Node.js that the packages support, the same in both stages', () => {
-    const images = dockerfile.filter(({ name }) => name === 'FROM').map(({ text }) => text.split(' ')[0])
+    const images = dockerfile
+      .filter(({ name }) => name === 'FROM')
+      .map(({ text }) => text.split(' ').find((word) => !word.startsWith('--')))
     const { engines } = JSON.parse(read('package.json')) as { engines: { node: string } }
     expect(images).toEqual(['node:26-slim', 'node:26-slim'])
     expect(engines.node).toBe('^20.19.0 || >=22.2.0')
@@ -162,6 +164,11 @@ describe('docker-compose.yml, a cluster', () => {
   })
 })
 
+test('docker-compose.yml builds the image at each start, so that it runs none of an older release', () => {
+  for (const name of ['gomq', 'gomq1', 'gomq-archived'])
+    expect(compose.services[name], name).toMatchObject({ pull_policy: 'build' })
+})
+
 test('docker-compose.yml has a broker that archives to its S3 server, with the credentials of that server', () => {
   const { s3, 'gomq-archived': broker } = compose.services
   expect([s3!.profiles, broker!.profiles, s3!.ports]).toEqual([['archive'], ['archive'], undefined])
@@ -192,6 +199,11 @@ test('the build steps of the image make a broker that needs no other file of the
   const build = dockerfile.find(({ name }) => name === 'RUN')!.text
   expect(await exitOf('sh', ['-c', moved(build)], { cwd: context })).toBe(0)
   renameSync(context, join(directory, 'gone'))
+  const native = readdirSync(join(directory, 'broker'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((path) => readFileSync(path).toString('latin1', 0, 4) === '\x7fELF')
+  expect(native, 'the images for amd64 and arm64 get the same files').toEqual([])
 
   const variables = {
     PATH: process.env['PATH'],
