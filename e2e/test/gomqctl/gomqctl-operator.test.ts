@@ -71,7 +71,7 @@ describe('one command', () => {
 
   test('tells where the job of an order is', async () => {
     const id = await (await busyQueue('orders')).add(4711)
-    const found = async (text: string) => (await run(`search ${text}`)).rows.map((row) => row.slice(-3))
+    const found = async (text: string) => (await run(`search ${text} --job-ids`)).rows.map((row) => row.slice(-3))
     // The digits may also be a part of the id of another job.
     expect(await found('4711')).toContainEqual(['{"order":4711}', id, 'queued'])
     expect(await found('mail-6')).toEqual([['{"order":6}', jobs.queued[1], 'queued']])
@@ -130,12 +130,12 @@ test('the lists of messages print the id of a job, and commands take it in place
   await dead.result().catch(() => {})
   await worker.close()
   const [queued, delayed] = [await group.add('reports', 2), await group.add('reports', 3, { delayMs: 3_600_000 })]
-  const lastCells = async (line: string) => (await run(line)).rows.map((row) => row.at(-1))
+  const lastCells = async (line: string) => (await run(`${line} --job-ids`)).rows.map((row) => row.at(-1))
   expect(await lastCells('groups dead reports')).toEqual([dead.id])
   expect(await lastCells('delayed list reports')).toEqual([delayed.id])
   expect(await lastCells('list reports')).toEqual([dead.id, queued.id])
   expect((await run(`sub reports --from ${queued.id} -n 1`)).out).toBe('2\n')
-  expect((await run(`search --offset ${queued.id}`)).out).toMatch(queued.id)
+  expect((await run(`search --offset ${queued.id} --job-ids`)).out).toMatch(queued.id)
   expect((await run(`why reports ${dead.id}`)).out).toMatch('group reports: dead letter')
   expect((await run(`groups redrive reports ${dead.id}`)).err).toMatch('1 message of reports is redriven')
   await run(`groups cancel reports ${queued.id}`)
