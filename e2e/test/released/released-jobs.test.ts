@@ -3,60 +3,92 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import type { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { expectJobs, type LeftJobs, leaveJobs } from '../support/released/job-uses.js'
+import { expectJobs, leaveJobs } from '../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../support/released/one-of-everything.js'
+import { expectQueues, leaveQueues, QUEUES_ARGS } from '../support/released/queue-uses.js'
 import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const FACTS = 'everything.json'
 const GOMQCTL = fileURLToPath(new URL('../../../apps/gomqctl/bin/gomqctl.js', import.meta.url))
 
+type Left = { readonly writtenAtMs: number }
+
+/** What the releases from a feature level on have left, and the names of its files. */
+interface Uses {
+  readonly level: number
+  readonly directory: string
+  readonly archive: string
+  readonly args: readonly string[]
+  leave(broker: BrokerProcess, from: typeof connect, beforeKill: () => Promise<void>): Promise<Left>
+  check(broker: BrokerProcess, left: Left): Promise<void>
+}
+
+const USES: readonly Uses[] = [
+  { level: 4, directory: 'jobs', archive: 'archive', args: EVERYTHING_ARGS, leave: leaveJobs, check: expectJobs },
+  {
+    level: 5,
+    directory: 'queues',
+    archive: 'queues-archive',
+    args: QUEUES_ARGS,
+    leave: leaveQueues,
+    check: expectQueues,
+  },
+]
+
 /** Writes the data directory and the archive of one run of the release. */
-async function write(version: string): Promise<void> {
+async function write(version: string, uses: Uses): Promise<void> {
   using release = new Release(version)
   const archive = temporaryDirectory()
-  const args = [...EVERYTHING_ARGS, '--mqtt', 'off', '--archive', archive, '--archive-interval-ms', '200']
+  const args = [...uses.args, '--mqtt', 'off', '--archive', archive, '--archive-interval-ms', '200']
   await using broker = await BrokerProcess.start({ main: release.broker, args })
-  const left = await leaveJobs(broker, (await release.client()).connect, async () => {
+  const left = await uses.leave(broker, (await release.client()).connect, async () => {
     const nowMs = Date.now()
     const status = async () => JSON.parse((await gomqctl(broker, ['archive', '--json'])).stdout)
     await expect.poll(async () => (await status()).archivedAt ?? 0).toBeGreaterThan(nowMs)
   })
   for (const name of readdirSync(broker.dataDirectory))
     if (name.startsWith('LOCK')) rmSync(join(broker.dataDirectory, name))
-  for (const [name, folder] of Object.entries({ jobs: broker.dataDirectory, archive })) {
+  for (const [name, folder] of Object.entries({ [uses.directory]: broker.dataDirectory, [uses.archive]: archive })) {
     writeFileSync(join(folder, FACTS), JSON.stringify(left))
     pack(version, name, folder)
   }
 }
 
-function unpacked(version: string, archive: string): { folder: string; left: LeftJobs } {
+function unpacked(version: string, archive: string): { folder: string; left: Left } {
   const folder = temporaryDirectory()
   unpack(version, archive, folder)
-  const left = JSON.parse(readFileSync(join(folder, FACTS), 'utf8')) as LeftJobs
+  const left = JSON.parse(readFileSync(join(folder, FACTS), 'utf8')) as Left
   rmSync(join(folder, FACTS))
   return { folder, left }
 }
 
-describe.each(RELEASED.filter((version) => levelOf(version) >= 4))('release %s', (version) => {
-  if (WRITTEN === version && !hasArchive(version, 'jobs')) test('writes its jobs', () => write(version))
+describe.each(
+  USES.flatMap((uses) =>
+    RELEASED.filter((version) => levelOf(version) >= uses.level).map(
+      (version) => [uses.directory, version, uses] as const,
+    ),
+  ),
+)('the %s of release %s', (directory, version, uses) => {
+  if (WRITTEN === version && !hasArchive(version, directory)) test('are written', () => write(version, uses))
 
-  test('left tenants, and jobs in every state, which go on under this version', async () => {
-    const { folder, left } = unpacked(version, 'jobs')
+  test('go on from every state under this version', async () => {
+    const { folder, left } = unpacked(version, directory)
     await using broker = await BrokerProcess.start({ dataDirectory: folder, nodeArgs: soonAfter(left) })
-    await expectJobs(broker, left)
+    await uses.check(broker, left)
     expect(broker.stderr).not.toMatch(/"level":[56]0/)
   })
 
-  test('left an archive that this version restores, with these jobs and tenants', async () => {
-    const { folder, left } = unpacked(version, 'archive')
+  test('go on after this version has restored their archive', async () => {
+    const { folder, left } = unpacked(version, uses.archive)
     const dataDirectory = temporaryDirectory()
     const nodeArgs = soonAfter(left)
     await promisify(execFile)(process.execPath, [...nodeArgs, GOMQCTL, 'log', 'restore', folder, dataDirectory])
     await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs })
-    await expectJobs(broker, left)
+    await uses.check(broker, left)
   })
 })

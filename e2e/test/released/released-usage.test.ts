@@ -24,6 +24,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   ],
   '0.3.0': ['dedupe', 'schedules', 'group-messages', 'workers'],
   '0.4.0': ['jobs-after', 'jobs-results', 'tenants', 'worker-batches'],
+  '0.5.0': ['queues', 'queue-settings', 'queue-doors'],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */
