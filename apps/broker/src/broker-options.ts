@@ -1,5 +1,6 @@
 import type { Outage, Replication, ReplicationHandler } from '@gomq/cluster'
 import type { Authorizer, NextRun, ReadCron } from '@gomq/engine'
+import type { TableLimits } from '@gomq/engine/internal'
 import type { Crc32, Epoch, Inflate, Offset, Random } from '@gomq/protocol'
 import type { Cleaner, FileSystem, Log, LogOptions } from '@gomq/storage'
 import type { Archiver, ArchiverOptions } from '@gomq/storage/archive/internal'
@@ -35,7 +36,7 @@ export interface ClusterMembership {
 export type ArchiveOf = (parts: Omit<ArchiverOptions, 'store' | 'intervalMs' | 'keepMs'>) => Archiver
 
 /** Options and dependencies of a broker. */
-export interface BrokerOptions {
+export interface BrokerOptions extends TableLimits {
   readonly fs: FileSystem
   readonly directory: string
   readonly crc32: Crc32
@@ -71,13 +72,9 @@ export interface BrokerOptions {
   readonly subscriptionsPerClientMax?: number
   /** Largest number of message ids that are remembered to find duplicates; 10,000,000 by default. */
   readonly dedupeIdsMax?: number
-  /** The most jobs that are open or kept; a million by default. */
-  readonly jobsMax?: number | undefined
-  /** The most delayed messages that wait; two million by default. */
-  readonly delayedMax?: number | undefined
-  /** The most connections of clients; no limit by default. */
-  readonly connectionsMax?: number | undefined
-  /** Memory that the process may use; no limit by default. The defaults above are lower if they do not fit. */
+  /** Memory for remembered answers, errors, progress and names of publishers; by default it follows `memoryBytes`. */
+  readonly notesBytesMax?: number | undefined
+  /** Memory that the process may use; no limit by default. The limits of the tables follow from it. */
   readonly memoryBytes?: number | undefined
   /** For tests: limits that make small groups behave like large ones. */
   readonly groupLimits?: {

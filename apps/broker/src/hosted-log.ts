@@ -287,7 +287,7 @@ export class HostedLog {
     const state: CommittedState = new CommittedState({
       featureLevelMax: this.featureLevelMax,
       dedupeKey: this.#options.dedupeKey,
-      notesBytesMax: memoryPlan(this.#options.memoryBytes).notesBytesMax,
+      notesBytesMax: this.#options.notesBytesMax ?? memoryPlan(this.#options.memoryBytes).notesBytesMax,
       wake: () => void scheduler.schedule(0, () => state.handleTurn()),
       onFeatureLevel: (featureLevel, release) => {
         if (featureLevel <= this.#loggedLevel) return

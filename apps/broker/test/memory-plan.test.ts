@@ -9,15 +9,11 @@ const SIZES_MIB = [256, 512, 2048]
 const page = readFileSync(new URL('../../../docs/operating/sizing.md', import.meta.url), 'utf8')
 const rowOf = (label: string) => page.split('\n').find((line) => line.startsWith(`| ${label} |`))
 
-test.each([
-  ['jobs', 'jobs, open or kept'],
-  ['delays', 'delayed messages'],
-  ['ids', 'ids of messages'],
-  ['connections', 'connections'],
-  ['groups', 'groups and queues'],
-] as const)('the page on sizing says how many %s fit', (table, label) => {
-  const counts = SIZES_MIB.map((mib) => defaultCountMax(TABLES[table], memoryPlan(mib * MIB).budgetBytes))
-  expect(rowOf(label)).toContain(`| ${counts.map((count) => count.toLocaleString('en-US')).join(' | ')} |`)
+test.each(Object.entries(TABLES))('the page on sizing says how many %s fit, and names the option', (_, table) => {
+  const counts = SIZES_MIB.map((mib) => defaultCountMax(table, memoryPlan(mib * MIB).budgetBytes))
+  expect(page).toContain(
+    `| \`${table.option}\` | ${counts.map((count) => count.toLocaleString('en-US')).join(' | ')} |`,
+  )
 })
 
 test('with 4 GiB, every table and buffer has its highest limit', () => {
@@ -32,6 +28,7 @@ test('with 4 GiB, every table and buffer has its highest limit', () => {
 })
 
 test.each([
+  ['notesBytesMax', 'MiB for notes'],
   ['tailCacheBytes', 'newest part of the log'],
   ['unsyncedBytesMax', 'published and not yet on disk'],
   ['partialFramesBytesMax', 'incomplete frames'],

@@ -1,5 +1,6 @@
 import type { Crc32, Durability, Epoch, Inflate, LogRun, Offset, Random, ReadableLevel } from '@gomq/protocol'
 import type { Authorizer } from './authorizer.js'
+import type { TableLimits } from './memory/tables.js'
 import type { Outbox } from './outbox.js'
 import type { NextRun, ReadCron } from './schedules/run-times.js'
 import type { CommittedState } from './state/committed-state.js'
@@ -22,24 +23,16 @@ export interface EngineOptions {
   readonly isClockMoved?: boolean | undefined
   /** Generates ids for clients that connect without one. */
   readonly random: Random
-  readonly limits: {
+  readonly limits: TableLimits & {
     /** Largest size of a message's value, in bytes. */
     readonly messageBytesMax: number
     /** Largest number of topics with a retained message. Keeps random topics from filling the memory. */
     readonly retainedTopicsMax: number
     /** Number of topic filters of a connection, and of durable subscriptions of a client id; 10,000 by default. */
     readonly subscriptionsPerClientMax?: number | undefined
-    /** Number of message ids that are remembered to find duplicates; 10,000,000 by default. */
-    readonly dedupeIdsMax?: number | undefined
-    /** The most jobs that are open or kept; a million by default. */
-    readonly jobsMax?: number | undefined
-    /** The most connections of clients; no limit by default. */
-    readonly connectionsMax?: number | undefined
-    /** The most delayed messages that wait; two million by default. */
-    readonly delayedMax?: number | undefined
     /**
      * Bytes of memory for the tables that clients fill; no limit by default. If it is too small for the default of a
-     * limit above, that default is lower.
+     * table's limit, that default is lower.
      */
     readonly budgetBytes?: number | undefined
     /** Bytes of new messages that all groups together hold ready for their members; 32 MiB by default. */

@@ -36,7 +36,7 @@ import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
 import { JobChanges } from './job-changes.js'
 import { JobService } from './jobs/job-service.js'
-import { ENDED_PER_TURN } from './limits.js'
+import { ENDED_PER_TURN, LIMITS_VERSION } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
 import { MemoryBudget } from './memory/memory-budget.js'
@@ -317,13 +317,14 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** Starts to lead. Clients are accepted when the first record has committed. */
   start(nowMs: number): void {
-    const { epoch, brokerId } = this.#context.options
-    this.#uptime.start({ kind: 'epochStart', epoch, brokerId }, nowMs, () => {
+    const { epoch, brokerId, outbox } = this.#context.options
+    this.#uptime.start({ kind: 'epochStart', epoch, brokerId, limitsVersion: LIMITS_VERSION }, nowMs, () => {
       this.#role = 'leading'
       this.#consumerGroups.start(this.#context.delivery.nowMs)
       this.#scheduling.start(this.#context.delivery.nowMs)
       this.#delayed.deletedTopics.remove()
       this.#jobs.start()
+      for (const found of this.#context.budget.overLimit()) outbox.tableOverLimit?.(found)
     })
     this.#sessions.start(nowMs)
     this.#producerSweep.start(nowMs)

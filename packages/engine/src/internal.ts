@@ -19,7 +19,15 @@ export { resultsIn } from './jobs/job-results.js'
 export type { JobsView } from './jobs/jobs-view.js'
 export { TABLE_RESERVE_SHARE } from './limits.js'
 export { reserveDepthOf, TableReserve } from './memory/table-reserve.js'
-export { countWithin, defaultCountMax, TABLES, type TableName } from './memory/tables.js'
+export {
+  countWithin,
+  defaultCountMax,
+  LIMIT_KEYS,
+  TABLES,
+  type TableLimits,
+  type TableName,
+  tableLimitsOf,
+} from './memory/tables.js'
 export { ScatteredOffsets } from './scattered-offsets.js'
 export { Holdings } from './state/holdings.js'
 export { hashOfMessageKey } from './state/jobs/message-keys.js'

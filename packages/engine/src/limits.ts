@@ -27,7 +27,7 @@ export const PRODUCERS_CROWDED_SHARE: number = 1 / 2
  */
 export const PRODUCER_KEPT_MS: number = 60 * 60 * 1000
 
-/** Number of producers at which new ones are refused. Only reached if that many publish within one hour. */
+/** Number of producers, and of idempotency keys, at which new ones are refused. Only those of one hour reach it. */
 export const PRODUCERS_LIMIT = 200_000
 
 /** Milliseconds between two searches for producers to forget. A search visits all of them. */
@@ -625,3 +625,9 @@ export const BUDGET_RESERVE_SHARE = 0.3
 
 /** Share of the budget of memory for the unfinished messages and backlogs of all groups. */
 export const GROUP_WORK_SHARE = 0.3
+
+/**
+ * Version of the limits that follow from the memory. Raise it when fewer entries fit than in the last release, so that
+ * the upgrade drops none of them (`state/inheritance.ts`).
+ */
+export const LIMITS_VERSION = 1

@@ -111,6 +111,8 @@ export interface Outbox {
   jobsMeasured?(group: string, what: 'added' | 'done' | 'dead' | 'cancelled' | 'waited' | 'ran', value: number): void
   /** The broker knows nearly as many ids of messages as it may. Reported again every few minutes while ids arrive. */
   idsNearLimit?(ids: number, idsMax: number): void
+  /** A new leader has found more entries in a table than its limit allows. The flag `option` sets that limit. */
+  tableOverLimit?(found: { table: string; count: number; countMax: number; option: string }): void
   /** A delayed message is damaged on the disk, and this broker cannot deliver it. Other messages are not affected. */
   delayedDamaged?(offset: Offset, error: GomqError): void
   /**

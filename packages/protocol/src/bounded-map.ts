@@ -28,11 +28,16 @@ export class BoundedMap<Key, Value> extends Map<Key, Value> {
 
   /** Forgets the oldest entry, which must exist. @returns its value */
   takeOldest(): Value {
+    return this.takeOldestEntry()[1]
+  }
+
+  /** Like {@link takeOldest}, with the key. */
+  takeOldestEntry(): [Key, Value] {
     this.#oldest ??= this.keys()
     const key: Key = this.#oldest.next().value
     const value = this.get(key)!
     super.delete(key)
-    return value
+    return [key, value]
   }
 
   override delete(key: Key): boolean {

@@ -186,6 +186,13 @@ export class EngineOutbox implements Outbox {
     this.#parts.measures.jobs.add(group, what, value)
   }
 
+  tableOverLimit(found: { readonly option: string }): void {
+    this.#parts.brokerLog.warn(
+      found,
+      `a table holds more than its limit; what an earlier release has stored stays, but new entries may be refused; give the broker more memory, or raise ${found.option}`,
+    )
+  }
+
   idsNearLimit(ids: number, idsMax: number): void {
     this.#parts.brokerLog.warn(
       { ids, idsMax },

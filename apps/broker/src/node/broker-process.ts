@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { Authorizer } from '@gomq/engine'
+import { tableLimitsOf } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import { crc32, deflate, inflate, joinBytes, systemRandom } from '@gomq/protocol/node'
 import { checkRealTimers, clearTimeout, immediate, setTimeout } from '@gomq/protocol/node/internal'
@@ -149,11 +150,9 @@ export class BrokerProcess {
       brokerVersion: GOMQ_VERSION,
       featureLevelHeld: configuration.featureLevelMax,
       messageBytesMax,
-      retainedTopicsMax: configuration.retainedTopicsMax,
+      ...tableLimitsOf(configuration),
       subscriptionsPerClientMax: configuration.subscriptionsPerClientMax,
-      dedupeIdsMax: configuration.dedupeIdsMax,
-      jobsMax: configuration.jobsMax,
-      delayedMax: configuration.delayedMax,
+      notesBytesMax: configuration.notesBytesMax,
       connectionsMax: budget.connectionsMax,
       memoryBytes: configuration.memoryBytes,
       dedupeKey: randomBytes(16),

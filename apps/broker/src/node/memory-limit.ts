@@ -1,6 +1,6 @@
 import { totalmem } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
-import { defaultCountMax, TABLES } from '@gomq/engine/internal'
+import { tableLimitsOf } from '@gomq/engine/internal'
 import type { BrokerLog } from '../broker-log.js'
 import { memoryPlan } from '../memory-plan.js'
 import type { Configuration } from './configuration/configuration.js'
@@ -31,13 +31,13 @@ export function memoryLimit(
 
 /** Logs the memory, and the limits that follow from it. */
 export function tellMemory(configuration: Configuration, log: BrokerLog): void {
-  const { memoryBytes, jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax, connectionsMax } = configuration
+  const { memoryBytes, notesBytesMax } = configuration
   if (memoryBytes === undefined) return
   const { budgetBytes } = memoryPlan(memoryBytes)
-  const fixed = Object.entries(TABLES).filter(([, { option }]) => option === undefined)
-  const others = Object.fromEntries(fixed.map(([name, table]) => [`${name}Max`, defaultCountMax(table, budgetBytes)]))
-  const limits = { jobsMax, delayedMax, dedupeIdsMax, retainedTopicsMax, connectionsMax, ...others }
-  log.info({ memoryBytes, budgetBytes, ...limits }, 'the memory limits these tables')
+  log.info(
+    { memoryBytes, budgetBytes, notesBytesMax, ...tableLimitsOf(configuration) },
+    'the memory limits these tables',
+  )
 }
 
 function factsOfProcess(): MemoryFacts {

@@ -1,4 +1,5 @@
 import type { Commands, CommittedState } from '@gomq/engine'
+import { tableLimitsOf } from '@gomq/engine/internal'
 import { type Epoch, GomqError, type LogRun, type Offset, type ReadableLevel } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { BrokerOptions } from '../broker-options.js'
@@ -209,15 +210,12 @@ export function makeLeaderRole(
   events: Pick<LeaderRoleOptions, 'onAppended' | 'mayAcknowledge' | 'onFailure'> & { readableLevel(): ReadableLevel },
   logRuns: readonly LogRun[],
 ): LeaderRole {
-  const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, retainedTopicsMax, authorizer } = options
+  const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, authorizer } = options
   const { scheduler, log: brokerLog, unsyncedBytesMax, cluster, authentication, countedTopics } = options
-  const { subscriptionsPerClientMax, dedupeIdsMax, jobsMax, delayedMax, connectionsMax } = options
+  const { subscriptionsPerClientMax } = options
   const memory = memoryPlan(options.memoryBytes)
   const tables = {
-    dedupeIdsMax,
-    jobsMax,
-    delayedMax,
-    connectionsMax,
+    ...tableLimitsOf(options),
     budgetBytes: memory.budgetBytes,
     groupsBufferBytesMax: memory.groupsBufferBytesMax,
   }
@@ -232,7 +230,7 @@ export function makeLeaderRole(
     nextRun: options.nextRun,
     readCron: options.readCron,
     isClockMoved: scheduler.isMoved,
-    limits: { messageBytesMax, retainedTopicsMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
+    limits: { messageBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',
     logStartOffset,
     logEndOffset,

@@ -362,6 +362,8 @@ export class DelayedMessages implements Timed {
     for (const { batch, topic, source } of batches) {
       this.#spareBytes -= batch.byteLength
       if (source !== undefined) this.#naming.signAs(batch, source, nowMs)
+      // An earlier release has promised to retain the message, under its own limit.
+      if (source !== undefined && this.#context.state.inheritance.hasOffset(baseOffsetOf(source))) continue
       if (attributesOf(batch) & Attribute.RETAIN && !this.#publishing.fitsRetainedLimit(batch, topic, retained))
         clearRetain(batch, options.crc32)
     }

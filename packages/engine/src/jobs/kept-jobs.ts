@@ -1,18 +1,22 @@
 import { isOfQueue, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { Deadlines } from '../deadlines.js'
-import { JOB_LOOK_MS } from '../limits.js'
+import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import type { CommittedState } from '../state/committed-state.js'
-import type { Job } from '../state/jobs/job.js'
+import type { Job, JobKind } from '../state/jobs/job.js'
 import { extraBytesOfJob } from '../state/jobs/job-holdings.js'
 import { DueRows } from './due-rows.js'
 
 /** Number of one user's jobs that make room before the largest user is searched for again. */
 const PUSHED_OUT_AT_ONCE = 100
 
+/** Stands for the user of all inherited jobs. */
+const INHERITED = Symbol('inherited')
+type Holder = string | null | typeof INHERITED
+
 /** The ended jobs that one user has added. */
 interface KeptOfUser {
-  readonly user: string | null
+  readonly user: Holder
   /** By row: when each job may be forgotten. */
   readonly until: DueRows
   /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
@@ -21,16 +25,16 @@ interface KeptOfUser {
 
 /**
  * Decides when ended jobs are forgotten: by their time, by the count of their group, or because the table is full. Then
- * those of the largest user go first.
+ * those of the largest user go first. Inherited jobs take no room, and give way only at the fixed limit of the table.
  */
 export class KeptJobs {
   readonly #state: CommittedState
   readonly #room: Room
-  readonly #byUser = new Map<string | null, KeptOfUser>()
+  readonly #byUser = new Map<Holder, KeptOfUser>()
   /** For each user, at or before the time of its first job. */
   readonly #deadlines = new Deadlines<KeptOfUser>()
   /** By key: the jobs whose forgetting has not committed. */
-  readonly #leaving = new Map<number, { readonly user: string | null; readonly extraBytes: number }>()
+  readonly #leaving = new Map<number, { readonly user: Holder; readonly extraBytes: number }>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
   readonly #counted = new Map<string, DueRows>()
 
@@ -55,7 +59,7 @@ export class KeptJobs {
     const group = this.#state.groups.get(kind.group)
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
-      return isOfQueue(kind.group) ? undefined : this.#ofUser(kind.user).dead.set(row, atMs)
+      return isOfQueue(kind.group) ? undefined : this.#ofRow(row).dead.set(row, atMs)
     this.#keep(row, atMs, this.#keepMsOf(job))
     const countMax = group?.settings.keep?.done?.count
     if (countMax === undefined || stage === 'dead') return
@@ -71,8 +75,8 @@ export class KeptJobs {
   }
 
   /** Does nothing if the job is not kept. */
-  delete({ kind }: Job, row: number): void {
-    const own = this.#byUser.get(kind.user)
+  delete({ key, kind }: Job, row: number): void {
+    const own = this.#byUser.get(this.#holderOf(key, kind))
     if (own !== undefined) this.#remove(own, row)
     const counted = this.#counted.get(kind.group)
     counted?.delete(row)
@@ -88,21 +92,25 @@ export class KeptJobs {
     }
     for (let own = this.#largestCrowding(); own !== undefined; own = this.#largestCrowding())
       for (let left = PUSHED_OUT_AT_ONCE; left > 0 && this.#isCrowding(own); left--) yield this.#takeFirst(own)
+    const countMax = (1 + TABLE_RESERVE_SHARE) * this.#room.fixedCountMax
+    while (this.#byUser.has(INHERITED) && this.#state.jobs.count - this.#leaving.size > countMax)
+      yield this.#takeFirst(this.#byUser.get(INHERITED)!)
   }
 
   /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
-  handleLeaving({ key, kind: { user }, name, wait }: Job): void {
+  handleLeaving({ key, kind, name, wait }: Job): void {
     if (this.#leaving.has(key)) return
     const extraBytes = extraBytesOfJob(name, wait?.after.length ?? 0)
+    const user = this.#holderOf(key, kind)
     this.#leaving.set(key, { user, extraBytes })
-    this.#room.expect(user, -1, -extraBytes)
+    if (user !== INHERITED) this.#room.expect(user, -1, -extraBytes)
   }
 
   /** Called when the forgetting of these jobs has committed. */
   handleForgotten(keys: readonly number[]): void {
     for (const key of keys) {
       const left = this.#leaving.get(key)
-      if (left !== undefined) this.#room.expect(left.user, 1, left.extraBytes)
+      if (left !== undefined && left.user !== INHERITED) this.#room.expect(left.user, 1, left.extraBytes)
       this.#leaving.delete(key)
     }
   }
@@ -111,6 +119,7 @@ export class KeptJobs {
     if (!this.#room.isFull) return undefined
     let [largest, highest]: [KeptOfUser | undefined, number] = [undefined, 0]
     for (const own of this.#byUser.values()) {
+      if (own.user === INHERITED) continue
       const fill = this.#room.fillOf(this.#state.jobs.kept.of(own.user))
       if (fill > highest) [largest, highest] = [own, fill]
     }
@@ -118,7 +127,7 @@ export class KeptJobs {
   }
 
   #isCrowding({ user, until, dead }: KeptOfUser): boolean {
-    return until.count + dead.count > 0 && this.#room.isCrowdedBy(user)
+    return until.count + dead.count > 0 && user !== INHERITED && this.#room.isCrowdedBy(user)
   }
 
   #takeFirst(own: KeptOfUser): number {
@@ -135,7 +144,13 @@ export class KeptJobs {
     if (own.dead.count === 0) this.#byUser.delete(own.user)
   }
 
-  #ofUser(user: string | null): KeptOfUser {
+  #holderOf(key: number, { user }: JobKind): Holder {
+    return this.#state.jobs.isInherited(key) ? INHERITED : user
+  }
+
+  #ofRow(row: number): KeptOfUser {
+    const { rows } = this.#state.jobs
+    const user = this.#holderOf(rows.keyAt(row), rows.kindAt(row))
     let own = this.#byUser.get(user)
     if (own === undefined) this.#byUser.set(user, (own = { user, until: new DueRows(), dead: new DueRows() }))
     return own
@@ -151,7 +166,7 @@ export class KeptJobs {
 
   /** The time is rounded up, so that many jobs share a record. */
   #keep(row: number, endMs: number, keepMs: number): void {
-    const own = this.#ofUser(this.#state.jobs.rows.kindAt(row).user)
+    const own = this.#ofRow(row)
     const untilMs = JOB_LOOK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_LOOK_MS)
     if (untilMs < (own.until.firstMs ?? Number.POSITIVE_INFINITY)) this.#deadlines.set(own, untilMs)
     own.until.set(row, untilMs)

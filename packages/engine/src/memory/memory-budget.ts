@@ -1,10 +1,12 @@
 import type { EngineOptions } from '../engine-options.js'
 import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
-import { type HeldByUsers, type Holding, Holdings } from '../state/holdings.js'
+import { type HeldByUsers, type Holding, Holdings, sumOf } from '../state/holdings.js'
 import { SharedMemory } from '../state/shared-memory.js'
 import { Room, type RoomPort } from './room.js'
-import { defaultCountMax, TABLES, type TableName } from './tables.js'
+import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from './tables.js'
+
+type TableOverLimit = Parameters<NonNullable<EngineOptions['outbox']['tableOverLimit']>>[0]
 
 /** The memory for what clients can make the broker hold, and the room of each table in it. */
 export class MemoryBudget {
@@ -17,6 +19,7 @@ export class MemoryBudget {
   readonly waits: Holdings = new Holdings()
   /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
+  readonly #state: CommittedState
   readonly #all: readonly Room[]
   /** The tables are full when they take this many bytes together. */
   readonly #bytesMax: number
@@ -27,12 +30,13 @@ export class MemoryBudget {
     log: Pick<RoomPort, 'logEndOffset' | 'highWatermark'>,
   ) {
     const { budgetBytes = Number.POSITIVE_INFINITY } = limits
+    this.#state = state
     this.#bytesMax = (1 - BUDGET_RESERVE_SHARE) * budgetBytes
     this.groupWork = new SharedMemory(GROUP_WORK_SHARE * budgetBytes)
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
     const port: RoomPort = { ...log, budgetBytes, depthWith }
-    const room = (name: TableName, held: Holding | HeldByUsers, countMax?: number, own = port) =>
+    const room = (name: TableName, held: Holding | HeldByUsers, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
       new Room(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
     const { sessions, durables } = state
     const withDurables = {
@@ -44,20 +48,21 @@ export class MemoryBudget {
       },
     }
     this.rooms = {
-      jobs: room('jobs', state.jobs.lasting, limits.jobsMax),
-      delays: room('delays', state.delays.holders, limits.delayedMax),
-      ids: room('ids', state.dedupeIds.holders, limits.dedupeIdsMax),
-      retained: room('retained', state.retained, limits.retainedTopicsMax),
+      jobs: room('jobs', state.jobs.lasting),
+      delays: room('delays', state.delays.holders),
+      ids: room('ids', state.dedupeIds.holders),
+      retained: room('retained', state.retained),
       sessions: room('sessions', withDurables),
-      producers: room('producers', producersByUser(state)),
+      producers: room('producers', state.producerOwners.holdings),
+      keys: room('keys', state.producers.held.keys),
       groups: room('groups', state.groups),
       schedules: room('schedules', state.schedules),
-      connections: room('connections', this.connections, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
+      connections: room('connections', this.connections, port, limits.connectionsMax ?? Number.POSITIVE_INFINITY),
       subscriptions: room('subscriptions', this.subscriptions),
       waits: room('waits', this.waits),
     }
     this.#all = Object.values(this.rooms)
-    this.keptJobs = room('jobs', state.jobs.kept, limits.jobsMax, {
+    this.keptJobs = room('jobs', state.jobs.kept, {
       ...port,
       depthWith: (bytes) => depthWith(bytes + this.keptJobs.bytes - this.rooms.jobs.bytes),
     })
@@ -74,23 +79,23 @@ export class MemoryBudget {
     return { memoryBudgetBytes: Math.floor(this.#bytesMax), memoryUsedBytes, memoryFill }
   }
 
+  /** The tables that hold more than their limit, with their inherited entries. */
+  *overLimit(): Generator<TableOverLimit> {
+    const { jobs, producers } = this.#state
+    const stored: Partial<Record<string, Holding>> = {
+      jobs: { count: jobs.count, extraBytes: jobs.lasting.extraBytes },
+      producers: sumOf(producers.held.producers, producers.inherited.producers),
+      keys: sumOf(producers.held.keys, producers.inherited.keys),
+    }
+    for (const [table, room] of Object.entries(this.rooms)) {
+      const held = stored[table] ?? room.held
+      if (room.fillOf(held) > 1) yield { table, count: held.count, countMax: room.countMax, option: room.table.option }
+    }
+  }
+
   get #usedBytes(): number {
     let { bytes } = this.groupWork
     for (const room of this.#all) bytes += room.bytes
     return bytes
-  }
-}
-
-/** The producers by their owners. Those without one count as those of one user. */
-function producersByUser({ producers, producerOwners: { holdings } }: CommittedState): HeldByUsers {
-  return {
-    get count() {
-      return producers.count
-    },
-    get extraBytes() {
-      return producers.extraBytes
-    },
-    of: (user) => (user === null ? { count: producers.count - holdings.count, extraBytes: 0 } : holdings.of(user)),
-    users: () => [null, ...holdings.users()],
   }
 }

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../fenced-request.js'
-import { TABLE_FLOOR_SHARE } from '../limits.js'
+import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
 import { type HeldByUsers, type Holding, Holdings, sumOf } from '../state/holdings.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, type Table } from './tables.js'
@@ -47,10 +47,20 @@ export class Room {
     this.bytesMax = countMax > countWithin(table, budgetBytes) ? Number.POSITIVE_INFINITY : table.share * budgetBytes
   }
 
-  /** The memory that counts towards the budget. */
+  /** The limit of entries if memory were plenty. Earlier releases had it too, so it holds for inherited entries. */
+  get fixedCountMax(): number {
+    return Math.max(this.countMax, this.table.countMax)
+  }
+
+  /** The entries that count towards the limit. */
+  get held(): Holding {
+    return this.#held
+  }
+
+  /** The memory that counts towards the budget. A table far above its limit must leave room for its consumers. */
   get bytes(): number {
-    const bytes = this.#bytesOf(this.#held)
-    return Number.isFinite(this.bytesMax) ? bytes : Math.min(bytes, this.table.share * this.#port.budgetBytes)
+    const share = this.table.share * (Number.isFinite(this.bytesMax) ? 1 + TABLE_RESERVE_SHARE : 1)
+    return Math.min(this.#bytesOf(this.#held), share * this.#port.budgetBytes)
   }
 
   /** How full the table is: 1 at its own limit. */
@@ -147,8 +157,9 @@ export class Room {
           : `and its tables have used up the memory for them`
     const held = this.#held
     const own = user !== null && 'of' in held ? `; ${held.of(user).count} are of this user` : ''
-    const isOwnLimit = total.count > this.countMax && (option !== undefined || this.countMax === this.table.countMax)
-    const raise = isOwnLimit ? option && `a higher ${option}` : 'more memory (--memory-bytes)'
-    return `the broker would keep ${total.count} ${what}, ${limit}${own}; ${advice}${raise ? `, or start the broker with ${raise}` : ''}`
+    const fitting = countWithin(this.table, this.#port.budgetBytes)
+    const raise =
+      total.count > this.countMax ? `a higher ${option}` : `${option} above ${fitting} or more memory (--memory-bytes)`
+    return `the broker would keep ${total.count} ${what}, ${limit}${own}; ${advice}, or start the broker with ${raise}`
   }
 }

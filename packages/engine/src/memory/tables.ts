@@ -21,8 +21,8 @@ export interface Table {
   readonly entryBytes: number
   /** The limit of entries if memory is plenty. */
   readonly countMax: number
-  /** The flag of the broker that sets this limit; missing: there is none. */
-  readonly option?: string
+  /** The flag of the broker that sets this limit. */
+  readonly option: string
   /** What a client can do when the table is full. */
   readonly advice: string
 }
@@ -35,6 +35,7 @@ export type TableName =
   | 'retained'
   | 'sessions'
   | 'producers'
+  | 'keys'
   | 'groups'
   | 'schedules'
   | 'connections'
@@ -65,17 +66,22 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
   },
   sessions: {
     what: 'sessions',
-    ...{ share: 0.3, entryBytes: 400, countMax: SESSIONS_MAX },
+    ...{ share: 0.3, entryBytes: 400, countMax: SESSIONS_MAX, option: '--sessions-max' },
     advice: 'do without a will and durable subscriptions, or wait until some expire',
   },
   producers: {
-    what: 'producers and idempotency keys of the last hour',
-    ...{ share: 0.25, entryBytes: 700, countMax: PRODUCERS_LIMIT },
+    what: 'producers of the last hour',
+    ...{ share: 0.25, entryBytes: 700, countMax: PRODUCERS_LIMIT, option: '--producers-max' },
+    advice: 'try again later, or use fewer clients for longer',
+  },
+  keys: {
+    what: 'idempotency keys of the last hour',
+    ...{ share: 0.3, entryBytes: 500, countMax: PRODUCERS_LIMIT, option: '--idempotency-keys-max' },
     advice: 'try again later, or publish without a key',
   },
   groups: {
     what: 'groups and queues',
-    ...{ share: 0.25, entryBytes: 16_000, countMax: GROUPS_MAX },
+    ...{ share: 0.25, entryBytes: 16_000, countMax: GROUPS_MAX, option: '--groups-max' },
     advice: 'remove one first',
   },
   connections: {
@@ -85,19 +91,43 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
   },
   subscriptions: {
     what: 'open subscriptions',
-    ...{ share: 0.5, entryBytes: 1_400, countMax: Number.POSITIVE_INFINITY },
+    ...{ share: 0.5, entryBytes: 1_400, countMax: Number.POSITIVE_INFINITY, option: '--subscriptions-max' },
     advice: 'end some, or subscribe with wildcards',
   },
   waits: {
     what: 'callers that wait for jobs',
-    ...{ share: 0.25, entryBytes: 1_400, countMax: JOB_WAITERS_MAX },
+    ...{ share: 0.25, entryBytes: 1_400, countMax: JOB_WAITERS_MAX, option: '--job-waits-max' },
     advice: 'use a parent to wait for many',
   },
   schedules: {
     what: 'schedules',
-    ...{ share: 0.15, entryBytes: 3_000, countMax: SCHEDULES_MAX },
+    ...{ share: 0.15, entryBytes: 3_000, countMax: SCHEDULES_MAX, option: '--schedules-max' },
     advice: 'remove one first',
   },
+}
+
+/** The limits of entries that options set. A missing one follows from the memory. */
+export type TableLimits = { readonly [Key in (typeof LIMIT_KEYS)[TableName]]?: number | undefined }
+
+/** The name of each table's limit in options. */
+export const LIMIT_KEYS = {
+  jobs: 'jobsMax',
+  delays: 'delayedMax',
+  ids: 'dedupeIdsMax',
+  retained: 'retainedTopicsMax',
+  sessions: 'sessionsMax',
+  producers: 'producersMax',
+  keys: 'idempotencyKeysMax',
+  groups: 'groupsMax',
+  schedules: 'schedulesMax',
+  connections: 'connectionsMax',
+  subscriptions: 'subscriptionsMax',
+  waits: 'jobWaitsMax',
+} as const
+
+/** Picks the limits of the tables from other options. */
+export function tableLimitsOf<T extends TableLimits>(options: T): Pick<T, keyof TableLimits> {
+  return Object.fromEntries(Object.values(LIMIT_KEYS).map((key) => [key, options[key]])) as Pick<T, keyof TableLimits>
 }
 
 /** Number of a table's smallest entries that fit into its share of a budget. */

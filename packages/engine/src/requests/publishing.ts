@@ -43,7 +43,13 @@ import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DELAYS_LEVEL } from '../state/delays/delays.js'
 import { holderRecords } from '../state/message-holders.js'
-import { hasReservedEpoch, isOfKey, producerOf, WILL_PRODUCER_EPOCH } from '../state/producers/producers.js'
+import {
+  hasReservedEpoch,
+  isOfKey,
+  type ProducerTable,
+  producerOf,
+  WILL_PRODUCER_EPOCH,
+} from '../state/producers/producers.js'
 import { extraBytesOfRetained } from '../state/retained/retained-messages.js'
 import { USERS_FEATURE_LEVEL } from '../state/users/user-records.js'
 import { isBridgeState } from './bridge-state.js'
@@ -87,7 +93,7 @@ export class Publishing {
    * When to search next for producers to forget, if there are too many. Infinite while a record that forgets some is
    * pending.
    */
-  #nextLookMs = 0
+  readonly #nextLookMs = { producers: 0, keys: 0 }
   #dropped = 0
   #refusedForRoom = 0
   #deadLettered = 0
@@ -162,7 +168,8 @@ export class Publishing {
       return
     }
     this.#doubt(connection, batch, nowMs)
-    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(user, nowMs) : undefined
+    const table = connection.isShared ? 'keys' : 'producers'
+    const noProducer = state.producers.isUnknown(batch) ? this.#refusalOfProducer(table, user, nowMs) : undefined
     if (noProducer !== undefined) throw noProducer
     // These checks come last: a batch that was already stored is still acknowledged, and a refused one must not change
     // the state of its producer.
@@ -184,7 +191,7 @@ export class Publishing {
     if (state.producers.isUnknown(batch)) connection.ownedProducerId = 0
     this.#keepOwner(connection, user, producerOf(batch), nowMs)
     this.#naming.handleBatch(connection, batch, nowMs)
-    if (storing !== undefined) return this.#remember(storing.append(topic), nowMs)
+    if (storing !== undefined) return this.#remember(storing.append(topic), nowMs, table)
     if (records.length === 0 && !(attributes & Attribute.DELAYED))
       queue.append(batch, topic, nowMs, connection.id, requestId)
     else {
@@ -195,7 +202,7 @@ export class Publishing {
     }
     // A client without a producer sends single messages, and subscribers must get them in the order sent.
     if (producerId === 0 && !connection.isShared) connection.follow(queue)
-    this.#remember(batch, nowMs)
+    this.#remember(batch, nowMs, table)
   }
 
   /**
@@ -387,29 +394,33 @@ export class Publishing {
     queue.appendControl([{ kind: 'producerOwner', producerId, user }], nowMs)
   }
 
-  #refusalOfProducer(user: string | null, nowMs: number): GomqError | undefined {
-    this.#forgetProducers(nowMs)
-    return this.#context.budget.rooms.producers.refusalOf(user, { count: 1, extraBytes: 0 })
+  #refusalOfProducer(table: ProducerTable, user: string | null, nowMs: number): GomqError | undefined {
+    this.#forgetProducers(table, nowMs)
+    return this.#context.budget.rooms[table].refusalOf(user, { count: 1, extraBytes: 0 })
   }
 
   /** Records an appended batch in the state of its producer. */
-  #remember(batch: Uint8Array, nowMs: number): void {
-    this.#context.state.producers.applyBatch(batch, this.#context.delivery.highWatermark)
-    this.#forgetProducers(nowMs)
+  #remember(batch: Uint8Array, nowMs: number, table: ProducerTable = 'producers'): void {
+    this.#context.state.producers.applyBatch(batch, this.#context.delivery.highWatermark, table)
+    this.#forgetProducers('producers', nowMs)
+    this.#forgetProducers('keys', nowMs)
   }
 
   /** If there are too many producers, forgets those that have been idle for longest, but only after an hour. */
-  #forgetProducers(nowMs: number): void {
+  #forgetProducers(table: ProducerTable, nowMs: number): void {
     const { state, queue, delivery, budget } = this.#context
     const { producers } = state
-    const room = budget.rooms.producers
-    if (nowMs < this.#nextLookMs || (room.fill <= PRODUCERS_CROWDED_SHARE && !room.isFull)) return
+    const [room, held, inherited] = [budget.rooms[table], producers.held[table], producers.inherited[table]]
+    if (nowMs < this.#nextLookMs[table] || held.count === 0) return
+    const isCrowded = held.count + inherited.count > PRODUCERS_CROWDED_SHARE * room.fixedCountMax
+    if (!isCrowded && room.fill <= PRODUCERS_CROWDED_SHARE && !room.isFull) return
+    const among = isCrowded ? [held, inherited] : [held]
     const seenMs = nowMs - PRODUCER_KEPT_MS
-    const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark)
-    this.#nextLookMs = producerIds.length === 0 ? nowMs + PRODUCERS_LOOK_MS : Number.POSITIVE_INFINITY
+    const producerIds = producers.longestIdle(PRODUCERS_FORGOTTEN_AT_ONCE, seenMs, delivery.highWatermark, among)
+    this.#nextLookMs[table] = producerIds.length === 0 ? nowMs + PRODUCERS_LOOK_MS : Number.POSITIVE_INFINITY
     if (producerIds.length === 0) return
     queue.appendControl([{ kind: 'forgetProducers', producerIds }], nowMs, () => {
-      this.#nextLookMs = 0
+      this.#nextLookMs[table] = 0
     })
   }
 

@@ -247,6 +247,11 @@ export class CommittedState extends Features {
     for (const record of decodeControlBatch(batch)) {
       if (record.kind === 'featureLevel') this.#raiseFeatureLevel(record.level, record.release)
       else for (const feature of this.#features) feature.apply?.(record, offset)
+      if (
+        record.kind === 'epochStart' &&
+        this.inheritance.handleLeader(record.limitsVersion ?? 0, offset, appendTimeMsOf(batch))
+      )
+        for (const feature of this.#features) feature.handleInheritance?.()
       offset++
     }
   }

@@ -20,7 +20,8 @@ import { OWN_ELEMENTS_MAX } from './state-rows.js'
 
 /** Control records of the log itself. */
 type LogRecord =
-  | { readonly kind: 'epochStart'; readonly epoch: number; readonly brokerId: string }
+  /** `limitsVersion` is the `LIMITS_VERSION` of the leader; missing: it has none. */
+  | { readonly kind: 'epochStart'; readonly epoch: number; readonly brokerId: string; readonly limitsVersion?: number }
   /**
    * From here on the log may contain records of this feature level. A version that cannot read the level stops here.
    * `release` is the first release that can read it, for the error message.
@@ -33,8 +34,13 @@ export type ControlRecord = LogRecord | FeatureRecord
 const LOG_RECORDS: RecordFormats<LogRecord> = {
   epochStart: {
     type: 1,
-    toBody: ({ epoch, brokerId }) => [epoch, brokerId],
-    fromBody: ([epoch, brokerId]) => ({ kind: 'epochStart', epoch, brokerId }),
+    toBody: ({ epoch, brokerId, limitsVersion }) => [epoch, brokerId, ...(limitsVersion ? [limitsVersion] : [])],
+    fromBody: ([epoch, brokerId, limitsVersion]) => ({
+      kind: 'epochStart',
+      epoch,
+      brokerId,
+      ...(limitsVersion ? { limitsVersion } : {}),
+    }),
   },
   featureLevel: {
     type: 13,

@@ -72,4 +72,6 @@ export interface Feature {
    * the log may be applied twice, so a record that is older than the known state must change nothing.
    */
   apply?(record: object, offset: number): void
+  /** Called when `Inheritance` has changed: the entries so far are inherited. */
+  handleInheritance?(): void
 }

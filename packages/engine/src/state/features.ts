@@ -9,6 +9,7 @@ import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
 import { TakenMessages } from './groups/taken-messages.js'
 import { TenantLimits } from './groups/tenant-limits.js'
+import { Inheritance } from './inheritance.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
@@ -34,26 +35,28 @@ export class Features {
   readonly #pins = new Pins()
 
   // The order of the fields is also their order in a snapshot.
-  readonly producers: Producers = new Producers()
-  readonly producerOwners: ProducerOwners = new ProducerOwners()
+  /** @internal First, because the others ask it while they are restored. */
+  readonly inheritance: Inheritance = new Inheritance()
+  readonly producers: Producers = new Producers(this.inheritance, (id) => this.producerOwners.of(id))
+  readonly producerOwners: ProducerOwners = new ProducerOwners(this.producers)
   readonly durables: DurableSubscriptions = new DurableSubscriptions()
   readonly sessions: Sessions = new Sessions()
   readonly retained: RetainedMessages = new RetainedMessages()
   readonly policies: Policies = new Policies()
   readonly packetIds: PacketIds = new PacketIds()
-  readonly groups: Groups = new Groups(this.#pins, (offset) => this.erasures.has(offset))
+  readonly groups: Groups = new Groups(this.#pins, (offset) => this.erasures.has(offset), this.inheritance)
   readonly users: Users = new Users()
   readonly schedules: Schedules = new Schedules()
   readonly dedupeIds: DedupeIds = new DedupeIds((offset) => this.delays.dueMsOf(offset))
   readonly delays: Delays = new Delays()
-  readonly publisherNames: PublisherNames = new PublisherNames()
-  readonly answers: CallAnswers = new CallAnswers()
+  readonly publisherNames: PublisherNames = new PublisherNames(this.inheritance)
+  readonly answers: CallAnswers = new CallAnswers(this.inheritance)
   readonly missed: MissedMessages = new MissedMessages()
   readonly idleGroups: IdleGroups = new IdleGroups()
   readonly expired: ExpiredSubscriptions = new ExpiredSubscriptions()
   readonly erasures: Erasures = new Erasures()
   readonly erasureTasks: ErasureTasks = new ErasureTasks()
-  readonly jobs: Jobs = new Jobs((group, offset) => this.cancelled.add(group, [offset]))
+  readonly jobs: Jobs = new Jobs((group, offset) => this.cancelled.add(group, [offset]), this.inheritance)
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly droppers: JobDroppers = new JobDroppers()

@@ -28,6 +28,12 @@ export class Holdings implements HeldByUsers {
     return this.#byUser.keys()
   }
 
+  /** @internal */
+  clear(): void {
+    this.count = this.extraBytes = 0
+    this.#byUser.clear()
+  }
+
   /** Negative numbers give back what was added before. */
   add(user: string | null, count: number, extraBytes = 0): void {
     let own = this.#byUser.get(user)

@@ -15,7 +15,7 @@ test('the user with most waits is refused at the limit, another one still waits,
   const wait = (id: number) => bench.answerTo(bench.sendAsk(id, 'result', { waitMs: 1000 }, id), id)
   const fill = () => {
     for (let i = 0; i < countMax; i++) expect(wait(SHOP)).toBeUndefined()
-    const message = expect.stringMatching(`${countMax} is the limit; ${countMax} are of this user.*--memory-bytes`)
+    const message = expect.stringMatching(`${countMax} is the limit; ${countMax} are of this user.*--job-waits-max`)
     expect(wait(SHOP)).toMatchObject({ code: 'LIMIT_EXCEEDED', message })
   }
   fill()

@@ -2,6 +2,7 @@ import { type Packet, PacketType, type SessionPublishPacket } from '@gomq/protoc
 import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import type { Authorizer } from '../../src/authorizer.js'
+import { LIMITS_VERSION } from '../../src/limits.js'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { KEY_PRODUCER_EPOCH } from '../../src/state/producers/producers.js'
 import { batchOf } from '../support/client-batch.js'
@@ -269,7 +270,7 @@ describe('with a budget of memory,', () => {
     expect(refusalOf('hr')).toBeUndefined()
   })
 
-  test('the idempotency keys of one user leave room for those of another, also after a crash', () => {
+  test('the idempotency keys of one user leave room for those of another and for its clients, also after a crash', () => {
     const bench = new SharedBench({ budgetBytes: MIB })
     bench.answerTo(bench.send('jobs', 'ops'), TEAMS.ops)
     const http = 99
@@ -291,12 +292,15 @@ describe('with a budget of memory,', () => {
     openHttp()
     expect(refusalOf('shop')).toMatch(/^LIMIT_EXCEEDED .*idempotency keys.* \d{3} are of this user/)
     expect(refusalOf('hr')).toBeUndefined()
-    const { producerOwners } = restoredFrom(bench.state.entries(bench.highWatermark))
-    expect(producerOwners.holdings.of('hr').count).toBe(2)
+    const { producers } = restoredFrom(bench.state.entries(bench.highWatermark))
+    expect(producers.held.keys.of('hr').count).toBe(2)
+    const native = bench.sendPublish(TEAMS.shop, 'a', ['x'], { id: 5 })
+    expect(refusalIn(bench.answerTo(native, TEAMS.shop))).toBeUndefined()
   })
 
   test('the oldest names of publishers are forgotten when they fill their memory', () => {
-    const { publisherNames } = new CommittedState({ notesBytesMax: 30_000 })
+    const { publisherNames, inheritance } = new CommittedState({ notesBytesMax: 30_000 })
+    inheritance.handleLeader(LIMITS_VERSION, 0, 0)
     const numbers = Array.from({ length: 100 }, (_, i) => i + 1)
     publisherNames.apply({
       kind: 'namePublishers',

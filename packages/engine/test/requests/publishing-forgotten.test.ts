@@ -64,7 +64,7 @@ describe('a batch of a forgotten producer', () => {
     expect(send(bench, 1, { id: 7, packedMs })).toBe('stored')
     bench.pass(PRODUCER_KEPT_MS + 1)
     for (let id = 100; id < 100 + CROWDED; id++)
-      bench.engine.restoreEntry(encodeMsgpack([1, id, 0, 1, bench.nowMs, id + 1000, [0, id + 1000, id + 1001]]))
+      bench.engine.restoreEntry(encodeMsgpack([1, id, 1, 1, bench.nowMs, id + 1000, [0, id + 1000, id + 1001]]))
     expect(send(bench, 1, { id: 8, packedMs: bench.nowMs })).toBe('stored')
     const stored = bench.dataBatches().length
     expect(send(bench, 1, { id: 7, packedMs })).toBe('OUTCOME_UNKNOWN')

@@ -197,11 +197,11 @@ test('a snapshot during many unfinished batches of a producer does not lose the 
 describe('the number of remembered producers', () => {
   const START_MS = new EngineBench().nowMs
   /**
-   * Snapshot entry of a producer that published once, at `offset`. By default, that was just long enough ago that the
+   * Snapshot entry of a producer that last published at `offset`. By default, that was just long enough ago that the
    * engine may forget the producer.
    */
   const entry = (id: number, offset: number, seenMs = START_MS - PRODUCER_KEPT_MS) =>
-    encodeMsgpack([1, id, 0, 1, seenMs, offset, [0, offset, offset + 1]])
+    encodeMsgpack([1, id, 0, 1, seenMs, offset, [2 ** 32 - 1, offset - 1, offset, 0, offset, offset + 1]])
 
   test(`is limited to ${CROWDED}, and the longest idle ones are removed by a record`, () => {
     const bench = new EngineBench()

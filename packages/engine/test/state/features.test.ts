@@ -63,6 +63,7 @@ const LOG: readonly Uint8Array[] = [
   ...RECORDS.filter(({ kind }) => !/^(forget|remove)/.test(kind)).map((record) => control(record)),
   control({ kind: 'featureLevel', level: FEATURE_LEVEL_MAX, release: '' }, sample('dedupe')),
   control({ ...sample('holder'), from: 812, to: 814 }),
+  control({ ...sample('epochStart'), limitsVersion: 1 }, sample('namePublishers')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -31,6 +31,7 @@ import type { Commands } from '../../src/commands.js'
 import { Engine } from '../../src/engine.js'
 import type { EngineOptions } from '../../src/engine-options.js'
 import type { DoomedBatches } from '../../src/groups/doomed-batches.js'
+import { type TableLimits, tableLimitsOf } from '../../src/memory/tables.js'
 import type { EngineRead } from '../../src/outbox.js'
 import type { WantedFloor } from '../../src/requests/retention.js'
 import { CommittedState } from '../../src/state/committed-state.js'
@@ -124,15 +125,16 @@ export class EngineBench {
   readonly #groupReturnMs: number
   readonly #backlogLimits: BacklogLimits | undefined
   readonly #messageBytesMax: number
-  readonly #retainedTopicsMax: number
-  readonly #dedupeIdsMax: number | undefined
-  readonly #tableLimits: Pick<EngineOptions['limits'], 'jobsMax' | 'delayedMax' | 'connectionsMax' | 'budgetBytes'>
+  /** A change holds from the next crash on. */
+  limits: TableLimits & { budgetBytes?: number | undefined; notesBytesMax?: number | undefined }
+  /** The option in each warning that a table is above its limit. */
+  readonly tableWarnings: string[] = []
   /** The number of ids in each warning that they are near their limit. */
   readonly idWarnings: number[] = []
 
   /** @param log  a committed log to start from */
   constructor(
-    init: {
+    init: TableLimits & {
       authorizer?: Authorizer
       log?: readonly Uint8Array[]
       nowMs?: number
@@ -143,11 +145,6 @@ export class EngineBench {
       groupReturnMs?: number
       backlogLimits?: BacklogLimits
       messageBytesMax?: number
-      retainedTopicsMax?: number
-      dedupeIdsMax?: number
-      jobsMax?: number
-      delayedMax?: number
-      connectionsMax?: number
       budgetBytes?: number
       /** Further options of the engine. */
       options?: Partial<EngineOptions>
@@ -162,14 +159,7 @@ export class EngineBench {
     this.#backlogLimits = init.backlogLimits
     this.#groupReturnMs = init.groupReturnMs ?? 0
     this.#messageBytesMax = init.messageBytesMax ?? 100_000
-    this.#retainedTopicsMax = init.retainedTopicsMax ?? 1_000_000
-    this.#dedupeIdsMax = init.dedupeIdsMax
-    this.#tableLimits = {
-      jobsMax: init.jobsMax,
-      delayedMax: init.delayedMax,
-      connectionsMax: init.connectionsMax,
-      budgetBytes: init.budgetBytes,
-    }
+    this.limits = { ...tableLimitsOf(init), budgetBytes: init.budgetBytes }
     this.log.push(...(init.log ?? []))
     this.highWatermark = this.logEnd
     this.engine = this.#boot()
@@ -219,6 +209,12 @@ export class EngineBench {
    */
   snapshot(): void {
     this.#writing = { offset: this.highWatermark, entries: [], rest: this.#state.entries(this.highWatermark, 2) }
+  }
+
+  /** Writes a whole snapshot at once. */
+  takeSnapshot(): void {
+    this.snapshot()
+    while (this.#writing !== undefined) this.#writeSnapshot()
   }
 
   #writeSnapshot(): void {
@@ -582,6 +578,7 @@ export class EngineBench {
   #boot(): Engine {
     this.isStateWaiting = false
     const state = new CommittedState({
+      notesBytesMax: this.limits.notesBytesMax,
       groupMessagesPerTurn: this.#groupMessagesPerTurn,
       wake: () => {
         if (state === this.#state) this.isStateWaiting = true
@@ -602,9 +599,8 @@ export class EngineBench {
       ...this.#options,
       limits: {
         messageBytesMax: this.#messageBytesMax,
-        retainedTopicsMax: this.#retainedTopicsMax,
-        dedupeIdsMax: this.#dedupeIdsMax,
-        ...this.#tableLimits,
+        ...this.limits,
+        retainedTopicsMax: this.limits.retainedTopicsMax ?? 1_000_000,
         groupMessagesPerTurn: this.#groupMessagesPerTurn,
         groupReturnMs: this.#groupReturnMs,
         ...this.#backlogLimits,
@@ -635,6 +631,7 @@ export class EngineBench {
         silentMs: () => this.silentMs,
         hold: (connectionId) => this.held.add(connectionId),
         release: (connectionId) => this.held.delete(connectionId),
+        tableOverLimit: ({ option }) => void this.tableWarnings.push(option),
         idsNearLimit: (ids) => void this.idWarnings.push(ids),
         wake: () => void this.wakes++,
         wakeLater: () => {

@@ -31,6 +31,14 @@ export interface Configuration {
   readonly retainedTopicsMax: number
   readonly subscriptionsPerClientMax: number
   readonly dedupeIdsMax: number
+  readonly sessionsMax: number
+  readonly producersMax: number
+  readonly idempotencyKeysMax: number
+  readonly groupsMax: number
+  readonly schedulesMax: number
+  readonly subscriptionsMax: number
+  readonly jobWaitsMax: number
+  readonly notesBytesMax: number
   readonly featureLevelMax: number
   readonly segmentBytes: number
   readonly tailCacheBytes: number

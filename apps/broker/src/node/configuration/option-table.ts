@@ -57,11 +57,12 @@ const TLS_CONNECTIONS = { ...TABLES.connections, entryBytes: 2 * TABLES.connecti
 const HTTPS_CONNECTIONS = { ...TABLES.connections, entryBytes: 44_000, countMax: HTTP_CONNECTIONS_MAX }
 
 /** The limit of entries for one of the broker's tables. */
-function tableOption(name: TableName, what: string, schema: Schema<number>): Option<number> {
+function tableOption(name: TableName, what: string, schema: Schema<number> = integer(1, 8_000_000)): Option<number> {
+  const { countMax } = TABLES[name]
   return {
     placeholder: 'count|auto',
     fallback: 'auto',
-    description: `${what} auto is what fits into the memory, up to ${TABLES[name].countMax}.`,
+    description: `${what} auto is what fits into the memory${Number.isFinite(countMax) ? `, up to ${countMax}` : ''}.`,
     schema,
     auto: ({ budgetBytes }) => defaultCountMax(TABLES[name], budgetBytes),
   }
@@ -186,6 +187,21 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     'Ids of messages (dedupeId) that are remembered at a time.',
     integer(1, DEDUPE_IDS_LIMIT),
   ),
+  sessionsMax: tableOption('sessions', 'Stored sessions: those with a will or a durable subscription.'),
+  producersMax: tableOption('producers', 'Native clients that publish within an hour.'),
+  idempotencyKeysMax: tableOption('keys', 'Idempotency keys of messages that are published over HTTP within an hour.'),
+  groupsMax: tableOption('groups', 'Groups and queues.'),
+  schedulesMax: tableOption('schedules', 'Schedules.'),
+  subscriptionsMax: tableOption('subscriptions', 'Open subscriptions of all clients.'),
+  jobWaitsMax: tableOption('waits', 'Callers that wait for jobs at a time.'),
+  notesBytesMax: {
+    placeholder: 'size|auto',
+    fallback: 'auto',
+    description:
+      'Memory for the answers to calls that may be repeated, errors of attempts, progress of jobs and names of publishers. Beyond it the oldest are forgotten. auto follows the memory.',
+    schema: sizeBytes(MIB, 64 * GIB),
+    auto: (plan) => plan.notesBytesMax,
+  },
   featureLevelMax: {
     placeholder: 'level',
     fallback: `${FEATURE_LEVEL_MAX}`,

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { LIMIT_KEYS, TABLES, type TableName, tableLimitsOf } from '@gomq/engine/internal'
 import { decodeFileText, FEATURE_LEVEL_MAX, GomqError } from '@gomq/protocol'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseCommandLine } from '../../../src/node/configuration/command-line.js'
@@ -328,4 +329,8 @@ test('with TLS fewer connections fit into the memory, as the page on sizing says
     expect(counts[0]).toBeLessThan(withMemory(256)[key])
     expect(withMemory(256, ...tls, `--${flagOf(key)}`, '5000')[key]).toBe(5000)
   }
+})
+
+test.each(Object.keys(TABLES) as TableName[])('the option that a refusal names sets the limit of %s', (table) => {
+  expect(tableLimitsOf(load({ args: [TABLES[table].option, '77'] }))[LIMIT_KEYS[table]]).toBe(77)
 })

@@ -1,5 +1,7 @@
 import { ANSWERS_BYTES_MAX, ANSWERS_KEPT_MS, ANSWERS_PER_CALLER_MAX } from '../../limits.js'
+import { Evictable } from '../evictable.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { Inheritance } from '../inheritance.js'
 import type { Row, StateRows } from '../state-rows.js'
 
 /** Memory that a caller takes without its answers, and that an answer takes besides its bytes. */
@@ -27,6 +29,8 @@ const RECORDS: RecordFormats<AnswerRecord> = {
 }
 
 interface Caller {
+  /** Memory for the caller and its answers. */
+  bytes: number
   floor: number
   /** Time of its last answer. */
   atMs: number
@@ -48,8 +52,19 @@ export class CallAnswers implements Feature {
   #bytesMax = ANSWERS_BYTES_MAX
   /** Time of the last answer of any forgotten caller. */
   #forgottenMs = 0
+  readonly #evictable = new Evictable<string>()
+  readonly #inheritance: Inheritance
 
-  /** Lowers the limit of {@link ANSWERS_BYTES_MAX}. */
+  constructor(inheritance: Inheritance = new Inheritance()) {
+    this.#inheritance = inheritance
+  }
+
+  /** @internal */
+  handleInheritance(): void {
+    this.#evictable.clear()
+  }
+
+  /** Lowers the limit of {@link ANSWERS_BYTES_MAX} for the callers that are not inherited. */
   limitTo(bytes: number): void {
     this.#bytesMax = Math.min(bytes, ANSWERS_BYTES_MAX)
   }
@@ -72,38 +87,49 @@ export class CallAnswers implements Feature {
   apply(record: AnswerRecord): void {
     if (record.kind !== 'answer') return
     this.#add(record, this.#forgottenMs)
-    for (const [name, caller] of this.#callers) {
-      if (this.#bytes <= this.#bytesMax && record.atMs - caller.atMs <= ANSWERS_KEPT_MS) break
-      for (const number of caller.answers.keys()) this.#remove(caller, number)
-      this.#callers.delete(name)
-      this.#bytes -= CALLER_BYTES
-      this.#forgottenMs = Math.max(this.#forgottenMs, caller.atMs)
+    while (this.#evictable.bytes > this.#bytesMax) this.#forget(this.#evictable.takeOldest())
+    for (const [name, { atMs }] of this.#callers) {
+      if (this.#bytes <= ANSWERS_BYTES_MAX && record.atMs - atMs <= ANSWERS_KEPT_MS) break
+      this.#forget(name)
     }
+  }
+
+  #forget(name: string): void {
+    this.#forgottenMs = Math.max(this.#forgottenMs, this.#take(name)!.atMs)
+  }
+
+  #take(name: string): Caller | undefined {
+    const caller = this.#callers.get(name)
+    this.#callers.delete(name)
+    this.#evictable.delete(name)
+    this.#bytes -= caller?.bytes ?? 0
+    return caller
   }
 
   /** @param forgottenMs  for a caller that is not known yet */
   #add({ caller: name, number, floor, atMs, answer }: Omit<AnswerRecord, 'kind'>, forgottenMs: number): void {
-    const caller = this.#callers.get(name) ?? { floor, atMs, forgottenMs, answers: new Map() }
-    if (!this.#callers.delete(name)) this.#bytes += CALLER_BYTES
+    const caller = this.#take(name) ?? { bytes: CALLER_BYTES, floor, atMs, forgottenMs, answers: new Map() }
     this.#callers.set(name, caller)
     caller.floor = Math.max(caller.floor, floor)
     caller.atMs = Math.max(caller.atMs, atMs)
     this.#remove(caller, number)
     // A copy, because `answer` is a view of a whole batch.
     caller.answers.set(number, new Uint8Array(answer))
-    this.#bytes += ANSWER_BYTES + answer.byteLength
+    caller.bytes += ANSWER_BYTES + answer.byteLength
     for (const oldest of caller.answers.keys()) {
       if (oldest >= caller.floor && caller.answers.size <= ANSWERS_PER_CALLER_MAX) break
       if (oldest >= caller.floor) caller.forgottenMs = caller.atMs
       this.#remove(caller, oldest)
     }
+    this.#bytes += caller.bytes
+    if (!this.#inheritance.hasTime(caller.atMs)) this.#evictable.set(name, caller.bytes)
   }
 
-  #remove({ answers }: Caller, number: number): void {
-    const answer = answers.get(number)
+  #remove(caller: Caller, number: number): void {
+    const answer = caller.answers.get(number)
     if (answer === undefined) return
-    answers.delete(number)
-    this.#bytes -= ANSWER_BYTES + answer.byteLength
+    caller.answers.delete(number)
+    caller.bytes -= ANSWER_BYTES + answer.byteLength
   }
 
   /** One row for each answer. The last row has no answer, and says what was forgotten, also during the iteration. */

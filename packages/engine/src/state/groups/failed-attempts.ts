@@ -1,7 +1,9 @@
 import type { FailureDetails } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
+import { Evictable } from '../evictable.js'
 import { bytesOfTexts } from '../holdings.js'
+import { Inheritance } from '../inheritance.js'
 import { MemoryPart, SharedMemory } from '../shared-memory.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
@@ -33,17 +35,26 @@ export interface FailedDelivery extends FailedAttempt {
 /**
  * The failed attempts for the messages of a group, including messages that are already done or dead. Above
  * {@link GROUP_ERRORS_MAX} messages, the one whose last failure is the oldest is forgotten. That also happens when the
- * group has filled its part of the memory.
+ * group has filled its part of the memory, except to inherited failures.
  */
 export class FailedAttempts {
   /** @internal */
   messagesMax: number = GROUP_ERRORS_MAX
   readonly #byOffset = new BoundedMap<number, readonly FailedAttempt[]>(Number.POSITIVE_INFINITY)
   readonly #memory: MemoryPart
+  readonly #evictable = new Evictable<number>()
+  readonly #inheritance: Inheritance
   #hasForgotten = false
 
-  constructor(memory: SharedMemory = new SharedMemory()) {
+  constructor(memory: SharedMemory = new SharedMemory(), inheritance: Inheritance = new Inheritance()) {
     this.#memory = new MemoryPart(memory)
+    this.#inheritance = inheritance
+  }
+
+  /** @internal */
+  handleInheritance(): void {
+    this.#evictable.clear()
+    this.#memory.bytes = 0
   }
 
   /** Whether the failures of some messages may have been forgotten. After a restart only the fill tells. */
@@ -71,10 +82,10 @@ export class FailedAttempts {
     if (index >= 0) return
     this.#delete(offset)
     this.#set(offset, [...known.map(asOlder), added].slice(-ATTEMPTS_MAX))
-    while (this.#byOffset.size > (this.#memory.fill > 1 ? 1 : this.messagesMax)) {
-      this.#memory.bytes -= bytesOf(this.#byOffset.takeOldest())
-      this.#hasForgotten = true
-    }
+    const { size } = this.#byOffset
+    while (this.#memory.fill > 1 && this.#evictable.count > 1) this.#delete(this.#evictable.takeOldest())
+    while (this.#byOffset.size > this.messagesMax) this.#delete(this.#byOffset.takeOldestEntry()[0])
+    this.#hasForgotten ||= this.#byOffset.size < size
   }
 
   /** Forgets the attempts of the messages for which `isGone` is true. */
@@ -100,12 +111,15 @@ export class FailedAttempts {
   }
 
   #set(offset: number, attempts: readonly FailedAttempt[]): void {
-    this.#memory.bytes += bytesOf(attempts) - bytesOf(this.of(offset))
+    if (this.#inheritance.hasTime(attempts[0]?.atMs ?? 0)) this.#evictable.delete(offset)
+    else this.#evictable.set(offset, bytesOf(attempts))
+    this.#memory.bytes = this.#evictable.bytes
     this.#byOffset.set(offset, attempts)
   }
 
   #delete(offset: number): void {
-    this.#memory.bytes -= bytesOf(this.of(offset))
+    this.#evictable.delete(offset)
+    this.#memory.bytes = this.#evictable.bytes
     this.#byOffset.delete(offset)
   }
 }

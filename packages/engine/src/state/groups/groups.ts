@@ -5,6 +5,7 @@ import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { bytesOfFilters, bytesOfTexts } from '../holdings.js'
+import { Inheritance } from '../inheritance.js'
 import type { OffsetNumbers } from '../offset-numbers.js'
 import type { ErasureRecord } from '../retention/erasures.js'
 import { PinningMap, type Pins } from '../retention/pins.js'
@@ -132,14 +133,25 @@ export class Groups implements Feature {
   ]
   readonly errorMemory: SharedMemory = new SharedMemory()
   readonly #pins: Pins
+  readonly #inheritance: Inheritance
   readonly #isErased: (offset: number) => boolean
   readonly #byName = new Map<string, Group>()
   #extraBytes = 0
 
   /** @param pins  pins the messages that wait for a retry or are dead */
-  constructor(pins: Pins, isErased: (offset: number) => boolean = () => false) {
+  constructor(
+    pins: Pins,
+    isErased: (offset: number) => boolean = () => false,
+    inheritance: Inheritance = new Inheritance(),
+  ) {
     this.#pins = pins
     this.#isErased = isErased
+    this.#inheritance = inheritance
+  }
+
+  /** @internal */
+  handleInheritance(): void {
+    for (const { failed } of this.#byName.values()) failed.handleInheritance()
   }
 
   get count(): number {
@@ -307,7 +319,7 @@ export class Groups implements Feature {
 
   #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
     return {
-      ...{ open: new ScatteredOffsets(), failed: new FailedAttempts(this.errorMemory) },
+      ...{ open: new ScatteredOffsets(), failed: new FailedAttempts(this.errorMemory, this.#inheritance) },
       ...{ reasons: new WaitReasons(), cancelled: new CancelledRanges() },
       ...{ waiting: new PinningMap(this.#pins), dead: new PinningMap(this.#pins) },
     }

@@ -26,6 +26,13 @@ export class JobHoldings extends Holdings {
   /** Number of kinds with each group and user. */
   readonly #groups = new Map<string, number>()
 
+  /** @internal */
+  override clear(): void {
+    super.clear()
+    this.#kinds.clear()
+    this.#groups.clear()
+  }
+
   /** Counts a job, or with -1 takes it back. */
   change(kind: JobKind, extraBytes: number, by: 1 | -1): void {
     let bytes = extraBytes

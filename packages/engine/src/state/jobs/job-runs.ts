@@ -1,4 +1,5 @@
 import { KEPT_PROGRESS_BYTES_MAX } from '../../limits.js'
+import { Evictable } from '../evictable.js'
 import type { SnapshotPart } from '../feature.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -20,16 +21,24 @@ export class JobRuns {
   readonly #rows: JobRows
   /** By key, the oldest first. */
   readonly #progress = new Map<number, Uint8Array>()
+  readonly #evictable = new Evictable<number>()
+  readonly #isInherited: (atMs: number) => boolean
   #progressBytes = 0
   #progressBytesMax = KEPT_PROGRESS_BYTES_MAX
   /** Jobs that were handed out together share their run, and runs share the name of their worker. */
   #last: JobRun | undefined
 
-  constructor(rows: JobRows) {
+  constructor(rows: JobRows, isInherited: (atMs: number) => boolean) {
     this.#rows = rows
+    this.#isInherited = isInherited
   }
 
-  /** Lowers the limit of {@link KEPT_PROGRESS_BYTES_MAX}. */
+  /** @internal */
+  handleInheritance(): void {
+    this.#evictable.clear()
+  }
+
+  /** Lowers the limit of {@link KEPT_PROGRESS_BYTES_MAX} for the values that are not inherited. */
   limitTo(bytes: number): void {
     this.#progressBytesMax = Math.min(bytes, KEPT_PROGRESS_BYTES_MAX)
   }
@@ -51,7 +60,9 @@ export class JobRuns {
 
   forget(key: number): void {
     const known = this.#progress.get(key)
-    if (known !== undefined) this.#progressBytes -= known.byteLength + PROGRESS_OVERHEAD_BYTES
+    if (known === undefined) return
+    this.#evictable.delete(key)
+    this.#progressBytes -= known.byteLength + PROGRESS_OVERHEAD_BYTES
     this.#progress.delete(key)
   }
 
@@ -70,10 +81,13 @@ export class JobRuns {
     this.forget(key)
     this.#progress.set(key, Uint8Array.from(value))
     this.#progressBytes += value.byteLength + PROGRESS_OVERHEAD_BYTES
-    if (this.#progressBytes <= this.#progressBytesMax) return
+    if (!this.#isInherited(this.of(key)?.begunMs ?? Number.POSITIVE_INFINITY))
+      this.#evictable.set(key, value.byteLength + PROGRESS_OVERHEAD_BYTES)
+    while (this.#evictable.bytes > this.#progressBytesMax) this.forget(this.#evictable.takeOldest())
+    if (this.#progressBytes <= KEPT_PROGRESS_BYTES_MAX) return
     // Many go at once, because finding the first key of a map takes the longer the more were deleted.
     for (const oldest of this.#progress.keys()) {
-      if (this.#progressBytes <= 0.98 * this.#progressBytesMax) return
+      if (this.#progressBytes <= 0.98 * KEPT_PROGRESS_BYTES_MAX) return
       this.forget(oldest)
     }
   }

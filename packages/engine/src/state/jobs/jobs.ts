@@ -1,6 +1,7 @@
 import { invariant, type Offset } from '@gomq/protocol'
 import { isJobEnd, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { Inheritance } from '../inheritance.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
@@ -46,9 +47,9 @@ export interface GroupJobs {
 export class Jobs implements Feature {
   readonly records: RecordFormats<JobRecord> = JOB_RECORDS
   readonly rows: JobRows = new JobRows()
-  readonly runs: JobRuns = new JobRuns(this.rows)
+  readonly runs: JobRuns = new JobRuns(this.rows, (atMs) => this.#inheritance.hasTime(atMs))
   readonly messageKeys: MessageKeys = new MessageKeys((key) => this.rows.rowOfKey(key) !== NO_ROW)
-  /** All jobs, open or ended. */
+  /** The jobs that are not inherited, open or ended. */
   readonly kept: JobHoldings = new JobHoldings()
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
   readonly lasting: JobHoldings = new JobHoldings()
@@ -82,13 +83,15 @@ export class Jobs implements Feature {
   readonly #results = new OffsetNumbers()
   readonly #kinds = new Map<string, JobKind>()
   readonly #onCancelled: (group: string, offset: number) => void
+  readonly #inheritance: Inheritance
   #openCount = 0
   /** Jobs that were cancelled together share the name, also after a snapshot was read. */
   #lastCanceller = ''
   #pinnedByQueues = 0
 
   /** @param onCancelled  gets the message of each cancelled job whose group must not hand it out */
-  constructor(onCancelled: (group: string, offset: number) => void) {
+  constructor(onCancelled: (group: string, offset: number) => void, inheritance: Inheritance = new Inheritance()) {
+    this.#inheritance = inheritance
     this.#onCancelled = onCancelled
   }
 
@@ -207,6 +210,23 @@ export class Jobs implements Feature {
     this.watcher?.(record)
   }
 
+  /** @internal */
+  handleInheritance(): void {
+    this.runs.handleInheritance()
+    this.kept.clear()
+    // A snapshot may have had jobs from later in the log.
+    for (const row of this.rows.rows()) this.#countKept(this.rows.kindAt(row), this.rows.keyAt(row), 1)
+  }
+
+  /** @internal Whether an earlier release has added the job. */
+  isInherited(key: number): boolean {
+    return this.#inheritance.hasOffset(key)
+  }
+
+  #countKept(kind: JobKind, key: number, by: 1 | -1): void {
+    if (!this.isInherited(key)) this.kept.change(kind, this.#extraBytesOf(key), by)
+  }
+
   #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait, isKeyless }: JobsAddedRecord): void {
     const kind = this.#shared(jobKind)
     for (let i = 0; i < ids.length; i++) {
@@ -229,7 +249,7 @@ export class Jobs implements Feature {
     group.count++
     if (name !== null) this.#names.set(key, name)
     if (wait !== undefined) this.#waits.set(key, wait)
-    this.kept.change(kind, this.#extraBytesOf(key), 1)
+    this.#countKept(kind, key, 1)
     this.#enter(this.rows.add(id, key, kind), key, step)
   }
 
@@ -249,7 +269,7 @@ export class Jobs implements Feature {
     if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
     if (name !== undefined && group.outlasted.get(name) === key) group.outlasted.delete(name)
     this.#leave(row, key)
-    this.kept.change(this.rows.kindAt(row), this.#extraBytesOf(key), -1)
+    this.#countKept(this.rows.kindAt(row), key, -1)
     this.#names.delete(key)
     this.#waits.delete(key)
     this.runs.forget(key)

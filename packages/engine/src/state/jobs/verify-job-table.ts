@@ -37,7 +37,7 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
   const lasting = all.filter((job) => isOpen(job) || (job.stage === 'dead' && isOfQueue(job.kind.group)))
   for (const what of ['kept', 'lasting'] as const) {
     const found = new JobHoldings()
-    for (const { kind, name, wait } of what === 'kept' ? all : lasting)
+    for (const { kind, name, wait } of what === 'kept' ? all.filter(({ key }) => !jobs.isInherited(key)) : lasting)
       found.change(kind, extraBytesOfJob(name, wait?.after.length ?? 0), 1)
     yield [`${what} jobs`, jobs[what].count, found.count]
     yield [`bytes of ${what} jobs`, jobs[what].extraBytes, found.extraBytes]

@@ -1,7 +1,7 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { Holdings } from '../holdings.js'
+import type { Holdings } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
-import type { ForgetProducers } from './producers.js'
+import type { ForgetProducers, Producers } from './producers.js'
 
 /** Records that the producer belongs to the user, and that nobody else may publish as it. */
 export interface ProducerOwner {
@@ -32,9 +32,17 @@ export class ProducerOwners implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 36, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
   ]
-  /** Number of the producers of each user. */
-  readonly holdings: Holdings = new Holdings()
   readonly #users = new Map<number, string>()
+  readonly #producers: Producers
+
+  constructor(producers: Producers) {
+    this.#producers = producers
+  }
+
+  /** The producers of clients that count for each user. */
+  get holdings(): Holdings {
+    return this.#producers.held.producers
+  }
 
   /** The user of a producer; undefined: no particular user. */
   of(producerId: number): string | undefined {
@@ -43,7 +51,7 @@ export class ProducerOwners implements Feature {
 
   apply(record: ProducerOwner | ForgetProducers): void {
     if (record.kind === 'producerOwner') this.#set(record.producerId, record.user)
-    else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#delete(id)
+    else if (record.kind === 'forgetProducers') for (const id of record.producerIds) this.#users.delete(id)
   }
 
   /** All owners as rows for a snapshot. Reads the state while it is iterated. */
@@ -58,15 +66,7 @@ export class ProducerOwners implements Feature {
   }
 
   #set(producerId: number, user: string): void {
-    this.#delete(producerId)
     this.#users.set(producerId, user)
-    this.holdings.add(user, 1)
-  }
-
-  #delete(producerId: number): void {
-    const user = this.#users.get(producerId)
-    if (user === undefined) return
-    this.#users.delete(producerId)
-    this.holdings.add(user, -1)
+    this.#producers.handleOwner(producerId, user)
   }
 }

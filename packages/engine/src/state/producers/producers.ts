@@ -12,6 +12,8 @@ import {
 } from '@gomq/protocol'
 import { PRODUCER_IDLE_MS } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { Holdings } from '../holdings.js'
+import { Inheritance } from '../inheritance.js'
 import { PublishedWills } from '../sessions/published-wills.js'
 import type { StateRows } from '../state-rows.js'
 import { ProducerWindow } from './producer-window.js'
@@ -45,7 +47,17 @@ export function producerOf(batch: Uint8Array): number {
   return isOfKey(batch) ? -producerIdOf(batch) : producerIdOf(batch)
 }
 
+/** Idempotency keys have a table of their own, so that they take no room from the producers of clients. */
+export type ProducerTable = 'producers' | 'keys'
+
 interface Producer {
+  /**
+   * In the log, a key without a user looks like a client's first batch. So after a start, such a client
+   * counts as a key until it publishes again.
+   */
+  table: ProducerTable
+  /** For whom it counts. */
+  user: string | null
   epoch: number
   /** Sequence of the next new record, modulo 2^32. */
   nextSequence: number
@@ -100,11 +112,25 @@ export class Producers implements Feature {
    * otherwise use up the limit of producers.
    */
   readonly #wills = new PublishedWills()
-  #extraBytes = 0
+  /** @internal The entries that count towards the limit of each table. */
+  readonly held: Readonly<Record<ProducerTable, Holdings>> = { producers: new Holdings(), keys: new Holdings() }
+  /** @internal The others, which have not published since an earlier release stored them. */
+  readonly inherited: Readonly<Record<ProducerTable, Holdings>> = { producers: new Holdings(), keys: new Holdings() }
+  readonly #holdings = [...Object.values(this.held), ...Object.values(this.inherited)]
+  readonly #inheritance: Inheritance
+  readonly #ownerOf: (id: number) => string | undefined
 
-  /** The memory for the windows. */
+  constructor(
+    inheritance: Inheritance = new Inheritance(),
+    ownerOf: (id: number) => string | undefined = () => undefined,
+  ) {
+    this.#inheritance = inheritance
+    this.#ownerOf = ownerOf
+  }
+
+  /** The memory for the windows, beyond the first batch of each. */
   get extraBytes(): number {
-    return this.#extraBytes
+    return this.#holdings.reduce((sum, { extraBytes }) => sum + extraBytes, 0)
   }
 
   get count(): number {
@@ -175,8 +201,9 @@ export class Producers implements Feature {
   /**
    * Records a batch that is in the log. Batches that are already known are ignored.
    * @param highWatermark  everything below has committed; pending batches do not count towards the size of the window
+   * @param table  of its producer, if the caller knows it
    */
-  applyBatch(batch: Uint8Array, highWatermark: number = Number.POSITIVE_INFINITY): void {
+  applyBatch(batch: Uint8Array, highWatermark: number = Number.POSITIVE_INFINITY, table?: ProducerTable): void {
     const id = producerOf(batch)
     if (id === 0) return
     if (isOfWill(batch)) return this.#wills.apply(batch)
@@ -184,13 +211,21 @@ export class Producers implements Feature {
     const count = recordCountOf(batch)
     const epoch = producerEpochOf(batch)
     let producer = this.#producers.get(id)
-    const bytesBefore = producer?.window.bytes ?? 0
-    if (producer === undefined)
-      this.#producers.set(
-        id,
-        (producer = { epoch, nextSequence: 0, window: new ProducerWindow(), lastSeenMs: 0, lastOffset: -1 }),
-      )
+    if (producer === undefined) {
+      const user = this.#ownerOf(id) ?? null
+      producer = {
+        table: 'keys',
+        user,
+        epoch,
+        nextSequence: 0,
+        window: new ProducerWindow(),
+        lastSeenMs: 0,
+        lastOffset: -1,
+      }
+      this.#add(id, producer)
+    }
     if (baseOffset <= producer.lastOffset) return
+    const [before, bytesBefore] = [this.#holdingsOf(producer), extraBytesOf(producer)]
     if (epoch !== producer.epoch) {
       producer.epoch = epoch
       producer.window = new ProducerWindow()
@@ -198,9 +233,28 @@ export class Producers implements Feature {
     producer.nextSequence = (firstSequenceOf(batch) + count) >>> 0
     producer.window.push(firstSequenceOf(batch), baseOffset, baseOffset + count)
     producer.window.trim(highWatermark)
-    this.#extraBytes += producer.window.bytes - bytesBefore
     producer.lastSeenMs = appendTimeMsOf(batch)
     producer.lastOffset = baseOffset
+    producer.table = table ?? tableOf(id, producer)
+    if (before === this.#holdingsOf(producer) && bytesBefore === extraBytesOf(producer)) return
+    before.add(producer.user, -1, -bytesBefore)
+    this.#count(producer, 1)
+  }
+
+  /** @internal Called when the log names the user of a producer. */
+  handleOwner(id: number, user: string): void {
+    const producer = this.#producers.get(id)
+    if (producer === undefined) return
+    this.#count(producer, -1)
+    producer.user = user
+    producer.table = tableOf(id, producer)
+    this.#count(producer, 1)
+  }
+
+  /** @internal */
+  handleInheritance(): void {
+    for (const holdings of this.#holdings) holdings.clear()
+    for (const producer of this.#producers.values()) this.#count(producer, 1)
   }
 
   /** Producers that have been idle for 7 days. */
@@ -231,16 +285,24 @@ export class Producers implements Feature {
   /**
    * The `count` producers that have been idle for longest. Leaves out those that have published after `seenMs` or have
    * pending batches.
+   * @param among  only the producers that count in one of these
    */
-  longestIdle(count: number, seenMs: number, highWatermark: number): number[] {
-    const offsets = new Float64Array(this.#producers.size)
-    let i = 0
-    for (const producer of this.#producers.values()) offsets[i++] = producer.lastOffset
-    const first = offsets.sort()[count] ?? Number.POSITIVE_INFINITY
+  longestIdle(
+    count: number,
+    seenMs: number,
+    highWatermark: number,
+    among: readonly Holdings[] = this.#holdings,
+  ): number[] {
     const idle: number[] = []
-    for (const [id, { lastOffset, lastSeenMs, window }] of this.#producers)
-      if (lastOffset < first && lastSeenMs <= seenMs && window.endOffset(-1) <= highWatermark) idle.push(id)
-    return idle
+    const offsets: number[] = []
+    for (const [id, producer] of this.#producers) {
+      if (producer.lastSeenMs > seenMs || producer.window.endOffset(-1) > highWatermark) continue
+      if (!among.includes(this.#holdingsOf(producer))) continue
+      idle.push(id)
+      offsets.push(producer.lastOffset)
+    }
+    const end = new Float64Array(offsets).sort()[count] ?? Number.POSITIVE_INFINITY
+    return idle.filter((_, i) => offsets[i]! < end)
   }
 
   /** Removes the batches from `toOffset` on, after the log was truncated there. */
@@ -299,14 +361,39 @@ export class Producers implements Feature {
     if (id === 0) this.#forgottenSeenMs = Math.max(this.#forgottenSeenMs, lastSeenMs)
     else if (epoch === WILL_PRODUCER_EPOCH) this.#wills.add(id, lastOffset)
     else {
-      this.#delete(id)
-      this.#producers.set(id, { epoch, nextSequence, window, lastSeenMs, lastOffset })
-      this.#extraBytes += window.bytes
+      const user = this.#ownerOf(id) ?? null
+      const table = tableOf(id, { user, epoch, window })
+      this.#add(id, { table, user, epoch, nextSequence, window, lastSeenMs, lastOffset })
     }
   }
 
+  #add(id: number, producer: Producer): void {
+    this.#delete(id)
+    this.#producers.set(id, producer)
+    this.#count(producer, 1)
+  }
+
   #delete(id: number): void {
-    this.#extraBytes -= this.#producers.get(id)?.window.bytes ?? 0
+    const producer = this.#producers.get(id)
+    if (producer !== undefined) this.#count(producer, -1)
     this.#producers.delete(id)
   }
+
+  #count(producer: Producer, by: 1 | -1): void {
+    this.#holdingsOf(producer).add(producer.user, by, by * extraBytesOf(producer))
+  }
+
+  #holdingsOf({ table, lastSeenMs }: Producer): Holdings {
+    return (this.#inheritance.hasTime(lastSeenMs) ? this.inherited : this.held)[table]
+  }
+}
+
+function tableOf(id: number, { user, epoch, window }: Pick<Producer, 'user' | 'epoch' | 'window'>): ProducerTable {
+  return id < 0 || (user === null && epoch === 0 && window.length === 1) ? 'keys' : 'producers'
+}
+
+const SMALLEST_WINDOW_BYTES = new ProducerWindow().bytes
+
+function extraBytesOf({ window }: Producer): number {
+  return window.bytes - SMALLEST_WINDOW_BYTES
 }

@@ -1,8 +1,10 @@
 import { firstSequenceOf, producerEpochOf, producerIdOf } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { PUBLISHER_NAMES_MAX } from '../../limits.js'
+import { Evictable } from '../evictable.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { bytesOfTexts } from '../holdings.js'
+import { Inheritance } from '../inheritance.js'
 
 /** Memory for an entry besides its name. */
 const ENTRY_BYTES = 60
@@ -39,31 +41,56 @@ export function publisherNumberOf(batch: Uint8Array): number {
 export class PublisherNames implements Feature {
   readonly records: RecordFormats<NamePublishers> = RECORDS
   readonly snapshot: readonly SnapshotPart[] = [
-    { kind: 47, level: 3, entries: () => this.#keys, restore: (rows) => this.#add(rows.number(), rows.text()) },
+    {
+      kind: 47,
+      level: 3,
+      entries: () => this.#keys,
+      restore: (rows) => void this.#keys.set(rows.number(), rows.text()),
+    },
+    {
+      kind: 171,
+      level: 3,
+      isSkippable: true,
+      entries: () => this.#evictableRows(),
+      restore: (rows) => this.#count(rows.number()),
+    },
   ]
-  /** Memory for all names. */
+  /** Memory for the names that are not inherited. */
   bytesMax: number = Number.POSITIVE_INFINITY
-  readonly #keys = new BoundedMap<number, string>(Number.POSITIVE_INFINITY)
-  #bytes = 0
+  readonly #keys = new BoundedMap<number, string>(PUBLISHER_NAMES_MAX)
+  readonly #evictable = new Evictable<number>()
+  readonly #inheritance: Inheritance
+
+  constructor(inheritance: Inheritance = new Inheritance()) {
+    this.#inheritance = inheritance
+  }
+
+  /** @internal */
+  handleInheritance(): void {
+    this.#evictable.clear()
+  }
 
   /** The session key of a publisher; undefined: not known. */
   of(number: number): string | undefined {
     return this.#keys.get(number)
   }
 
-  apply(record: NamePublishers): void {
+  apply(record: NamePublishers, offset: number = Number.POSITIVE_INFINITY): void {
     if (record.kind !== 'namePublishers') return
-    for (const [at, number] of record.numbers.entries()) this.#add(number, record.keys[at]!)
+    for (const [at, number] of record.numbers.entries()) {
+      this.#keys.set(number, record.keys[at]!)
+      if (!this.#inheritance.hasOffset(offset)) this.#count(number)
+    }
   }
 
-  #add(number: number, key: string): void {
-    this.#bytes += bytesOfName(key) - bytesOfName(this.#keys.get(number))
-    this.#keys.set(number, key)
-    while (this.#keys.size > PUBLISHER_NAMES_MAX || this.#bytes > this.bytesMax)
-      this.#bytes -= bytesOfName(this.#keys.takeOldest())
+  #count(number: number): void {
+    const [key, evictable] = [this.#keys.get(number), this.#evictable]
+    if (key !== undefined) evictable.set(number, ENTRY_BYTES + bytesOfTexts([key]))
+    while (evictable.count > PUBLISHER_NAMES_MAX || evictable.bytes > this.bytesMax)
+      this.#keys.delete(evictable.takeOldest())
   }
-}
 
-function bytesOfName(key: string | undefined): number {
-  return key === undefined ? 0 : ENTRY_BYTES + bytesOfTexts([key])
+  *#evictableRows(): Generator<[number]> {
+    for (const number of this.#evictable.keys()) yield [number]
+  }
 }
