@@ -44,7 +44,9 @@ export class DeclaredTypes {
     this.#linkLibraries()
     const config = join(this.#directory, 'tsconfig.json')
     const files = [this.#today, ...this.#released.values()].flatMap((entries) => [...entries.values()])
-    const compilerOptions = { types: ['node'], composite: false, noEmit: true }
+    // The CommonJS types in the package `gomq` import it by its name, which resolves only where it is installed.
+    const paths = { gomq: [this.#today.get('gomq')] }
+    const compilerOptions = { paths, types: ['node'], composite: false, noEmit: true }
     writeFileSync(config, JSON.stringify({ extends: join(root, 'tsconfig.base.json'), compilerOptions, files }))
     const readFile = (path: string) => (existsSync(path) ? edit?.(path, readFileSync(path, 'utf8')) : undefined)
     this.#api = new API({ cwd: this.#directory, ...(edit && { fs: { readFile } }) })
