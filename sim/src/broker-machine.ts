@@ -122,7 +122,7 @@ export class BrokerMachine implements Site {
     trace.add('broker', 'falls asleep')
     // With groups the clock never stops. A broker whose clock stopped cannot notice the pause, so it could hand out
     // messages that are already done.
-    const stopsTime = random.chance(0.5) && !this.#world.hasGroups
+    const stopsTime = random.chance(0.5) && !this.#world.hasGroups && !this.#world.hasQueue
     sleeper.clock.pause(stopsTime)
     this.disk.takeLock('data')
     this.#process = undefined

@@ -16,6 +16,9 @@ export interface RunOptions {
   /** Whether the directory of a broker without a cluster is reset to an earlier state during the run. */
   readonly isRestored: boolean
   readonly isArchived: boolean
+  readonly hasQueue: boolean
+  /** Whether known faults of the product fail a run. */
+  readonly isStrict: boolean
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -40,6 +43,8 @@ interface Values {
   readonly upgrade?: boolean
   readonly restore?: boolean
   readonly archive?: boolean
+  readonly queue?: boolean
+  readonly strict?: boolean
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -98,6 +103,15 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
       ),
     )
     .addOption(new Option('--archive', 'Archive the log in a faulty bucket, and restore it.').conflicts('restore'))
+    .addOption(
+      new Option('--queue', 'Run a queue and its workers in place of all other clients.').conflicts([
+        'ungoverned',
+        'upgrade',
+        'restore',
+        'archive',
+      ]),
+    )
+    .addOption(new Option('--strict', 'Fail also on the known faults of queues.'))
     .addOption(new Option('--plant <bug>', 'Plant a bug.').choices([...PLANTS, ...CLUSTER_PLANTS, ...RESTORE_PLANTS]))
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
     .addOption(new Option('--trace', 'Print every event.'))
@@ -124,6 +138,8 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isUpgraded: upgrade,
     isRestored: restore,
     isArchived: command.opts<Values>().archive ?? false,
+    hasQueue: command.opts<Values>().queue ?? false,
+    isStrict: command.opts<Values>().strict ?? false,
     faults,
     plant: plant ?? null,
     printsPlants: plants,

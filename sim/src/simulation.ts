@@ -2,6 +2,7 @@ import { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32, Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { MemoryStore } from '@gomq/storage/internal'
+import type { KnownFault } from '@gomq/test-support/faults'
 import { ArchiveWatch } from './archive/archive-watch.js'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
 import { check, type Violation, willValue } from './checker.js'
@@ -22,7 +23,10 @@ import { checkGroups } from './groups/group-checker.js'
 import { HurriedWork } from './groups/hurried-work.js'
 import { TenantWork } from './groups/tenant-work.js'
 import { History } from './history.js'
+import { checkEnds, checkPublished } from './jobs/job-checker.js'
 import { JobOffice } from './jobs/job-office.js'
+import { OFFICE_PLAN, queuePlan } from './jobs/job-plan.js'
+import { endQueue } from './jobs/queue-ending.js'
 import type { Plant } from './plant.js'
 import { checkRestored } from './restore-checker.js'
 import { Restorer } from './restorer.js'
@@ -54,6 +58,9 @@ const JOBS_EVERY = 6
 /** Of every six seeds, these have erasures and scrubs: one without groups, and one with them. */
 const ERASER_SEEDS: readonly number[] = [3, 5]
 
+/** Average time between two faults in a run with a queue. A new leader hands out nothing for two seconds. */
+const QUEUE_FAULT_MS = 1_200
+
 /** With an archive, even seeds keep history only for so long. */
 const ARCHIVE_KEEP_MS = 3_000
 
@@ -80,6 +87,10 @@ export interface SimulationOptions {
   readonly isRestored?: boolean
   /** Whether the brokers archive their log in a faulty bucket; false by default, and not with `isRestored`. */
   readonly isArchived?: boolean
+  /** Whether a queue and its workers take the place of all other clients; false by default. */
+  readonly hasQueue?: boolean
+  /** Whether known faults of the product fail the run. By default they are only counted. */
+  readonly isStrict?: boolean
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -111,7 +122,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const { seed, steps, crc32, settle } = options
   const { brokers = 1, plant = null, isUpgraded = false, isRestored = false } = options
   const { isGoverned = !isRestored } = options
-  const { stopsWhenCaught = false, traceLinesMax = 60 } = options
+  const { hasQueue = false, isStrict = false, stopsWhenCaught = false, traceLinesMax = 60 } = options
   const random = new SeededRandom(seed)
   const clock = new VirtualClock(START_MS)
   const trace = new Trace(() => clock.nowMs() - START_MS, traceLinesMax)
@@ -121,20 +132,22 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   let faultsFromMs = START_MS
   let caught: SimulationResult['caught']
   const network = new Network(clock, random)
-  const report = (invariant: string, detail: string) => {
+  const tolerated = new Tally()
+  const report = (invariant: string, detail: string, fault?: KnownFault) => {
+    if (fault !== undefined && !isStrict) return tolerated.add(fault)
     const step = Math.max(0, Math.ceil((clock.nowMs() - faultsFromMs) / STEP_MS))
     caught ??= { invariant, step, events: clock.events }
-    violations.push({ invariant, detail })
+    violations.push({ invariant, detail: fault === undefined ? detail : `${detail} [${fault}]` })
   }
   const witness = brokers > 1 ? new Witness(report, crc32, Math.floor(brokers / 2) + 1, () => clock.nowMs()) : null
   const addresses = brokers > 1 ? clusterAddresses(brokers) : [SOLO_ADDRESS]
-  const hasGroups = isGoverned && seed % CREW_EVERY === 2
+  const hasGroups = isGoverned && !hasQueue && seed % CREW_EVERY === 2
   // Tenants need the newest feature level. Planted bugs are looked for with the usual groups.
   const hasTenants = hasGroups && !isUpgraded && plant === null && TENANT_SEEDS.includes(seed % 12)
   const shared = { addresses, witness, plant, isGoverned, hasGroups, hasTenants, isUpgraded, isFaulty: true, report }
   const keepMs = seed % 2 === 0 ? ARCHIVE_KEEP_MS : undefined
   const bucket = options.isArchived ? { content: new MemoryStore(), keepMs, awayUntilMs: 0 } : undefined
-  const world: World = { ...shared, bucket, clock, random, network, trace, history, faults, crc32 }
+  const world: World = { ...shared, hasQueue, bucket, clock, random, network, trace, history, faults, crc32 }
   const site: Site = brokers > 1 ? new Cluster(world, seed) : new BrokerMachine(world)
 
   /**
@@ -168,8 +181,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ...countsOf(history),
       ...work,
       ...(restores !== undefined && { restores }),
-      jobs: office?.endedCount ?? 0,
-      rests: office?.restCount ?? 0,
+      ...office?.counts,
+      ...tolerated.counts,
       events,
       inspections,
       reigns,
@@ -178,6 +191,25 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     return { seed, violations, caught, faults: faults.counts, traceHash: trace.hash, trace: trace.lines, counts }
   }
   await run(site.startMs, () => site.serving !== undefined)
+  /** Lets these faults happen for all steps, and then heals the world. Returns false if the run is to end at once. */
+  const suffer = async (all: readonly Fault[], faultIntervalMs: number, targets: FaultTargets): Promise<boolean> => {
+    const mayStrike = all.filter(({ name }) => options.faults?.includes(name) ?? true)
+    scheduleFaults(world, { faults: mayStrike, faultIntervalMs }, targets)
+    faultsFromMs = clock.nowMs()
+    if (await run(steps * STEP_MS, () => stopsWhenCaught && caught !== undefined)) return false
+    trace.add('world', 'heals')
+    world.isFaulty = false
+    site.heal()
+    return true
+  }
+  if (hasQueue) {
+    office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), queuePlan(seed))
+    // A cluster has about three times as many faults of its own.
+    const ofWorkers = office.faults.map((fault) => ({ ...fault, weight: fault.weight * (brokers > 1 ? 3 : 1) }))
+    if (await suffer([...site.faults, ...ofWorkers], QUEUE_FAULT_MS, { publishers: [], subscribers: [] }))
+      await endQueue(world, site, office, (isDone) => run(HEAL_MS, isDone))
+    return result()
+  }
   const publishers = Array.from({ length: 2 + random.below(3) }, (_, i) => new Publisher(`p${i}`, world))
   const subscribers = planSubscribers(world).map((plan) => new Subscriber(plan, world))
   const targets: FaultTargets = { publishers, subscribers }
@@ -197,7 +229,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ? new Eraser(world, site, new SeededRandom(seed + 10_000_019))
       : undefined
   if (isGoverned && !isUpgraded && plant === null && seed % JOBS_EVERY === 1)
-    office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027))
+    office = new JobOffice(world, site, new SeededRandom(seed + 11_000_027), OFFICE_PLAN)
   crew = hasGroups ? new Crew(world, site) : undefined
   const hurriedWork =
     hasGroups && !hasTenants ? new HurriedWork(world, site, new SeededRandom(seed + 7_000_003)) : undefined
@@ -211,16 +243,9 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ? new Restorer(world, site, new SeededRandom(seed + 5_000_011), steps * STEP_MS)
       : undefined
   const archive = bucket && new ArchiveWatch(world, site, bucket)
-  const mayHappen = ({ name }: Fault) => options.faults?.includes(name) ?? true
-  const mayStrike = [...site.faults, ...(crew?.faults ?? []), ...(archive?.faults ?? [])].filter(mayHappen)
-  scheduleFaults(world, { faults: mayStrike, faultIntervalMs: site.faultIntervalMs }, targets)
-  faultsFromMs = clock.nowMs()
-  await run(steps * STEP_MS, () => stopsWhenCaught && caught !== undefined)
-  if (stopsWhenCaught && caught !== undefined) return result()
+  const allFaults = [site, crew, archive, office].flatMap((part) => part?.faults ?? [])
+  if (!(await suffer(allFaults, site.faultIntervalMs, targets))) return result()
 
-  trace.add('world', 'heals')
-  world.isFaulty = false
-  site.heal()
   upgrade?.finish()
   await run(3_000)
   for (const publisher of publishers) publisher.stop()
@@ -279,7 +304,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   deployment?.check(history.readBack, report)
   reminders?.check(history.readBack, report)
   eraser?.check(report)
-  office?.check(history.readBack)
+  if (office !== undefined) {
+    checkEnds(office.history, report)
+    checkPublished(office.history, history.readBack, report)
+  }
   return result()
 }
 

@@ -2,6 +2,7 @@ import type { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32 } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import type { MemoryStore } from '@gomq/storage/internal'
+import type { KnownFault } from '@gomq/test-support/faults'
 import type { Witness } from './cluster/witness.js'
 import type { Network } from './faults/network.js'
 import type { History } from './history.js'
@@ -37,12 +38,14 @@ export interface World {
   /** Whether an operator sets policies. If not, nothing is published to the topics meant for policies. */
   readonly isGoverned: boolean
   readonly hasGroups: boolean
+  /** Whether the run has a queue in place of all other clients. */
+  readonly hasQueue: boolean
   /** Whether the groups are those with tenants and backlogs. */
   readonly hasTenants: boolean
   /** Whether the brokers of a cluster start with an older version and are upgraded. */
   readonly isUpgraded: boolean
   /** Whether faults still happen. */
   isFaulty: boolean
-  /** Reports an error that clients cannot see, such as a broker that does not start. */
-  report(invariant: string, detail: string): void
+  /** Reports a broken promise. @param fault  the known fault that explains it */
+  report(invariant: string, detail: string, fault?: KnownFault): void
 }

@@ -40,6 +40,8 @@ test('the options name one seed, or several consecutive ones', () => {
     isUpgraded: false,
     isRestored: false,
     isArchived: false,
+    hasQueue: false,
+    isStrict: false,
     faults: undefined,
     plant: null,
     printsPlants: false,

@@ -57,3 +57,16 @@ it.each(PLANTS)(
     expect(found).toContainEqual(expect.stringMatching(invariant))
   },
 )
+
+it.each([
+  { plant: 'forgotten-failures', invariant: 'each job has one end', faults: [] },
+  { plant: 'unclaimed-work', invariant: 'no job runs twice while its worker lives', faults: ['worker-cut-off'] },
+  { plant: 'unpinned', invariant: 'a job keeps its value and traits', faults: [] },
+] as const)('the simulator finds the planted bug $plant in a queue', async ({ invariant, ...options }) => {
+  const found: string[] = []
+  for (let seed = 1; seed <= SEEDS_MAX && !found.includes(invariant); seed++) {
+    const { violations } = await simulate({ steps: 300, ...options, seed, crc32, settle, hasQueue: true })
+    found.push(...violations.map((violation) => violation.invariant))
+  }
+  expect(found).toContain(invariant)
+})

@@ -38,10 +38,20 @@ export class ClientProcess {
   #addressAt = 0
   /** Called for every packet before the session gets it, with the time when the broker sent it. */
   onPacket: (sentMs: number, packet: Packet) => void = () => undefined
+  /** Called for every packet that the session sends. */
+  onSend: (packet: Packet) => void = () => undefined
+  #cutOffUntilMs = 0
   readonly #will: WillOwner | undefined
 
   /** @param clientId  several processes may use the same one; the newest keeps the connection */
-  constructor(name: string, clientId: string, world: World, onExpelled: () => void, willTopic: string | null = null) {
+  constructor(
+    name: string,
+    clientId: string,
+    world: World,
+    onExpelled: () => void,
+    willTopic: string | null = null,
+    keepAliveSec = 2,
+  ) {
     this.name = name
     this.#world = world
     this.#clock = new ProcessClock(world.clock, 0)
@@ -57,7 +67,7 @@ export class ClientProcess {
       sessionExpirySec: 7 * 24 * 60 * 60,
       will:
         willTopic === null ? null : { request: willOf(name, willTopic, this.nowMs()), delaySec: world.random.below(3) },
-      keepAliveSec: 2,
+      keepAliveSec,
       agent: 'sim',
       requestTimeoutMs: 8_000,
       bufferBytesMax: 4_096,
@@ -86,6 +96,14 @@ export class ClientProcess {
     return this.#state === 'killed'
   }
 
+  get connection(): Connection | undefined {
+    return this.#connection
+  }
+
+  get isPaused(): boolean {
+    return this.#clock.isPaused
+  }
+
   nowMs(): number {
     return this.#world.clock.nowMs()
   }
@@ -99,6 +117,13 @@ export class ClientProcess {
   standStill(durationMs: number): void {
     this.#clock.pause(false)
     this.#world.clock.schedule(durationMs, () => this.#clock.resume())
+  }
+
+  /** Cuts the connection, and makes no other for `durationMs`. The process goes on. */
+  cutOff(durationMs: number): void {
+    this.#world.trace.add(this.name, `is cut off for ${durationMs} ms`)
+    this.#cutOffUntilMs = this.nowMs() + durationMs
+    this.#connection?.cut()
   }
 
   flush(): void {
@@ -129,6 +154,7 @@ export class ClientProcess {
 
   #connect(): void {
     if (!this.isRunning) return
+    if (this.nowMs() < this.#cutOffUntilMs) return this.schedule(TICK_MS, () => this.#connect())
     this.#splitter = new FrameSplitter(CONNECT_FRAME_BYTES_MAX)
     this.#connectedAtMs = this.nowMs()
     const connection = this.#world.network.connect(this.name, this.#world.addresses[this.#addressAt]!, {
@@ -195,6 +221,7 @@ export class ClientProcess {
   }
 
   #send(packet: Packet): void {
+    this.onSend(packet)
     this.#connection?.write(encodeFrame(plantedPacket(this.#world.plant, packet, this.#world.crc32)))
   }
 

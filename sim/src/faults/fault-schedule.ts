@@ -44,17 +44,17 @@ export const CLIENT_FAULTS: readonly Fault[] = [
   {
     name: 'publisher-restart',
     weight: 2,
-    strike: (world, { publishers }) => done(world.random.pick(publishers).restart()),
+    strike: (world, { publishers }) => publishers.length > 0 && done(world.random.pick(publishers).restart()),
   },
   {
     name: 'subscriber-restart',
     weight: 4,
-    strike: (world, { subscribers }) => done(world.random.pick(subscribers).restart()),
+    strike: (world, { subscribers }) => subscribers.length > 0 && done(world.random.pick(subscribers).restart()),
   },
   {
     name: 'take-over',
     weight: 3,
-    strike: (world, { subscribers }) => done(world.random.pick(subscribers).takeOver()),
+    strike: (world, { subscribers }) => subscribers.length > 0 && done(world.random.pick(subscribers).takeOver()),
   },
 ]
 

@@ -1,202 +1,211 @@
-import { decodeUtf8, delayedTopicOf, type GomqError, PacketType } from '@gomq/protocol'
-import { isJobEnd, type JobreqPacket, type JobrespPacket } from '@gomq/protocol/internal'
+import { GomqError } from '@gomq/protocol'
+import { isJobEnd, isOfQueue } from '@gomq/protocol/internal'
 import type { SeededRandom } from '@gomq/protocol/testing'
-import { ClientProcess } from '../clients/client-process.js'
-import { messageBatch } from '../clients/message-batch.js'
-import type { Delivered, Outcome } from '../history.js'
-import type { Served } from '../served.js'
+import { done, type Fault } from '../faults/fault-schedule.js'
+import type { Outcome } from '../history.js'
+import type { Site } from '../site.js'
 import type { World } from '../world.js'
+import { JobClient } from './job-client.js'
+import { type Change, type Fetch, type Job, JobHistory, type JobRun, NEVER } from './job-history.js'
 import { JobInspector } from './job-inspector.js'
+import { type JobPlan, randomTraits, SWEPT_KIND } from './job-plan.js'
 import { JobTaker } from './job-taker.js'
-import { jobIdIn, jobValue, OFFICE } from './job-value.js'
-import { JobWorker, type WorkLog } from './job-worker.js'
+import { type Employer, JobWorker } from './job-worker.js'
 
-/** Longer than any run, and than any jump of a clock. */
-const KEEP_MS = 2_000_000_000
+const WORKERS = 3
+const KEYS = ['ann', 'bob', 'eve', 'joe', 'kim', 'max']
+const QUEUE_ACTIONS = ['cancel', 'cancel', 'remove', 'remove', 'remove', 'sweep', 'retry', 'runNow'] as const
 
-/** A job, and what is known about it. */
-interface Job {
-  readonly id: string
-  readonly after: readonly Job[]
-  /** Whether it was stored. */
-  added: Outcome
-  /** Undefined: no call has tried to cancel it. `ok`: a call was told that it has. */
-  cancelled: Outcome | undefined
-  /** Every end that the broker has reported, with its result. */
-  readonly ends: Set<string>
-  /** The results that workers have sent. */
-  readonly results: Set<string>
-  /** Whether a caller waits for its end. */
-  isAwaited: boolean
-}
-
-/**
- * Adds jobs, some delayed and some with children, cancels some, and waits for all. Each job must have one end, each
- * waiter must settle, and each parent must be published once, after the ends of its children.
- */
-export class JobOffice implements WorkLog {
+/** A program that adds jobs, changes some and waits for all, with the workers for these jobs. */
+export class JobOffice implements Employer {
+  readonly plan: JobPlan
+  readonly history: JobHistory
+  readonly client: JobClient
   readonly #world: World
+  readonly #site: Site
   readonly #random: SeededRandom
-  readonly #jobs = new Map<string, Job>()
-  readonly #workers: readonly JobWorker[]
+  readonly #workers: JobWorker[]
   readonly #taker: JobTaker
   readonly #inspector: JobInspector
-  /** The jobs for which the broker has accepted a worker's report that they are done. */
-  readonly #confirmed = new Set<string>()
-  readonly #caller: ClientProcess
+  #hired = 0
   #isStopped = false
-  #asking = 0
+  /** Number of calls and waits that have not ended. */
+  #busy = 0
 
-  constructor(world: World, site: Served, random: SeededRandom) {
+  constructor(world: World, site: Site, random: SeededRandom, plan: JobPlan) {
+    this.plan = plan
     this.#world = world
+    this.#site = site
     this.#random = random
-    this.#caller = new ClientProcess('office', 'office', world, () =>
-      world.report('service resumes', 'office is expelled'),
-    )
-    this.#workers = ['clerk-1', 'clerk-2'].map((name, i) => new JobWorker(name, world, random, this, i === 1))
+    this.client = new JobClient('office', world, plan)
+    this.#workers = Array.from({ length: WORKERS }, (_, i) => this.#hire(i))
     this.#taker = new JobTaker(world, site, random, this)
     this.#inspector = new JobInspector(world, site, random)
+    this.history = new JobHistory(plan, this.#inspector.reigns)
     this.#actLater()
   }
 
   get isIdle(): boolean {
-    return (
-      this.#asking === 0 && [...this.#jobs.values()].every(({ added, isAwaited }) => added !== 'pending' && !isAwaited)
-    )
+    return this.#busy === 0
   }
 
-  /** Number of jobs whose end is known. */
-  get endedCount(): number {
-    return [...this.#jobs.values()].filter(({ ends }) => ends.size > 0).length
+  /** The jobs whose end is known, the calls of handlers, and the checks at rest. */
+  get counts(): Record<'jobs' | 'begun' | 'rests', number> {
+    const jobs = [...this.history.jobs.values()]
+    const runs = jobs.flatMap((job) => job.runs)
+    return {
+      jobs: jobs.filter(({ ends }) => ends.size > 0).length,
+      begun: runs.length,
+      rests: this.#inspector.count,
+    }
   }
 
-  /** Number of times that the open jobs were checked with the engine at rest. */
-  get restCount(): number {
-    return this.#inspector.count
+  /** The faults of workers. A third of the absences last for longer than a worker keeps its jobs. */
+  get faults(): Fault[] {
+    const random = this.#random
+    const pick = () => random.pick(this.#workers)
+    const absenceMs = () => random.below(1.5 * this.plan.settings.ackTimeoutMs)
+    const kill = this.#site.faults.find(({ name }) => name === 'kill')!
+    return [
+      { name: 'worker-dies', weight: 3, strike: () => done(this.#replace(random.below(WORKERS))) },
+      { name: 'worker-blocks', weight: 4, strike: () => done(pick().block(absenceMs())) },
+      { name: 'worker-cut-off', weight: 3, strike: () => done(pick().process.cutOff(absenceMs())) },
+      {
+        name: 'worker-blocks-and-broker-dies',
+        weight: 3,
+        strike: (world, targets) => {
+          const strike = () => world.isFaulty && kill.strike(world, targets)
+          return done(pick().block(absenceMs(), () => world.clock.schedule(random.pick([0, 20, 1_000]), strike)))
+        },
+      },
+    ]
   }
 
-  /** Adds no more jobs. */
+  /** Adds and changes no more jobs. */
   stop(): void {
     this.#isStopped = true
   }
 
   /** Asks for the end of each job once more, for example from another leader. */
   askAgain(): void {
-    for (const job of this.#jobs.values()) if (job.ends.size > 0) this.#await(job)
+    for (const job of this.history.jobs.values()) if (job.added !== 'fail') this.#track(this.#await(job))
   }
 
   end(): void {
-    for (const each of [this.#caller, ...this.#workers]) each.end()
+    if (!this.isIdle) this.#world.report('each waiter settles', `${this.#busy} calls have not ended`)
+    for (const { process } of [this.client, ...this.#workers]) process.end()
     for (const each of [this.#taker, this.#inspector]) each.stop()
   }
 
-  handleBegun(id: string): void {
-    if (this.#jobs.get(id)!.after.length === 0) return
-    this.#ask({ id, action: 'children' }, (answer) => {
-      const open = 'jobs' in answer ? answer.jobs.find((child) => child === null || !isJobEnd(child.state)) : undefined
-      if (open !== undefined) this.#world.report('a parent runs once, after its children', `${id}: ${open?.state}`)
-    })
+  handleFetched(id: string, fetch: Fetch): void {
+    this.history.jobs.get(id)!.fetches.push(fetch)
   }
 
-  handleResult(id: string, result: string): void {
-    this.#jobs.get(id)!.results.add(result)
+  handleBegun(id: string, run: JobRun): void {
+    const job = this.history.jobs.get(id)!
+    job.runs.push(run)
+    this.#world.trace.add(
+      run.worker.name,
+      `begins ${id}, attempt ${run.attempt}, after ${run.begunMs - run.handedMs} ms`,
+    )
+    if (job.after.length > 0) this.#track(this.#checkChildren(job))
   }
 
-  handleConfirmed(id: string): void {
-    this.#confirmed.add(id)
+  #hire(index: number): JobWorker {
+    return new JobWorker(`clerk-${++this.#hired}`, this.#world, this.#random, this, index === 1)
   }
 
-  check(stored: readonly Delivered[]): void {
-    const { report } = this.#world
-    const published = stored.flatMap(({ topic, value }) => (topic === OFFICE ? (jobIdIn(value) ?? []) : []))
-    for (const { id, added, cancelled, ends, results, isAwaited } of this.#jobs.values()) {
-      const [end = '', ...others] = ends
-      const copies = published.filter((each) => each === id).length
-      if (isAwaited || (added === 'ok' && end === '')) report('each waiter settles', `${id} has no end`)
-      if (others.length > 0) report('each job has one end', `${id}: ${[...ends].join(' and ')}`)
-      if (end.startsWith('done') && !results.has(end.slice('done '.length)))
-        report('each job has one end', `${id} is ${end}, which no worker has said`)
-      if (this.#confirmed.has(id) && !end.startsWith('done'))
-        report('each job has one end', `${id} is ${end}, and its worker was told that it is done`)
-      if (end === 'cancelled' ? cancelled !== 'ok' && cancelled !== 'info' : cancelled === 'ok')
-        report('each job has one end', `${id} is ${end}, and its cancellation was ${cancelled}`)
-      if (copies > 1 || (copies === 0 && end !== '' && end !== 'cancelled') || (copies > 0 && added === 'fail'))
-        report('a parent runs once, after its children', `${id} is ${end}, and was published ${copies} times`)
-    }
+  #replace(index: number): void {
+    this.#workers[index]!.kill()
+    this.#workers[index] = this.#hire(index)
+  }
+
+  #track(work: Promise<void>): void {
+    this.#busy++
+    void work.then(() => this.#busy--)
   }
 
   #actLater(): void {
-    this.#caller.schedule(20 + this.#random.below(200), () => {
+    const random = this.#random
+    this.client.process.schedule(20 + random.below(250), () => {
       if (this.#isStopped) return
-      const stored = [...this.#jobs.values()].filter(({ added }) => added === 'ok').slice(-4)
-      const uncancelled = stored.filter(({ cancelled }) => cancelled === undefined)
-      if (uncancelled.length > 0 && this.#random.chance(0.2)) this.#cancel(this.#random.pick(uncancelled))
-      else this.#add(this.#random.chance(0.25) ? stored : [])
+      const stored = [...this.history.jobs.values()].filter(({ added, goneMs }) => added === 'ok' && goneMs === NEVER)
+      const isChange = stored.length > 0 && random.chance(0.35)
+      this.#track(isChange ? this.#change(stored) : this.#add(random.chance(0.15) ? stored.slice(-3) : []))
       this.#actLater()
     })
   }
 
-  #add(after: readonly Job[]): void {
-    const id = this.#jobs.size.toString(16).padStart(24, '0')
-    const known = { cancelled: undefined, ends: new Set<string>(), results: new Set<string>(), isAwaited: false }
-    const job: Job = { id, after, added: 'pending', ...known }
-    this.#jobs.set(id, job)
-    const delayMs = after.length > 0 || this.#random.chance(0.2) ? 1 + this.#random.below(500) : 0
-    const batch = messageBatch(this.#world, delayMs > 0 ? delayedTopicOf(OFFICE) : OFFICE, [jobValue(id)], { delayMs })
-    const jobs = {
-      group: OFFICE,
-      ids: [id],
-      keepMs: KEEP_MS,
-      names: null,
-      after: after.length > 0 ? after.map((each) => each.id) : null,
-    }
-    const settle = (added: Outcome) => {
+  async #add(after: readonly Job[]): Promise<void> {
+    const random = this.#random
+    const isQueue = isOfQueue(this.plan.group)
+    const isBulk = after.length === 0 && random.chance(0.15)
+    const some = <T>(make: () => T) => Array.from({ length: isBulk ? 2 + random.below(3) : 1 }, make)
+    const batches = some(() => {
+      const dueMs = after.length > 0 || random.chance(0.2) ? this.#world.clock.nowMs() + 1 + random.below(1_000) : 0
+      const [traits, isKeyed] = [isQueue ? randomTraits(random) : {}, isQueue && random.chance(0.4)]
+      return some(() => this.history.add({ traits, after, dueMs, key: isKeyed ? random.pick(KEYS) : undefined }))
+    })
+    const added = await this.client.add(batches)
+    for (const job of batches.flat()) {
       job.added = added
-      this.#world.trace.add('office', `added ${id}: ${added}`)
-      if (added !== 'fail') this.#await(job)
+      const { id, traits, key, dueMs } = job
+      this.#world.trace.add('office', `added ${id} ${JSON.stringify({ ...traits, key, dueMs })}: ${added}`)
+      if (added !== 'fail') this.#track(this.#await(job))
     }
-    const isUnknown = ({ code }: GomqError) => code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT'
-    const waiter = {
-      resolve: () => settle('ok'),
-      reject: (error: GomqError) => settle(isUnknown(error) ? 'info' : 'fail'),
-    }
-    this.#caller.session.transact([batch], [], waiter, this.#caller.nowMs(), undefined, [jobs])
-    this.#caller.flush()
   }
 
-  #cancel(job: Job): void {
-    job.cancelled = 'info'
-    this.#ask({ id: job.id, action: 'cancel' }, (answer) => {
-      if ('jobs' in answer) job.cancelled = answer.isCancelled ? 'ok' : 'fail'
-    })
+  async #change(stored: readonly Job[]): Promise<void> {
+    const { clock, trace } = this.#world
+    const random = this.#random
+    const action = isOfQueue(this.plan.group) ? random.pick(QUEUE_ACTIONS) : 'cancel'
+    const fit = stored.filter(({ ends }) => (action === 'retry' ? ends.has('dead') : ends.size === 0))
+    const job = random.pick(fit.length > 0 && random.chance(0.8) ? fit : stored)
+    const change: Change = { action, askedMs: clock.nowMs(), answeredMs: NEVER, outcome: 'pending' }
+    const changes = action === 'sweep' ? this.history.sweeps : job.changes
+    changes.push(change)
+    change.outcome = await this.#call(action, job.id)
+    if (change.outcome !== 'info') change.answeredMs = clock.nowMs()
+    const what = action === 'sweep' ? action : `${action} ${job.id}`
+    trace.add('office', `${what}: ${change.outcome} after ${clock.nowMs() - change.askedMs} ms`)
+    if (action === 'retry') await this.#await(job)
   }
 
-  #await(job: Job): void {
-    job.isAwaited = true
-    this.#ask({ id: job.id, action: 'result', waitMs: 3_000 }, (answer) => {
-      const isMissing = !('jobs' in answer) && answer.code === 'NO_SUCH_JOB'
-      const found = 'jobs' in answer ? answer.jobs[0]! : undefined
-      if (isMissing && (job.added === 'ok' || job.ends.size > 0))
-        this.#world.report('each waiter settles', `${job.id} is lost`)
-      if (!isMissing && (found === undefined || !isJobEnd(found.state)))
-        return this.#caller.schedule(50, () => this.#await(job))
-      job.isAwaited = false
-      if (found !== undefined)
-        job.ends.add(found.state === 'done' ? `done ${found.result && decodeUtf8(found.result)}` : found.state)
-    })
+  async #call(action: Change['action'], id: string): Promise<Outcome> {
+    const { client } = this
+    const answer = await (action === 'sweep'
+      ? client.askPages('remove', { kind: SWEPT_KIND, states: ['delayed', 'blocked', 'queued', 'retrying', 'dead'] })
+      : action === 'cancel'
+        ? client.askJob(action, id)
+        : client.askQueue(action, id))
+    if (answer instanceof GomqError) return ['NO_SUCH_JOB', 'WRONG_JOB_STATE'].includes(answer.code) ? 'fail' : 'info'
+    return 'isCancelled' in answer && !answer.isCancelled ? 'fail' : 'ok'
   }
 
-  #ask(
-    request: Pick<JobreqPacket, 'id' | 'action'> & { readonly waitMs?: number },
-    then: (answer: JobrespPacket | GomqError) => void,
-  ): void {
-    this.#asking++
-    const settle = (answer: unknown) => {
-      this.#asking--
-      then(answer as JobrespPacket | GomqError)
+  async #await(job: Job): Promise<void> {
+    for (; ; await this.client.sleep(50)) {
+      const answer = await this.client.askJob('result', job.id, 10_000)
+      if (answer instanceof GomqError ? answer.code !== 'NO_SUCH_JOB' : !isJobEnd(answer.jobs[0]!.state)) continue
+      const found = answer instanceof GomqError ? undefined : answer.jobs[0]!
+      this.#world.trace.add('office', `${job.id} is ${found?.state ?? 'unknown'}`)
+      return this.history.handleReport(job, found, this.#world.clock.nowMs())
     }
-    const usual = { type: PacketType.JOBREQ, group: OFFICE, name: null, waitMs: 0, seen: null, from: 0 }
-    this.#caller.session.inquire({ ...usual, ...request }, { resolve: settle, reject: settle }, this.#caller.nowMs())
-    this.#caller.schedule(0, () => this.#caller.flush())
+  }
+
+  async #checkChildren(parent: Job): Promise<void> {
+    const { id, after, runs } = parent
+    const answer = await this.client.askJob('children', id)
+    if (answer instanceof GomqError) return
+    // A parent that has ended no longer keeps its children.
+    const mayHaveEnded =
+      runs.some(({ end }) => end?.outcome === 'done') ||
+      this.history.changesOf(parent, 'cancel', 'remove', 'sweep').length > 0
+    for (const [i, child] of answer.jobs.entries())
+      if (
+        child === null
+          ? !mayHaveEnded
+          : !isJobEnd(child.state) && this.history.changesOf(after[i]!, 'retry').length === 0
+      )
+        this.#world.report('a parent runs once, after its children', `${id}: ${child?.state}`)
   }
 }

@@ -6,27 +6,28 @@ import type { SeededRandom } from '@gomq/protocol/testing'
 import { Caller } from '../clients/caller.js'
 import type { Served } from '../served.js'
 import type { World } from '../world.js'
-import { jobIdIn, OFFICE } from './job-value.js'
-import type { WorkLog } from './job-worker.js'
+import type { JobRun } from './job-history.js'
+import { jobIdIn } from './job-value.js'
+import type { Employer } from './job-worker.js'
 
 const WORKER = { principal: new Principal(allowAll, { user: null }), remote: 'taker' }
 const REQUEST = { ...WORKER, messagesMax: 2, bytesMax: 65_536, waitMs: 50, leaseMs: 1_000 }
 
 /** A job that the taker has, with the outcome that it reports until it has an answer. */
 interface TakenJob {
-  readonly id: string
+  readonly run: JobRun
   readonly receipt: string
   readonly outcome: 'done' | 'retry'
 }
 
 /** A worker that takes jobs as over HTTP. It lets some leases lapse, and settles others late or twice. */
 export class JobTaker extends Caller {
-  readonly #log: WorkLog
+  readonly #employer: Employer
   #held: TakenJob[] = []
 
-  constructor(world: World, site: Served, random: SeededRandom, log: WorkLog) {
+  constructor(world: World, site: Served, random: SeededRandom, employer: Employer) {
     super(world, site, random)
-    this.#log = log
+    this.#employer = employer
   }
 
   protected pauseMs(): number {
@@ -35,37 +36,49 @@ export class JobTaker extends Caller {
 
   protected call(broker: Broker): void {
     if (this.#held.length > 0) return this.#settle(broker)
+    const handed = { epoch: broker.cluster.epoch, handedMs: this.world.clock.nowMs() }
     this.#ask<Taken>(
       broker,
-      (then) => broker.command(({ taking }, nowMs) => void taking.take(OFFICE, REQUEST, nowMs, then)),
-      (taken) => this.#begin(taken),
+      (then) =>
+        broker.command(({ taking }, nowMs) => void taking.take(this.#employer.plan.group, REQUEST, nowMs, then)),
+      (taken) => this.#begin(taken, handed),
     )
   }
 
-  #begin({ parts, messages }: Taken): void {
+  #begin({ parts, messages }: Taken, handed: Pick<JobRun, 'epoch' | 'handedMs'>): void {
+    const worker = { name: 'taker', diedMs: handed.handedMs + REQUEST.leaseMs, contacts: [] }
+    const begunMs = this.world.clock.nowMs()
     for (const records of parts.map((part) => DeliveredRecords.ofPacket(part, this.world.crc32)))
       for (let i = 0; i < records.count; i++) {
-        const receipt = messages.get(records.offsetAt(i))?.receipt
-        if (receipt === undefined) continue
+        const message = messages.get(records.offsetAt(i))
+        if (message === undefined) continue
+        const { receipt, attempt } = message
+        const run = { worker, attempt, ...handed, begunMs }
         const id = jobIdIn(decodeUtf8(records.record(i).value))!
-        this.#log.handleBegun(id)
-        if (this.random.chance(0.9)) this.#held.push({ id, receipt, outcome: this.random.pick(['done', 'retry']) })
+        this.#employer.handleBegun(id, run)
+        if (this.random.chance(0.9)) this.#held.push({ run, receipt, outcome: this.random.pick(['done', 'retry']) })
       }
   }
 
   #settle(broker: Broker): void {
     const held = this.#held
-    for (const { id, receipt, outcome } of held) if (outcome === 'done') this.#log.handleResult(id, receipt)
+    for (const { run, receipt, outcome } of held)
+      run.end ??= { atMs: this.world.clock.nowMs(), outcome, result: receipt }
     const items = held.map(({ receipt, outcome }) => ({
-      ...{ receipt, outcome, delayMs: null, reason: 'the simulator' },
+      ...{
+        receipt,
+        outcome,
+        delayMs: outcome === 'retry' ? this.random.pick([null, 0]) : null,
+        reason: 'the simulator',
+      },
       result: new TextEncoder().encode(receipt),
     }))
     this.#ask<ReceiptErrors>(
       broker,
       (then) => broker.command(({ taking }, nowMs) => taking.settle(WORKER, items, nowMs, then)),
       (errors) => {
-        for (const [i, { id, outcome }] of held.entries())
-          if (outcome === 'done' && errors[i] === undefined) this.#log.handleConfirmed(id)
+        for (const [i, { run, outcome }] of held.entries())
+          if (outcome === 'done' && errors[i] === undefined) run.confirmedMs ??= this.world.clock.nowMs()
         if (this.random.chance(0.8)) this.#held = []
       },
     )

@@ -1,127 +1,188 @@
 import type { HeldMessage, Membership } from '@gomq/client/testing'
-import { DeliveredRecords, decodeUtf8, PacketType, type SettleOutcome } from '@gomq/protocol'
+import { DeliveredRecords, decodeUtf8, type Packet, PacketType, type SettleOutcome } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import { ClientProcess } from '../clients/client-process.js'
 import type { World } from '../world.js'
-import { jobIdIn, OFFICE } from './job-value.js'
+import { type Fetch, type JobRun, NEVER, type WorkerLife } from './job-history.js'
+import type { JobPlan } from './job-plan.js'
+import { jobIdIn } from './job-value.js'
 
-/** What a {@link JobWorker} tells about its work. */
-export interface WorkLog {
-  handleBegun(id: string): void
-  /** Called before the worker reports the job as done with this result. */
-  handleResult(id: string, result: string): void
-  /** Called when the broker has accepted that report. */
-  handleConfirmed(id: string): void
+const CONCURRENCY = 3
+/** Most jobs are so quick that their worker fetches ahead. */
+const WORK_MS_MAX = [3, 3, 3, 3, 3, 3, 20, 20, 200, 200, 1_500]
+/** A blocked worker loses its connection with the first, and keeps it with the second. */
+const KEEP_ALIVE_SECS = [2, 10]
+const OUTCOMES = ['done', 'done', 'done', 'done', 'done', 'retry', 'retry', 'dead', 'returned'] as const
+
+/** For whom a worker works. */
+export interface Employer {
+  readonly plan: JobPlan
+  handleFetched(id: string, fetch: Fetch): void
+  /** The worker later notes the end in `run`. */
+  handleBegun(id: string, run: JobRun): void
 }
 
-/** A worker for jobs. It returns results, fails now and then, and its process dies at random. */
-export class JobWorker {
-  readonly #name: string
+/** One process of a worker for jobs. It returns results, and fails now and then. */
+export class JobWorker implements WorkerLife {
+  readonly name: string
+  readonly process: ClientProcess
+  readonly contacts: WorkerLife['contacts'] = []
+  diedMs: number = NEVER
   readonly #world: World
   readonly #random: SeededRandom
-  readonly #log: WorkLog
-  /** The id of the job at each offset that the worker has got. */
-  readonly #ids = new Map<number, string>()
-  #process!: ClientProcess
-  #count = 0
+  readonly #employer: Employer
   /** Whether it ends all jobs that it has begun together, and with one outcome. */
   readonly #isBatch: boolean
-  #batch: HeldMessage[] = []
+  /** By offset: the last delivery of each job. */
+  readonly #handed = new Map<number, Fetch & { readonly id: string }>()
+  /** The jobs that wait for the permission to begin. */
+  readonly #starting = new Set<HeldMessage>()
+  readonly #running = new Map<HeldMessage, JobRun>()
+  /** When the requests and pings of this connection were sent. */
+  readonly #askedMs = new Map<number, number>()
+  #pingsMs: number[] = []
+  #epoch = 0
+  #isJoined = false
+  #membership: Membership | undefined
+  #block: { readonly ms: number; readonly onBlocked: () => void } | undefined
 
-  constructor(name: string, world: World, random: SeededRandom, log: WorkLog, isBatch: boolean) {
-    this.#isBatch = isBatch
-    this.#name = name
+  constructor(name: string, world: World, random: SeededRandom, employer: Employer, isBatch: boolean) {
+    this.name = name
     this.#world = world
     this.#random = random
-    this.#log = log
-    this.#start()
-  }
-
-  end(): void {
-    this.#process.end()
-  }
-
-  #start(): void {
-    const world = this.#world
-    const restart = () => world.clock.schedule(200, () => this.#start())
-    const process = new ClientProcess(`${this.#name}.${++this.#count}`, this.#name, world, restart)
-    process.onPacket = (_, packet) => {
-      if (packet.type !== PacketType.HANDOUT) return
-      const records = DeliveredRecords.ofPacket(packet, world.crc32)
-      for (let i = 0; i < records.count; i++)
-        this.#ids.set(records.offsetAt(i), jobIdIn(decodeUtf8(records.record(i).value))!)
+    this.#employer = employer
+    this.#isBatch = isBatch
+    const onExpelled = () => world.report('service resumes', `${name} is expelled`)
+    this.process = new ClientProcess(name, name, world, onExpelled, null, random.pick(KEEP_ALIVE_SECS))
+    this.process.onSend = (packet) => {
+      if (packet.type === PacketType.PINGREQ) this.#pingsMs.push(world.clock.nowMs())
+      else if ('requestId' in packet && packet.requestId) this.#askedMs.set(packet.requestId, world.clock.nowMs())
     }
-    this.#process = process
-    this.#batch = []
-    // The first jobs come before their group.
-    process.schedule(this.#random.below(500), () => this.#join(process))
+    this.process.onPacket = (sentMs, packet) => this.#hear(sentMs, packet)
+    // The first jobs come before their workers.
+    this.process.schedule(random.below(500), () => this.#join())
   }
 
-  #join(process: ClientProcess): void {
-    const settings = { filters: [OFFICE], maxAttempts: 3, ackTimeoutMs: 2_000, retry: { delaysMs: [50] } }
+  kill(): void {
+    this.diedMs = this.process.nowMs()
+    this.#world.trace.add(this.name, 'dies')
+    this.process.kill()
+  }
+
+  /** Lets its next handler compute for `ms`, in which the process sends and reads nothing. */
+  block(ms: number, onBlocked: () => void = () => undefined): void {
+    this.#block = { ms, onBlocked }
+  }
+
+  #hear(sentMs: number, packet: Packet): void {
+    if (packet.type === PacketType.CONNACK) {
+      this.#epoch = packet.epoch
+      this.#isJoined = false
+      this.#askedMs.clear()
+      this.#pingsMs = []
+    }
+    this.#isJoined ||= packet.type === PacketType.JOINED
+    const epoch = this.#epoch
+    const requestId = ('requestId' in packet && packet.requestId) || 0
+    const atMs = packet.type === PacketType.PINGRESP ? this.#pingsMs.shift() : this.#askedMs.get(requestId)
+    if (this.#isJoined && atMs !== undefined) this.contacts.push({ atMs, answeredMs: sentMs, epoch })
+    if (packet.type !== PacketType.HANDOUT) return
+    const handed = { worker: this, epoch, handedMs: sentMs, connection: this.process.connection }
+    const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
+    for (let i = 0; i < records.count; i++) {
+      const id = jobIdIn(decodeUtf8(records.record(i).value))!
+      this.#handed.set(records.offsetAt(i), { id, ...handed })
+      this.#employer.handleFetched(id, handed)
+    }
+  }
+
+  #join(): void {
+    const { process } = this
     const request = {
-      group: OFFICE,
-      settings,
+      ...this.#employer.plan,
       from: { kind: 'new' },
-      heldMax: 8,
+      heldMax: 16,
       bytesMax: 65_536,
       consumer: 'worker',
     } as const
     const waiter = {
       resolve: () => {
-        this.#batch = []
-        this.#workLater(process, membership)
+        this.#membership = membership
+        this.#workSoon()
       },
-      reject: () => process.schedule(100, () => this.#join(process)),
+      reject: () => process.schedule(100, () => this.#join()),
     }
-    const membership = process.session.join(request, { handleReadable: () => undefined }, waiter, process.nowMs())
+    this.#membership = undefined
+    const membership = process.session.join(
+      request,
+      { handleReadable: () => this.#workSoon() },
+      waiter,
+      process.nowMs(),
+    )
     process.flush()
   }
 
-  #workLater(process: ClientProcess, membership: Membership): void {
-    process.schedule(1 + this.#random.below(60), () => {
-      if (this.#world.isFaulty && this.#random.chance(0.005)) {
-        process.kill()
-        return this.#start()
-      }
-      if (membership.isOver) return this.#join(process)
-      for (let held = membership.take(process.nowMs()); held; held = membership.take(process.nowMs()))
-        this.#begin(process, membership, held)
-      membership.handleReaders(3)
-      process.flush()
-      this.#workLater(process, membership)
-    })
+  #workSoon(): void {
+    this.process.schedule(0, () => this.#work())
   }
 
-  #begin(process: ClientProcess, membership: Membership, held: HeldMessage): void {
-    const answer = membership.begin(held, process.nowMs())
-    if (answer === 'later')
-      held.onAnswer = () =>
-        process.schedule(0, () => {
-          if (held.start !== 'begun') this.#begin(process, membership, held)
-          process.flush()
-        })
-    if (answer === 'later' || answer === 'never') return
-    const id = this.#ids.get(held.offset)!
-    this.#log.handleBegun(id)
-    held.deadlineMs = Number.POSITIVE_INFINITY
-    if (this.#isBatch && this.#batch.push(held) > 1) return
-    process.schedule(this.#random.below(200), () => {
-      const outcome = this.#random.pick(['done', 'done', 'done', 'retry', 'retry', 'dead', 'returned'] as const)
-      for (const each of this.#isBatch ? this.#batch.splice(0) : [held]) this.#settle(process, each, outcome)
-      process.flush()
-    })
+  /** Begins as many jobs as it has room for. */
+  #work(): void {
+    const { process } = this
+    const membership = this.#membership
+    if (membership === undefined) return
+    if (membership.isOver) return this.#join()
+    const room = () => CONCURRENCY - this.#running.size - this.#starting.size
+    while (room() > 0) {
+      const held = membership.take(process.nowMs())
+      if (held === undefined) break
+      this.#starting.add(held)
+    }
+    for (const held of this.#starting) {
+      const answer = held.handout.membership.begin(held, process.nowMs())
+      if (answer === 'later') held.onAnswer = () => this.#workSoon()
+      else this.#starting.delete(held)
+      if (answer === 'after a flush') process.flush()
+      if (answer !== 'later' && answer !== 'never') this.#run(held)
+      if (process.isPaused) return
+    }
+    membership.handleReaders(room())
+    process.flush()
   }
 
-  #settle(process: ClientProcess, held: HeldMessage, outcome: SettleOutcome): void {
+  #run(held: HeldMessage): void {
+    const { process } = this
+    const { id, ...handed } = this.#handed.get(held.offset)!
+    const run = { attempt: held.handout.attempt, ...handed, begunMs: process.nowMs() }
+    held.deadlineMs = NEVER
+    this.#running.set(held, run)
+    this.#employer.handleBegun(id, run)
+    if (this.#isBatch && this.#running.size > 1) return
+    const block = this.#world.isFaulty ? this.#block : undefined
+    this.#block = undefined
+    // A handler that computes ends before the process sees its timers and its connection again.
+    process.schedule(block ? 0 : this.#random.below(this.#random.pick(WORK_MS_MAX)), () => {
+      const outcome = this.#random.pick(OUTCOMES)
+      for (const each of this.#isBatch ? [...this.#running.keys()] : [held]) this.#settle(each, outcome)
+      this.#work()
+    })
+    if (block === undefined) return
+    this.#world.trace.add(this.name, `blocks for ${block.ms} ms`)
+    process.standStill(block.ms)
+    block.onBlocked()
+  }
+
+  #settle(held: HeldMessage, outcome: SettleOutcome): void {
     const { membership } = held.handout
+    const [run, atMs] = [this.#running.get(held)!, this.process.nowMs()]
+    this.#running.delete(held)
+    run.end = { atMs, outcome, result: `${this.name} at ${atMs}` }
+    this.#world.trace.add(this.name, `says ${outcome} of ${this.#handed.get(held.offset)!.id} at ${held.offset}`)
     const delayMs = outcome === 'returned' ? this.#random.below(1_000) : null
     if (outcome !== 'done') return void membership.settle(held, outcome, { delayMs, reason: 'the simulator' })
-    const [id, result] = [this.#ids.get(held.offset)!, `${process.name} at ${process.nowMs()}`]
-    this.#log.handleResult(id, result)
-    const packed = { value: new TextEncoder().encode(result), code: null, error: null }
+    const packed = { value: new TextEncoder().encode(run.end.result), code: null, error: null }
     membership.settle(held, outcome, undefined, packed)?.onFinished((errorOf) => {
-      if (errorOf(held.offset) === null) this.#log.handleConfirmed(id)
+      if ((held.cancelledBy ?? errorOf(held.offset)) === null) run.confirmedMs = this.process.nowMs()
     })
   }
 }

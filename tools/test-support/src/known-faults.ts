@@ -11,6 +11,9 @@ export const KNOWN_FAULTS = {
   'removed-job-keeps-id': 'A removed job keeps its dedupeId, so the next job with this id is dropped as a duplicate.',
   'errors-pushed-out': 'The errors of a job are in a bounded list of its group, from which other jobs push them out.',
   'key-shared-by-tenants': 'Jobs with the same key run at the same time if their tenants differ.',
+  'new-leader-repeats-jobs':
+    'A new leader does not know who holds a job: it frees one without a lease after 2 s, believes the first claim, and prefers a stored HTTP lease to the worker that got the job after it.',
+  'removal-skips-fetched-jobs': 'A removal in bulk succeeds, and leaves the jobs that wait in a blocked worker.',
 } as const
 
 /** The name of an entry of {@link KNOWN_FAULTS}. */

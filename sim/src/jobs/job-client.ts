@@ -1,0 +1,94 @@
+import { delayedTopicOf, GomqError, PacketType } from '@gomq/protocol'
+import {
+  isOfQueue,
+  type JobreqPacket,
+  type JobrespPacket,
+  type JobSelection,
+  jobTopicOf,
+  type QueuereqPacket,
+  type QueuerespPacket,
+} from '@gomq/protocol/internal'
+import { ClientProcess } from '../clients/client-process.js'
+import { messageBatch } from '../clients/message-batch.js'
+import type { Outcome } from '../history.js'
+import type { World } from '../world.js'
+import type { Job } from './job-history.js'
+import { FOR_EVER_MS, type JobPlan } from './job-plan.js'
+import { jobValue } from './job-value.js'
+
+const ALL: JobSelection = { states: [], kind: null, tenant: null, isNewestFirst: false, after: null, limit: 40 }
+
+/** The requests of a program about the jobs of one queue or group, through a client's session. */
+export class JobClient {
+  readonly process: ClientProcess
+  readonly #world: World
+  readonly #plan: JobPlan
+
+  constructor(name: string, world: World, plan: JobPlan) {
+    this.process = new ClientProcess(name, name, world, () => world.report('service resumes', `${name} is expelled`))
+    this.#world = world
+    this.#plan = plan
+  }
+
+  /** Adds jobs in one transaction. @param batches  the jobs of each differ only in their keys */
+  add(batches: readonly (readonly Job[])[]): Promise<Outcome> {
+    const { group, settings } = this.#plan
+    const nowMs = this.process.nowMs()
+    const messages = batches.map((jobs) => {
+      const { traits, dueMs, key } = jobs[0]!
+      const topic = isOfQueue(group) ? jobTopicOf(group, traits) : group
+      const options = { delayMs: dueMs && dueMs - nowMs, ...(key && { keys: jobs.map((job) => job.key!) }) }
+      const values = jobs.map(({ id }) => jobValue(id))
+      return messageBatch(this.#world, dueMs > 0 ? delayedTopicOf(topic) : topic, values, options)
+    })
+    const idsOf = (jobs: readonly Job[]) => jobs.map(({ id }) => id)
+    const described = batches.map((jobs) => ({
+      ...{ group, ids: idsOf(jobs), names: null, after: jobs[0]!.after.length > 0 ? idsOf(jobs[0]!.after) : null },
+      ...(isOfQueue(group) ? { keepMs: 0, settings } : { keepMs: FOR_EVER_MS }),
+    }))
+    return new Promise((settle) => {
+      const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
+      this.process.session.transact(messages, [], { resolve: () => settle('ok'), reject }, nowMs, undefined, described)
+      this.process.flush()
+    })
+  }
+
+  askJob(action: JobreqPacket['action'], id: string, waitMs = 0): Promise<JobrespPacket | GomqError> {
+    const { group } = this.#plan
+    return this.#ask({ type: PacketType.JOBREQ, action, group, id, name: null, waitMs, seen: null, from: 0 })
+  }
+
+  askQueue(
+    action: QueuereqPacket['action'],
+    id: string | null = null,
+    selection: JobSelection | null = null,
+  ): Promise<QueuerespPacket | GomqError> {
+    return this.#ask({ type: PacketType.QUEUEREQ, action, ...this.#plan, id, selection })
+  }
+
+  /** Lists or removes jobs, page by page. */
+  async askPages(
+    action: 'list' | 'remove',
+    selection: Partial<JobSelection>,
+  ): Promise<QueuerespPacket['jobs'] | GomqError> {
+    const page = await this.askQueue(action, null, { ...ALL, ...selection })
+    if (page instanceof GomqError) return page
+    const rest = page.next === null ? [] : await this.askPages(action, { ...selection, after: page.next })
+    return rest instanceof GomqError ? rest : [...page.jobs, ...rest]
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.process.schedule(ms, resolve))
+  }
+
+  #ask<T>(inquiry: Parameters<ClientProcess['session']['inquire']>[0]): Promise<T | GomqError> {
+    return new Promise((settle) => {
+      this.process.session.inquire(
+        inquiry,
+        { resolve: (answer) => settle(answer as T), reject: settle },
+        this.process.nowMs(),
+      )
+      this.process.schedule(0, () => this.process.flush())
+    })
+  }
+}

@@ -1,0 +1,64 @@
+import { GomqError } from '@gomq/protocol'
+import { type DescribedJob, isJobEnd } from '@gomq/protocol/internal'
+import type { Site } from '../site.js'
+import type { World } from '../world.js'
+import { checkEnds } from './job-checker.js'
+import type { JobHistory } from './job-history.js'
+import type { JobOffice } from './job-office.js'
+import { FOR_EVER_MS } from './job-plan.js'
+import { takeCensus } from './queue-census.js'
+import { checkRuns } from './run-checker.js'
+
+/** Long enough for the setting `keep` to remove what it must. */
+const KEEP_WAIT_MS = 3_000
+
+/**
+ * Ends a run with a queue after its last fault. Looks at the paused queue with its backlog, lets the workers finish,
+ * looks again under the next leader, and checks all that was seen.
+ * @param until  runs the world until the condition holds; returns false if that takes too long
+ */
+export async function endQueue(
+  world: World,
+  site: Site,
+  office: JobOffice,
+  until: (isDone: () => boolean) => Promise<boolean>,
+): Promise<void> {
+  const { client, history } = office
+  const wait = async (what: string, isDone: () => boolean) => {
+    if (!(await until(isDone))) world.report('service resumes', `${what} does not end`)
+  }
+  const complete = (what: string, work: Promise<unknown>) => {
+    let isDone = false
+    void work.then(() => (isDone = true))
+    return wait(what, () => isDone)
+  }
+  const insist = async (action: 'pause' | 'resume') => {
+    while ((await client.askQueue(action)) instanceof GomqError) await client.sleep(100)
+  }
+  office.stop()
+  await complete('the pause', insist('pause'))
+  await wait('the recovery', () => site.serving !== undefined && site.isWell)
+  await complete('the first census', takeCensus(world, client, history))
+  await complete('the call of resume', insist('resume'))
+  await wait('the work', () => office.isIdle)
+  site.changeHands()
+  await complete(
+    'the change of leaders',
+    insist('pause').then(() => client.sleep(KEEP_WAIT_MS)),
+  )
+  const census = takeCensus(world, client, history).then((all) => checkLeft(world, history, all))
+  await complete('the last census', census)
+  office.end()
+  await complete('reading the logs', site.verify())
+  checkEnds(history, world.report)
+  checkRuns(history, world.report)
+}
+
+/** Checks that only ended jobs are left, and no more than `keep` allows. A dead parent keeps its children. */
+function checkLeft({ report }: World, history: JobHistory, all: readonly DescribedJob[]): void {
+  const held = all.flatMap(({ job }) => (job.state === 'dead' ? history.jobs.get(job.id)!.after : []))
+  for (const { job } of all) if (!isJobEnd(job.state)) report('each waiter settles', `${job.id} is still ${job.state}`)
+  const kept = all.filter(({ job }) => job.state !== 'dead' && !held.some(({ id }) => id === job.id))
+  const { ms, count = all.length } = history.plan.settings.keep!.done!
+  if (kept.length > (ms === FOR_EVER_MS ? count : 0)) report('keep removes ended jobs', `${kept.length} are left`)
+}

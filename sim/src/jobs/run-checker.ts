@@ -1,0 +1,104 @@
+import type { World } from '../world.js'
+import { ifLostInFailover, ifRemovedWhenDue } from './fault-signs.js'
+import { type Job, type JobHistory, type JobRun, NEVER } from './job-history.js'
+
+/** By so much a worker's silence may look longer to the broker than to the worker. */
+const SILENCE_SLACK_MS = 400
+
+const WITHDRAWN = 'a removed or cancelled job does not start'
+
+/** A broken promise, and the known fault that explains it. */
+type Finding = Parameters<World['report']>
+
+/** Checks when and where the jobs of a queue have run. It needs brokers whose clocks neither stop nor jump. */
+export function checkRuns(history: JobHistory, report: World['report']): void {
+  for (const job of history.jobs.values())
+    for (const run of job.runs)
+      for (const check of [checkStart, checkRepeat, checkKey, checkWithdrawn, checkSwept])
+        for (const [invariant, detail, fault] of check(history, job, run))
+          report(invariant, `${nameOf(job, run)} ${detail}`, fault)
+}
+
+function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
+  if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
+    yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
+  const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
+  if (run.attempt > maxAttempts)
+    yield ['attempts are right', `exceeds ${maxAttempts} attempts`, ifRemovedWhenDue(history, job)]
+}
+
+function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
+  for (const earlier of job.runs.slice(0, job.runs.indexOf(run))) {
+    const { end, confirmedMs = NEVER } = earlier
+    const isGivenUp = end !== undefined && end.atMs <= run.begunMs && end.outcome !== 'done'
+    const detail = `repeats ${nameOf(job, earlier)}`
+    if (confirmedMs < run.handedMs) yield ['done is final', detail]
+    else if (!isGivenUp && isOwed(history, earlier, run.begunMs))
+      yield [
+        'no job runs twice while its worker lives',
+        detail,
+        ifLostInFailover(history, job, earlier, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs),
+      ]
+  }
+}
+
+function* checkKey(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
+  if (job.key === undefined) return
+  for (const other of history.jobs.values()) {
+    if (other === job || other.key !== job.key) continue
+    const areApart = history.plan.settings.tenants != null && other.traits.tenant !== job.traits.tenant
+    for (const beside of other.runs) {
+      if (!runsAt(beside, run.begunMs) || !isOwed(history, beside, run.begunMs)) continue
+      const fault = areApart
+        ? 'key-shared-by-tenants'
+        : (ifLostInFailover(history, other, beside, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs))
+      yield ['no key runs twice at a time', `began beside ${nameOf(other, beside)}`, fault]
+    }
+  }
+}
+
+function* checkWithdrawn(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
+  const confirmed = history.changesOf(job, 'cancel', 'remove').filter(({ outcome }) => outcome === 'ok')
+  const answers = confirmed.map(({ answeredMs }) => answeredMs)
+  const withdrawnMs = Math.min(job.goneMs, job.ends.get('cancelled') ?? NEVER, ...answers)
+  if (run.handedMs > withdrawnMs) return yield [WITHDRAWN, 'was handed out later', ifRemovedWhenDue(history, job)]
+  // A cancellation may meet a job that runs, or is on its way to a worker. A removal may not.
+  if (history.changesOf(job, 'cancel').length === 0 && withdrawnMs !== NEVER) {
+    const fault = ifRemovedWhenDue(history, job) ?? ifLostInFailover(history, job, run, withdrawnMs)
+    if (run.begunMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal', fault]
+    if (runsAt(run, withdrawnMs) && isOwed(history, run, withdrawnMs))
+      yield ['a running job is not removed', 'was still running', fault]
+  }
+}
+
+/** A removal in bulk leaves running jobs, and the only attempt of a job counts as running before its handler begins. */
+function* checkSwept(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
+  if (run !== job.runs[0] || run.attempt > 1 || job.traits.maxAttempts === 1) return
+  for (const { outcome, askedMs, answeredMs } of history.changesOf(job, 'sweep'))
+    if (outcome === 'ok' && job.fetches.some(({ handedMs }) => handedMs < askedMs) && answeredMs < run.handedMs)
+      yield [WITHDRAWN, 'had been fetched before a removal in bulk', 'removal-skips-fetched-jobs']
+}
+
+function runsAt({ begunMs, end }: JobRun, atMs: number): boolean {
+  return begunMs <= atMs && atMs < (end?.atMs ?? NEVER)
+}
+
+/** Whether the worker still has a right to the job: it lives, and was never silent for the queue's `ackTimeoutMs`. */
+function isOwed({ plan }: JobHistory, run: JobRun, atMs: number): boolean {
+  return atMs < run.worker.diedMs && silenceMsOf(run, atMs) < plan.settings.ackTimeoutMs - SILENCE_SLACK_MS
+}
+
+/** The longest time without a contact that the worker has had while it held the job, up to `untilMs`. */
+function silenceMsOf({ worker, handedMs }: JobRun, untilMs: number): number {
+  let [lastMs, longestMs] = [handedMs, 0]
+  for (const { atMs, answeredMs } of worker.contacts) {
+    if (answeredMs >= untilMs) break
+    longestMs = Math.max(longestMs, answeredMs - lastMs)
+    lastMs = Math.max(lastMs, atMs)
+  }
+  return Math.max(longestMs, untilMs - lastMs)
+}
+
+function nameOf({ id }: Job, { attempt, worker, epoch }: JobRun): string {
+  return `${id} (attempt ${attempt} at ${worker.name}, epoch ${epoch})`
+}
