@@ -31,9 +31,12 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
     }
 }
 
-function whyMisfiled({ lists, reports }: JobQueryParts, job: Job): string | undefined {
+function whyMisfiled({ groups, lists, reports }: JobQueryParts, job: Job): string | undefined {
   const [filed, { state }] = [lists.stateOf(job.key), reports.phaseOf(job)]
   if (filed === undefined) return 'is in no list'
+  // The claim of a returning member may bring failures that no record has. Its lease or its outcome files the job.
+  if (filed === 'queued' && state === 'retrying' && groups.workOf(job.kind.group)?.holderOf(job.offset))
+    return undefined
   // A start, a return and a due time need no record, so such a job is filed only before the next question.
   const isMoving = job.stage === 'queued' ? filed === 'inWork' || state === 'inWork' : filed === job.stage
   return filed === state || isMoving ? undefined : `is listed as ${filed} while its status is ${state}`
