@@ -492,8 +492,10 @@ export class GroupWork {
     const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt)
     if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
-    else if (end === 'stopped' && isKept) this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
-    else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
+    else if (end === 'stopped' && isKept) {
+      this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
+      this.away.keep(member)
+    } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
     if (this.members.size === 0) {

@@ -41,6 +41,14 @@ test('the removal of a job that a frozen worker has fetched is refused after a w
   expect(fetchedAndRemoved().answerAfter(FETCHED_WAIT_MS + 100)).toMatchObject({ code: 'WRONG_JOB_STATE' })
 })
 
+test('a removal that still waits when the broker stops leaves the job to its worker', () => {
+  const { bench, answerAfter } = fetchedAndRemoved()
+  bench.engine.shutdown(bench.nowMs)
+  answerAfter(FETCHED_WAIT_MS + 100)
+  bench.crash()
+  expect(bench.status(1)).toBe('queued')
+})
+
 /** Runs all steps of a change of the group `g`. @returns the number of jobs in each step */
 function changeAll(bench: JobBench, change: Pick<BulkChange, 'action'> & Partial<BulkChange>): number[] {
   const all = { states: [], kind: null, tenant: null, isNewestFirst: true, limit: 1 }

@@ -91,6 +91,11 @@ export class AwayMembers {
     this.#nextMs = Math.min(this.#nextMs, untilMs)
   }
 
+  /** Adds a member of a broker that stops. Commands that still run must see that it holds its messages. */
+  keep(member: Member): void {
+    this.#byKey.set(member.key!, { member, untilMs: Number.POSITIVE_INFINITY })
+  }
+
   /** An operator has moved the group to another position. */
   handleMoved(): void {
     this.#hasMoved = true
