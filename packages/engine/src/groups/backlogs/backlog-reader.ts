@@ -111,7 +111,8 @@ export class BacklogReader {
     if (from !== undefined) {
       this.#port.reads.read(this.#claims, from, KEYS_READ_BYTES_MAX, this.#wants, (batches, nextOffset) => {
         for (const batch of batches) this.#learnClaims(batch)
-        unread.remove(0, nextOffset)
+        // Another member may have claimed earlier messages meanwhile.
+        unread.remove(from, nextOffset)
       })
       return false
     }

@@ -198,6 +198,20 @@ describe('the limit of messages in work', () => {
     },
   )
 
+  test('a member keeps its message if it returns while the later claim of another member is read', () => {
+    const bench = withTenants({}, 0)
+    bench.join(2, 'g', { settings: {}, member: 2, messages: 0 })
+    for (const tenant of ['a', 'b']) publish(bench, [tenant])
+    const held = [take(bench, 1, 1), take(bench, 1, 2)]
+    expect(held.map(texts)).toEqual([['a'], ['b']])
+    bench.crash()
+    bench.join(3, 'g', { settings: {}, messages: 0 })
+    for (const id of [2, 1]) bench.connect(id, `c${id}`, { features: bench.features })
+    for (const id of [2, 1]) bench.sendJoin(id, 'g', { settings: {}, member: id, claims: held[id - 1]!, messages: 0 })
+    bench.pass(3000)
+    expect(take(bench, 5, 3)).toEqual([])
+  })
+
   test('9. a new leader counts the leases of a member that has not come back', () => {
     const bench = withTenants({ inWorkMax: 1 }, 5)
     publish(bench, many('a', 2))
