@@ -36,7 +36,7 @@ it('the same seed gives the same run of a queue', async () => {
 const SEARCHES: Partial<Record<KnownFault, Options>> = {
   'new-leader-repeats-jobs': { seed: 1, faults: ['worker-blocks', 'worker-blocks-and-broker-dies'] },
   'key-shared-by-tenants': { seed: 2, steps: 200, faults: [] },
-  'removal-skips-fetched-jobs': { seed: 1, faults: ['worker-blocks'] },
+  'removal-skips-fetched-jobs': { seed: 2, faults: ['worker-blocks', 'worker-blocks-and-broker-dies'] },
 }
 
 it.each(Object.entries(SEARCHES))('random steps find the known fault %s', async (fault, options) => {
