@@ -5,13 +5,15 @@ import { type Job, type JobHistory, type JobRun, NEVER, type WorkerLife } from '
 const RETURN_MS = 1_800
 /** Within this time a leader begins to store that a worker holds a job. */
 const LEASED_WITHIN_MS = 400
+/** A lease that was stored before the start of its job may end after this time. */
+const RESERVED_MS = 8_000
 
 /** The known fault by which a later leader may have taken the job from this run, before `atMs`. */
 export function ifLostInFailover({ reigns }: JobHistory, job: Job, run: JobRun, atMs: number): KnownFault | undefined {
   const { worker, epoch, handedMs, connection } = run
   const later = [...reigns].filter(([next, { seenMs }]) => next > epoch && seenMs < atMs)
   if (connection === undefined || later.length === 0) return undefined
-  const leasedMs = handedMs + LEASED_WITHIN_MS
+  const leasedMs = (atMs < handedMs + RESERVED_MS ? handedMs : run.begunMs) + LEASED_WITHIN_MS
   const isStored = (reigns.get(epoch)?.restedMs ?? 0) > leasedMs
   // A leader stores no lease for a worker whose connection has ended.
   const isLeased = isStored && connection.brokerClosedMs > leasedMs
