@@ -31,6 +31,12 @@ import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
 export const FEATURE_LEVEL_KIND = 16
 
 /**
+ * An empty block of producers. At the lowest level it wraps the entry of the inheritance: the first release knows no
+ * entry of the feature level, but every release ignores what follows the rows of a block.
+ */
+const EMPTY_BLOCK = [21, 0, ''] as const
+
+/**
  * Number of state entries in one snapshot entry. A state entry is one item, such as a session. Reading them in blocks
  * is several times as fast as one by one, and writing a block takes much less than one turn.
  */
@@ -184,6 +190,8 @@ export class CommittedState extends Features {
           else if (this.#featureLevel > FEATURE_LEVEL_MIN)
             for (const entry of entries)
               yield encodeMsgpack([FEATURE_LEVEL_KIND, this.#featureLevel, this.#release, entry])
+          else if (snapshot === this.inheritance.snapshot)
+            for (const entry of entries) yield encodeMsgpack([...EMPTY_BLOCK, entry])
         }
   }
 
@@ -195,8 +203,8 @@ export class CommittedState extends Features {
   restore(bytes: Uint8Array): number {
     const elements = elementsOf(bytes)
     const [kind] = elements
-    if (kind === FEATURE_LEVEL_KIND) {
-      this.#raiseFeatureLevel(elements[1] as number, elements[2] as string)
+    if (kind === FEATURE_LEVEL_KIND) this.#raiseFeatureLevel(elements[1] as number, elements[2] as string)
+    if (kind === FEATURE_LEVEL_KIND || EMPTY_BLOCK.every((value, i) => value === elements[i])) {
       const wrapped = elements[3] as Uint8Array | undefined
       return wrapped !== undefined && this.#parts.has(elementsOf(wrapped)[0]) ? this.restore(wrapped) : 1
     }

@@ -42,7 +42,8 @@ export interface SnapshotPart {
   readonly level?: number
   /**
    * Whether versions that do not know the part skip it, so that it needs no feature level of its own. The first release
-   * cannot skip anything, so the part is left out while the log has the lowest level.
+   * cannot skip anything, so the part is left out while the log has the lowest level, except for that of
+   * `Inheritance`.
    */
   readonly isSkippable?: boolean
   /** The rows of the committed state. Reads the state while it is iterated. */

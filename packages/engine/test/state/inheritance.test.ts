@@ -31,9 +31,10 @@ beforeEach(() => {
 
 /** A broker whose first leader is of an earlier release. */
 class UpgradeBench extends JobBench {
-  constructor() {
+  constructor({ hasJobs = true } = {}) {
     super({ connectionsMax: 1000, groupsMax: 1000, subscriptionsMax: 1000 })
     this.goBack()
+    if (!hasJobs) return
     this.command(({ needFeatureLevel }, nowMs) => needFeatureLevel(JOBS_LEVEL, 'jobs', nowMs))
     this.work(WORKER)
   }
@@ -254,6 +255,27 @@ test.each([0, KEY_PRODUCER_EPOCH])('keys with the epoch %i leave clients their r
   bench.crash()
   for (const id of [3, 4]) bench.publish(CALLER, 'a', ['x'], { id })
   expect([1, 2, 3, 4].filter((id) => bench.knows({ id }))).toEqual([1, 2, 3])
+})
+
+test.each(['log', 'snapshot'])('named clients with one batch leave keys their room after a start from a %s', (from) => {
+  const bench = new UpgradeBench()
+  bench.startWith({ idempotencyKeysMax: STORED })
+  for (const id of numbers(100)) EVICTED['names of publishers']!.add(bench, id)
+  if (from === 'snapshot') bench.takeSnapshot()
+  bench.crash()
+  expect(bench.state.producers.held).toMatchObject({ producers: { count: STORED }, keys: { count: 0 } })
+})
+
+test('at feature level 1, a start from a snapshot is no upgrade, and makes no room', () => {
+  const bench = new UpgradeBench({ hasJobs: false })
+  fill(bench, 'keys', 0)
+  bench.startWith({ idempotencyKeysMax: 5 })
+  for (const from of [100, 200, 300]) {
+    fill(bench, 'keys', from)
+    bench.takeSnapshot()
+    bench.crash()
+  }
+  expect([bench.state.featureLevel, bench.state.producers.count]).toEqual([1, STORED + 5])
 })
 
 test('an inherited delayed message is retained although that table is full', () => {

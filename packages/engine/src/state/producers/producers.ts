@@ -53,7 +53,7 @@ export type ProducerTable = 'producers' | 'keys'
 interface Producer {
   /**
    * In the log, a key without a user looks like a client's first batch. So after a start, such a client
-   * counts as a key until it publishes again.
+   * counts as a key until it publishes again, unless the log has named it.
    */
   table: ProducerTable
   /** For whom it counts. */
@@ -248,6 +248,15 @@ export class Producers implements Feature {
     this.#count(producer, -1)
     producer.user = user
     producer.table = tableOf(id, producer)
+    this.#count(producer, 1)
+  }
+
+  /** @internal Called when the log names the client of a producer, which is therefore no key. */
+  handleClient(id: number): void {
+    const producer = this.#producers.get(id)
+    if (producer?.table !== 'keys') return
+    this.#count(producer, -1)
+    producer.table = 'producers'
     this.#count(producer, 1)
   }
 

@@ -45,7 +45,7 @@ export class PublisherNames implements Feature {
       kind: 47,
       level: 3,
       entries: () => this.#keys,
-      restore: (rows) => void this.#keys.set(rows.number(), rows.text()),
+      restore: (rows) => this.#add(rows.number(), rows.text()),
     },
     {
       kind: 171,
@@ -60,8 +60,11 @@ export class PublisherNames implements Feature {
   readonly #keys = new BoundedMap<number, string>(PUBLISHER_NAMES_MAX)
   readonly #evictable = new Evictable<number>()
   readonly #inheritance: Inheritance
+  readonly #onProducer: ((id: number) => void) | undefined
 
-  constructor(inheritance: Inheritance = new Inheritance()) {
+  /** @param onProducer  gets the id of each producer that is named */
+  constructor(inheritance: Inheritance = new Inheritance(), onProducer?: (id: number) => void) {
+    this.#onProducer = onProducer
     this.#inheritance = inheritance
   }
 
@@ -78,9 +81,14 @@ export class PublisherNames implements Feature {
   apply(record: NamePublishers, offset: number = Number.POSITIVE_INFINITY): void {
     if (record.kind !== 'namePublishers') return
     for (const [at, number] of record.numbers.entries()) {
-      this.#keys.set(number, record.keys[at]!)
+      this.#add(number, record.keys[at]!)
       if (!this.#inheritance.hasOffset(offset)) this.#count(number)
     }
+  }
+
+  #add(number: number, key: string): void {
+    this.#keys.set(number, key)
+    if (number > 0) this.#onProducer?.(number)
   }
 
   #count(number: number): void {
