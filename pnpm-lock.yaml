@@ -452,9 +452,6 @@ importers:
 
   packages/postgres:
     dependencies:
-      '@gomq/client':
-        specifier: 0.5.0
-        version: link:../client
       '@gomq/protocol':
         specifier: 0.5.0
         version: link:../protocol
@@ -462,6 +459,9 @@ importers:
       '@gomq/broker':
         specifier: ^0.5.0
         version: link:../../apps/broker
+      '@gomq/client':
+        specifier: ^0.5.0
+        version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../../tools/test-support

@@ -9,3 +9,4 @@ export interface Manifest {
 export const packages: readonly (Manifest & { readonly folder: string })[]
 export function withDependencies(wanted: readonly Manifest[]): Manifest[]
 export function manifestForFile(manifest: Manifest): Required<Manifest>
+export function applyChangesets(checkout: string): void

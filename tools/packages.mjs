@@ -1,5 +1,6 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The folder of the repository. */
@@ -35,4 +36,28 @@ export function manifestForFile({ folder, dependencies = {}, peerDependencies, .
   for (const [name, range] of Object.entries(dependencies))
     manifest[packages.some((ours) => ours.name === name) ? 'peerDependencies' : 'dependencies'][name] = range
   return manifest
+}
+
+/**
+ * Runs `changeset version` in a checkout. That gives a package a major version when a peer leaves its range, so pinned
+ * peers are dependencies meanwhile.
+ */
+export function applyChangesets(checkout) {
+  const movePinnedPeers = (from, to) => {
+    for (const { folder, peerDependencies } of packages)
+      for (const { name } of packages.filter((ours) => peerDependencies?.[ours.name] === ours.version)) {
+        const path = join(checkout, relative(root, folder), 'package.json')
+        const manifest = JSON.parse(readFileSync(path, 'utf8'))
+        manifest[to] = { ...manifest[to], [name]: manifest[from][name] }
+        delete manifest[from][name]
+        writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`)
+      }
+  }
+  movePinnedPeers('peerDependencies', 'dependencies')
+  try {
+    const changeset = join(root, 'tools/tidy/node_modules/@changesets/cli/bin.js')
+    execFileSync(process.execPath, [changeset, 'version'], { cwd: checkout, stdio: ['ignore', 'ignore', 'inherit'] })
+  } finally {
+    movePinnedPeers('dependencies', 'peerDependencies')
+  }
 }

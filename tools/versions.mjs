@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { root } from './packages.mjs'
+import { applyChangesets, root } from './packages.mjs'
 
 /** Versions that changesets do not know: the file, the text in front of the version, and the package that it is of. */
 const COPIES = [
@@ -19,7 +19,7 @@ const COPIES = [
 const run = (command, ...args) => execFileSync(join(root, command), args, { cwd: root, stdio: 'inherit' })
 const read = (...path) => readFileSync(join(root, ...path), 'utf8')
 
-run('tools/tidy/node_modules/.bin/changeset', 'version')
+applyChangesets(root)
 for (const [file, before, folder] of COPIES) {
   const { version } = JSON.parse(read(folder, 'package.json'))
   writeFileSync(join(root, file), read(file).replace(new RegExp(`(?<=${before})\\d+\\.\\d+\\.\\d+`, 'gm'), version))

@@ -49,7 +49,9 @@ export class Features {
   readonly schedules: Schedules = new Schedules()
   readonly dedupeIds: DedupeIds = new DedupeIds((offset) => this.delays.dueMsOf(offset))
   readonly delays: Delays = new Delays()
-  readonly publisherNames: PublisherNames = new PublisherNames(this.inheritance, (id) => this.producers.handleClient(id))
+  readonly publisherNames: PublisherNames = new PublisherNames(this.inheritance, (id) =>
+    this.producers.handleClient(id),
+  )
   readonly answers: CallAnswers = new CallAnswers(this.inheritance)
   readonly missed: MissedMessages = new MissedMessages()
   readonly idleGroups: IdleGroups = new IdleGroups()

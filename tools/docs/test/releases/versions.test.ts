@@ -1,8 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { FEATURE_LEVEL_MAX, releaseOfLevel } from '../../../../packages/protocol/src/feature-level.js'
-import { packages } from '../../../packages.mjs'
+import { applyChangesets, packages } from '../../../packages.mjs'
 import { isShipped } from '../../../tidy/src/layout.js'
 import { readTree } from '../../../tidy/src/tree.js'
 import { pages, root } from '../support/pages.js'
@@ -80,11 +82,31 @@ test('a package pins exactly each package whose `/internal` it imports', () => {
   expect(pairs).toContain('packages/postgres @gomq/client')
   for (const pair of pairs) {
     const [home, name] = pair.split(' ') as [string, string]
-    expect(JSON.parse(read(`${home}/package.json`)).dependencies?.[name], pair).toBe(versions.get(name))
+    const { dependencies, peerDependencies } = JSON.parse(read(`${home}/package.json`))
+    expect({ ...peerDependencies, ...dependencies }[name], pair).toBe(versions.get(name))
   }
 })
 
-test('a peer among our packages has an open range, so that its minor change is no major one of another', () => {
-  const peers = packages.flatMap(({ peerDependencies = {} }) => Object.entries(peerDependencies))
-  expect(peers.filter(([name, range]) => versions.has(name) && !/^>=[\d.]+$/.test(range))).toEqual([])
+// The types of a second copy would not fit the application's client.
+test.each(['nestjs', 'postgres'])('@gomq/%s has the client as a peer, and brings no copy of it', (name) => {
+  const manifest = JSON.parse(read(`packages/${name}/package.json`))
+  expect(['dependencies', 'peerDependencies'].filter((kind) => manifest[kind]?.['@gomq/client'])).toEqual([
+    'peerDependencies',
+  ])
 })
+
+test('minor changes of peers are no major ones of other packages, and a pin follows its peer', () => {
+  const copy = mkdtempSync(join(tmpdir(), 'gomq-versions-'))
+  onTestFinished(() => rmSync(copy, { recursive: true }))
+  const manifests = packages.map(({ folder }) => join(relative(fileURLToPath(root), folder), 'package.json'))
+  for (const path of [...manifests, 'pnpm-workspace.yaml', '.changeset/config.json'])
+    cpSync(new URL(path, root), join(copy, path))
+  writeFileSync(join(copy, '.changeset/new.md'), '---\n"@gomq/client": minor\n"@gomq/broker": minor\n---\n\nNew.\n')
+  applyChangesets(copy)
+  const after = (path: string) => JSON.parse(readFileSync(join(copy, path), 'utf8'))
+  const majorOf = ({ version }: { version: string }) => version.split('.')[0]
+  expect(manifests.map(after).map(majorOf)).toEqual(packages.map(majorOf))
+  const { version } = after('packages/client/package.json')
+  expect(version).not.toBe(versions.get('@gomq/client'))
+  expect(after('packages/postgres/package.json').peerDependencies).toEqual({ '@gomq/client': version })
+}, 60_000)
