@@ -71,16 +71,16 @@ const commands = {
   },
   test: async () => {
     build([])
-    // Runs only the files that the arguments name, also those of `test:full`, without the other checks.
+    // Runs only the files that the arguments name, of any tier, without the other checks.
     if (args.length > 0) return runTests([], [])
     await Promise.all([check(), installPrograms('quick')])
-    await runTests(['--mode=quick'], ['passed: style, types, unused code', "not run: the tests of 'npm run test:full'"])
+    await runTests(
+      ['--mode=quick'],
+      ['passed: style, types, unused code', "not run: 'npm run test:full' and 'npm run test:nightly'"],
+    )
   },
-  'test:full': async () => {
-    build([])
-    await installPrograms('full')
-    await runTests(['--mode=full'], [])
-  },
+  'test:full': () => runTier('full'),
+  'test:nightly': () => runTier('nightly'),
   bench: () => {
     build([])
     become([join(root, 'bench/dist/main.js'), ...args], env, nodeOfImage())
@@ -202,10 +202,16 @@ async function check() {
   }
 }
 
-/** Installs the programs that the `quick` or the `full` tests start. */
-async function installPrograms(tests) {
+async function runTier(tier) {
+  build([])
+  await installPrograms(tier)
+  await runTests([`--mode=${tier}`], [])
+}
+
+/** Installs the programs that the tests of a tier start. */
+async function installPrograms(tier) {
   const tool = 'install-programs'
-  const child = spawn(process.execPath, [fileOf(tool), tests], { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] })
+  const child = spawn(process.execPath, [fileOf(tool), tier], { cwd: root, env, stdio: ['ignore', 'pipe', 'inherit'] })
   child.stdout.on('data', (line) => installed.push(String(line).trim()))
   finish(tool, 'it needs root for packages of Debian, and micromamba for those of conda-forge', await endOf(child))
 }

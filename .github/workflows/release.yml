@@ -9,7 +9,7 @@ jobs:
   test:
     if: github.ref_name == github.event.repository.default_branch
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -19,6 +19,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # As root the tests install the programs that they need.
       - run: sudo env "PATH=$PATH" .ci/run
+      - run: sudo env "PATH=$PATH" npm run test:nightly
 
   packages:
     needs: test

@@ -1,4 +1,4 @@
-# All checks, on every system that GoMQ runs on. Tests that need Linux are skipped elsewhere.
+# The first two tiers of tests, on every system that GoMQ runs on. Tests that need Linux are skipped elsewhere.
 name: test
 on: [push, pull_request]
 permissions:
@@ -17,7 +17,7 @@ jobs:
         with:
           node-version-file: .node-version
           package-manager-cache: false
-      # The tests install Bun, Deno, Helm and the programs of Kubernetes from conda-forge.
+      # The tests install Helm and servers of S3 from conda-forge.
       - if: runner.os == 'Linux'
         uses: mamba-org/setup-micromamba@v2
       # As root the tests install the other programs that they need, and mount small disks.

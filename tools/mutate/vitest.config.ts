@@ -1,7 +1,30 @@
+import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import all from '../../vitest.config.js'
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import all, { FROM_SOURCE } from '../../vitest.config.js'
 
-// Only the unit tests of `npm test` run from the source that Stryker has changed.
-const [unit] = all({ mode: 'quick', command: 'serve' }).test!.projects as [{ test: object }]
+/** The longest time that each file has taken. For most mutants only some of its tests run. */
+const longestMs = new Map<string, number>()
 
-export default defineConfig({ ...unit, test: { ...unit.test, maxWorkers: 1 } })
+/** The first failure ends the run for a mutant, so the cheap files come first. */
+class QuickestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    for (const { project, moduleId } of files) {
+      const last = this.ctx.cache.getFileTestResults(`${project.name}:${relative(this.ctx.config.root, moduleId)}`)
+      longestMs.set(moduleId, Math.max(longestMs.get(moduleId) ?? 0, last?.duration ?? 0))
+    }
+    return files.toSorted((a, b) => longestMs.get(a.moduleId)! - longestMs.get(b.moduleId)!)
+  }
+}
+
+// The unit tests of `npm test`, on the source that Stryker has changed instead of the built code.
+const [unit] = all({ mode: 'quick', command: 'serve' }).test!.projects as [{ test: { include: string[] } }]
+const { tests } = JSON.parse(readFileSync('tools/mutate/dist/stryker.json', 'utf8')) as { tests: string[] }
+const include = unit.test.include.filter((path) => tests.some((part) => path.includes(part)))
+
+export default defineConfig({
+  ...unit,
+  ...FROM_SOURCE,
+  test: { ...unit.test, include, sequence: { sequencer: QuickestFirst } },
+})

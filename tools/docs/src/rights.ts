@@ -17,10 +17,10 @@ const PACKET_WORDS: Readonly<Record<(typeof PACKET_RIGHTS)[keyof typeof PACKET_R
 /** Every HTTP route with the permission that it needs. */
 export function printRouteRights(): string {
   const routes = httpRoutes({ broker: {} as Broker, messageBytesMax: 1, httpHosts: [], log: silentLog })
-  const rows = routes.map(({ method, paths, right }) => [
-    paths.map((path) => `\`${method} ${path}\``).join(', '),
-    RIGHT_WORDS[right],
-  ])
+  const placeOf = ({ paths, method }: (typeof routes)[number]) => `${paths[0]} ${method}`
+  const rows = routes
+    .toSorted((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1))
+    .map(({ method, paths, right }) => [paths.map((path) => `\`${method} ${path}\``).join(', '), RIGHT_WORDS[right]])
   return markdownTable(['route', 'right'], rows)
 }
 

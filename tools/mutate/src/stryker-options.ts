@@ -35,7 +35,8 @@ export function strykerOptions(args: string[], cwd: string): object {
   const tests = values.tests ?? [...new Set(mutate.map((place) => place.replace(/\/src\/.*/, '/test')))]
   return {
     mutate,
-    testFiles: tests.map((path) => (path.endsWith('.ts') ? path : `${path}/**/*.test.ts`)),
+    // For `vitest.config.ts`. With its own option `testFiles`, Stryker activates the mutants of constants too late.
+    tests,
     // A copy of the checkout would lack the links between the packages.
     inPlace: true,
     disableTypeChecks: false,
@@ -49,7 +50,8 @@ export function strykerOptions(args: string[], cwd: string): object {
     timeoutMS: 60_000,
     timeoutFactor: 3,
     dryRunTimeoutMinutes: 30,
-    reporters: ['clear-text', 'progress'],
+    reporters: ['clear-text', 'progress', 'json'],
+    jsonReporter: { fileName: 'tools/mutate/dist/mutants.json' },
     clearTextReporter: { logTests: false, reportTests: false },
   }
 }

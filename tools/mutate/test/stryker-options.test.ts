@@ -22,7 +22,7 @@ test('the changed and the new lines of pure code are mutated, and the tests of t
   for (const path of [pure, added, impure]) write(path, 'aXcefYZg')
   expect(strykerOptions(since, cwd)).toMatchObject({
     mutate: [`${pure}:2-2`, `${pure}:6-7`, added],
-    testFiles: ['packages/engine/test/**/*.test.ts', 'packages/mqtt/test/**/*.test.ts'],
+    tests: ['packages/engine/test', 'packages/mqtt/test'],
   })
   expect(strykerOptions(['packages/engine', '--sample', '5'], cwd)).toMatchObject({
     mutate: [pure],

@@ -8,14 +8,13 @@ const NAMES = ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval'] as 
  * otherwise.
  * @param timers  the module `@gomq/protocol/node/internal`
  */
-export function fakeOwnTimers(timers: Pick<typeof globalThis, (typeof NAMES)[number]>): void {
+export function fakeOwnTimers(timers: { replaceTimers(others?: typeof globalThis): void }): void {
   vi.useFakeTimers({ toFake: [...NAMES, 'performance', 'Date'] })
-  const spies = [
-    ...NAMES.map((name) => vi.spyOn(timers, name).mockImplementation(globalThis[name] as never)),
-    vi.spyOn(performance, 'now').mockImplementation(globalThis.performance.now),
-  ]
+  timers.replaceTimers(globalThis)
+  const now = vi.spyOn(performance, 'now').mockImplementation(globalThis.performance.now)
   onTestFinished(() => {
-    for (const spy of spies) spy.mockRestore()
+    now.mockRestore()
+    timers.replaceTimers()
     vi.useRealTimers()
   })
 }

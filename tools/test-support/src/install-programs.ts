@@ -1,18 +1,18 @@
-// Installs the missing programs of `npm test`, or with the argument `full` those of `npm run test:full`: from Debian as
-// root, else from conda-forge. Prints the Debian packages that it installed. With `full`, a missing program is a
-// failure.
+// Installs the missing programs of the tier that the argument names: from Debian as root, else from conda-forge. Prints
+// the Debian packages that it installed. Except for the tier `quick`, a missing program is a failure.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { CONDA_FOLDER, missing, PROGRAMS, type ProgramName } from './programs.js'
+import { TIERS, type Tier } from './tiers.js'
 
-const isFull = process.argv[2] === 'full'
-const wanted = (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => isFull || PROGRAMS[name].isQuick)
+const tiers = TIERS.slice(0, TIERS.indexOf(process.argv[2] as Tier) + 1)
+const wanted = (Object.keys(PROGRAMS) as ProgramName[]).filter((name) => tiers.includes(PROGRAMS[name].tier ?? 'full'))
 
 if (process.platform === 'linux') {
   if (process.getuid?.() === 0) installFromDebian(missingPackages('debian'))
   installFromConda(missingPackages('conda'))
-  for (const reason of isFull ? wanted.flatMap((name) => missing(name) ?? []) : []) {
+  for (const reason of tiers.includes('full') ? wanted.flatMap((name) => missing(name) ?? []) : []) {
     process.stderr.write(`gomq: ${reason}\n`)
     process.exitCode = 1
   }

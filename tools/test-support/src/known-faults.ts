@@ -14,6 +14,9 @@ export const KNOWN_FAULTS = {
   'new-leader-repeats-jobs':
     'A new leader does not know who holds a job: it frees one without a lease after 2 s, believes the first claim, and prefers a stored HTTP lease to the worker that got the job after it.',
   'removal-skips-fetched-jobs': 'A removal in bulk succeeds, and leaves the jobs that wait in a blocked worker.',
+  // Too rare for a search. `verify-jobs.ts` of the engine tolerates it.
+  'claimed-job-misfiled':
+    'After a failover, a job that a worker has fetched may be listed as queued while it is retrying.',
 } as const
 
 /** The name of an entry of {@link KNOWN_FAULTS}. */

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { Tier } from './tiers.js'
 
 /** A program of another project that tests start, and the packages that contain it. */
 export interface Program {
@@ -11,8 +12,8 @@ export interface Program {
   readonly probe?: readonly string[]
   readonly debian?: string
   readonly conda?: string
-  /** Whether `npm test` uses it. `npm run test:full` uses all. */
-  readonly isQuick?: boolean
+  /** The first tier that uses it; by default `full`. */
+  readonly tier?: Tier
 }
 
 /** The name of a program that tests start. */
@@ -42,28 +43,28 @@ export type ProgramName =
 
 /** All programs that tests start, besides Node.js, npm, git and the basic tools of Linux. */
 export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
-  etcd: { debian: 'etcd-server', conda: 'etcd', isQuick: true },
+  etcd: { debian: 'etcd-server', conda: 'etcd', tier: 'quick' },
   etcdctl: { debian: 'etcd-client', conda: 'etcd' },
-  chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium', isQuick: true },
+  chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium', tier: 'quick' },
   strace: { debian: 'strace' },
-  ip: { debian: 'iproute2' },
+  ip: { debian: 'iproute2', tier: 'nightly' },
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
-  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', isQuick: true },
+  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', tier: 'quick' },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },
   nginx: { debian: 'nginx', conda: 'nginx' },
   postgres: { debian: 'postgresql', conda: 'postgresql' },
   pgbouncer: { debian: 'pgbouncer' },
-  bun: { conda: 'bun' },
-  deno: { conda: 'deno' },
+  bun: { conda: 'bun', tier: 'nightly' },
+  deno: { conda: 'deno', tier: 'nightly' },
   minio: { conda: 'minio-server' },
   weed: { conda: 'seaweedfs' },
   helm: { conda: 'kubernetes-helm' },
-  kubectl: { conda: 'kubernetes-client' },
-  'kube-apiserver': { conda: 'kubernetes-server' },
-  'kube-controller-manager': { conda: 'kubernetes-server' },
+  kubectl: { conda: 'kubernetes-client', tier: 'nightly' },
+  'kube-apiserver': { conda: 'kubernetes-server', tier: 'nightly' },
+  'kube-controller-manager': { conda: 'kubernetes-server', tier: 'nightly' },
 }
 
 /** The folder in the checkout for packages of conda-forge. */

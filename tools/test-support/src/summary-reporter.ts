@@ -1,11 +1,15 @@
 import type { Reporter, TestModule } from 'vitest/node'
-import { type Outcome, summarize } from './summary.js'
+import { type Outcome, slowest, summarize } from './summary.js'
+
+const SLOWEST_FILES = 20
 
 /** A reporter that prints the summary of a run. With `isStrict`, the run fails if a test that must run was skipped. */
 export function summaryReporter(isStrict: boolean): Reporter {
   return {
     onTestRunEnd(modules, errors) {
       const { lines, isIncomplete } = summarize(modules.flatMap(outcomesOf), isStrict)
+      const files = modules.map((module) => ({ file: module.relativeModuleId, ms: module.diagnostic().duration }))
+      if (files.length > SLOWEST_FILES) lines.unshift(...slowest(files, SLOWEST_FILES))
       if (errors.length > 0) lines.push(`FAILED: ${errors.length} errors outside of tests`)
       for (const line of lines) process.stdout.write(`gomq: ${line}\n`)
       if (isIncomplete) process.exitCode = 1

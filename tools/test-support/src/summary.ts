@@ -33,3 +33,11 @@ export function summarize(outcomes: readonly Outcome[], isStrict: boolean): { li
   ]
   return { lines, isIncomplete: mustRun.length > 0 }
 }
+
+/** One line for each of the `count` files that took longest, the slowest first. */
+export function slowest(files: readonly { readonly file: string; readonly ms: number }[], count: number): string[] {
+  return files
+    .toSorted((a, b) => b.ms - a.ms)
+    .slice(0, count)
+    .map(({ file, ms }) => `slow: ${(ms / 1000).toFixed(1).padStart(5)} s  ${file}`)
+}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Outcome, summarize } from '../src/summary.js'
+import { type Outcome, slowest, summarize } from '../src/summary.js'
 
 const passed = (project: string): Outcome => ({ project, file: 'a.test.ts', state: 'passed' })
 const skipped = (reason?: string): Outcome => ({ project: 'e2e', file: 'a.test.ts', state: 'skipped', reason })
@@ -20,6 +20,11 @@ test('a strict run is incomplete if a test skips itself, unless the test is behi
     lines: ['passed: no tests', 'skipped: 1, needs a container engine: GOMQ_CONTAINERS=1', 'FAILED to run: 1, no etcd'],
     isIncomplete: true,
   })
+})
+
+test('the slowest files are listed with their times', () => {
+  const files = [900, 12_340, 2_000].map((ms, i) => ({ file: `${i}.test.ts`, ms }))
+  expect(slowest(files, 2)).toEqual(['slow:  12.3 s  1.test.ts', 'slow:   2.0 s  2.test.ts'])
 })
 
 test('a test that a filter leaves out is not reported', () => {

@@ -250,8 +250,12 @@ class Comparison {
     return { ...filter, ...(ids && { ids: ids.map((n) => this.#anyJob(n, () => true)) }) }
   }
 
-  /** Mostly a job that fits. Otherwise any, also one that is gone. */
+  /** Mostly a job that fits, and first one that is on its way into the queue. Otherwise any, also one that is gone. */
   #anyJob(n: number, fits: (row: Row) => boolean): number {
+    const moving = this.#model.rows.find(
+      (row) => fits(row) && row.queued === this.#model.now && (row.after ?? row.delayMs),
+    )
+    if (moving !== undefined) return moving.id
     return (n < 40 && this.#withJob(n, fits, (id) => id)) || 1 + (n % (this.#added.length + 1))
   }
 

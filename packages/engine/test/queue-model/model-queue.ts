@@ -203,7 +203,8 @@ export class ModelQueue implements QueueCalls {
 
   purge(): void {
     for (const row of this.rows.filter(isEarly)) this.#freeId(row)
-    for (const row of this.rows.filter(isOpen)) this.#cancel(row, 'skipped')
+    for (const row of this.rows.filter(isOpen))
+      this.#cancel(row, isWaiting(row) && this.hasExpired(row) ? 'expired' : 'skipped')
   }
 
   erase(id: number): void {

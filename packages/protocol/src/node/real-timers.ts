@@ -10,13 +10,13 @@ import { GomqError } from '../errors.js'
 const outer = runInThisContext('globalThis') as typeof globalThis
 
 /** `setTimeout`, unaffected by fake timers. */
-export const setTimeout: typeof globalThis.setTimeout = timers.setTimeout
+export let setTimeout: typeof globalThis.setTimeout = timers.setTimeout
 /** `clearTimeout`, unaffected by fake timers. */
-export const clearTimeout: typeof globalThis.clearTimeout = timers.clearTimeout
+export let clearTimeout: typeof globalThis.clearTimeout = timers.clearTimeout
 /** `setInterval`, unaffected by fake timers. */
-export const setInterval: typeof globalThis.setInterval = timers.setInterval
+export let setInterval: typeof globalThis.setInterval = timers.setInterval
 /** `clearInterval`, unaffected by fake timers. */
-export const clearInterval: typeof globalThis.clearInterval = timers.clearInterval
+export let clearInterval: typeof globalThis.clearInterval = timers.clearInterval
 /** `setImmediate`, unaffected by fake timers. */
 export const setImmediate: typeof globalThis.setImmediate = timers.setImmediate
 /** `clearImmediate`, unaffected by fake timers. */
@@ -25,6 +25,14 @@ export const clearImmediate: typeof globalThis.clearImmediate = timers.clearImme
 export const queueMicrotask: typeof globalThis.queueMicrotask = outer.queueMicrotask
 /** `process.nextTick`, unaffected by fake timers. */
 export const nextTick: typeof process.nextTick = outer.process.nextTick
+
+/** For GoMQ's own tests, which do want to fake its timers. Without an argument it restores the real ones. */
+export function replaceTimers(others: Timers = REAL_TIMERS): void {
+  ;({ setTimeout, clearTimeout, setInterval, clearInterval } = others)
+}
+
+type Timers = Pick<typeof globalThis, 'setTimeout' | 'clearTimeout' | 'setInterval' | 'clearInterval'>
+const REAL_TIMERS: Timers = { setTimeout, clearTimeout, setInterval, clearInterval }
 
 /** Resolves after `ms` of real time. */
 export function sleep(ms: number): Promise<void> {
@@ -43,7 +51,7 @@ export function immediate(): Promise<void> {
 export function checkRealTimers(): void {
   // The fakes of Jest, Vitest and Sinon have a `clock`. Those of `node:test` are bound private methods.
   const isFake = (timer: { name: string }) => 'clock' in timer || timer.name.startsWith('bound #')
-  if ([setTimeout, setInterval, setImmediate, queueMicrotask, nextTick].some(isFake))
+  if ([REAL_TIMERS.setTimeout, REAL_TIMERS.setInterval, setImmediate, queueMicrotask, nextTick].some(isFake))
     throw new GomqError(
       'UNAVAILABLE',
       'GoMQ was loaded under fake timers, so it has no real ones for its connections; import it before the test turns on fake timers',

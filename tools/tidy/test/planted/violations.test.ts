@@ -205,6 +205,6 @@ describe('planted violations', () => {
       expect(testAt(path), path).toBe(0)
     for (const path of ['lock.test.ts', 'logs.test.ts', 'node/log.test.ts', 'x.test.ts'])
       expect(testAt(path), path).toBe(1)
-    expect(found('mirror', { 'e2e/test/storage/kill-nine.test.ts': '' })).toEqual([])
+    expect(found('mirror', { 'e2e/test/smoke/kill-nine.test.ts': '' })).toEqual([])
   })
 })

@@ -20,9 +20,6 @@ import { basic, call, publish, put } from '../../harness/http-client.js'
 import { batchOf } from '../../harness/packets.js'
 import { TcpClient } from '../../harness/tcp-client.js'
 
-// The tests compare more refusals than the log takes in a few seconds.
-vi.mock('../../../src/paced-log.js', () => ({ pacedLog: (log: unknown) => log }))
-
 const USERS = {
   administrator: { publish: ['#'], subscribe: ['#'], administer: ['#'] },
   monitor: { roles: ['monitor'] },
@@ -214,12 +211,23 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
   }
 }
 
+/** The tests compare more refusals than the log takes in ten seconds. So these pass at once when it is full. */
+function skipPauseOfLog(): void {
+  const { now } = performance
+  performance.now = () => now.call(performance) + 10_000
+  onTestFinished(() => void (performance.now = now))
+}
+
 type Scene = Awaited<ReturnType<typeof scene>>
 
 /** The group `jobs` has lost the topics `payroll/#`. Of each topic, one message is dead, one waits and one is held. */
 async function scene() {
   const lines: Record<string, unknown>[] = []
-  const broker = await startBroker([], undefined, pino({}, { write: (line) => void lines.push(JSON.parse(line)) }))
+  const write = (line: string) => {
+    lines.push(JSON.parse(line))
+    if ('next' in lines.at(-1)!) skipPauseOfLog()
+  }
+  const broker = await startBroker([], undefined, pino({}, { write }))
   const { port } = broker.tcp
   const settings = { filters: ['payroll/#', 'orders/#'], retry: { delaysMs: [3_600_000] } }
   const worker = await GroupConsumer.join(port, 'jobs', settings, 'worker-7')

@@ -170,7 +170,9 @@ test('every route refuses unknown users and users without its right and changes 
     else await answer.text()
     return answer.status
   }
-  for (const { name, method, path, right } of ROUTES) {
+  // A sample may need what an earlier one has made.
+  const placeOf = ({ name }: { name: string }) => Object.keys(SAMPLES).indexOf(name)
+  for (const { name, method, path, right } of ROUTES.toSorted((a, b) => placeOf(a) - placeOf(b))) {
     const sample = SAMPLES[name]
     expect(sample, `${name} needs a sample here`).toBeDefined()
     const { query = '', body, before } = sample!

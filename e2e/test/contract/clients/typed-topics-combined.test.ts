@@ -1,0 +1,85 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { startTestBroker } from '@gomq/broker/testing'
+import { connect, InvalidValueError } from '@gomq/client'
+import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
+import { z } from 'zod'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+
+async function start() {
+  const broker = await startTestBroker()
+  onTestFinished(() => broker.stop())
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close({ timeoutMs: 1000 }))
+  const stored = async (topic: string) => {
+    const messages = []
+    for await (const message of await mq.subscribe(topic, { from: 'earliest', untilEnd: true })) messages.push(message)
+    return messages
+  }
+  return { mq, stored }
+}
+
+const Order = z.object({ id: z.number().positive(), currency: z.string().default('EUR') })
+
+test('a transaction takes a typed topic, and stays usable after a value that does not match', async () => {
+  const { mq, stored } = await start()
+  const orders = mq.topic('orders', Order)
+  const transaction = mq.transaction().publish(orders, { id: 1 })
+  expectTypeOf(transaction.publish<typeof Order>)
+    .parameter(1)
+    .toEqualTypeOf<z.input<typeof Order>>()
+  expect(() => transaction.publish(orders, { id: -1 })).toThrow(InvalidValueError)
+  await transaction.publish('orders', { id: 2 }).commit()
+  expect((await stored('orders')).map(({ value }) => value)).toEqual([{ id: 1 }, { id: 2 }])
+})
+
+test('with an async schema the commit fails, stores nothing, and fails the attempt that it acknowledges', async () => {
+  const { mq, stored } = await start()
+  const invoices = mq.topic(
+    'invoices',
+    z.number().refine(async (attempt) => attempt > 1),
+  )
+  const worker = mq.worker('orders', { group: 'g', from: 'earliest', retry: { delaysMs: [0] } }, (order) => {
+    void mq.transaction().publish('notes', order.attempt).publish(invoices, order.attempt).ack(order).commit()
+  })
+  const errors: unknown[] = []
+  worker.on('failed', ({ error }) => errors.push(error))
+  await mq.publish('orders', 'x')
+  await new Promise((resolve) => worker.on('completed', resolve))
+  expect(errors).toEqual([expect.any(InvalidValueError)])
+  expect((await stored('+')).map(({ topic, value }) => `${topic} ${value}`)).toEqual([
+    'orders x',
+    'notes 2',
+    'invoices 2',
+  ])
+})
+
+test("a typed topic's handler in a file gets what the schema returns, and no message that does not match", async () => {
+  const { mq } = await start()
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(file, 'export default ({ value, attempt, source }) => ({ value, attempt, given: source.value })')
+  await mq.publishAll('orders', [{ id: 'seven' }, { id: 7 }])
+  const worker = mq.topic('orders', Order).worker({ group: 'g', from: 'earliest' }, file)
+  const errors: string[] = []
+  worker.on('dead', ({ error }) => errors.push(error.message))
+  const { result } = await new Promise<{ result: unknown }>((resolve) => worker.on('completed', resolve))
+  expect(result).toEqual({ value: { id: 7, currency: 'EUR' }, attempt: 1, given: { id: 7 } })
+  expect(errors).toEqual([expect.stringContaining('does not fit its schema: id')])
+})
+
+test('the key and the headers of a message can be passed on, also with a value of another kind', async () => {
+  const { mq, stored } = await start()
+  await mq.publish('in', 'plain')
+  await mq.publish('in', { id: 7 }, { key: 'k', headers: { tenant: 'acme' } })
+  for (const message of await stored('in')) {
+    const options = { key: message.key, headers: message.headers, delayMs: undefined }
+    await mq.publish('out', 'text', options)
+    await mq.transaction().publish('out', message.value, options).commit()
+  }
+  expect((await stored('out')).map(({ key, headers, value }) => [key, headers, value])).toEqual([
+    [null, null, 'text'],
+    [null, null, 'plain'],
+    ['k', { tenant: 'acme' }, 'text'],
+    ['k', { tenant: 'acme', 'content-type': 'application/msgpack' }, { id: 7 }],
+  ])
+})

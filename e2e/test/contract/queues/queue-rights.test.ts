@@ -1,0 +1,37 @@
+import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { valuesOf } from '../../support/clients/queue-world.js'
+import { embeddedBroker } from '../../support/processes/embedded-broker.js'
+
+test('one permission covers the queues of a team, and tidying needs the rights to add and to work', async () => {
+  const broker = await embeddedBroker()
+  const password = 'a-long-password'
+  await admin(broker.url).users.add('root', { password, administer: ['#'] })
+  const login = (user: string) => connect(broker.url.replace('//', `//${user}:${password}@`))
+  await using root = await login('root')
+  const rights = {
+    team: { publish: ['shop/#'], subscribe: ['shop/#'] },
+    adder: { publish: ['shop/#'] },
+    reader: { subscribe: ['shop/#'] },
+  }
+  for (const [user, permissions] of Object.entries(rights))
+    await admin(root).users.add(user, { password, ...permissions })
+  await using team = await login('team')
+  await using adder = await login('adder')
+  await using reader = await login('reader')
+  const refused = { code: 'NOT_AUTHORIZED' }
+  const { id } = await team.queue('shop/emails').add('of the team')
+  await adder.queue('shop/emails').add('of the adder')
+  await expect(team.queue('hr/pay').add(1)).rejects.toThrow('may not publish to the queue "hr/pay"')
+  await expect(team.queue('hr/pay').counts()).rejects.toMatchObject(refused)
+  await expect(team.queue('hr/pay').work(() => {}).ready).rejects.toMatchObject(refused)
+  await expect(team.queue('shop/other', { deadLetterTopic: 'hr/x' }).add(1)).rejects.toMatchObject(refused)
+  expect(await valuesOf(adder.queue('shop/emails').jobs())).toEqual(['of the adder'])
+  await expect(adder.queue('shop/emails').job(id).get()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').job(id).remove()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').pause()).rejects.toMatchObject(refused)
+  await expect(reader.queue('shop/emails').remove({ states: ['queued'] })).rejects.toMatchObject(refused)
+  await team.queue('shop/emails').pause()
+  expect(await team.queue('shop/emails').remove({ states: ['queued'] })).toBe(2)
+})

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest'
+import { tierOf } from '../src/tiers.js'
+
+test.for([
+  ['packages/storage/test/writing/full-disk.test.ts', 'quick'],
+  ['e2e/test/contract/queues/queues.test.ts', 'quick'],
+  ['e2e/test/smoke/kill-nine.test.ts', 'quick'],
+  ['sim/test/full/cluster.test.ts', 'full'],
+  ['packages/storage/test/fuzz/opfuzz.test.ts', 'full'],
+  ['packages/postgres/test/outbox.test.ts', 'full'],
+  ['e2e/test/released/released-data.test.ts', 'full'],
+  ['e2e/test/nightly/installing/bundles.test.ts', 'nightly'],
+])('%s is in the tier %s', ([path, tier]) => expect(tierOf(path!)).toBe(tier))
