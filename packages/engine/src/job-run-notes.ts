@@ -28,6 +28,8 @@ export class JobRunNotes {
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
   readonly #progress = new Map<number, Progress>()
   #progressCount = 0
+  /** Whether the last record had no room for all progress. */
+  #hasRest = false
   /** The runs that have not committed, by key. */
   readonly #coming = new Map<number, JobRun>()
   readonly #noted: (JobRun & { readonly keys: number[] })[] = []
@@ -43,9 +45,9 @@ export class JobRunNotes {
     return this.#noted.length + this.#notedProgress.length > 0
   }
 
-  /** Whether the notes need more than one record. */
+  /** Whether the notes need a record of their own. */
   get isFull(): boolean {
-    return Math.max(this.#noted.length, this.#notedProgress.length) > NOTES_PER_RECORD
+    return this.#hasRest || Math.max(this.#noted.length, this.#notedProgress.length) > NOTES_PER_RECORD
   }
 
   /** The running or last attempt of a job; undefined before the first. */
@@ -107,6 +109,7 @@ export class JobRunNotes {
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
     const [runs, progress] = [this.#noted.splice(0, NOTES_PER_RECORD), this.#notedProgress.splice(0, NOTES_PER_RECORD)]
+    this.#hasRest = this.#notedProgress.length > 0
     const handleCommitted = () => {
       for (const run of runs) for (const key of run.keys) if (this.#coming.get(key) === run) this.#coming.delete(key)
     }
