@@ -1,15 +1,14 @@
 import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
-import { groupOfQueue, JOB_KEEP_MS_MIN, jobTopicOf } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { JOB_LOOK_MS } from '../../src/limits.js'
 import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
+import { QUEUE, queueJob } from '../support/queue-bench.js'
 
-const QUEUE = groupOfQueue('q')
 /** Within this time a job is forgotten that nothing keeps. */
 const FORGET_MS = JOB_KEEP_MS_MIN + 2 * JOB_LOOK_MS
 
-/** A job of the queue. With a `keepMs` of 0 the setting of the queue holds. */
-const job = (number: number, keepMs = 0): NewJob => ({ number, keepMs, group: QUEUE, topic: jobTopicOf(QUEUE, {}) })
+const job = (number: number, keepMs = 0) => queueJob(number, { keepMs })
 
 /** A queue with one worker. */
 function queue(settings: GroupSettingsPart, init?: ConstructorParameters<typeof JobBench>[0]): JobBench {
@@ -83,4 +82,14 @@ test('the ended and the open jobs of a deleted queue are forgotten', () => {
   expect(states()).toEqual(['done', 'done', 'dead', 'queued'])
   deleteQueue(bench)
   expect(states()).toEqual(Array(4).fill('NO_SUCH_JOB'))
+})
+
+test('many jobs are cancelled and forgotten in portions', () => {
+  const bench = new JobBench({ groupMessagesPerTurn: 2 })
+  bench.add(...[1, 2, 3, 4, 5].map((number) => job(number, JOB_KEEP_MS_MIN)))
+  bench.command(({ groups }, nowMs) => groups.purge(QUEUE, nowMs))
+  bench.pass(FORGET_MS)
+  const records = bench.controlRecords()
+  expect(records.flatMap((each) => (each.kind === 'jobsChanged' ? each.changes.length : []))).toEqual([2, 2, 1])
+  expect(records.flatMap((each) => (each.kind === 'jobsForgotten' ? each.keys.length : []))).toEqual([2, 2, 1])
 })

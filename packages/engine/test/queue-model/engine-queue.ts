@@ -14,7 +14,6 @@ import {
 } from '@gomq/protocol'
 import {
   type DescribedJob,
-  groupOfQueue,
   JOB_STATES,
   type JobreqPacket,
   type JobState,
@@ -23,8 +22,6 @@ import {
   type QueuereqPacket,
   tenantLevelOf,
 } from '@gomq/protocol/internal'
-import { Principal } from '../../src/access/principal.js'
-import { allowAll } from '../../src/authorizer.js'
 import type { Commands } from '../../src/commands.js'
 import type { ChangedJobs } from '../../src/jobs/job-commands.js'
 import type { JobFilter } from '../../src/jobs/job-filter.js'
@@ -33,10 +30,9 @@ import { storedRecord } from '../../src/stored-record.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
+import { OPERATOR, QUEUE } from '../support/queue-bench.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status } from './calls.js'
 
-const QUEUE = groupOfQueue('q')
-const OPERATOR = new Principal(allowAll, { user: null })
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */

@@ -131,6 +131,8 @@ export class EngineBench {
   readonly tableWarnings: string[] = []
   /** The number of ids in each warning that they are near their limit. */
   readonly idWarnings: number[] = []
+  /** What the engine has measured of jobs, as `waited 20`. */
+  readonly measures: string[] = []
 
   /** @param log  a committed log to start from */
   constructor(
@@ -632,6 +634,7 @@ export class EngineBench {
         hold: (connectionId) => this.held.add(connectionId),
         release: (connectionId) => this.held.delete(connectionId),
         tableOverLimit: ({ option }) => void this.tableWarnings.push(option),
+        jobsMeasured: (_, what, value) => void this.measures.push(`${what} ${value}`),
         idsNearLimit: (ids) => void this.idWarnings.push(ids),
         wake: () => void this.wakes++,
         wakeLater: () => {

@@ -28,10 +28,10 @@ export class JobBench extends GroupBench {
     this.connect(CALLER, 'caller', { features: ['jobs'] })
   }
 
-  override crash(): void {
-    super.crash()
+  override crash({ commits = true }: { commits?: boolean } = {}): void {
+    super.crash({ commits })
     this.closed.clear()
-    this.connect(CALLER, 'caller', { features: ['jobs'] })
+    if (commits) this.connect(CALLER, 'caller', { features: ['jobs'] })
   }
 
   /** Joins as a worker of today's client. */
@@ -88,6 +88,11 @@ export class JobBench extends GroupBench {
   cancel(number: number): boolean {
     const answer = this.answerTo(this.sendAsk(number, 'cancel'))
     return answer?.type === PacketType.JOBRESP && answer.isCancelled
+  }
+
+  sendProgress(connectionId: number, { offset }: Handed, text: string): void {
+    const value = new TextEncoder().encode(text)
+    this.packet(connectionId, { type: PacketType.PROGRESS, subscriptionId: 1, offset, value })
   }
 
   /** Reports a message as done, with a result. Nothing commits. @returns the request id */

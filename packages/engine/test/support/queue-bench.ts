@@ -1,0 +1,97 @@
+import { GomqError } from '@gomq/protocol'
+import { groupOfQueue, type JobState, type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { Principal } from '../../src/access/principal.js'
+import { allowAll } from '../../src/authorizer.js'
+import type { Commands } from '../../src/commands.js'
+import type { BulkChange, ChangedJobs } from '../../src/jobs/job-commands.js'
+import type { JobFilter } from '../../src/jobs/job-filter.js'
+import type { JobDetails } from '../../src/jobs/job-reports.js'
+import { idOf, JobBench, type NewJob } from './job-bench.js'
+
+/** The group of the queue `q`. */
+export const QUEUE: string = groupOfQueue('q')
+
+/** A user who may do everything. */
+export const OPERATOR: Principal = new Principal(allowAll, { user: null })
+
+/** Selects all jobs. */
+export const ALL_JOBS: JobFilter = {
+  states: [],
+  kind: null,
+  tenant: null,
+  isNewestFirst: false,
+  after: null,
+  limit: 100,
+}
+
+/** A job of the queue. Its setting `keep` holds. */
+export function queueJob(number: number, more: Partial<NewJob> = {}, traits: JobTraits = {}): NewJob {
+  return { number, keepMs: 0, group: QUEUE, topic: jobTopicOf(QUEUE, traits), ...more }
+}
+
+/** A {@link JobBench} with the commands behind HTTP. */
+export class QueueBench extends JobBench {
+  /** Runs a command. Everything commits. @returns a list that has its answer or its refusal, as soon as there is one */
+  ask<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): (Result | GomqError)[] {
+    const answers: (Result | GomqError)[] = []
+    try {
+      this.command((commands) => run(commands, (result) => void answers.push(result)))
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      answers.push(error)
+    }
+    return answers
+  }
+
+  get(number: number, user: Principal = OPERATOR): JobDetails {
+    return this.ask(({ jobQueries }, reply) => jobQueries!.get(user, addressOf(number), reply))[0] as JobDetails
+  }
+
+  change(action: BulkChange['action'], number: number, user: Principal = OPERATOR): (ChangedJobs | GomqError)[] {
+    return this.ask(({ jobCommands }, reply) => jobCommands![action](user, addressOf(number), reply))
+  }
+
+  changeAll(action: BulkChange['action'], ...states: JobState[]): (ChangedJobs | GomqError)[] {
+    return this.ask(({ jobCommands }, reply) =>
+      jobCommands!.changeAll(OPERATOR, QUEUE, { ...ALL_JOBS, states, action }, reply),
+    )
+  }
+}
+
+const addressOf = (number: number) => ({ group: QUEUE, id: idOf(number), name: null })
+
+/** The numbers of the jobs of {@link jobsInEveryState}. */
+export const JOB_IN: Readonly<Record<JobState, number>> = {
+  done: 1,
+  dead: 2,
+  retrying: 3,
+  inWork: 4,
+  queued: 5,
+  delayed: 6,
+  cancelled: 7,
+  blocked: 8,
+}
+
+/** A queue with one job in each state. The one in work is on its second attempt, at the worker on connection 1. */
+export function jobsInEveryState(): QueueBench {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 5 }, QUEUE)
+  bench.add(...[1, 2, 3, 4].map((number) => queueJob(number, { name: `name ${number}` })))
+  const handed = bench.takeHanded(1)
+  bench.sendBegin(1, handed)
+  bench.sendDone(1, handed[0]!, 'fine')
+  const details = { code: 'E_DOWN', causes: null, stack: null }
+  bench.settle(1, [handed[1]!], 'dead', { reason: 'down for good', details })
+  bench.settle(1, [handed[2]!], 'retry', { reason: 'down for now', details, delayMs: 60_000 })
+  bench.settle(1, [handed[3]!], 'retry', { reason: 'down once', delayMs: 0 })
+  bench.pass(10)
+  bench.sendBegin(1, bench.takeHanded(1), 'stored')
+  bench.add(
+    queueJob(5, {}, { kind: 'k', tenant: 't' }),
+    queueJob(6, { delay: 60_000 }),
+    queueJob(7),
+    queueJob(8, { after: [5] }),
+  )
+  bench.cancel(7)
+  return bench
+}
