@@ -182,3 +182,18 @@ test.each([true, false])('a client returns to its broker only if it was itself t
   await expect.poll(() => log.filter((line) => line === 'open').length).toBe(3)
   expect(`${link.address.host}:${link.address.port}`).toBe(isStale ? leader : member)
 })
+
+test('a client avoids a leader that accepted its connection and did not answer, though a member names it again', async () => {
+  const [leader, member] = [await listen(), await listen()]
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
+  onTestFinished(() => clock.mockRestore())
+  const { link, log } = linkTo([member], 60_000, (to) => {
+    // The second attempt goes to the leader, which hangs.
+    const attempt = log.filter((line) => line === 'closed').length + 1
+    if (attempt === 1 || attempt === 3) to.disconnect(new GomqError('NOT_LEADER', ''), leader)
+    if (attempt > 3) to.handleEstablished(1000)
+  })
+  onTestFinished(() => link.close(new GomqError('CLOSED', '')))
+  await link.connect()
+  expect(`${link.address.host}:${link.address.port}`).toBe(member)
+})
