@@ -61,12 +61,18 @@ export class KeptJobs {
     if (stage === 'dead' && group?.dead.has(offset))
       return isOfQueue(kind.group) ? undefined : this.#ofRow(row).dead.set(row, atMs)
     this.#keep(row, atMs, this.#keepMsOf(job))
-    const countMax = group?.settings.keep?.done?.count
-    if (countMax === undefined || stage === 'dead') return
+    if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
     const counted = this.#counted.get(kind.group) ?? new DueRows()
     this.#counted.set(kind.group, counted)
     counted.set(row, atMs)
-    // After a change of the count each job is added again. Two may go for each, so that a lower count is reached.
+    this.#trim(kind.group)
+  }
+
+  /** Lets two surplus jobs go for each that comes or goes. So a lower count is reached, in portions. */
+  #trim(group: string): void {
+    const counted = this.#counted.get(group)
+    const countMax = this.#state.groups.get(group)?.settings.keep?.done?.count
+    if (counted === undefined || countMax === undefined) return
     for (let left = 2; left > 0 && counted.count > countMax; left--) {
       const oldest = counted.first!
       this.#keep(oldest, counted.firstMs!, 0)
@@ -100,6 +106,7 @@ export class KeptJobs {
   /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
   handleLeaving({ key, kind, name, wait }: Job): void {
     if (this.#leaving.has(key)) return
+    this.#trim(kind.group)
     const extraBytes = extraBytesOfJob(name, wait?.after.length ?? 0)
     const user = this.#holderOf(key, kind)
     this.#leaving.set(key, { user, extraBytes })

@@ -93,3 +93,15 @@ test('many jobs are cancelled and forgotten in portions', () => {
   expect(records.flatMap((each) => (each.kind === 'jobsChanged' ? each.changes.length : []))).toEqual([2, 2, 1])
   expect(records.flatMap((each) => (each.kind === 'jobsForgotten' ? each.keys.length : []))).toEqual([2, 2, 1])
 })
+
+test('a lower count is reached, also if the jobs have ended in the reverse order', () => {
+  const bench = queue({}, { groupMessagesPerTurn: 2 })
+  bench.add(...Array.from({ length: 30 }, (_, i) => job(i + 1)))
+  for (const handed of bench.takeHanded(1).reverse()) {
+    bench.settle(1, [handed])
+    bench.pass(FORGET_MS)
+  }
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { keep: { done: { count: 1 } } }, undefined, nowMs))
+  bench.pass(FORGET_MS)
+  expect([bench.state.jobs.count, bench.status(1)]).toEqual([1, 'done'])
+})

@@ -58,12 +58,12 @@ class Comparison {
 
   take(step: Step): void {
     const engine = this.#engine
-    if (step.crashesAfter !== undefined) {
+    if (step.crashesAfter !== undefined && !this.#mayExpire) {
       engine.stopIdleWorker()
+      engine.crashesAfter = step.crashesAfter
       this.calls.push(['crashesAfter', step.crashesAfter])
     }
     if (!this.#avoided.includes('errors-pushed-out')) engine.limitErrors(3)
-    engine.crashesAfter = step.crashesAfter
     this.#run(step)
     engine.crashesAfter = undefined
     if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])
@@ -71,11 +71,17 @@ class Comparison {
     if (step.ending === 'compare') this.#compareAll()
   }
 
+  /** Whether a job has expired, and ends whenever the engine next looks at it. */
+  get #mayExpire(): boolean {
+    return this.#model.rows.some((row) => isWaiting(row) && this.#model.hasExpired(row))
+  }
+
   /** Whether the next call has one right answer, however far the engine is with the last one. */
   #mayHurry(): boolean {
     const model = this.#model
     const { rows } = model
-    if (this.#engine.hasIdleWorker || rows.some((row) => isWaiting(row) && model.hasExpired(row))) return false
+    if (this.#engine.hasIdleWorker || this.#mayExpire) return false
+    if (rows.filter((row) => !isOpen(row)).length > model.settings.keep.done.count) return false
     model.catchUp()
     const isFreeingId = ({ dedupeId, after, delayMs, queued }: Row) =>
       dedupeId && (after ?? delayMs) && queued === model.now

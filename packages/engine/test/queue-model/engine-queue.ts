@@ -309,9 +309,14 @@ export class EngineQueue implements QueueCalls {
     assert.deepEqual(this.bench.engine.commandsAt(this.bench.nowMs).verify!(this.bench.nowMs) ?? [], [])
   }
 
-  /** Lets the engine do all that is due. That takes a millisecond. */
+  /** Lets the engine do all that is due. That takes a millisecond for each of its portions. */
   rest(): void {
-    this.passTo(this.bench.nowMs + 1 - START_MS)
+    const { bench } = this
+    const endMs = bench.nowMs + ANSWER_MS_MAX
+    do {
+      assert(bench.nowMs < endMs, 'the engine does not come to rest')
+      this.passTo(bench.nowMs + 1 - START_MS)
+    } while ((bench.engine.nextDeadlineMs() ?? endMs) <= bench.nowMs)
   }
 
   /** @param timeMs  by the model's clock */

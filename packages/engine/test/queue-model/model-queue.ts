@@ -76,7 +76,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   #insert(job: NewJob): Row {
-    const row: Row = { ...job, state: 'blocked', attempt: 0, dueMs: this.now.ms + (job.delayMs ?? 0) }
+    const row: Row = { ...job, state: job.after ? 'blocked' : 'delayed', attempt: 0, dueMs: this.now.ms + (job.delayMs ?? 0) }
     let untilMs = this.now.ms + (job.dedupeMs ?? job.maxWaitMs ?? NEVER)
     const known = this.#ids.get(job.dedupeId)
     if (job.replace && known !== undefined && isEarly(known.row)) {
@@ -85,7 +85,7 @@ export class ModelQueue implements QueueCalls {
     }
     if (job.replace) row.dueMs = Math.min(row.dueMs, untilMs)
     if (job.dedupeId !== undefined) this.#ids.set(job.dedupeId, { row, untilMs })
-    if (job.after === undefined) this.#wait(row)
+    if ((job.after ?? job.delayMs) === undefined) this.#wait(row)
     this.rows.push(row)
     return row
   }
@@ -258,7 +258,8 @@ export class ModelQueue implements QueueCalls {
   /** The ended jobs of a sort that are beyond the limits of `keep`. */
   #surplus(isOfSort: (row: Row) => boolean, count: number, keepMsOf: (row: Row) => number): Row[] {
     const newestFirst = this.rows.filter(isOfSort).sort((a, b) => b.ended!.number - a.ended!.number)
-    return newestFirst.filter((row, place) => place >= count || this.now.ms >= row.ended!.ms + keepMsOf(row))
+    const kept = newestFirst.filter((row) => this.now.ms < row.ended!.ms + keepMsOf(row)).slice(0, count)
+    return newestFirst.filter((row) => !kept.includes(row))
   }
 
   #mayForget(row: Row): boolean {
