@@ -1,9 +1,11 @@
 import { PacketType } from '@gomq/protocol'
 import type { JobrespPacket } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
+import { hashOfMessageKey, KEYLESS_HASH } from '../../src/state/jobs/message-keys.js'
 import { batchOf } from '../support/client-batch.js'
 import { texts } from '../support/group-bench.js'
 import { CALLER, idOf, JobBench, type NewJob, textOf } from '../support/job-bench.js'
+import { queueJob } from '../support/queue-bench.js'
 
 test('a transaction stores its plain messages and its new jobs, and names what each other job repeats', () => {
   const bench = new JobBench()
@@ -71,4 +73,18 @@ test('a call is refused if the children of its job do not fit into the memory', 
   bench.add({ number: 1 })
   expect(textOf(bench.add({ number: 2, after: Array(10_000).fill(1) }))).toBe('LIMIT_EXCEEDED')
   expect(bench.add({ number: 2, after: [1] })?.type).toBe(PacketType.TRANSACTED)
+})
+
+test('a parent waits for the job that its child repeats, wherever that child is in the call', () => {
+  const bench = new JobBench()
+  bench.add({ number: 1, name: 'n' })
+  bench.add({ number: 2 }, { number: 3, name: 'n' }, { number: 4, after: [3] })
+  expect(bench.answerTo(bench.sendAsk(4, 'children'))).toMatchObject({ jobs: [{ id: idOf(1) }] })
+})
+
+test('a job of a group keeps the hash of its key for erasures, and a job of a queue needs none', () => {
+  const bench = new JobBench()
+  bench.add({ number: 1, keys: ['ann'] }, { number: 2 }, queueJob(3, { keys: ['ann'] }))
+  const hashes = Array.from(bench.state.jobs.messageKeys.entries(), ([, hash]) => hash)
+  expect(hashes).toEqual([hashOfMessageKey('ann'), KEYLESS_HASH])
 })

@@ -28,6 +28,14 @@ describe.for([
     expect([answers, bench.status(1)]).toMatchObject([[{ count: 1 }], 'NO_SUCH_JOB'])
   })
 
+  test('other changes do not wait for it', () => {
+    const { bench } = fetched()
+    expect([...bench.changeAll('remove', 'done'), ...bench.changeAll('runNow')]).toMatchObject([
+      { count: 0 },
+      { count: 0 },
+    ])
+  })
+
   test('it stays if the worker is silent, because it may run', () => {
     const { bench, remove } = fetched()
     const answers = remove()
@@ -60,4 +68,22 @@ test('a retry leaves a dead job whose letter is discarded', () => {
   bench.command(({ groups }, nowMs) => groups.discard(QUEUE, [offset], nowMs))
   expect(bench.changeAll('retry')).toEqual([{ count: 0, next: null }])
   expect(String(bench.change('retry', JOB_IN.dead))).toContain('the dead letter of the job was discarded')
+})
+
+test('the deletion of a queue ends a job whose worker is away', () => {
+  const bench = jobsInEveryState()
+  bench.lose(1)
+  bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
+  expect(bench.status(JOB_IN.inWork)).toBe('cancelled: its group was deleted')
+})
+
+test('the deletion of a topic ends its running and its delayed jobs', () => {
+  const bench = new QueueBench()
+  bench.work(1)
+  bench.add({ number: 1 }, { number: 2, delay: 60_000 })
+  bench.sendBegin(1, bench.takeHanded(1), 'stored')
+  bench.commitAll()
+  bench.command(({ policies }, nowMs) => policies.deleteTopic('jobs/a', nowMs))
+  bench.pass(JOB_LOOK_MS)
+  for (const number of [1, 2]) expect(bench.status(number)).toBe('cancelled: its topic was deleted')
 })

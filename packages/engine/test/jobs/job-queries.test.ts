@@ -1,9 +1,11 @@
+import { PacketType } from '@gomq/protocol'
 import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { JobFilter } from '../../src/jobs/job-filter.js'
 import type { JobPage } from '../../src/jobs/job-queries.js'
 import { idOf } from '../support/job-bench.js'
 import { ALL_JOBS, JOB_IN, jobsInEveryState, OPERATOR, QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
+import { teamBench } from '../support/team-bench.js'
 
 /** The states on each page of the queue's jobs, or of the children of a job. */
 function pagesOf(bench: QueueBench, given: Partial<JobFilter>, parent?: number): JobState[][] {
@@ -78,4 +80,15 @@ test('a new leader files its jobs in portions, and says so until it has all', ()
   expect(bench.engine.listing.jobsOf(QUEUE)).toMatchObject({ counts: { queued: 2 }, isComplete: false })
   bench.commitAll()
   expect(bench.engine.listing.jobsOf(QUEUE)).toMatchObject({ counts: { queued: 5 }, isComplete: true })
+})
+
+test('a user who may add to all topics of a group without jobs may count them, and one who may add to some may not', () => {
+  const bench = teamBench({ all: { publish: ['a', 'b'] }, some: { publish: ['a'] } })
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['a', 'b'] }, undefined, nowMs))
+  const answers = [1, 2].map((user) => {
+    const question = { action: 'counts', group: 'g', id: null, selection: null, settings: null } as const
+    bench.request(user, { type: PacketType.QUEUEREQ, requestId: 1, ...question })
+    return bench.take(user)[0]!.type
+  })
+  expect(answers).toEqual([PacketType.QUEUERESP, PacketType.ERROR])
 })

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { resultsIn } from '../../src/jobs/job-results.js'
 import { storedRecord } from '../../src/stored-record.js'
 import { restoredFrom } from '../support/engine-bench.js'
+import { CALLER } from '../support/job-bench.js'
 import { JOB_IN, jobsInEveryState, QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
 
 test('a job shows its worker, start, error and canceller, also after a restart from a cleaned log and a snapshot', () => {
@@ -99,4 +100,22 @@ test('an erasure finds the result of a delayed job by either of its offsets', ()
   const { offset } = bench.stored(`$results/${QUEUE}`).find(({ text }) => text === 'job 1')!
   for (const meant of [job!.key, job!.offset])
     expect(bench.log.filter(isControl).flatMap((batch) => resultsIn(batch, (at) => at === meant))).toEqual([offset])
+})
+
+test("a status has only the progress that the running attempt's worker has told", () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {} }, QUEUE)
+  bench.add(queueJob(1))
+  const run = (text?: string) => {
+    const handed = bench.takeHanded(1)
+    bench.sendBegin(1, handed)
+    bench.sendProgress(text === undefined ? CALLER : 1, handed[0]!, text ?? 'of a stranger')
+    return handed
+  }
+  bench.settle(1, run('half'), 'retry', { reason: 'no', delayMs: 0 })
+  expect(bench.status(1)).toBe('retrying: no')
+  bench.settle(1, run(), 'dead', { reason: 'no' })
+  bench.change('retry', 1)
+  run()
+  expect(bench.status(1)).toBe('inWork')
 })

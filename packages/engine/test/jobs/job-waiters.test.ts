@@ -42,6 +42,7 @@ test('each caller of one job waits for its own time, and a watcher hears of each
     const id = bench.sendAsk(1, 'status', { seen: jobs[0]!.version, waitMs: 5_000 })
     bench.pass(2 * JOB_LOOK_MS)
     expect(bench.answerTo(id)).toBeUndefined()
+    expect(bench.engine.nextDeadlineMs()).toBeLessThanOrEqual(bench.nowMs + JOB_LOOK_MS)
     change()
     bench.pass(JOB_LOOK_MS)
     return textOf(bench.answerTo(id))

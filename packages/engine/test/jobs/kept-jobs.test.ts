@@ -105,3 +105,11 @@ test('a lower count is reached, also if the jobs have ended in the reverse order
   bench.pass(FORGET_MS)
   expect([bench.state.jobs.count, bench.status(1)]).toEqual([1, 'done'])
 })
+
+test('an idle engine asks for a tick when the time of a job is over', () => {
+  const bench = queue({ keep: { done: { ms: 7_700 } } })
+  run(bench, 'done', job(1))
+  bench.leave(1)
+  bench.pass(7_600)
+  expect(bench.engine.nextDeadlineMs()).toBe(bench.nowMs + 100)
+})

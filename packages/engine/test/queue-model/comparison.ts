@@ -7,7 +7,8 @@ import { GROUP_AWAY_MS } from '../../src/limits.js'
 import type { Call, Filter, NewJob } from './calls.js'
 import { DETOURS } from './detours.js'
 import { EngineQueue, type Limits } from './engine-queue.js'
-import { isOpen, isWaiting, ModelQueue, type Row } from './model-queue.js'
+import { ModelQueue } from './model-queue.js'
+import { isOpen, isWaiting, type Row } from './row.js'
 import { type JobPlan, NAMES, type Program, ROUND_MS, type Step } from './steps.js'
 
 const TINY_LIMITS: Limits = {

@@ -1,6 +1,7 @@
 import type { KnownFault } from '@gomq/test-support/faults'
 import type { Call, NewJob } from './calls.js'
-import { isOpen, isWaiting, type ModelQueue, type Row } from './model-queue.js'
+import type { ModelQueue } from './model-queue.js'
+import { isOpen, isWaiting, type Row } from './row.js'
 import { KEEP_ALL } from './steps.js'
 
 /** How the comparison steers around a known fault. */

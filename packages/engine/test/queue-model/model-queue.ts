@@ -1,35 +1,9 @@
-import { type ErrorCode, GomqError } from '@gomq/protocol'
+import { DEDUPE_MS_DEFAULT, type ErrorCode, GomqError, type RetryDelays } from '@gomq/protocol'
 import { isJobEnd, JOB_KEEP_MS_MIN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import { CAUSES } from '../../src/groups/failures/causes.js'
 import { CANCEL_REASONS, type CancelReason } from '../../src/state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status } from './calls.js'
-
-/** A job. */
-export interface Row extends NewJob {
-  state: JobState
-  /** The number of the running attempt, or else of the last one that counted. */
-  attempt: number
-  /** It does not start before this time. */
-  dueMs: number
-  /** When it first became `queued`. That gives it its place in the queue, and starts its time to live. */
-  queued?: Moment
-  ended?: Moment & { readonly number: number }
-  /** Whether a handler runs. It may still do so after the job was cancelled. */
-  isRunning?: boolean
-  hasRun?: boolean
-  /** Whether it is beyond `keep.dead`, and whether it was ever beyond the count of `keep.done`. */
-  isDiscarded?: boolean
-  wasSurplus?: boolean
-  result?: string | null
-  error?: string
-  progress?: string
-}
-
-/** A time, and a number that orders what happens at that time. */
-interface Moment {
-  readonly ms: number
-  readonly turn: number
-}
+import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
 export type Choice = (id: number) => { readonly state: JobState; readonly offset: number } | undefined
@@ -76,8 +50,13 @@ export class ModelQueue implements QueueCalls {
   }
 
   #insert(job: NewJob): Row {
-    const row: Row = { ...job, state: job.after ? 'blocked' : 'delayed', attempt: 0, dueMs: this.now.ms + (job.delayMs ?? 0) }
-    let untilMs = this.now.ms + (job.dedupeMs ?? job.maxWaitMs ?? NEVER)
+    const row: Row = {
+      ...job,
+      state: job.after ? 'blocked' : 'delayed',
+      attempt: 0,
+      dueMs: this.now.ms + (job.delayMs ?? 0),
+    }
+    let untilMs = this.now.ms + (job.replace ? (job.maxWaitMs ?? NEVER) : (job.dedupeMs ?? DEDUPE_MS_DEFAULT))
     const known = this.#ids.get(job.dedupeId)
     if (job.replace && known !== undefined && isEarly(known.row)) {
       this.#cancel(known.row, 'notPublished')
@@ -128,7 +107,9 @@ export class ModelQueue implements QueueCalls {
 
   /** A worker begins one of {@link next}. @returns the number of the attempt */
   start(id: number): number {
-    return ++Object.assign(this.#row(id), { state: 'inWork', isRunning: true, hasRun: true }).attempt
+    const row = this.#row(id)
+    Object.assign(row, { state: 'inWork', attempt: row.attempt + 1, isRunning: true, hasRun: true })
+    return row.attempt
   }
 
   progress(id: number, value: string): void {
@@ -145,8 +126,7 @@ export class ModelQueue implements QueueCalls {
     const { maxAttempts, retry } = { ...this.settings, ...row }
     row.error = outcome.error
     if (outcome.is === 'dead' || row.attempt >= maxAttempts!) return this.#end(row, 'dead')
-    const usualMs = 'delaysMs' in retry! ? (retry.delaysMs[row.attempt - 1] ?? retry.delaysMs.at(-1)!) : retry!.maxMs
-    this.#wait(row, outcome.delayMs ?? usualMs)
+    this.#wait(row, outcome.delayMs ?? delayOf(retry!, row.attempt))
   }
 
   /** The job's worker has been away for too long. */
@@ -214,7 +194,7 @@ export class ModelQueue implements QueueCalls {
 
   // What happens by itself
 
-  /** Takes all steps that are due. What follows is later than these. */
+  /** Lets time pass, and begins a new turn. */
   pass(ms: number): void {
     this.now = { ms: this.now.ms + ms, turn: this.now.turn }
     this.catchUp()
@@ -227,19 +207,29 @@ export class ModelQueue implements QueueCalls {
       if (row.state === 'delayed' || (row.state === 'blocked' && !this.#hasOpenChild(row))) this.#wait(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
     }
-    const { dead, done } = this.settings.keep
+    this.#keepDead()
+    this.#keepDone()
+  }
+
+  #keepDead(): void {
+    const { dead } = this.settings.keep
     const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded
     for (const row of this.#surplus(isDead, dead.count, () => dead.ms)) row.isDiscarded = true
     for (const row of this.rows.toReversed()) if (row.isDiscarded && this.#mayForget(row)) this.#forget(row)
-    const isDone = (row: Row) => !isOpen(row) && row.state !== 'dead' && !row.isRunning && !this.#isNeeded(row)
+  }
+
+  /** `keep.done` counts the done and the cancelled jobs that nothing needs any more. */
+  #keepDone(): void {
+    const { done } = this.settings.keep
+    const isCounted = (row: Row) => !isOpen(row) && row.state !== 'dead' && !row.isRunning && !this.#isNeeded(row)
     // The broker chooses among jobs that have ended together, and need not keep a job whose place is free again.
-    const kept = this.rows.filter(isDone)
+    const kept = this.rows.filter(isCounted)
     for (const row of kept) {
       row.wasSurplus ||=
         kept.length > done.count && kept.filter(({ ended }) => ended!.turn >= row.ended!.turn).length > done.count
       if (row.wasSurplus && this.#mayForget(row) && this.#choice(row.id) === undefined) this.#forget(row)
     }
-    for (const row of this.#surplus(isDone, done.count, ({ keepMs }) => keepMs ?? done.ms))
+    for (const row of this.#surplus(isCounted, done.count, ({ keepMs }) => keepMs ?? done.ms))
       if (this.#mayForget(row)) this.#forget(row)
   }
 
@@ -361,14 +351,11 @@ export class ModelQueue implements QueueCalls {
   }
 }
 
-/** Whether a job has not ended. */
-export const isOpen = (row: Row): boolean => !isJobEnd(row.state)
-/** Whether a job waits for its first delay or for its children. */
-export const isEarly = (row: Row): boolean => isOpen(row) && row.queued === undefined
-/** Whether a job has its place in the queue, and does not run. */
-export const isWaiting = (row: Row): boolean => isOpen(row) && row.queued !== undefined && !row.isRunning
-/** Whether a job has only ever waited for its turn. Such jobs start in their order; the others may pass them. */
-const isInLine = (row: Row): boolean => !row.hasRun && (row.key ?? row.unique ?? row.after) === undefined
+/** Without the jitter, which may shorten a backoff by half. */
+function delayOf(retry: RetryDelays, failures: number): number {
+  if ('delaysMs' in retry) return retry.delaysMs[failures - 1] ?? retry.delaysMs.at(-1)!
+  return Math.min(retry.firstMs * 2 ** (failures - 1), retry.maxMs)
+}
 
 function withLeast(rows: readonly Row[], measure: (row: Row) => number): Row[] {
   const least = Math.min(...rows.map(measure))

@@ -1,0 +1,38 @@
+import { isJobEnd, type JobState } from '@gomq/protocol/internal'
+import type { NewJob } from './calls.js'
+
+/** A job. */
+export interface Row extends NewJob {
+  state: JobState
+  /** The number of the running attempt, or else of the last one that counted. */
+  attempt: number
+  /** It does not start before this time. */
+  dueMs: number
+  /** When it first became `queued`. That gives it its place in the queue, and starts its time to live. */
+  queued?: Moment
+  ended?: Moment & { readonly number: number }
+  /** Whether a handler runs. It may still do so after the job was cancelled. */
+  isRunning?: boolean
+  hasRun?: boolean
+  /** Whether it is beyond `keep.dead`, and whether it was ever beyond the count of `keep.done`. */
+  isDiscarded?: boolean
+  wasSurplus?: boolean
+  result?: string | null
+  error?: string
+  progress?: string
+}
+
+/** A time, and a number that orders what happens at that time. */
+export interface Moment {
+  readonly ms: number
+  readonly turn: number
+}
+
+/** Whether a job has not ended. */
+export const isOpen = (row: Row): boolean => !isJobEnd(row.state)
+/** Whether a job waits for its first delay or for its children. */
+export const isEarly = (row: Row): boolean => isOpen(row) && row.queued === undefined
+/** Whether a job has its place in the queue, and does not run. */
+export const isWaiting = (row: Row): boolean => isOpen(row) && row.queued !== undefined && !row.isRunning
+/** Whether a job has only ever waited for its turn. Such jobs start in their order; the others may pass them. */
+export const isInLine = (row: Row): boolean => !row.hasRun && (row.key ?? row.unique ?? row.after) === undefined
