@@ -23,7 +23,7 @@ import {
   messagesWaiting,
 } from './groups/operating/message-views.js'
 import { type Removal, UnfinishedTally } from './groups/operating/unfinished-tally.js'
-import type { JobsView } from './jobs/jobs-view.js'
+import type { JobsView } from './jobs/operating/jobs-view.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'

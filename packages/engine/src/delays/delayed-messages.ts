@@ -22,7 +22,7 @@ import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { checkChangesJob } from '../jobs/job-access.js'
+import { checkChangesJob } from '../jobs/operating/job-access.js'
 import {
   DELAYED_AHEAD_MAX,
   DELAYED_AHEAD_MS,

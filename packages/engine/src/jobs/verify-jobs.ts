@@ -5,7 +5,7 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { messageStanding } from '../groups/operating/message-standing.js'
 import type { Job } from '../state/jobs/job.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
-import type { JobQueryParts } from './job-queries.js'
+import type { JobQueryParts } from './operating/job-queries.js'
 
 /**
  * Describes each open job that nothing will move, and where the lists and the groups differ from the rows of the jobs.

@@ -14,7 +14,7 @@ import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
-import type { JobAdding } from '../jobs/job-adding.js'
+import type { JobAdding } from '../jobs/adding/job-adding.js'
 import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
 import type { Publishing } from '../requests/publishing.js'
 import {

@@ -23,9 +23,9 @@ import {
   tenantLevelOf,
 } from '@gomq/protocol/internal'
 import type { Commands } from '../../src/commands.js'
-import type { ChangedJobs } from '../../src/jobs/job-commands.js'
-import type { JobFilter } from '../../src/jobs/job-filter.js'
-import type { JobPage } from '../../src/jobs/job-queries.js'
+import type { ChangedJobs } from '../../src/jobs/operating/job-commands.js'
+import type { JobFilter } from '../../src/jobs/operating/job-filter.js'
+import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/stored-record.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'

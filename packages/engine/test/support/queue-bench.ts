@@ -3,9 +3,9 @@ import { groupOfQueue, type JobState, type JobTraits, jobTopicOf } from '@gomq/p
 import { Principal } from '../../src/access/principal.js'
 import { allowAll } from '../../src/authorizer.js'
 import type { Commands } from '../../src/commands.js'
-import type { BulkChange, ChangedJobs } from '../../src/jobs/job-commands.js'
-import type { JobFilter } from '../../src/jobs/job-filter.js'
-import type { JobDetails } from '../../src/jobs/job-reports.js'
+import type { BulkChange, ChangedJobs } from '../../src/jobs/operating/job-commands.js'
+import type { JobFilter } from '../../src/jobs/operating/job-filter.js'
+import type { JobDetails } from '../../src/jobs/operating/job-reports.js'
 import { idOf, JobBench, type NewJob } from './job-bench.js'
 
 /** The group of the queue `q`. */

@@ -1,0 +1,405 @@
+import {
+  Attribute,
+  attributesOf,
+  Compression,
+  compressionOf,
+  dueMsOf,
+  GomqError,
+  isDelayed,
+  NO_OFFSET,
+  type Offset,
+  OffsetRanges,
+  readableBatch,
+  recordCountOf,
+  topicOf,
+  ttlMsOf,
+  utf8Bytes,
+  validateGroupName,
+} from '@gomq/protocol'
+import {
+  type BatchJobs,
+  BLOCKED_DUE_MS,
+  batchOfRanges,
+  isJobEnd,
+  isOfQueue,
+  JOB_ID_PATTERN,
+  JOB_KEEP_MS_MIN,
+  JOB_NAME_BYTES_MAX,
+  laneOf,
+  publishedTopicOf,
+  QUEUES_LEVEL,
+  shown,
+  TRANSACTION_JOBS_MAX,
+  validateJobTopic,
+} from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
+import type { Filtered, IdentifiedBatch, IdFilter } from '../../dedupe/id-filter.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
+import type { GroupCommands } from '../../groups/operating/group-commands.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import type { Job } from '../../state/jobs/job.js'
+import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-holdings.js'
+import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
+import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
+import { storedRecord } from '../../stored-record.js'
+import type { JobParents } from '../flows/job-parents.js'
+import { checkSeesJob, mayNameJob } from '../operating/job-access.js'
+import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
+
+/** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
+export interface FilteredJobs extends Filtered {
+  readonly knownJobs: string[]
+}
+
+/** The jobs of a request by id, each with what it repeats. */
+export type CheckedJobs = ReadonlyMap<string, NewJob>
+
+/** The jobs of one transaction so far. */
+interface Adding {
+  readonly user: string | null
+  readonly jobs: CheckedJobs
+  /** By the index of each job: its key, or that of the job that it repeats; -1 if that is no job. */
+  readonly keys: number[]
+  readonly knownJobs: string[]
+  /** See {@link Filtered.debounced}. */
+  readonly debounced: ReadonlyMap<number, number>
+  readonly records: ControlRecord[]
+  readonly onCommitted: (() => void)[]
+}
+
+/** Turns messages of a transaction into jobs, and takes out those that are duplicates. */
+export class JobAdding {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #commands: Pick<GroupCommands, 'makeQueue'>
+  readonly #filter: IdFilter
+  readonly #parents: JobParents
+
+  constructor(
+    context: EngineContext,
+    groups: ConsumerGroups,
+    commands: Pick<GroupCommands, 'makeQueue'>,
+    filter: IdFilter,
+    parents: JobParents,
+  ) {
+    this.#context = context
+    this.#groups = groups
+    this.#commands = commands
+    this.#filter = filter
+    this.#parents = parents
+  }
+
+  /**
+   * Checks the jobs of one request, raises the feature level for them, and makes their queues.
+   * @param heldMs   how long ago the client first sent the request
+   * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
+   * @returns the jobs for {@link filter}; undefined if there are none, or if the acknowledgements may change them
+   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  check(
+    principal: Principal,
+    given: readonly JobBatch[],
+    { heldMs, hasAcks }: { heldMs: number; hasAcks: boolean },
+    nowMs: number,
+  ): CheckedJobs | undefined {
+    const earlier = new Set<string>()
+    for (const each of given) {
+      if (each.jobs === null) continue
+      checkForm(each, each.jobs)
+      const { group } = each.jobs
+      const topic = publishedTopicOf(each.batch, each.topic)
+      this.#checkGroup(group, topic, nowMs)
+      for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
+      for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
+      for (const id of each.jobs.ids) {
+        if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
+        earlier.add(id)
+      }
+    }
+    if (earlier.size === 0) return undefined
+    if (earlier.size > TRANSACTION_JOBS_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
+      )
+    const jobs = findDuplicates(given, this.#known(principal, heldMs, hasAcks, nowMs))
+    let stored = 0
+    for (const job of jobs.values()) {
+      if (job.earlier !== undefined) continue
+      stored++
+      for (const id of job.after) this.#checkNewChild(jobs.get(id))
+    }
+    this.#checkRoom(principal.user ?? null, stored, extraBytesOf(given))
+    for (const { jobs: each } of given)
+      if (each !== null && isOfQueue(each.group))
+        this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
+    if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
+      this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
+    this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
+    return hasAcks ? undefined : jobs
+  }
+
+  /**
+   * Makes a batch of one message, which the broker itself publishes to a queue, a job. The caller must append the batch
+   * at once, and then the record.
+   * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
+    const topic = topicOf(batch)
+    const group = laneOf(topic)
+    this.#checkRoom(null, 1, 0)
+    this.#commands.makeQueue(group, {}, undefined, nowMs)
+    const record: JobsAddedRecord = {
+      ...{
+        kind: 'jobsAdded',
+        jobKind: { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) },
+        stage: 'queued',
+      },
+      ...{ offset: this.#context.queue.logEndOffset, atMs: nowMs, ids: [id], names: null, wait: undefined },
+    }
+    return { record, handleCommitted: this.#context.jobs.expect(record) }
+  }
+
+  #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
+    const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
+    const mayRun = ({ stage, offset, kind }: Job) =>
+      stage === 'queued' &&
+      (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
+    const holderOf = (group: string, name: string, topic: string) =>
+      this.#holderOf(principal, group, name, topic, nowMs)
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf, isEnding }
+  }
+
+  /**
+   * Like {@link IdFilter.filter}, for batches that have also passed {@link check}.
+   * @param checked  what that has returned
+   */
+  filter(
+    principal: Principal,
+    given: readonly JobBatch[],
+    checked: CheckedJobs | undefined,
+    heldMs: number,
+    nowMs: number,
+  ): FilteredJobs {
+    const user = principal.user ?? null
+    if (given.every(({ jobs }) => jobs === null))
+      return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
+    const jobs = checked ?? findDuplicates(given, this.#known(principal, heldMs, false, nowMs))
+    const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
+    const filtered = this.#filter.filter(
+      left.flatMap((each) => each ?? []),
+      user,
+      heldMs,
+      nowMs,
+    )
+    const adding: Adding = {
+      user,
+      jobs,
+      keys: [],
+      knownJobs: [],
+      debounced: filtered.debounced,
+      records: [],
+      onCommitted: [],
+    }
+    const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
+    let at = 0
+    for (const [i, each] of given.entries()) {
+      const [baseOffset, own] = left[i] ? [filtered.baseOffsets[at]!, filtered.duplicates[at++]!] : [NO_OFFSET, []]
+      baseOffsets.push(baseOffset)
+      duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
+    }
+    return {
+      ...filtered,
+      baseOffsets,
+      duplicates,
+      knownJobs: adding.knownJobs,
+      records: [...filtered.records, ...adding.records],
+      handleCommitted: () => {
+        filtered.handleCommitted()
+        for (const run of adding.onCommitted) run()
+      },
+    }
+  }
+
+  /** The batch without these jobs; undefined if nothing is left. */
+  #without(given: JobBatch, isLeftOut: (id: string) => boolean): IdentifiedBatch | undefined {
+    const { batch, topic, ids, jobs } = given
+    if (!jobs?.ids.some(isLeftOut)) return given
+    const kept = new OffsetRanges()
+    for (const [i, id] of jobs.ids.entries()) if (!isLeftOut(id)) kept.add(i, i + 1)
+    if (kept.isEmpty) return undefined
+    const shorter = batchOfRanges(batch, kept.toArray(), this.#context.options.crc32)
+    return { topic, batch: shorter, ids: ids && { ...ids, ids: ids.ids.filter((_, i) => kept.has(i)) } }
+  }
+
+  /**
+   * Makes the record for the stored messages of a batch.
+   * @param own  the duplicates by `dedupeId` among the messages that are not left out
+   * @returns all duplicates of the batch, as in PUBACK
+   */
+  #add(
+    { batch, topic }: JobBatch,
+    { group, ids, keepMs, names, after }: BatchJobs,
+    { baseOffset, own }: { baseOffset: number; own: number[] },
+    adding: Adding,
+    nowMs: number,
+  ): number[] {
+    const changes = this.#context.jobs
+    const keyOf = (id: string) => adding.keys[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.key ?? -1
+    const earlierOffsets = new Map<number, number>()
+    for (let i = 0; i < own.length; i += 3)
+      for (let n = 0; n < own[i + 1]!; n++) earlierOffsets.set(own[i]! + n, own[i + 2]! + n)
+    const stored: number[] = []
+    const repeated: (readonly [index: number, offset: number])[] = []
+    let passed = 0
+    for (let i = 0; i < ids.length; i++) {
+      const { isLeftOut, earlier: other } = adding.jobs.get(ids[i]!)!
+      const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? keyOf(other.id) : other
+      adding.keys.push(earlier ?? baseOffset + stored.length)
+      if (earlier === undefined) stored.push(i)
+      else repeated.push([i, earlier])
+    }
+    if (stored.length > 0) {
+      const dueMs = adding.debounced.get(baseOffset)
+      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsOf(batch, nowMs) } : undefined
+      // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
+      const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
+      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
+      const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
+      const record: JobsAddedRecord = {
+        kind: 'jobsAdded',
+        jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
+        offset: baseOffset,
+        atMs: nowMs,
+        wait,
+        stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
+        ids: stored.map((i) => ids[i]!),
+        names: names && stored.map((i) => names[i] ?? null),
+        isKeyless: hasKeys || isOfQueue(group) ? undefined : true,
+      }
+      adding.records.push(record)
+      if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
+      adding.onCommitted.push(changes.expect(record))
+      if (wait !== undefined) {
+        if (dueMs !== 0) adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
+        this.#parents.hold(baseOffset, wait.after)
+      }
+    }
+    for (const [i, key] of repeated)
+      adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
+    // The answer has no form for "no earlier message".
+    return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
+  }
+
+  #keyHashes(batch: Uint8Array, indexes: readonly number[]): number[] {
+    const { inflate, crc32 } = this.#context.options
+    const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+    return indexes.map((index) => {
+      const { key } = storedRecord(readable, index)
+      return key === null ? KEYLESS_HASH : hashOfMessageKey(key)
+    })
+  }
+
+  /** A topic that has left the group may be back in a moment: its workers are being deployed. */
+  #checkGroup(name: string, topic: string, nowMs: number): void {
+    if (isOfQueue(name) || isOfQueue(topic)) return validateJobTopic(name, topic)
+    const topics = this.#topicsOf(name)
+    if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
+      refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
+  }
+
+  /** Undefined: there is no such group. */
+  #topicsOf(name: string): GroupTopics | undefined {
+    const { records } = this.#groups
+    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    return group && topicsOf(group)
+  }
+
+  /**
+   * The open job that holds a name against a new job of `topic`. A job whose topic the group does not read cannot run.
+   * It holds its name only while the group may still get that topic, and not against another team.
+   */
+  #holderOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job | undefined {
+    return this.#context.jobs.withName(group, name).find(({ stage, kind }) => {
+      if (isJobEnd(stage)) return false
+      if (kind.topic === topic || isOfQueue(group)) return true
+      const topics = this.#topicsOf(group)
+      if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
+      return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
+    })
+  }
+
+  /** A job must not count as the duplicate of one with which its user has nothing to do. */
+  #checkName(principal: Principal, group: string, name: string, topic: string, nowMs: number): void {
+    const holder = this.#holderOf(principal, group, name, topic, nowMs)
+    if (holder === undefined || mayNameJob(principal, holder.kind)) return
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      `the name ${shown(name)} belongs to an open job on a topic for which you have no right; choose another name`,
+    )
+  }
+
+  #checkChild(principal: Principal, id: string): void {
+    const child = this.#context.jobs.withId(id)
+    if (child !== undefined) return checkSeesJob(principal, child.kind)
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored`,
+    )
+  }
+
+  /** A parent must learn the true end of each child. @param child  undefined: it is no job of this transaction */
+  #checkNewChild(child: NewJob | undefined): void {
+    if (typeof child?.earlier !== 'number' || this.#context.jobs.get(child.earlier) !== undefined) return
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names a job on ${shown(child.topic)} whose dedupeId is that of an earlier message, which is no job or no longer kept; nothing of the transaction is stored; give such jobs a keepMs that covers their dedupeMs`,
+    )
+  }
+
+  /** Ended jobs make room when they must. Only the children of open parents cannot, so the table has some slack. */
+  #checkRoom(user: string | null, count: number, extraBytes: number): void {
+    if (count === 0) return
+    const { state, budget } = this.#context
+    const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
+    const refusal = budget.rooms.jobs.book(user, { count, extraBytes }, children)
+    if (refusal !== undefined) throw refusal
+  }
+}
+
+/** The memory for the names, children and kinds of these jobs, as if none were a duplicate or shared its kind. */
+function extraBytesOf(given: readonly JobBatch[]): number {
+  let bytes = 0
+  for (const { topic, jobs } of given) {
+    if (jobs === null) continue
+    bytes += bytesOfKind({ group: jobs.group, topic }) + extraBytesOfJob(null, jobs.after?.length ?? 0)
+    for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
+  }
+  return bytes
+}
+
+function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after, keepMs }: BatchJobs): void {
+  validateGroupName(group)
+  if (keepMs < JOB_KEEP_MS_MIN && !(keepMs === 0 && isOfQueue(group)))
+    refuse(`a job is kept for at least ${JOB_KEEP_MS_MIN} ms`)
+  if (ids.length !== recordCountOf(batch) || (names ?? ids).length !== ids.length || !ids.every(isId))
+    refuse('each job of a batch needs an id of 24 hexadecimal digits, and a name or nil if any has a name')
+  if (names?.some((name) => name !== null && (name === '' || utf8Bytes(name) > JOB_NAME_BYTES_MAX)))
+    refuse(`the unique name of a job is text of 1 to ${JOB_NAME_BYTES_MAX} bytes`)
+  if (names !== null && dedupeIds !== null) refuse('a job has a unique name or a dedupeId, not both')
+  if (attributesOf(batch) & Attribute.RETAIN) refuse('a job cannot be retained')
+  if (ids.length > 1 && compressionOf(batch) !== Compression.NONE)
+    refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
+  if (after?.length && (ids.length > 1 || !isDelayed(batch)))
+    refuse('a job with after needs a delayed batch of its own')
+}
+
+function isId(text: string): boolean {
+  return JOB_ID_PATTERN.test(text)
+}
+
+function refuse(message: string): never {
+  throw new GomqError('INVALID_ARGUMENT', message)
+}

@@ -1,0 +1,140 @@
+import { type BatchJobs, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
+import type { IdentifiedBatch, IdFilter } from '../../dedupe/id-filter.js'
+import { type JobChanges, nameIn } from '../../job-changes.js'
+import type { Job } from '../../state/jobs/job.js'
+
+const NO_CHILDREN: readonly string[] = []
+
+/** A batch of a transaction, with the jobs that its messages are. */
+export interface JobBatch extends IdentifiedBatch {
+  readonly jobs: BatchJobs | null
+}
+
+/** A job of a transaction. */
+export interface NewJob {
+  readonly id: string
+  /** Its place among the jobs of the transaction. */
+  readonly index: number
+  readonly group: string
+  readonly topic: string
+  /** The ids of its children. */
+  readonly after: readonly string[]
+  /**
+   * What it repeats: an earlier job of the transaction, or the offset of a stored message or job; -1 for a plain
+   * message of the transaction, or for a child without a counterpart in the earlier flow. Undefined: it is stored.
+   */
+  earlier: NewJob | number | undefined
+  /** Whether it must be taken out of its batch. False for a duplicate by `dedupeId`, which the id filter takes out. */
+  isLeftOut: boolean
+}
+
+/** What {@link findDuplicates} compares the jobs with. */
+export interface KnownJobs {
+  readonly jobs: JobChanges
+  readonly ids: IdFilter
+  /** When the client first sent the transaction. */
+  readonly sentMs: number
+  /** The open job that holds a name against a new job of this topic. */
+  holderOf(group: string, name: string, topic: string): Job | undefined
+  /** Whether the transaction itself may end this job, which frees its name. */
+  isEnding(job: Job): boolean
+  /** Whether a worker may have begun this open job. */
+  mayRun(job: Job): boolean
+}
+
+/**
+ * Decides which jobs of a transaction are duplicates, and changes nothing. A flow is a duplicate as a whole: a child in
+ * the transaction is left out if all its parents there are duplicates or left out.
+ *
+ * @returns the jobs by id, in the order of the transaction
+ */
+export function findDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<string, NewJob> {
+  const all = withOwnDuplicates(given, known)
+  if (!given.some(({ jobs }) => jobs?.after?.length)) return all
+  /** For the children of duplicates: the job that has their place in the earlier flow. */
+  const counterparts = new Map<string, NewJob | number>()
+  const needed = new Set<string>()
+  // Children and repeated jobs come before the jobs that name them.
+  for (const job of [...all.values()].reverse()) {
+    const counterpart = needed.has(job.id) ? undefined : counterparts.get(job.id)
+    if (counterpart !== undefined) {
+      // The job that it repeats by itself may be left out too, unless it is stored already.
+      if (typeof job.earlier !== 'number') job.earlier = counterpart
+      job.isLeftOut = true
+    }
+    if (typeof job.earlier === 'object') needed.add(job.earlier.id)
+    if (job.earlier === undefined) for (const id of job.after) needed.add(id)
+    else matchChildren(job, all, known.jobs, counterparts)
+  }
+  return all
+}
+
+/** The jobs, each with what it repeats by its own id, name or `dedupeId`. */
+function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<string, NewJob> {
+  const all = new Map<string, NewJob>()
+  const byName = new Map<string, NewJob>()
+  const byDedupeId = new Map<string, NewJob | -1>()
+  for (const { batch, topic: storedTopic, ids, jobs } of given) {
+    const topic = publishedTopicOf(batch, storedTopic)
+    const holderOf = (dedupeId: string, own: NewJob | -1) => {
+      const key = `${laneOf(topic)}\0${dedupeId}`
+      const holder = ids!.isReplacing
+        ? undefined
+        : (byDedupeId.get(key) ?? known.ids.holderOf(laneOf(topic), dedupeId, known.sentMs))
+      if (holder === undefined) byDedupeId.set(key, own)
+      return holder
+    }
+    if (jobs === null) {
+      for (const dedupeId of ids?.ids ?? []) holderOf(dedupeId, -1)
+      continue
+    }
+    const { group, names, after, isUniqueWhileWaiting, sharesName } = jobs
+    for (let i = 0; i < jobs.ids.length; i++) {
+      const id = jobs.ids[i]!
+      const job: NewJob = {
+        id,
+        index: all.size,
+        group,
+        topic,
+        after: after ?? NO_CHILDREN,
+        earlier: known.jobs.withId(id)?.key,
+        isLeftOut: false,
+      }
+      const name = names?.[i] ?? undefined
+      if (job.earlier === undefined && name !== undefined) {
+        const named = known.holderOf(group, name, topic)
+        const isOpen = named !== undefined && !known.isEnding(named)
+        const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
+        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? (isTaken ? named.key : undefined)
+        if (job.earlier === undefined) byName.set(nameIn(group, name), job)
+      }
+      job.isLeftOut = job.earlier !== undefined
+      if (!job.isLeftOut && ids !== null) job.earlier = holderOf(ids.ids[i]!, job)
+      all.set(id, job)
+    }
+  }
+  return all
+}
+
+/** Finds for each child of a duplicate the job that has its place, its group and its topic in the earlier flow. */
+function matchChildren(
+  { earlier, after }: NewJob,
+  all: ReadonlyMap<string, NewJob>,
+  jobs: JobChanges,
+  counterparts: Map<string, NewJob | number>,
+): void {
+  if (after.length === 0) return
+  const theirs =
+    typeof earlier === 'object'
+      ? earlier.after.map((id) => all.get(id) ?? jobs.withId(id)?.key)
+      : jobs.get(earlier!)?.wait?.after
+  for (const [i, id] of after.entries()) {
+    const child = all.get(id)
+    if (child === undefined) continue
+    const other = theirs?.length === after.length ? theirs[i] : undefined
+    const kind = typeof other === 'number' ? jobs.get(other)?.kind : other
+    const isAlike = kind?.group === child.group && kind.topic === child.topic
+    const isBefore = typeof other !== 'object' || other.index < child.index
+    counterparts.set(id, isAlike && isBefore ? other! : (counterparts.get(id) ?? -1))
+  }
+}

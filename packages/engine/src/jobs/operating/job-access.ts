@@ -1,0 +1,66 @@
+import { GomqError } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
+import { type GuardedGroup, mayWorkIn } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { Job, JobKind } from '../../state/jobs/job.js'
+
+/** Whether the user may see a job: it has added the job, or may read or administer its topic. */
+export function maySeeJob(principal: Principal, kind: JobKind): boolean {
+  return isOwn(principal, kind) || principal.maySee(kind.topic)
+}
+
+/** Whether the user may cancel, retry, run or remove a job: it has added the job, or may administer its topic. */
+export function mayChangeJob(principal: Principal, kind: JobKind): boolean {
+  return isOwn(principal, kind) || principal.mayManage([kind.topic])
+}
+
+/** @throws GomqError NOT_AUTHORIZED */
+export function checkSeesJob(principal: Principal, kind: JobKind): void {
+  const error = refusalToSeeJob(principal, kind)
+  if (error !== undefined) throw error
+}
+
+/** Why the user may not see a job; undefined if it may. */
+export function refusalToSeeJob(principal: Principal, kind: JobKind): GomqError | undefined {
+  if (maySeeJob(principal, kind)) return undefined
+  return refusal('see', isOfQueue(kind.group) ? 'subscribe to its queue' : 'read its topic')
+}
+
+/** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
+export function mayNameJob(principal: Principal, { topic }: JobKind): boolean {
+  return principal.mayPublish(topic) || principal.maySee(topic)
+}
+
+/**
+ * Whether the user may see a child of a job. The user who has added the parent has chosen to give its handler the
+ * children's results. So while the parent can run, its workers need no right to their topics, unless one is denied.
+ * @param group  that of the parent; undefined: it does not exist
+ */
+export function maySeeChild(
+  principal: Principal,
+  child: JobKind,
+  parent: Job,
+  group: GuardedGroup | undefined,
+): boolean {
+  if (maySeeJob(principal, child)) return true
+  const isWorker = parent.stage === 'queued' && group !== undefined && mayWorkIn(principal, group)
+  return isWorker && !principal.isDenied(child.topic)
+}
+
+/** @throws GomqError NOT_AUTHORIZED */
+export function checkChangesJob(principal: Principal, kind: JobKind, action: string): void {
+  if (mayChangeJob(principal, kind)) return
+  throw refusal(action, isOfQueue(kind.group) ? 'publish and subscribe to its queue' : 'administer its topic')
+}
+
+/** A user who has lost the right to publish has lost its jobs, too. */
+function isOwn(principal: Principal, { user, topic }: JobKind): boolean {
+  return user === principal.user && principal.mayPublish(topic)
+}
+
+function refusal(action: string, right: string): GomqError {
+  return new GomqError(
+    'NOT_AUTHORIZED',
+    `to ${action} the job of another user, you need the right to ${right}; an administrator can give it with gomqctl users`,
+  )
+}

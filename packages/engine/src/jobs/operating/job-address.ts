@@ -1,0 +1,30 @@
+import { GomqError } from '@gomq/protocol'
+import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
+import type { JobChanges } from '../../job-changes.js'
+import type { Job } from '../../state/jobs/job.js'
+import { mayNameJob } from './job-access.js'
+
+/** Names a job, as in JOBREQ. */
+export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name' | 'before'>
+
+/**
+ * The job with its pending changes. Names can be guessed, so a name finds no job with which the user has nothing to do.
+ * @throws GomqError NO_SUCH_JOB
+ */
+export function findJob(jobs: JobChanges, principal: Principal, { group, id, name, before }: JobAddress): Job {
+  const isEarly = ({ key }: Job) => before == null || key < before
+  const job =
+    id !== null
+      ? jobs.withId(id)
+      : jobs.withName(group, name ?? '').find((each) => isEarly(each) && mayNameJob(principal, each.kind))
+  if (job !== undefined && isEarly(job) && (group === '' || group === job.kind.group)) return job
+  const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
+  const queue = queueOf(group)
+  throw new GomqError(
+    'NO_SUCH_JOB',
+    queue === undefined
+      ? `no job${group === '' ? '' : ` of the group ${shown(group)}`} has ${what}; a job is forgotten when keepMs has passed after its end, or when it is erased`
+      : `no job of the queue ${shown(queue)} has ${what}; a job is forgotten when it is removed, or as the queue's keep says`,
+  )
+}

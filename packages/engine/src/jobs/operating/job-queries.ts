@@ -1,0 +1,304 @@
+import { GomqError } from '@gomq/protocol'
+import { isOfQueue, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { EngineContext } from '../../engine-context.js'
+import { offsetsOf } from '../../flat-ranges.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { topicsOf } from '../../groups/group-topics.js'
+import type { Member } from '../../groups/members/member.js'
+import type { QueuedOfTopic } from '../../groups/operating/tenant-views.js'
+import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
+import type { Job, JobKind } from '../../state/jobs/job.js'
+import type { JobLists } from '../job-lists.js'
+import type { JobUpkeep } from '../upkeep/job-upkeep.js'
+import { checkSeesJob, maySeeJob } from './job-access.js'
+import { findJob, type JobAddress } from './job-address.js'
+import { type Child, childrenOf } from './job-children.js'
+import { type JobFilter, kindChooser } from './job-filter.js'
+import type { JobDetails, JobReports } from './job-reports.js'
+import type { JobsView } from './jobs-view.js'
+
+/** The states in which a job may have an error. */
+const WITH_ERROR: readonly JobState[] = ['inWork', 'retrying', 'dead', 'cancelled']
+
+/** The keys of some jobs of a filter. */
+export interface SelectedJobs {
+  readonly keys: readonly number[]
+  /** The `after` of the next ones; null after the last. */
+  readonly next: number | null
+}
+
+/** Some jobs of a selection. */
+export interface JobPage {
+  readonly jobs: JobDetails[]
+  /** The `after` of the next page; null after the last. */
+  readonly next: number | null
+}
+
+/** The parts with which {@link JobQueries} works. */
+export interface JobQueryParts {
+  readonly groups: ConsumerGroups
+  readonly reports: JobReports
+  readonly lists: JobLists
+  readonly upkeep: JobUpkeep
+}
+
+/**
+ * Counts, lists and describes the jobs of a queue or of another group, for packets and for HTTP. An answer includes
+ * everything that has reached the broker before the question. It checks the rights of each caller.
+ */
+export class JobQueries {
+  readonly #context: EngineContext
+  readonly #parts: JobQueryParts
+
+  constructor(context: EngineContext, parts: JobQueryParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /**
+   * Counts the jobs of the topics that the user may see or publish to.
+   * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
+   */
+  counts(principal: Principal, group: string, then: (counts: number[]) => void): void {
+    if (!principal.isMonitor) this.checkMayAsk(principal, group)
+    else this.#checkKnown(group)
+    this.whenFiled(group, () => then(this.#countsFor(principal, group)))
+  }
+
+  /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
+  list(principal: Principal, group: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
+    this.checkMayAsk(principal, group)
+    const maySee = (kind: JobKind) => maySeeJob(principal, kind)
+    const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, then)
+    this.whenFiled(group, () => this.select(group, filter, maySee, describe))
+  }
+
+  /** Like {@link counts}, for those children of a job that the user may see. @throws GomqError  as {@link get} */
+  countChildren(principal: Principal, id: string, then: (counts: number[] | GomqError) => void): void {
+    this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
+      const children = this.#childrenOf(parent, (kind) => maySeeJob(principal, kind))
+      then(JOB_STATES.map((wanted) => children.filter(({ state }) => state === wanted).length))
+    })
+  }
+
+  /** Like {@link list}, for the children of a job, the open ones first. @throws GomqError  as {@link get} */
+  listChildren(principal: Principal, id: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
+    const { states, after } = filter
+    const isWanted = kindChooser(filter, (kind) => maySeeJob(principal, kind))
+    this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
+      const all = this.#childrenOf(parent, isWanted).filter(
+        ({ state, place }) => place > (after ?? -1) && (states.length === 0 || states.includes(state)),
+      )
+      const some = all.slice(0, lookedAtOnce(filter))
+      const places = new Map(some.map(({ key, place }) => [key, place]))
+      const next = some.length < all.length ? some.at(-1)!.place : null
+      this.#withError([...places.keys()], filter, (keys) =>
+        this.#describe(principal, { keys, next }, filter, (key) => places.get(key)!, then),
+      )
+    })
+  }
+
+  /** @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  get(principal: Principal, address: JobAddress, then: (job: JobDetails | GomqError) => void): void {
+    this.#withCommitted(principal, address, then, (job) =>
+      this.#parts.reports.describe(principal, [job], (found) => then(found instanceof GomqError ? found : found[0]!)),
+    )
+  }
+
+  /** The ids of the jobs that the user may see, and that have this text as their id or their `unique` name. */
+  idsNamed(principal: Principal, text: string): string[] {
+    const { jobs } = this.#context.state
+    const keys = new Set([jobs.keyOfId(text)])
+    for (const group of jobs.groupNames) {
+      const { byName, namesakes } = jobs.ofGroup(group)!
+      for (const key of namesakes.get(text) ?? [byName.get(text)]) keys.add(key)
+    }
+    return [...keys].flatMap((key) =>
+      key !== undefined && maySeeJob(principal, jobs.get(key)!.kind) ? jobs.idOf(key)! : [],
+    )
+  }
+
+  /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
+  queued(group: string, then: (queued: readonly QueuedOfTopic[]) => void): void {
+    const { jobs } = this.#context.state
+    this.whenFiled(group, () =>
+      then(
+        [...this.#parts.lists.byKind(group, 'queued')].map(([{ topic }, { count, first }]) => {
+          return { topic, count, first: jobs.get(first)?.offset ?? first }
+        }),
+      ),
+    )
+  }
+
+  /**
+   * The jobs of a group as they are filed now; undefined if it is no queue and has none. It waits for no commit, so it
+   * answers also while the disk hangs.
+   * @param principal  if given, the counts are those of {@link counts}
+   */
+  view(name: string, principal?: Principal): JobsView | undefined {
+    const { groups, jobs } = this.#context.state
+    const { lists, upkeep } = this.#parts
+    if (jobs.ofGroup(name) === undefined && !isOfQueue(name)) return undefined
+    this.#fileMoving(name)
+    const counts = this.#countsFor(principal, name)
+    const [oldest = -1] = lists.find(name, { states: ['queued'], isNewestFirst: false, after: null, limit: 1 })
+    const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
+    return {
+      counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
+      isComplete: upkeep.hasFiledAll,
+      unreadTopic:
+        topic !== undefined && group !== undefined && topicsOf(group).levelOf(topic) >= 0 ? undefined : topic,
+    }
+  }
+
+  /** Calls `then` when the lists of the group show all changes so far. */
+  whenFiled(group: string, then: () => void): void {
+    const { queue, delivery } = this.#context
+    const { groups, upkeep } = this.#parts
+    upkeep.handleTick(delivery.nowMs)
+    // A job that runs now and ends during the wait must not count as queued.
+    this.#fileMoving(group)
+    groups.records.flush(delivery.nowMs)
+    queue.whenCommitted(() =>
+      upkeep.whenReviewed(() => {
+        this.#fileMoving(group)
+        then()
+      }),
+    )
+  }
+
+  /**
+   * Finds the next jobs of a filter. Call it only from {@link whenFiled}.
+   * @param then  called at once, unless errors must be read
+   */
+  select(
+    group: string,
+    filter: JobFilter,
+    isAllowed: (kind: JobKind) => boolean,
+    then: (selected: SelectedJobs) => void,
+  ): void {
+    const { lists } = this.#parts
+    const { jobs } = this.#context.state
+    const { ids, hasError, after, isNewestFirst } = filter
+    const states = (filter.states.length > 0 ? filter.states : JOB_STATES).filter(
+      (state) => hasError === undefined || WITH_ERROR.includes(state),
+    )
+    if (states.length === 0) return then({ keys: [], next: null })
+    const [limit, isWanted, step] = [lookedAtOnce(filter), kindChooser(filter, isAllowed), isNewestFirst ? -1 : 1]
+    const isChosen = (key: number) => {
+      const { kind } = jobs.get(key)!
+      const isAhead = after === null || step * (key - after) > 0
+      return isAhead && kind.group === group && isWanted(kind) && states.includes(lists.stateOf(key)!)
+    }
+    const chosen = ids && [...new Set(ids)].flatMap((id) => jobs.keyOfId(id) ?? []).filter(isChosen)
+    const keys =
+      chosen?.sort((a, b) => step * (a - b)).slice(0, limit) ??
+      lists.find(group, { states, isNewestFirst, after, limit }, isWanted)
+    this.#withError(keys, filter, (found) => then({ keys: found, next: keys.length === limit ? keys.at(-1)! : null }))
+  }
+
+  /**
+   * Checks the right to ask for the jobs of a group: the user may read it, or may add such jobs.
+   * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
+   */
+  checkMayAsk(principal: Principal, name: string): void {
+    this.#checkKnown(name)
+    const { groups, jobs } = this.#context.state
+    const [someKey] = jobs.ofGroup(name)?.open.values() ?? []
+    const some = isOfQueue(name) ? jobTopicOf(name, {}) : jobs.get(someKey ?? -1)?.kind.topic
+    if (some !== undefined && (principal.mayPublish(some) || principal.maySee(some))) return
+    const group = groups.get(name)
+    if (group === undefined || isOfQueue(name)) return principal.reads(some ?? '#')
+    const { filters } = group.settings
+    if (!maySeeGroup(principal, filters) && !filters.every((filter) => principal.mayPublish(filter)))
+      checkReadsGroup(principal, group)
+  }
+
+  #countsFor(principal: Principal | undefined, group: string): number[] {
+    const { lists } = this.#parts
+    // All topics of a queue have the same rights.
+    if (principal === undefined || principal.isMonitor || isOfQueue(group)) return lists.countsOf(group)
+    const mayCount = ({ topic }: JobKind) => principal.mayPublish(topic) || principal.maySee(topic)
+    return lists.countsOf(group, kindChooser({ kind: null, tenant: null }, mayCount))
+  }
+
+  #withCommitted(
+    principal: Principal,
+    address: JobAddress,
+    fail: (error: GomqError) => void,
+    then: (job: Job) => void,
+  ): void {
+    const { state, jobs, queue, delivery } = this.#context
+    const { key, kind } = findJob(jobs, principal, address)
+    checkSeesJob(principal, kind)
+    this.#parts.groups.records.flush(delivery.nowMs)
+    queue.whenCommitted(() => {
+      const job = state.jobs.get(key)
+      if (job === undefined) fail(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
+      else then(job)
+    })
+  }
+
+  #childrenOf(parent: Job, isWanted: (kind: JobKind) => boolean): Child[] {
+    return childrenOf(parent, isWanted, { ...this.#parts, jobs: this.#context.state.jobs })
+  }
+
+  #withError(keys: readonly number[], { hasError }: JobFilter, then: (keys: readonly number[]) => void): void {
+    if (hasError === undefined) return then(keys)
+    this.#parts.reports.errorsOf(keys, (errors) =>
+      then(keys.filter((key) => errors.has(key) && hasError(errors.get(key)!))),
+    )
+  }
+
+  /** @param placeOf  the `after` of a page that follows the job with a key */
+  #describe(
+    principal: Principal,
+    { keys, next }: SelectedJobs,
+    { states, limit }: JobFilter,
+    placeOf: (key: number) => number,
+    then: (page: JobPage | GomqError) => void,
+  ): void {
+    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    this.#parts.reports.describe(principal, jobs.slice(0, limit), (described) => {
+      if (described instanceof GomqError) return then(described)
+      then({
+        // A job may have moved on with the last commit.
+        jobs: described.filter(({ job }) => states.length === 0 || states.includes(job.state)),
+        next: described.length < jobs.length ? placeOf(jobs[described.length - 1]!.key) : next,
+      })
+    })
+  }
+
+  #checkKnown(name: string): void {
+    const { state, jobs } = this.#context
+    if (!isOfQueue(name) && state.groups.get(name) === undefined && !jobs.mayName(name)) throw noSuchGroup(name)
+  }
+
+  /** Files the jobs whose state changes without a record: those that are or were in work, and those that are due. */
+  #fileMoving(group: string): void {
+    const { state, jobs, delivery } = this.#context
+    const { groups, lists, reports } = this.#parts
+    const holders = new Map<number, Member | null>()
+    const inWork = { states: ['inWork' as const], isNewestFirst: false, after: null, limit: Number.POSITIVE_INFINITY }
+    for (const key of lists.find(group, inWork)) holders.set(key, null)
+    for (const member of groups.workOf(group)?.holders ?? [])
+      for (const offset of offsetsOf(member.heldByStart.begun)) holders.set(state.jobs.keyAt(offset), member)
+    let left = GROUP_MESSAGES_PER_TURN
+    for (const key of state.delays.earliest())
+      if (left-- > 0 && state.delays.dueMsOf(key)! <= delivery.nowMs) holders.set(key, null)
+      else break
+    for (const [key, member] of holders) {
+      const job = state.jobs.get(key)
+      if (job?.kind.group === group && jobs.get(key) !== undefined)
+        lists.set(key, job.kind, reports.phaseOf(job, member).state)
+    }
+  }
+}
+
+/** Number of jobs in one step. Errors are read from the log, and few of them may fit, however small a page is. */
+function lookedAtOnce({ limit, hasError }: JobFilter): number {
+  return hasError === undefined ? limit : LISTED_JOBS_MAX
+}

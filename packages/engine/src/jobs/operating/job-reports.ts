@@ -1,0 +1,250 @@
+import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
+import { batchOfRanges, type DescribedJob, type JobState, type ListedJob } from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
+import { ReadableBatches } from '../../delivery/readable-batches.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { DEAD_LETTER_HEADERS } from '../../groups/failures/dead-letter.js'
+import type { Member } from '../../groups/members/member.js'
+import { messageState } from '../../groups/operating/message-state.js'
+import { consumerOf } from '../../groups/operating/message-views.js'
+import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
+import type { LogReads } from '../../log-reads.js'
+import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../../state/jobs/job.js'
+import { storedRecord } from '../../stored-record.js'
+import { mayChangeJob } from './job-access.js'
+
+/** A job whose report needs a record from the log. */
+export interface Report {
+  readonly listed: ListedJob
+  /** The offset of its result or its dead letter; {@link NO_DETAIL}: nothing must be read. */
+  readonly detail: number
+}
+
+/** A described job, with what only the admin API shows. */
+export interface JobDetails extends DescribedJob {
+  /** Null: nobody has asked for it, or the user may not know who. */
+  readonly cancelledBy: string | null
+  readonly mayChange: boolean
+}
+
+/** Where a job stands, without what is read from the log or from its errors. */
+export interface Phase {
+  readonly state: JobState
+  readonly attempt: number
+  /** When it is due, or has ended; null in the other states. */
+  readonly atMs: number | null
+}
+
+const NOTHING = { atMs: null, progress: null, error: null, code: null }
+
+/** Stands for a child that is unknown although its parent still holds its children. Its id is empty. */
+export const MISSING_CHILD: ListedJob = {
+  ...{ ...NOTHING, id: '', group: '', topic: '', offset: 0, state: 'cancelled', attempt: 0, result: null, children: 0 },
+  error: 'it was erased, or its dedupeId was that of a message that is no job',
+  version: '',
+}
+
+/** Stands for a child that the caller may not see. */
+export const HIDDEN_CHILD: Report = {
+  listed: { ...MISSING_CHILD, error: 'your user may not read its topic', code: 'NOT_AUTHORIZED' },
+  detail: NO_DETAIL,
+}
+
+/** Describes committed jobs for their callers. */
+export class JobReports {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #reads: LogReads
+  readonly #readable: ReadableBatches | undefined
+
+  constructor(context: EngineContext, groups: ConsumerGroups, reads: LogReads) {
+    const { inflate, crc32 } = context.options
+    this.#context = context
+    this.#groups = groups
+    this.#reads = reads
+    this.#readable = inflate && new ReadableBatches(inflate, crc32)
+  }
+
+  /** The job as it is now. {@link complete} adds what is in the log. */
+  report(job: Job, wantsResult: boolean): Report {
+    const { key, offset, stage, detail, kind } = job
+    const { state, attempt, atMs } = this.phaseOf(job)
+    const told = this.#context.jobs.runs.progressOf(key)
+    const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
+    const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
+    const listed = {
+      ...{
+        id: this.#context.state.jobs.idOf(key)!,
+        group: kind.group,
+        topic: kind.topic,
+        offset,
+        state,
+        attempt,
+        atMs,
+      },
+      ...{ progress: progress?.value ?? null, result: null, ...this.#errorOf(job, state, attempt) },
+      children: job.wait?.after.length ?? 0,
+      version: `${state} ${attempt} ${step}`,
+    }
+    return { listed, detail: stage === 'dead' || (stage === 'done' && wantsResult) ? detail : NO_DETAIL }
+  }
+
+  /**
+   * Reads results and causes, a limited number of bytes but at least one.
+   * @param then  gets for each report the job, the error of its read, or undefined if it was not read
+   */
+  complete(reports: readonly Report[], then: (jobs: (ListedJob | GomqError | undefined)[]) => void): void {
+    const offsets = reports.map(({ detail }) => detail)
+    this.#read(offsets, READ_BYTES_MAX, (find) => then(reports.map((report) => completed(report, find))))
+  }
+
+  /** @param then  gets by key the error of each of these jobs that has one, unless it is done */
+  errorsOf(keys: readonly number[], then: (errors: ReadonlyMap<number, string>) => void): void {
+    const errors = new Map<number, string>()
+    const read = (reports: readonly (Report & { readonly key: number })[]) =>
+      this.complete(reports, (found) => {
+        const unread = reports.filter(({ key, listed }, i) => {
+          const job = found[i]
+          const error = (job instanceof GomqError ? listed : job)?.error
+          if (error != null) errors.set(key, error)
+          return job === undefined
+        })
+        if (unread.length > 0) read(unread)
+        else then(errors)
+      })
+    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    read(jobs.map((job) => ({ ...this.report(job, false), key: job.key })))
+  }
+
+  /**
+   * Reads all about the first of these jobs, and about as many more as fit into a page.
+   * @param then  gets them in their order, or why the first cannot be read
+   */
+  describe(principal: Principal, jobs: readonly Job[], then: (jobs: JobDetails[] | GomqError) => void): void {
+    const reports = jobs.map((job) => ({ ...this.report(job, true), known: this.#knownOf(principal, job) }))
+    const readFirst = (count: number) => {
+      const some = reports.slice(0, count)
+      const offsets = some.flatMap(({ listed, detail }) => [listed.offset, detail])
+      this.#read(offsets, count > 1 ? JOB_PAGE_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
+        const page: JobDetails[] = []
+        for (const report of some) {
+          const [job, stored] = [completed(report, find), find(report.listed.offset)]
+          if (job === undefined || stored === undefined) break
+          if (job instanceof GomqError || stored instanceof GomqError)
+            return then(page.length > 0 ? page : job instanceof GomqError ? job : (stored as GomqError))
+          const { progress, ...known } = report.known
+          const message =
+            stored && batchOfRanges(stored.batch, [stored.index, stored.index + 1], this.#context.options.crc32)
+          page.push({ job: { ...job, progress }, ...known, message })
+        }
+        // The log is read in its own order, which may not be that of the page.
+        if (page.length === 0 && count > 1) readFirst(count >> 1)
+        else then(page)
+      })
+    }
+    readFirst(reports.length)
+  }
+
+  /**
+   * The state of a job. Its status, the lists and the counts all come from here.
+   * @param member  the one that holds its message, if the caller knows; null: none does
+   */
+  phaseOf(job: Job, member?: Member | null): Phase {
+    const { key, stage, offset, attempt, atMs, kind } = job
+    if (stage === 'blocked') return { state: stage, attempt, atMs: null }
+    const { state, jobs, delivery } = this.#context
+    const { nowMs } = delivery
+    if (stage === 'delayed') {
+      const dueMs = state.delays.dueMsOf(key) ?? nowMs
+      return dueMs > nowMs ? { state: stage, attempt, atMs: dueMs } : { state: 'queued', attempt, atMs: null }
+    }
+    if (stage !== 'queued') return { state: stage, attempt, atMs }
+    // A job that has just ended stays in work until its end has committed.
+    const coming = jobs.isPending(key) ? jobs.get(key) : undefined
+    if (coming?.stage === 'done' || coming?.stage === 'dead')
+      return { state: 'inWork', attempt: coming.attempt, atMs: null }
+    const group = state.groups.get(kind.group)
+    const now = group && messageState({ state, group, work: this.#groups.workOf(kind.group), nowMs }, offset, member)
+    if (now?.state === 'inWork' && now.isBegun) return { state: 'inWork', attempt: now.attempt, atMs: null }
+    const failures = now?.failures ?? 0
+    const dueMs = now?.state === 'waiting' && now.dueMs > nowMs ? now.dueMs : null
+    return { state: failures > 0 ? 'retrying' : dueMs === null ? 'queued' : 'delayed', attempt: failures, atMs: dueMs }
+  }
+
+  #errorOf(job: Job, state: JobState, attempt: number): Pick<ListedJob, 'error' | 'code'> {
+    if (state === 'cancelled') return { error: CANCEL_REASONS[cancelReasonOf(job)], code: null }
+    const hasFailed = state === 'dead' || state === 'retrying' || (state === 'inWork' && attempt > 1)
+    const failed = hasFailed ? this.#context.state.groups.get(job.kind.group)?.failed.of(job.offset) : undefined
+    const last = failed?.findLast(({ isCancelled }) => !isCancelled)
+    return { error: last?.error ?? null, code: last?.details?.code ?? null }
+  }
+
+  /** What {@link describe} knows without the log. */
+  #knownOf(principal: Principal, { key, offset, name, kind, cancelledBy }: Job) {
+    const { state, jobs } = this.#context
+    const member = this.#groups.workOf(kind.group)?.holderOf(offset)
+    // A worker that reports no starts is known only while it has the job, and when it has settled it.
+    const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
+    const run = taken
+      ? { begunMs: taken.sinceMs, worker: consumerOf({ attempt: 0, member }).clientId }
+      : jobs.runs.of(key)
+    const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
+    return {
+      name: name ?? null,
+      begunMs: run === undefined ? null : Math.floor(run.begunMs),
+      worker: run !== undefined && seesClients ? run.worker : null,
+      cancelledBy: (seesClients && cancelledBy) || null,
+      mayChange: mayChangeJob(principal, kind),
+      progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
+    }
+  }
+
+  #read(offsets: readonly number[], bytesMax: number, then: (find: Find) => void): void {
+    const wanted = new Set(offsets)
+    wanted.delete(NO_DETAIL)
+    const keep = (batch: Uint8Array) => this.#readable?.of(batch) ?? batch
+    this.#reads.readEach(
+      [...wanted],
+      () => true,
+      bytesMax,
+      keep,
+      ({ kept, gone, damaged, error }) => {
+        const missing = new Set(gone)
+        then((offset) => {
+          const batch = kept.get(offset)
+          if (batch === undefined) return missing.has(offset) ? null : (damaged.get(offset) ?? error)
+          const index = offset - baseOffsetOf(batch)
+          return isHole(batch, index) ? null : { batch, index }
+        })
+      },
+    )
+  }
+}
+
+/** Finds a record that was to be read. Null: it is no longer in the log. Undefined: it was not read. */
+type Find = (offset: number) => { readonly batch: Uint8Array; readonly index: number } | null | GomqError | undefined
+
+function completed({ listed, detail }: Report, find: Find): ListedJob | GomqError | undefined {
+  if (detail === NO_DETAIL) return listed
+  const stored = find(detail)
+  if (stored === undefined || stored instanceof GomqError) return stored
+  return withRecord(listed, stored === null ? undefined : storedRecord(stored.batch, stored.index))
+}
+
+/** @param record  its result or its dead letter; undefined: it is no longer in the log */
+function withRecord(job: ListedJob, record: DecodedRecord | undefined): ListedJob {
+  const header = (name: string) => {
+    const value = record?.headers?.[name]
+    return typeof value === 'string' ? value : null
+  }
+  if (job.state === 'dead') {
+    // A message that is a dead letter itself gets no new one, and its headers tell of another group.
+    if (header(DEAD_LETTER_HEADERS.group) !== job.group) return job
+    return { ...job, error: header(DEAD_LETTER_HEADERS.cause), code: header(DEAD_LETTER_HEADERS.code) }
+  }
+  if (record === undefined) return { ...job, code: 'OFFSET_OUT_OF_RANGE', error: 'its result is no longer in the log' }
+  return record.headers === null
+    ? { ...job, result: record.value }
+    : { ...job, code: header('code'), error: header('error') }
+}

@@ -1,0 +1,185 @@
+import { GomqError, PacketType } from '@gomq/protocol'
+import {
+  isJobEnd,
+  JOB_PROGRESS_BYTES_MAX,
+  type JobreqPacket,
+  LISTED_JOBS_MAX,
+  type ListedJob,
+  type ProgressPacket,
+} from '@gomq/protocol/internal'
+import { Principal } from '../../access/principal.js'
+import { type Reply, recordsOf } from '../../calls/reply.js'
+import type { Connection } from '../../connection.js'
+import type { EngineContext } from '../../engine-context.js'
+import { runFenced } from '../../fenced-request.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import type { GroupWork } from '../../groups/group-work.js'
+import { READ_BYTES_MAX } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import { type Job, needsChildren } from '../../state/jobs/job.js'
+import type { JobCancelling } from '../job-cancelling.js'
+import { checkChangesJob, checkSeesJob, maySeeChild, refusalToSeeJob } from './job-access.js'
+import { findJob, type JobAddress } from './job-address.js'
+import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
+import type { JobWaiters } from './job-waiters.js'
+
+/** What a caller wants to know of a job, as in JOBREQ. */
+export interface JobQuestion extends JobAddress, Pick<JobreqPacket, 'waitMs' | 'seen' | 'from'> {
+  readonly action: 'status' | 'result' | 'children'
+}
+
+/** The parts with which {@link JobRequests} works. */
+export interface JobRequestParts {
+  readonly groups: ConsumerGroups
+  readonly reports: JobReports
+  readonly waiters: JobWaiters
+  readonly cancelling: JobCancelling
+}
+
+/** Answers questions about jobs and cancels them, for packets and for HTTP. It checks the rights of each caller. */
+export class JobRequests {
+  readonly #context: EngineContext
+  readonly #parts: JobRequestParts
+
+  constructor(context: EngineContext, parts: JobRequestParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** Handles JOBREQ. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED */
+  handle(connection: Connection, packet: JobreqPacket, nowMs: number): void {
+    const { authorizer, calls, send } = this.#context
+    const { requestId, action } = packet
+    const principal = new Principal(authorizer, connection.identity)
+    const answerOf = (result: (ListedJob | null)[] | boolean | GomqError) =>
+      result instanceof GomqError
+        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+        : {
+            type: PacketType.JOBRESP,
+            requestId,
+            jobs: Array.isArray(result) ? result : [],
+            isCancelled: result === true,
+          }
+    if (action === 'cancel')
+      calls.once<boolean>(connection, packet, answerOf, (reply) =>
+        runFenced(connection, packet.fence, () => this.cancel(principal, packet, reply)),
+      )
+    else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
+  }
+
+  /** Handles PROGRESS. It is ignored unless the member works on the job. @throws GomqError PROTOCOL_ERROR */
+  handleProgress(connection: Connection, { subscriptionId, offset, value }: ProgressPacket): void {
+    if (value.byteLength > JOB_PROGRESS_BYTES_MAX)
+      throw new GomqError('PROTOCOL_ERROR', `the progress of a job has at most ${JOB_PROGRESS_BYTES_MAX} bytes`)
+    const { member, work } = this.#parts.groups.membershipOf(connection, subscriptionId) ?? {}
+    if (work !== undefined && member!.has(offset)) this.setProgress(work, offset, value)
+  }
+
+  /** Keeps the progress of a message that is in work, if it is a job of the group. */
+  setProgress(work: GroupWork, offset: number, value: Uint8Array): void {
+    const { waiters } = this.#parts
+    const job = this.#context.jobs.at(offset)
+    if (job?.stage !== 'queued' || job.kind.group !== work.name) return
+    this.#context.jobs.runs.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
+    waiters.handleChanged(job.key)
+    waiters.answerDue()
+  }
+
+  /** The id of the job whose message is, or was, at this offset. It checks no rights. */
+  idAt(offset: number): string | undefined {
+    const { jobs } = this.#context.state
+    return jobs.idOf(jobs.keyAt(offset))
+  }
+
+  /**
+   * @param then  called once, perhaps at once: with the `jobs` of JOBRESP, or an error. If this broker stops leading,
+   *   a caller that waits gets NOT_LEADER
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED
+   */
+  ask(
+    principal: Principal,
+    question: JobQuestion,
+    nowMs: number,
+    then: (jobs: (ListedJob | null)[] | GomqError) => void,
+  ): void {
+    const { action, waitMs, seen, from } = question
+    const found = findJob(this.#context.jobs, principal, question)
+    const { key, kind, wait } = found
+    checkSeesJob(principal, kind)
+    const answer = (job: ListedJob | GomqError) => then(job instanceof GomqError ? job : [job])
+    const refusal = () => refusalToSeeJob(principal, kind)
+    const go = (atMs: number) =>
+      action === 'children'
+        ? this.#listChildren(principal, found, wait?.after.slice(from, from + LISTED_JOBS_MAX) ?? [], then)
+        : this.#parts.waiters.add(
+            { key, user: principal.user ?? null, wantsResult: action === 'result', seen, answer, refusal },
+            waitMs,
+            atMs,
+          )
+    if (this.#context.state.jobs.get(key) !== undefined) return go(nowMs)
+    // Another caller is adding the job right now.
+    this.#context.queue.whenCommitted(() => {
+      try {
+        go(this.#context.delivery.nowMs)
+      } catch (error) {
+        if (!(error instanceof GomqError)) throw error
+        then(error)
+      }
+    })
+  }
+
+  /**
+   * Cancels a job, unless it has ended.
+   * @param reply  called when the job's end has committed, with whether this call has caused it
+   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
+   */
+  cancel(principal: Principal, address: JobAddress, reply: Reply<boolean>): void {
+    const { jobs, queue, delivery } = this.#context
+    const { groups, cancelling } = this.#parts
+    const { key, kind } = findJob(jobs, principal, address)
+    checkChangesJob(principal, kind, 'cancel')
+    groups.whenReady(kind.group, (work) => {
+      const job = jobs.get(key)
+      if (job === undefined || isJobEnd(job.stage)) {
+        groups.records.flush(delivery.nowMs)
+        return queue.whenCommitted(() => reply(false))
+      }
+      const records: ControlRecord[] = [...recordsOf(reply, true)]
+      if (job.stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
+      else cancelling.cancelUnpublished(job, 'asked', records, delivery.nowMs, reply.by)
+      cancelling.flush(records, delivery.nowMs, () => reply(true))
+    })
+  }
+
+  /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */
+  #listChildren(
+    principal: Principal,
+    parent: Job,
+    keys: readonly number[],
+    then: (jobs: (ListedJob | null)[] | GomqError) => void,
+  ): void {
+    const { reports } = this.#parts
+    const missing = needsChildren(parent) ? MISSING_CHILD : null
+    const { jobs, groups } = this.#context.state
+    const group = groups.get(parent.kind.group)
+    const children = keys.map((key) => {
+      const job = jobs.get(key)
+      if (job === undefined) return undefined
+      return maySeeChild(principal, job.kind, parent, group) ? reports.report(job, true) : HIDDEN_CHILD
+    })
+    const known = children.flatMap((child) => child ?? [])
+    reports.complete(known, (read) => {
+      const page: (ListedJob | null)[] = []
+      let [bytes, at] = [0, 0]
+      for (const child of children) {
+        const job = child === undefined ? missing : read[at++]
+        if (job instanceof GomqError && page.length === 0) return then(job)
+        if (job === undefined && page.length === 0) return this.#listChildren(principal, parent, keys.slice(0, 1), then)
+        if (job === undefined || job instanceof GomqError || bytes >= READ_BYTES_MAX) break
+        bytes += (job?.result?.byteLength ?? 0) + (job?.topic.length ?? 0)
+        page.push(job)
+      }
+      then(page)
+    })
+  }
+}

@@ -1,0 +1,137 @@
+import { GomqError } from '@gomq/protocol'
+import { isJobEnd, type ListedJob } from '@gomq/protocol/internal'
+import { Deadlines } from '../../deadlines.js'
+import type { EngineContext } from '../../engine-context.js'
+import { JOB_LOOK_MS, READ_BYTES_MAX } from '../../limits.js'
+import type { Timed } from '../../timed.js'
+import type { JobReports, Report } from './job-reports.js'
+
+/** A caller that waits for a job. */
+export interface JobWaiter {
+  readonly key: number
+  readonly user: string | null
+  /** Whether it waits for the end and wants the result. Otherwise it waits for another version than `seen`. */
+  readonly wantsResult: boolean
+  readonly seen: string | null
+  answer(job: ListedJob | GomqError): void
+  /** Why the caller may no longer see the job; undefined if it may. */
+  refusal(): GomqError | undefined
+}
+
+/** Answers callers when their job has ended or changed, or when their time is up. They get only what has committed. */
+export class JobWaiters implements Timed {
+  readonly #context: EngineContext
+  readonly #reports: JobReports
+  readonly #byKey = new Map<number, Set<JobWaiter>>()
+  readonly #deadlines = new Deadlines<JobWaiter>()
+  /** Those that wait for any change. A start or a failure is no record of the job, so they are polled. */
+  readonly #polled = new Set<JobWaiter>()
+  #pollMs = 0
+  /** Those whose answer is due. They share their reads. */
+  #due: { readonly waiter: JobWaiter; readonly report: Report }[] = []
+  readonly #unanswered = new Set<JobWaiter>()
+
+  constructor(context: EngineContext, reports: JobReports) {
+    this.#context = context
+    this.#reports = reports
+  }
+
+  get nextDeadlineMs(): number | undefined {
+    const { nextMs } = this.#deadlines
+    return this.#polled.size > 0 ? Math.min(nextMs!, this.#pollMs) : nextMs
+  }
+
+  /** @throws GomqError LIMIT_EXCEEDED */
+  add(waiter: JobWaiter, waitMs: number, nowMs: number): void {
+    const { budget } = this.#context
+    const refusal = budget.rooms.waits.refusalOf(waiter.user, { count: 1, extraBytes: 0 })
+    // A question that needs no read and no wait is answered at once, and holds nothing.
+    if (refusal !== undefined && (waitMs > 0 || waiter.wantsResult)) throw refusal
+    budget.waits.add(waiter.user, 1)
+    this.#unanswered.add(waiter)
+    if (this.#look(waiter, waitMs === 0)) return this.answerDue()
+    this.#byKey.set(waiter.key, (this.#byKey.get(waiter.key) ?? new Set<JobWaiter>()).add(waiter))
+    this.#deadlines.set(waiter, nowMs + waitMs)
+    if (waiter.wantsResult) return
+    if (this.#polled.size === 0) this.#pollMs = nowMs + JOB_LOOK_MS
+    this.#polled.add(waiter)
+  }
+
+  /** Called when the job may have changed. {@link answerDue} must follow. */
+  handleChanged(key: number): void {
+    if (this.#byKey.size > 0) for (const waiter of this.#byKey.get(key) ?? []) this.#look(waiter, false)
+  }
+
+  /** Ends the waits of the callers that may no longer see their job. */
+  handleRightsChanged(): void {
+    for (const waiter of this.#unanswered) {
+      const refusal = waiter.refusal()
+      if (refusal === undefined) continue
+      this.#stopWaiting(waiter)
+      this.#answer(waiter, refusal)
+    }
+  }
+
+  handleTick(nowMs: number): void {
+    for (let waiter = this.#deadlines.takeDue(nowMs); waiter; waiter = this.#deadlines.takeDue(nowMs))
+      this.#look(waiter, true)
+    if (nowMs >= this.#pollMs) {
+      this.#pollMs = nowMs + JOB_LOOK_MS
+      for (const waiter of this.#polled) this.#look(waiter, false)
+    }
+    this.answerDue()
+  }
+
+  answerDue(): void {
+    const due = this.#due
+    if (due.length === 0) return
+    this.#due = []
+    this.#reports.complete(
+      due.map(({ report }) => report),
+      (jobs) => {
+        // Each answer has a copy of its result. Many callers of one job get a large one in several turns.
+        let bytes = 0
+        for (const [i, job] of jobs.entries()) {
+          if (job === undefined || bytes >= READ_BYTES_MAX) this.#due.push(due[i]!)
+          else {
+            if (!(job instanceof GomqError)) bytes += job.result?.byteLength ?? 0
+            this.#answer(due[i]!.waiter, job)
+          }
+        }
+        this.answerDue()
+      },
+    )
+  }
+
+  /** Fails all waiters, because this broker no longer leads. */
+  clear(error: GomqError): void {
+    this.#due = []
+    for (const waiter of this.#unanswered) this.#answer(waiter, error)
+  }
+
+  /** @returns whether the wait is over */
+  #look(waiter: JobWaiter, isLate: boolean): boolean {
+    const { key, wantsResult, seen } = waiter
+    const job = this.#context.state.jobs.get(key)
+    if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
+    const report = job && this.#reports.report(job, wantsResult)
+    if (!wantsResult && !isLate && report?.listed.version === seen) return false
+    this.#stopWaiting(waiter)
+    if (report !== undefined) this.#due.push({ waiter, report })
+    else this.#answer(waiter, new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
+    return true
+  }
+
+  #stopWaiting(waiter: JobWaiter): void {
+    this.#deadlines.delete(waiter)
+    this.#polled.delete(waiter)
+    const others = this.#byKey.get(waiter.key)
+    if (others?.delete(waiter) && others.size === 0) this.#byKey.delete(waiter.key)
+  }
+
+  #answer(waiter: JobWaiter, job: ListedJob | GomqError): void {
+    if (!this.#unanswered.delete(waiter)) return
+    this.#context.budget.waits.add(waiter.user, -1)
+    waiter.answer(job)
+  }
+}

@@ -1,0 +1,89 @@
+import { GomqError, type GroupSettingsPart, PacketType, validateGroupName } from '@gomq/protocol'
+import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket, queueTopics } from '@gomq/protocol/internal'
+import { checkManagesGroup } from '../../access/group-access.js'
+import { Principal } from '../../access/principal.js'
+import type { Connection } from '../../connection.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { GroupCommands } from '../../groups/operating/group-commands.js'
+import type { ChangeReply, JobCommands } from './job-commands.js'
+import type { JobQueries } from './job-queries.js'
+
+type Outcome = Partial<Pick<QueuerespPacket, 'counts' | 'jobs' | 'next'>> & { readonly count?: number }
+
+/** The parts with which {@link QueueRequests} works. */
+export interface QueueRequestParts {
+  readonly queries: JobQueries
+  readonly commands: JobCommands
+  readonly groups: Pick<GroupCommands, 'makeQueue' | 'put'>
+}
+
+/** Handles QUEUEREQ. */
+export class QueueRequests {
+  readonly #context: EngineContext
+  readonly #parts: QueueRequestParts
+
+  constructor(context: EngineContext, parts: QueueRequestParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** @throws GomqError  the errors of {@link JobQueries} and {@link JobCommands} */
+  handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
+    const { authorizer, calls, send } = this.#context
+    const { queries, commands } = this.#parts
+    const { requestId, action, group, id, selection, settings } = packet
+    validateGroupName(group)
+    const principal = new Principal(authorizer, connection.identity)
+    const answerOf = (outcome: Outcome | GomqError) => {
+      if (outcome instanceof GomqError)
+        return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
+      const { count, counts = count === undefined ? [] : [count], jobs = [], next = null } = outcome
+      return { type: PacketType.QUEUERESP, requestId, counts, jobs, next }
+    }
+    const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
+    const once = (run: (reply: ChangeReply) => void) =>
+      calls.once<Outcome | GomqError>(connection, packet, answerOf, run)
+    const address = { group, id: id ?? '', name: null }
+    switch (action) {
+      case 'counts':
+        return queries.counts(principal, group, (counts) => answer({ counts }))
+      case 'list':
+        return queries.list(principal, group, selection ?? refuseWithoutSelection(), answer)
+      case 'get':
+        return queries.get(principal, address, (job) => answer(job instanceof GomqError ? job : { jobs: [job] }))
+      case 'retry':
+      case 'runNow':
+        return once((reply) => commands[action](principal, address, reply))
+      case 'remove':
+        if (id !== null) return once((reply) => commands.remove(principal, address, reply))
+        return once((reply) =>
+          commands.changeAll(principal, group, { ...(selection ?? refuseWithoutSelection()), action }, reply),
+        )
+      default:
+        return once((reply) => this.#change(principal, action, group, settings ?? {}, nowMs, reply))
+    }
+  }
+
+  #change(
+    principal: Principal,
+    action: 'create' | 'pause' | 'resume',
+    group: string,
+    settings: GroupSettingsPart,
+    nowMs: number,
+    reply: ChangeReply,
+  ): void {
+    const { groups } = this.#parts
+    if (!isOfQueue(group)) throw new GomqError('INVALID_ARGUMENT', `${action} needs a queue, and this is another group`)
+    const done = { count: 1, next: null }
+    if (action === 'create') principal.publishes(jobTopicOf(group, {}))
+    else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
+    groups.makeQueue(group, settings, principal, nowMs)
+    if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
+    const answer = Object.assign(() => reply(done), { records: () => reply.records?.(done) ?? [] })
+    groups.put(group, { isPaused: action === 'pause', by: reply.by }, undefined, nowMs, answer)
+  }
+}
+
+function refuseWithoutSelection(): never {
+  throw new GomqError('INVALID_ARGUMENT', 'the request needs a selection of jobs')
+}

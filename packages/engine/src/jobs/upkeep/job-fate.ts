@@ -1,0 +1,70 @@
+import type { Offset } from '@gomq/protocol'
+import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
+import { messageStanding } from '../../groups/operating/message-standing.js'
+import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../../limits.js'
+import type { CommittedState } from '../../state/committed-state.js'
+import type { Group } from '../../state/groups/groups.js'
+import type { CancelReason, Job } from '../../state/jobs/job.js'
+
+/**
+ * What has become of an open job. `open`: it can still run, or its group will report its end. `overlooked`: its group
+ * stands behind it without a reason, for example because the group or its topic came later.
+ */
+export type JobFate = 'open' | 'overlooked' | CancelReason
+
+/**
+ * Finds the fate of an open job from the committed state alone. So a feature that removes messages need not know of
+ * jobs: whatever it does, the job ends or runs.
+ * @param ledSinceMs  when this broker began to lead
+ */
+export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): JobFate {
+  const { key, offset, stage, atMs } = job
+  const { group: name, topic, ttlMs } = job.kind
+  const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
+  if (state.erasures.has(offset) || state.erasures.has(key)) return 'erased'
+  if (key < deletedBefore) return 'groupDeleted'
+  if (stage !== 'queued') {
+    if (key < purgedBefore) return 'skipped'
+    if (key < state.delayedDeletedBefore(topic)) return 'topicDeleted'
+    return state.delays.dueMsOf(key) === undefined ? 'notPublished' : 'open'
+  }
+  const group = state.groups.get(name)
+  if (offset < state.policies.deletedBeforeOf(topic)) return 'topicDeleted'
+  const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
+  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !isUnfinished) return 'expired'
+  if (group === undefined) return 'open'
+  const topics = topicsOf(group)
+  if (nowMs >= topicDeadlineMs(group, topics, job, ledSinceMs)) return 'topicLeft'
+  if (isUnfinished) return 'open'
+  // It was published after the purge, before the leader had got to it.
+  if (key < purgedBefore && offset >= purgedBefore) return 'skipped'
+  const level = topics.levelOf(topic)
+  if (level < 0) return offset < skippedBefore ? 'skipped' : 'open'
+  const isAhead = offset >= topics.firstNewFrom(topic, group.positions[level]!)
+  if (!isAhead && offset < skippedBefore) return 'skipped'
+  const isRemoved = offset < state.policies.floorOf(topic)
+  const now = { state, group, work: undefined, nowMs }
+  if (isRemoved && messageStanding(now, topic, offset as Offset)?.state === 'missed') return 'missed'
+  return isAhead ? 'open' : 'overlooked'
+}
+
+/** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
+export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
+  const group = state.groups.get(job.kind.group)
+  const expiryMs =
+    job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
+  return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job, ledSinceMs))
+}
+
+/** Until when a job waits for its group to read its topic; infinity: the group reads it. */
+function topicDeadlineMs(
+  group: Group,
+  topics: GroupTopics,
+  { atMs, kind: { topic } }: Job,
+  ledSinceMs: number,
+): number {
+  if (topics.levelOf(topic) >= 0) return Number.POSITIVE_INFINITY
+  // If the group never had the topic, its next worker may bring it.
+  const sinceMs = Math.max(atMs, topics.leftAtMsOf(topic) ?? group.history?.changedAtMs ?? 0)
+  return Math.max(sinceMs + GROUP_TOPIC_AWAY_MS, ledSinceMs + JOB_TOPIC_RETURN_MS)
+}
