@@ -5,7 +5,7 @@ export const FEATURE_LEVEL_MIN = 1
  * For each feature level from 1 on: the first release that can read such logs. A release raises the level by one if it
  * adds any kinds of control records, batch attributes or packets between brokers (docs/decisions/0031).
  */
-const RELEASES: readonly string[] = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0']
+const RELEASES: readonly string[] = ['0.1.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0']
 
 /** The highest feature level that this version can read. */
 export const FEATURE_LEVEL_MAX: number = RELEASES.length
@@ -15,6 +15,15 @@ export const FEATURE_LEVEL_MAX: number = RELEASES.length
  * a part of a unit.
  */
 export const ATOMIC_UNIT_LEVEL = 2
+
+/** The lowest feature level at which the row of a job holds its traits and its attempts. */
+export const JOB_ROWS_LEVEL = 6
+
+/**
+ * The feature by which a client, in CONNECT, and a broker, in CONNACK, say that they know {@link JOB_ROWS_LEVEL}. The
+ * log may still be held at a lower level.
+ */
+export const JOB_ROWS_FEATURE = 'job-rows'
 
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {

@@ -8,6 +8,7 @@ export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
+export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL } from './feature-level.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export {
   GROUP_SETTING_NAMES,

@@ -19,6 +19,7 @@ import {
 import {
   CREDIT_RESET_FEATURE,
   FENCES_FEATURE,
+  JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   QUEUES_FEATURE,
   TENANTS_FEATURE,
@@ -99,6 +100,7 @@ export class ConnectRequest {
         CREDIT_RESET_FEATURE,
         QUEUES_FEATURE,
         FENCES_FEATURE,
+        JOB_ROWS_FEATURE,
       ],
       clientId,
       authMethod,

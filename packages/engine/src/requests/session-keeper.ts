@@ -28,6 +28,7 @@ import {
 import {
   CREDIT_RESET_FEATURE,
   FENCES_FEATURE,
+  JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   QUEUES_FEATURE,
   SESSION_NEVER_EXPIRES,
@@ -69,6 +70,7 @@ const OWN_FEATURES: readonly string[] = [
   CREDIT_RESET_FEATURE,
   QUEUES_FEATURE,
   FENCES_FEATURE,
+  JOB_ROWS_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
@@ -384,6 +386,7 @@ export class SessionKeeper {
     connection.readsDeflate = options.inflate !== undefined && packet.features.includes(DEFLATE_FEATURE)
     connection.knowsLevel4 = packet.features.includes(JOBS_FEATURE)
     connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
+    connection.knowsLevel6 = packet.features.includes(JOB_ROWS_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)
     send(connection.id, {
