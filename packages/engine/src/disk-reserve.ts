@@ -18,8 +18,17 @@ export class DiskReserve {
   /** Why publishes are refused; undefined while the disk has room. */
   noRoom: GomqError | undefined = undefined
 
-  /** Bytes of dead letters that may still be stored. The others wait for room. */
+  /** Bytes of dead letters and schedules that may still be stored. Further letters wait for room. */
   letterBytes: number = Number.POSITIVE_INFINITY
+
+  /**
+   * A program puts its schedules before it starts the workers that free the disk, so schedules may use spare bytes.
+   * @throws GomqError DISK_FULL
+   */
+  bookSchedule(bytes: number): void {
+    if (bytes > this.letterBytes) throw this.noRoom
+    this.letterBytes -= bytes
+  }
 
   /** The result, or a note for the job's caller that it was not stored. */
   resultToStore(result: JobResult): JobResult {

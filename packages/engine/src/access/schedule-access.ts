@@ -1,22 +1,32 @@
-import { GomqError } from '@gomq/protocol'
+import { GomqError, topicOf } from '@gomq/protocol'
+import type { Schedule } from '../state/delays/schedules.js'
 import type { Principal } from './principal.js'
 
-/** Whether the user may see a schedule that publishes to this topic. */
-export function maySeeSchedule(principal: Principal, topic: string): boolean {
-  return principal.maySee(topic) || principal.mayPublish(topic)
+/** Whether the user may see a schedule: it may change it, or may read or administer its topic. */
+export function maySeeSchedule(principal: Principal, { message, user }: Schedule): boolean {
+  const topic = topicOf(message)
+  return principal.maySee(topic) || mayChangeSchedule(principal, topic, user)
+}
+
+/** Whether the user may change or run a schedule. @param owner  see {@link Schedule.user} */
+export function mayChangeSchedule(principal: Principal, topic: string, owner: string | undefined): boolean {
+  return (
+    principal.mayPublish(topic) && (owner === undefined || owner === principal.user || principal.mayManage([topic]))
+  )
 }
 
 /**
- * Returns the check of the right to change the schedule with this name. It takes the schedule's present topic, and
- * throws NOT_AUTHORIZED. The error names the topic only if the user may see the schedule.
+ * Returns the check of the right to change the schedule with this name. It takes the schedule's present topic and
+ * owner, and throws NOT_AUTHORIZED. The error names the topic only if the user may see the schedule.
  */
-export function scheduleGuard(principal: Principal, name: string): (topic: string) => void {
-  return (topic) => {
-    if (!maySeeSchedule(principal, topic))
-      throw new GomqError(
-        'NOT_AUTHORIZED',
-        `the name ${JSON.stringify(name)} is taken by a schedule whose topic is not yours; choose another name`,
-      )
-    principal.publishes(topic)
+export function scheduleGuard(principal: Principal, name: string): (topic: string, owner?: string) => void {
+  return (topic, owner) => {
+    if (mayChangeSchedule(principal, topic, owner)) return principal.publishes(topic)
+    if (principal.maySee(topic)) principal.publishes(topic)
+    const whose = principal.mayPublish(topic) ? 'of another user' : 'whose topic is not yours'
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      `the name ${JSON.stringify(name)} is taken by a schedule ${whose}; choose another name`,
+    )
   }
 }

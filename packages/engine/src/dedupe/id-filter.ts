@@ -16,6 +16,7 @@ import { batchOfRanges, laneOf, publishedTopicOf } from '@gomq/protocol/internal
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
+import type { JobKind } from '../state/jobs/job.js'
 import { holderRecords } from '../state/message-holders.js'
 import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
 import { encodeIdBatch } from './id-batch.js'
@@ -108,10 +109,25 @@ export class IdFilter {
   /**
    * Takes the duplicates out of batches that have passed {@link check}, and reserves the ids of the other messages.
    * @param heldMs  how long ago the publisher first sent the batches; the windows are compared with that time
+   * @param mayReplace  whether a message may replace a job; by default only one of the same user
    */
-  filter(given: readonly IdentifiedBatch[], user: string | null, heldMs: number, nowMs: number): Filtered {
+  filter(
+    given: readonly IdentifiedBatch[],
+    user: string | null,
+    heldMs: number,
+    nowMs: number,
+    mayReplace: (kind: JobKind) => boolean = (kind) => kind.user === user,
+  ): Filtered {
     const { queue, options, state } = this.#context
-    const unit: Unit = { runs: [], records: [], debounced: new Map(), replaced: [], nextOffset: queue.logEndOffset }
+    const unit: Unit = {
+      user,
+      mayReplace,
+      runs: [],
+      records: [],
+      debounced: new Map(),
+      replaced: [],
+      nextOffset: queue.logEndOffset,
+    }
     const batches: Filtered['batches'] = []
     const baseOffsets: Offset[] = []
     const duplicates = given.map((each) => {
@@ -159,7 +175,7 @@ export class IdFilter {
     const duplicates: number[] = []
     let run: IdRunRecord | undefined
     for (let i = 0; i < ids.length; i++) {
-      const id = ids[i]!
+      const id = isReplacing ? this.#idToReplace(topic, ids[i]!, unit, nowMs) : ids[i]!
       const known = this.get(topic, id)
       if (known !== undefined && !isReplacing && this.#holds(known, sentMs)) {
         addDuplicate(duplicates, i, known.offset)
@@ -193,6 +209,18 @@ export class IdFilter {
       this.#comingOffsets.add(offset)
     }
     return duplicates
+  }
+
+  /**
+   * The id under which a replacing message is stored. If the job of another user holds `id`, that job and its id stay,
+   * and this user's messages replace each other under an id of their own.
+   */
+  #idToReplace(topic: string, id: string, unit: Unit, nowMs: number): string {
+    const own = `${id}\0${unit.user}`
+    const holder = this.#context.jobs.get(this.holderOf(topic, id, nowMs) ?? -1)
+    const isApart =
+      (holder !== undefined && !unit.mayReplace(holder.kind)) || this.holderOf(topic, own, nowMs) !== undefined
+    return isApart ? this.#idToReplace(topic, own, unit, nowMs) : id
   }
 
   #holds({ offset, untilMs, isReplacing }: KnownId, sentMs: number): boolean {
@@ -254,6 +282,8 @@ export class IdFilter {
 
 /** The atomic unit that is being put together. */
 interface Unit {
+  readonly user: string | null
+  mayReplace(kind: JobKind): boolean
   /** The ids of messages without a delay. */
   readonly runs: IdRunRecord[]
   /** The ids of delayed messages. */

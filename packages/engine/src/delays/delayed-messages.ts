@@ -16,13 +16,13 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { laneOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import type { EngineContext } from '../engine-context.js'
-import { checkChangesJob } from '../jobs/operating/job-access.js'
+import { checkChangesJob, maySeeJob } from '../jobs/operating/job-access.js'
 import {
   DELAYED_AHEAD_MAX,
   DELAYED_AHEAD_MS,
@@ -241,6 +241,8 @@ export class DelayedMessages implements Timed {
           for (let offset = Math.max(at, baseOffsetOf(batch)); offset < nextOffsetOf(batch); offset++) {
             const atMs = state.delays.dueMsOf(offset)
             if (atMs === undefined || messages.length === countMax) continue
+            const kind = state.jobs.get(offset)?.kind
+            if (kind !== undefined && !maySeeJob(principal, kind)) continue
             const nobody = { clientId: null, remote: null, error: null }
             messages.push({ offset: offset as Offset, attempts: 0, atMs, ...nobody })
           }
@@ -268,15 +270,15 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Checks the right to {@link settle} messages. In a queue, the right to publish covers only the user's own jobs.
+   * Checks the right to {@link settle} messages. The right to publish covers only the user's own jobs.
    * @throws GomqError NOT_AUTHORIZED
    */
   checkSettles(principal: Principal, topic: string, offsets: readonly number[], isCancelled: boolean): void {
     principal.publishes(topic)
-    if (!isOfQueue(topic)) return
     for (const offset of offsets) {
       const kind = this.#context.jobs.at(offset)?.kind
-      if (kind?.topic === topic) checkChangesJob(principal, kind, isCancelled ? 'cancel' : 'run')
+      if (kind !== undefined && laneOf(kind.topic) === laneOf(topic))
+        checkChangesJob(principal, kind, isCancelled ? 'cancel' : 'run')
     }
   }
 

@@ -294,7 +294,19 @@ export class Publishing {
     unit: CheckedUnit = { user: null, delayedCount: 0 },
     isJob = false,
   ): string {
-    const { options, delivery } = this.#context
+    const { reserve, delivery } = this.#context
+    const topic = this.checkAllowed(connection, batch, unit.retained, isJob)
+    const refusal =
+      reserve.noRoom ??
+      (isDelayed(batch) ? this.#refusalToDelay(batch, unit.user, unit.delayedCount, delivery.nowMs) : undefined)
+    if (refusal !== undefined) throw refusal
+    if (isDelayed(batch)) unit.delayedCount += recordCountOf(batch)
+    return topic
+  }
+
+  /** The part of {@link check} that needs no room: the form of the batch, and the rights of its publisher. */
+  checkAllowed(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
+    const { options } = this.#context
     const topic = checkBatch(batch, options.limits, options.crc32)
     if (producerIdOf(batch) !== 0 || (attributesOf(batch) & Attribute.QOS_MASK) === 0)
       throw new GomqError(
@@ -303,12 +315,8 @@ export class Publishing {
       )
     if (compressionOf(batch) !== Compression.NONE && connection?.readsDeflate === false)
       throw new GomqError('UNSUPPORTED_FEATURE', NOT_GRANTED)
-    const refusal =
-      this.#refusal(connection, batch, topic, unit.retained, isJob) ??
-      this.#context.reserve.noRoom ??
-      (isDelayed(batch) ? this.#refusalToDelay(batch, unit.user, unit.delayedCount, delivery.nowMs) : undefined)
+    const refusal = this.#refusal(connection, batch, topic, retained, isJob)
     if (refusal !== undefined) throw refusal
-    if (isDelayed(batch)) unit.delayedCount += recordCountOf(batch)
     return topic
   }
 

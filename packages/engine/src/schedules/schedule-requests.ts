@@ -33,7 +33,7 @@ export class ScheduleRequests {
     this.#inTurn(connection, packet, nowMs, (atMs) =>
       this.#once(connection, packet, (reply) =>
         this.#scheduling.put(
-          packet,
+          { ...packet, user: connection.identity.user ?? undefined },
           connection,
           scheduleGuard(this.#principalOf(connection), packet.name),
           atMs,
@@ -79,6 +79,7 @@ export class ScheduleRequests {
   }
 
   #once(connection: Connection, packet: SchedulePacket | SchedreqPacket, run: (reply: Reply<Schedule>) => void): void {
+    const principal = this.#principalOf(connection)
     this.#context.calls.once(
       connection,
       packet,
@@ -86,7 +87,7 @@ export class ScheduleRequests {
       run,
       (known) =>
         known.type !== PacketType.SCHEDRESP ||
-        known.schedules.every(({ topic }) => maySeeSchedule(this.#principalOf(connection), topic)),
+        known.schedules.every(({ topic }) => principal.maySee(topic) || principal.mayPublish(topic)),
     )
   }
 
@@ -103,7 +104,7 @@ export class ScheduleRequests {
   #visibleAfter(connection: Connection, name: string): Schedule[] {
     const principal = this.#principalOf(connection)
     return [...this.#context.state.schedules.values()]
-      .filter((schedule) => schedule.name > name && maySeeSchedule(principal, topicOf(schedule.message)))
+      .filter((schedule) => schedule.name > name && maySeeSchedule(principal, schedule))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
       .slice(0, LISTED_SCHEDULES_MAX)
   }

@@ -29,8 +29,8 @@ import { CatchUp } from './catch-up.js'
 import { isByWrongClock, type NextRun, RunTimes } from './run-times.js'
 import { messageOfRun, type Run, scheduledMessage } from './scheduled-message.js'
 
-/** Checks whether the user who changes a schedule may publish to a topic; throws an error if not. */
-export type MayPublish = (topic: string) => void
+/** Checks whether the user may change a schedule with this topic and owner; throws an error if not. */
+export type MayPublish = (topic: string, owner?: string) => void
 
 /** The settings and the message of a schedule that is to be created or changed. */
 export interface WantedSchedule {
@@ -38,6 +38,8 @@ export interface WantedSchedule {
   readonly settings: ScheduleSettingsPart
   /** A batch of one record. */
   readonly message: Uint8Array
+  /** Becomes the owner of a queue's schedule that has none. */
+  readonly user?: string | undefined
 }
 
 /** What {@link Scheduling} needs in addition to the context. */
@@ -120,34 +122,37 @@ export class Scheduling {
    * @throws GomqError  the schedule was refused
    */
   put(
-    { name, settings: part, message: batch }: WantedSchedule,
+    { name, settings: part, message: batch, user: caller }: WantedSchedule,
     connection: Connection | undefined,
     mayPublish: MayPublish,
     nowMs: number,
     onCommitted?: Reply<Schedule>,
   ): void {
-    const { options, needFeatureLevel } = this.#context
+    const { options, reserve, needFeatureLevel } = this.#context
     validateScheduleName(name)
     const known = this.#find(name)
     const settings = this.#settingsOf(part, known?.settings)
     // Only a new schedule needs this value. It is computed anyway, so that invalid settings always cause an error.
     const firstMs = this.#timesOf(settings).next(nowMs, nowMs)
-    // This comes before `publishing.check`, which would raise the feature level for a delayed message.
     if (isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
         'the message of a schedule cannot have a delay; choose the time with cron or everyMs',
       )
-    const topic = this.#port.publishing.check(connection, batch, undefined, true)
+    const topic = this.#port.publishing.checkAllowed(connection, batch, undefined, true)
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     const message = scheduledMessage(batch, options.crc32)
-    if (known !== undefined) mayPublish(topicOf(known.message))
+    if (known !== undefined) mayPublish(topicOf(known.message), known.user)
     this.#checkRoom(
       Number(known === undefined),
       extraBytesOfSchedule({ name, settings, message }) - extraBytesOfSchedule(known),
     )
-    if (known !== undefined && (settings.version < known.settings.version || isLike(known, settings, message)))
+    const user = isOfQueue(topic) ? (known?.user ?? caller) : undefined
+    const isSame = known !== undefined && isLike(known, settings, message)
+    const isOutdated = known !== undefined && settings.version < known.settings.version
+    if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
       return this.#whenSettled(name, onCommitted)
+    reserve.bookSchedule(message.byteLength)
     if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
     const level = levelOfSchedule(settings)
     needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)
@@ -160,7 +165,17 @@ export class Scheduling {
         : { lastMs, nextMs: this.#timesOf(settings).next(lastMs, nowMs) }
     const isPaused = known?.isPaused ?? false
     this.#append(
-      { kind: 'schedule', name, settings, isPaused, message, ...next, publishedMs, offset },
+      {
+        kind: 'schedule',
+        name,
+        settings,
+        isPaused,
+        message,
+        ...next,
+        publishedMs,
+        offset,
+        ...(user !== undefined && { user }),
+      },
       nowMs,
       onCommitted,
     )
@@ -422,7 +437,7 @@ export class Scheduling {
     const schedule = this.#find(name)
     if (schedule === undefined)
       throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
-    mayPublish(topicOf(schedule.message))
+    mayPublish(topicOf(schedule.message), schedule.user)
     return schedule
   }
 

@@ -1,4 +1,4 @@
-import { type Packet, PacketType, type SchedreqPacket, type SchedrespPacket } from '@gomq/protocol'
+import { GomqError, type Packet, PacketType, type SchedreqPacket, type SchedrespPacket } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
@@ -65,4 +65,41 @@ test('a schedule can be created twice and removed before anything has committed,
   ask({ type: PacketType.SCHEDREQ, action: 'remove' })
   bench.commitAll()
   expect(bench.take(1).map((answer) => 'schedules' in answer && answer.schedules.length)).toEqual([1, 1, 1])
+})
+
+/** Puts the schedule `s` of the queue `a`. @returns the code of the refusal */
+function putOfQueue(bench: EngineBench, connectionId: number, priority = 0): string | undefined {
+  bench.take(connectionId)
+  bench.request(connectionId, putting('s', `$queues/a/$${priority}`))
+  return bench.take(connectionId).find((packet) => packet.type === PacketType.ERROR)?.code
+}
+
+test.each(['log', 'snapshot'])("a user who may only add reaches no other user's schedule; from the %s", (source) => {
+  const bench = benchWithUsers()
+  bench.changeUsers({ kind: 'addUser', user: { ...NOTHING, name: 'other', publish: ['a'] } })
+  expect([putOfQueue(bench, 1), putOfQueue(bench, 0, 1)]).toEqual([undefined, undefined])
+  if (source === 'snapshot') bench.snapshot()
+  bench.crash()
+  bench.connectAs('writer', 5, 'writer')
+  bench.connectAs('other', 6, 'other')
+  expect(putOfQueue(bench, 6)).toBe('NOT_AUTHORIZED')
+  for (const action of ['pause', 'resume', 'run', 'remove'] as const)
+    expect(ask(bench, 6, action, 's')).toBe('NOT_AUTHORIZED')
+  expect(putOfQueue(bench, 5)).toBeUndefined()
+  expect([ask(bench, 5, 'list'), ask(bench, 6, 'list')]).toEqual([['of a', 's'], ['of a']])
+})
+
+test("a queue's schedule without an owner belongs to the next user who puts it", () => {
+  const bench = benchWithUsers()
+  const wanted = { name: 's', settings: { everyMs: 60_000 }, message: batchOf('$queues/a/$0', ['m']) }
+  bench.engine.commands.schedules.put(wanted, undefined, () => undefined, bench.nowMs)
+  expect(ask(bench, 1, 'pause', 's')).toEqual(['s'])
+  expect([putOfQueue(bench, 0), putOfQueue(bench, 1)]).toEqual([undefined, 'NOT_AUTHORIZED'])
+})
+
+test('a nearly full disk takes an unchanged schedule, and changes as far as it has spare bytes', () => {
+  const bench = benchWithUsers()
+  putOfQueue(bench, 1)
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'), 3 * batchOf('$queues/a/$0', ['m']).byteLength)
+  expect([1, 2, 1].map((priority) => putOfQueue(bench, 1, priority))).toEqual([undefined, 'DISK_FULL', undefined])
 })

@@ -13,6 +13,7 @@ export interface NewJob extends Partial<Pick<BatchJobs, 'group' | 'keepMs'>>, Ba
   readonly name?: string
   readonly after?: readonly number[]
   readonly dedupeId?: string
+  readonly isReplacing?: boolean
 }
 
 /** The id of the job with this number. */
@@ -47,8 +48,8 @@ export class JobBench extends GroupBench {
       batches: jobs.map(({ number, topic = 'jobs/a', after, ...shape }) =>
         batchOf(topic, [`job ${number}`], { ...(after && { delay: 1 }), ...shape }),
       ),
-      ids: jobs.map(({ dedupeId }) =>
-        dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing: false, callId: 1 },
+      ids: jobs.map(({ dedupeId, isReplacing = false }) =>
+        dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
       jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after }) => ({
         ...{ group, keepMs, ids: [idOf(number)] },

@@ -1,5 +1,5 @@
 import type { Schedule } from '@gomq/engine'
-import { maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
+import { mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
 import { GomqError, topicOf } from '@gomq/protocol'
 import type { ScheduleDetails } from '@gomq/protocol/api/internal'
 import { ignoredChange, NO_PRODUCER } from '@gomq/protocol/internal'
@@ -33,7 +33,7 @@ export function scheduleHandlers(
   return {
     listSchedules: ({ name: only, message, after, limit }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, () => {
-        const isVisible = ({ message }: Schedule) => maySeeSchedule(requester, topicOf(message))
+        const isVisible = (schedule: Schedule) => maySeeSchedule(requester, schedule)
         const found =
           only === undefined
             ? sortedAbove([...broker.listing.schedules()].filter(isVisible), after, nameOf)
@@ -58,7 +58,13 @@ export function scheduleHandlers(
         return { answer: ignored === undefined ? json : { ...json, isIgnored: true as const, warning: ignored } }
       }
       const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) =>
-        schedules.put({ name, settings, message }, undefined, scheduleGuard(requester, name), nowMs, reply),
+        schedules.put(
+          { name, settings, message, user: requester.user },
+          undefined,
+          scheduleGuard(requester, name),
+          nowMs,
+          reply,
+        ),
       )
       return answer
     },
@@ -70,7 +76,7 @@ export function scheduleHandlers(
       const outcomeOf = (schedule: Schedule) => ({ answer: scheduleJson(broker, schedule, requester) })
       const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) => {
         const known = scheduleOf(broker, name)
-        guard(topicOf(known.message))
+        guard(topicOf(known.message), known.user)
         const message = editedMessage(known, edit, { broker, requester, messageBytesMax })
         schedules.put({ name, settings: editedSettings(known, edit), message }, undefined, guard, nowMs, reply)
       })
@@ -119,6 +125,6 @@ function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester):
     lastRunAt: publishedMs,
     lastOffset: offset,
     warning: broker.listing.scheduleWarning(schedule),
-    mayChange: requester.mayPublish(topicOf(message)),
+    mayChange: mayChangeSchedule(requester, topicOf(message), schedule.user),
   }
 }

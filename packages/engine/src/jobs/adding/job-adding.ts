@@ -45,7 +45,7 @@ import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.j
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
-import { checkSeesJob, mayNameJob } from '../operating/job-access.js'
+import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
 import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
@@ -127,6 +127,7 @@ export class JobAdding {
     const jobs = findDuplicates(given, this.#known(principal, heldMs, hasAcks, nowMs))
     let stored = 0
     for (const job of jobs.values()) {
+      for (const id of job.after) this.#checkRepeatedChild(principal, jobs.get(id))
       if (job.earlier !== undefined) continue
       stored++
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
@@ -163,7 +164,7 @@ export class JobAdding {
   }
 
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
-    const isEnding = ({ stage }: Job) => hasAcks && stage === 'queued'
+    const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
     const mayRun = ({ stage, offset, kind }: Job) =>
       stage === 'queued' &&
       (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
@@ -193,6 +194,7 @@ export class JobAdding {
       user,
       heldMs,
       nowMs,
+      (kind) => mayChangeJob(principal, kind),
     )
     const adding: Adding = {
       user,
@@ -347,6 +349,17 @@ export class JobAdding {
     throw new GomqError(
       'NO_SUCH_JOB',
       `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored`,
+    )
+  }
+
+  /** A child that is a duplicate stands for the earlier job, whose result its parent would get. */
+  #checkRepeatedChild(principal: Principal, child: NewJob | undefined): void {
+    if (typeof child?.earlier === 'object') return this.#checkRepeatedChild(principal, child.earlier)
+    const kind = this.#context.jobs.get(child?.earlier ?? -1)?.kind
+    if (kind === undefined || maySeeJob(principal, kind)) return
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      'the flow repeats a job of another user, which you may not read; nothing of the transaction is stored; choose another unique name or dedupeId',
     )
   }
 

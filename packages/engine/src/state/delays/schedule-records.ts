@@ -33,6 +33,8 @@ export type ScheduleRecord =
       readonly isPaused: boolean
       /** A batch with one record, which each run publishes. */
       readonly message: Uint8Array
+      /** See `Schedule.user`. */
+      readonly user?: string | undefined
     } & ScheduleProgress)
   /** A run. Stored together with its message as one atomic unit, or alone if the run was skipped. */
   | ({
@@ -54,14 +56,16 @@ export const SCHEDULE_RECORDS: RecordFormats<ScheduleRecord> = {
       record.isPaused,
       record.message,
       progressFields(record),
+      ...(record.user === undefined ? [] : [record.user]),
     ],
-    fromBody: ([name, settings, isPaused, message, progress]) => ({
+    fromBody: ([name, settings, isPaused, message, progress, user]) => ({
       kind: 'schedule',
       name,
       settings: fromScheduleFields(settings) as ScheduleSettings,
       isPaused,
       message,
       ...progressOf(progress),
+      ...(user === undefined ? {} : { user }),
     }),
   },
   scheduleRun: {

@@ -22,6 +22,8 @@ export interface Schedule extends ScheduleProgress {
   readonly isPaused: boolean
   /** A batch with one record. */
   readonly message: Uint8Array
+  /** The owner of a queue's schedule: the first user to put it. Missing for a topic, without users, and before 0.6.0. */
+  readonly user?: string | undefined
   /** Offsets of the messages of the latest runs and of older open runs, ascending; {@link WATCHED_RUNS_MAX} at most. */
   readonly runOffsets: readonly number[]
   /** Offset of the record that last changed the schedule. */
@@ -99,10 +101,10 @@ export class Schedules implements Feature {
 
   /** All schedules as rows for a snapshot. Reads the state while it is iterated. */
   *entries(): Generator<unknown[]> {
-    for (const { name, settings, isPaused, message, ...rest } of this.#byName.values()) {
+    for (const { name, settings, isPaused, message, user, ...rest } of this.#byName.values()) {
       const { lastMs, nextMs, publishedMs, offset, runOffsets, changedAt } = rest
-      // A row cannot grow, but release 0.3.0 ignores a value after the settings.
-      const fields = encodeMsgpack([...toScheduleFields(settings), runOffsets])
+      // A row cannot grow, but older releases ignore values after the settings. The runs must be the last one.
+      const fields = encodeMsgpack([...toScheduleFields(settings), ...(user === undefined ? [] : [user]), runOffsets])
       yield [name, fields, isPaused ? 1 : 0, message, lastMs, nextMs, publishedMs, offset, changedAt]
     }
   }
@@ -112,9 +114,12 @@ export class Schedules implements Feature {
     const name = rows.text()
     const fields = decodeMsgpack(rows.bytesOrNull()!) as unknown[]
     const runOffsets = Array.isArray(fields.at(-1)) ? (fields.pop() as number[]) : []
+    const settings = fromScheduleFields(fields) as ScheduleSettings
+    const user = fields[toScheduleFields(settings).length] as string | undefined
     const schedule = {
       name,
-      settings: fromScheduleFields(fields) as ScheduleSettings,
+      settings,
+      ...(user !== undefined && { user }),
       isPaused: rows.number() === 1,
       message: rows.bytesOrNull()!.slice(),
       lastMs: rows.number(),

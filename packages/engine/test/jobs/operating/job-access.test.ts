@@ -99,6 +99,37 @@ describe('a user who may only add jobs to a queue', () => {
     expect([create(SHOP, 'shop/dead'), create(ADDER, 'adder/dead')]).toEqual(['shop/dead', 'shop/dead'])
   })
 
+  test("replaces its own jobs, beside another user's job with the same id", () => {
+    const bench = queueBench()
+    const debounced = { group, topic, delay: 60_000, dedupeId: 'a', isReplacing: true }
+    const add = (by: number, number: number) => bench.sendAdd([{ ...debounced, number }], by)
+    const waiting = () => {
+      bench.commitAll()
+      bench.pass(200)
+      return [1, 2, 3, 4, 5].filter(
+        (n) => textOf(bench.answerTo(bench.sendAsk(n, 'status', {}, ROOT), ROOT)) === 'delayed',
+      )
+    }
+    add(SHOP, 1)
+    add(ADDER, 2)
+    add(ADDER, 3)
+    expect(waiting()).toEqual([1, 3])
+    add(ROOT, 4)
+    expect(waiting()).toEqual([3, 4])
+    bench.answerTo(bench.sendAsk(4, 'cancel', {}, ROOT), ROOT)
+    add(ADDER, 5)
+    expect(waiting()).toEqual([5])
+  })
+
+  test.each([{ name: 'a' }, { dedupeId: 'a' }, { number: 1 }])("gets no other user's job as a child by %o", (same) => {
+    const bench = queueBench()
+    bench.answerTo(bench.sendAdd([{ number: 1, group, topic, ...same }], SHOP), SHOP)
+    const child = { number: 2, group, topic, ...same }
+    const flow = [child, { number: 3, topic: 'adder/a', after: [child.number] }]
+    expect(textOf(bench.answerTo(bench.sendAdd(flow, ADDER), ADDER))).toBe('NOT_AUTHORIZED')
+    expect(bench.answerTo(bench.sendAdd(flow, ROOT), ROOT)?.type).toBe(PacketType.TRANSACTED)
+  })
+
   test.each([true, false])('changes only its own jobs as delayed messages; cancelled: %s', (isCancelled) => {
     const bench = queueBench()
     const offsetOfJob = (by: number) => {
@@ -113,6 +144,16 @@ describe('a user who may only add jobs to a queue', () => {
       return answer?.type === PacketType.RETRYRESP ? answer.count : textOf(answer)
     }
     const [others, own] = [offsetOfJob(SHOP), offsetOfJob(ADDER)]
+    const requestId = bench.requestId()
+    bench.packet(ADDER, {
+      type: PacketType.LISTREQ,
+      requestId,
+      group: `$delayed/${topic}`,
+      state: 'waiting',
+      from: 0,
+      countMax: 9,
+    } as Packet)
+    expect(bench.answerTo(requestId, ADDER)).toMatchObject({ messages: [{ offset: own }] })
     expect([settle(ADDER, others), settle(ADDER, own), settle(SHOP, others)]).toEqual(['NOT_AUTHORIZED', 1, 1])
   })
 })
