@@ -4,7 +4,6 @@
  */
 export const KNOWN_FAULTS = {
   'removed-job-runs': 'A delayed or blocked job that is removed just as it becomes due is handed to a worker.',
-  'lost-job-stays-in-work': "A lost worker's job stays `inWork` until another worker has room.",
   'purge-forgets-attempts': 'A retrying job that a purge cancels is shown with no attempt.',
   'running-job-forgotten': '`keep` forgets a cancelled job while its handler still runs.',
   'name-loses-job': 'If several jobs have had a unique name, `find` may miss the newest that is kept.',

@@ -413,6 +413,7 @@ export class GroupWork {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
       if (this.#messages.isOrdered) this.#messages.resumeAll()
     }
+    for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
       this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
@@ -620,9 +621,6 @@ export class GroupWork {
     if (nowMs < this.away.returnUntilMs) return
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
-    // A member that is away keeps its messages past its deadline, until another member could take them.
-    if (this.away.nextMs <= nowMs && this.#memberSet.next !== undefined)
-      for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
     const wantedOf = (topic: string, areSuspects: boolean) => {
       const member = this.#nextFor(topic, areSuspects, nowMs)
       return areSuspects && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
@@ -769,10 +767,6 @@ export class GroupWork {
   }
 
   #nextDeadlineMs(nowMs: number): number {
-    // A member that is away and past its deadline keeps its messages while nothing can be handed out. The deadline is
-    // checked again when handing out resumes.
-    const awayMs =
-      this.away.nextMs > nowMs && this.#memberSet.readyCount > 0 ? this.away.nextMs : Number.POSITIVE_INFINITY
     let nextMs = Math.min(
       Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
       this.#watch.nextMs,
@@ -784,7 +778,7 @@ export class GroupWork {
       this.#tenantRates.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,
-      awayMs,
+      this.away.nextMs,
       nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
     )
     if (this.members.size > 0 && this.#rate.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#rate.nextMsFrom(nowMs))

@@ -177,9 +177,11 @@ describe('a member whose connection is lost', () => {
     expect(bench.takeHanded(3)).toMatchObject([{ text: 'b', attempt: 2 }])
   })
 
-  test('keeps them as long as there is no other member to take them', () => {
+  test('loses them in time without another member too, and gets them back if it returns later', () => {
     const { bench, handed } = withLostMember()
     bench.lose(1)
+    live(bench, 8_100)
+    expect(bench.state.groups.get('g')!.failed.of(handed[0]!.offset)).toHaveLength(1)
     live(bench, 60_000)
     bench.join(3, 'g', { ...options, claims: handed })
     expect(settled(bench, 3, handed)).toEqual([null])

@@ -219,14 +219,11 @@ class Comparison {
   }
 
   #killWorker(id: number): void {
-    const needsWorker = this.#avoided.includes('lost-job-stays-in-work')
-    if (needsWorker && this.#model.paused.has(undefined)) return
     this.#wait(ROUND_MS - GROUP_AWAY_MS)
     this.calls.push(['killWorker', id])
     this.#engine.killWorker(id)
     this.#wait(GROUP_AWAY_MS)
     this.#model.loseWorker(id)
-    if (needsWorker) this.#engine.startWorker()
     this.#rest()
   }
 

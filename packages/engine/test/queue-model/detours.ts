@@ -21,7 +21,6 @@ export const DETOURS: Partial<Record<KnownFault, Detour>> = {
     skips: (call, model) => removedBy(call, model).some((row) => row.dedupeId && row.queued),
   },
   'errors-pushed-out': {},
-  'lost-job-stays-in-work': {},
   'key-shared-by-tenants': {
     skips: ([name, given], { rows, settings }) => {
       const jobs = [...rows, ...(name === 'add' ? given : [])].filter(({ key }) => key)
