@@ -4,6 +4,9 @@ import type { GomqWorkerOptions } from './decorators.js'
 /** The longest delay of a timer, in milliseconds. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
+/** Milliseconds that a method has to end after its time limit, unless ten times that is less: as in a worker. */
+const OVERTIME_MS = 5_000
+
 /** Keeps the `concurrency` and `timeoutMs` of a method that several workers call. */
 export class MethodLimits {
   /** The time limit of a call. `undefined` if the option is missing, or has a value that only a worker can judge. */
@@ -21,21 +24,29 @@ export class MethodLimits {
   /**
    * Calls the method when it has a free place, in the order of these calls. The wait is no part of `timeoutMs`.
    *
-   * @throws GomqError TIMEOUT  the method took too long. Its place is free then, even if it still runs
+   * @throws GomqError TIMEOUT  the method took too long. It has ended, or has ignored its signal for too long
    */
   async call(work: GroupMessage | GroupMessage[]): Promise<unknown> {
     if (this.#freeCount > 0) this.#freeCount--
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
     let timer: ReturnType<typeof setTimeout> | undefined
+    let lateness: GomqError | undefined
     try {
       const messages = [work].flat()
       // The worker has given the work up, so another process may have it by now.
       if (messages.every(({ signal }) => signal.aborted)) throw messages[0]!.signal.reason
       const timeUp = new Promise<never>((_, reject) => {
         if (this.timeoutMs !== undefined)
-          timer = setTimeout(() => reject(abort(messages, this.timeoutMs!)), this.timeoutMs)
+          timer = setTimeout(() => {
+            lateness = abort(messages, this.timeoutMs!)
+            timer = setTimeout(reject, Math.min(OVERTIME_MS, 10 * this.timeoutMs!))
+          }, this.timeoutMs)
       })
-      return await Promise.race([this.#handle(work as GroupMessage), timeUp])
+      const result = await Promise.race([this.#handle(work as GroupMessage), timeUp])
+      if (lateness !== undefined) throw lateness
+      return result
+    } catch (error) {
+      throw lateness ?? error
     } finally {
       clearTimeout(timer)
       const next = this.#waiting.shift()
@@ -49,6 +60,7 @@ export class MethodLimits {
 function abort(messages: readonly GroupMessage[], timeoutMs: number): GomqError {
   const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
   // The client's types leave this method out.
-  for (const message of messages) (message as unknown as { cancel(reason: unknown): void }).cancel(error)
+  for (const message of messages)
+    (message as unknown as { cancel(reason: unknown, hasFailed: boolean): void }).cancel(error, true)
   return error
 }

@@ -110,7 +110,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #outcome: SettleOutcome | undefined
   #failure: unknown
   #abort: AbortController | undefined
-  /** Why the worker has settled the message in place of the program. */
+  /** Why the worker settles the message in place of the program. */
   #givenUpBy: GomqError | undefined
   #isAwaited = false
   /** The program's last call of {@link extend}. */
@@ -396,8 +396,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
 
-  /** Tells the program to stop working on the message. @internal */
-  cancel(reason: unknown): void {
+  /**
+   * Tells the program to stop working on the message.
+   *
+   * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
+   * @internal
+   */
+  cancel(reason: unknown, hasFailed = false): void {
+    if (hasFailed && !this.isSettled) this.#givenUpBy = reassigned(reasonOf(reason))
     void this.signal
     this.#abort!.abort(reason)
   }
@@ -414,7 +420,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return Math.max(0, this.#extension.atMs + (this.#extension.ms ?? ackTimeoutMs) - performance.now())
   }
 
-  /** Whether the worker has settled the message in place of the program. @internal */
+  /** Whether the worker settles the message in place of the program. @internal */
   get isGivenUp(): boolean {
     return this.#givenUpBy !== undefined
   }
@@ -431,9 +437,18 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   giveUp(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
-    void silent(this.#settle(outcome, { delayMs: null, reason, details: detailsOf(thrown) }))
+    void silent(this.#report(outcome, { delayMs: null, reason, details: detailsOf(thrown) }))
     this.#givenUpBy = reassigned(reason)
-    this.#settled = silent(Promise.reject(this.#givenUpBy))
+  }
+
+  /** Frees the places of a cancelled message, whose handler has ended. @internal */
+  endCancelled(): Promise<void> {
+    return this.#report('done')
+  }
+
+  /** Resolves when the broker has stored the outcome; at once if no answer is awaited. @internal */
+  get stored(): Promise<void> {
+    return this.#settled ?? Promise.resolve()
   }
 
   /**
@@ -444,7 +459,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   renewed(): GroupMessage<T> {
     this.#givenUpBy = reassigned('its batch has failed')
-    this.#settled = silent(Promise.reject(this.#givenUpBy))
     return new (this.constructor as typeof GroupMessage)(...this.origin, this.#groupOwner, this.#held)
   }
 
@@ -455,7 +469,9 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** @internal */
   override transacted(result?: unknown): TransactedMessage {
-    return this.#groupOwner.transacted(this.#held, this.pack(result))
+    const transacted = this.#groupOwner.transacted(this.#held, this.pack(result))
+    const { reserve } = transacted
+    return Object.assign(transacted, { reserve: () => !this.isGivenUp && reserve() })
   }
 
   /** @internal */
@@ -491,6 +507,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+    if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
+    return this.#report(outcome, details, reason, result)
+  }
+
+  #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()

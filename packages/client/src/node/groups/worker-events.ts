@@ -10,7 +10,10 @@ import type { GroupMessage } from './group-message.js'
 // biome-ignore lint/suspicious/noExplicitAny: programs both cast it, as for `unknown`, and read it as an `Error`
 type Thrown = any
 
-/** The events of a worker and the arguments of their listeners. */
+/**
+ * The events of a worker and the arguments of their listeners. The end of an attempt is emitted when its handler has
+ * ended and the broker has stored its outcome.
+ */
 export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents<T>> {
   /**
    * The attempt failed, because the handler threw, took longer than `timeoutMs`, or called `message.nack()`. The

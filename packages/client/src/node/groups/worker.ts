@@ -3,7 +3,16 @@ import { GomqError } from '@gomq/protocol'
 import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
-import { callback, checkOptions, duration, integer, optionRules, type RulesOf, refuse } from '../option-rules.js'
+import {
+  callback,
+  checkOptions,
+  duration,
+  integer,
+  optionRules,
+  type RulesOf,
+  refuse,
+  warnOnce,
+} from '../option-rules.js'
 import { hasAnyField, laterOption } from '../own-fields.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { UnusableHandler } from '../threads/handler-thread.js'
@@ -14,6 +23,7 @@ import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
+import { HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, maxAttemptsOf } from './last-attempt.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
@@ -27,8 +37,9 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
    */
   readonly concurrency?: number
   /**
-   * Milliseconds that the handler may take for a message; no limit by default. After that `message.signal` aborts, the
-   * attempt has failed, and the worker takes its next message, even if the handler is still running.
+   * Milliseconds that the handler may take for a message; no limit by default. After that `message.signal` aborts, and
+   * the attempt fails when the handler has ended. A handler that ignores its signal is given up after five seconds, or
+   * after ten times this limit if that is less.
    */
   readonly timeoutMs?: number
   /**
@@ -48,9 +59,6 @@ export type WorkHandler<T = unknown> = (message: GroupMessage<T>) => unknown
 /** The handler of a worker with the option `batch`. */
 export type BatchHandler<T = unknown> = (messages: GroupMessage<T>[]) => unknown
 
-/** What one call of a handler gets. */
-type Work<T> = GroupMessage<T> | GroupMessage<T>[]
-
 /** Milliseconds without a message before `drained` is emitted. */
 const DRAINED_MS = 1_000
 
@@ -62,6 +70,9 @@ const COMPUTED_MS = 100
 
 /** Milliseconds allowed for notifying the broker about messages whose handlers did not end in time. */
 const LAST_WORD_MS = 250
+
+/** Milliseconds for which a loop takes no message after its thread has failed to start. */
+const THREAD_PAUSE_MS = 5_000
 
 const CONCURRENCY = integer(1, 10_000)
 
@@ -85,7 +96,7 @@ export class Worker<T = unknown> {
   readonly done: Promise<void>
   readonly #group: string
   readonly #timeoutMs: number
-  readonly #handler: (work: Work<T>) => unknown
+  readonly #calls: HandlerCalls<T>
   readonly #batch: BatchOptions | undefined
   readonly #hooks: HookedDeliveries | undefined
   /** The threads that run the handler, if it is in a file. */
@@ -104,6 +115,8 @@ export class Worker<T = unknown> {
   /** Settles when the worker no longer waits for its handlers. */
   readonly #left: Promise<void>
   #leave!: () => void
+  /** Resolves when the worker gets no more messages. */
+  #over: Promise<void> | undefined
   #stopTimer: (() => void) | undefined
   #forgetSignal: (() => void) | undefined
   /**
@@ -128,14 +141,15 @@ export class Worker<T = unknown> {
     this.#batch = batch ?? undefined
     this.#group = given?.group
     this.#timeoutMs = timeoutMs ?? Number.POSITIVE_INFINITY
+    let handle = handler as (work: Work<T>) => unknown
     if (handler instanceof CheckedFile || isHandlerFile(handler)) {
       if (batch != null) refuse('the handler', handler, 'a function, because a handler in a file cannot get a batch')
       const { file, check } = handler instanceof CheckedFile ? handler : { file: handler, check: undefined }
       const threads = new HandlerThreads(file, check)
       this.#threads = threads
-      this.#handler = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
-    } else if (callback.accepts(handler)) this.#handler = handler as (work: Work<T>) => unknown
-    else refuse('the handler', handler, HANDLER_EXPECTED)
+      handle = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
+    } else if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
+    this.#calls = new HandlerCalls(handle, () => this.#subscription!.settings!.ackTimeoutMs)
     this.#hooks = hooks
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true
@@ -285,6 +299,7 @@ export class Worker<T = unknown> {
       throw error
     } finally {
       this.#forgetSignal?.()
+      this.#calls.close()
       this.#stopTimer?.()
       const leaving = this.#subscribing.then((subscription) => subscription?.close()).catch(() => {})
       await Promise.race([leaving, this.#left.then(() => atMost(LAST_WORD_MS, leaving))])
@@ -303,7 +318,10 @@ export class Worker<T = unknown> {
       this.#runningCount++
       const isReady = this.#turn === undefined && this.#threads === undefined
       let answer = isReady ? subscription.begin(message, message === waiting) : undefined
-      const giveThreadBack = this.#threads && (await this.#waitForThread(this.#threads, message))
+      let unusable: unknown
+      // The start of a thread is no part of the attempt.
+      const giveThreadBack = this.#threads && (await this.#threads.reserve().catch((error) => void (unusable = error)))
+      if (unusable !== undefined) answer = 'never'
       while (answer === undefined || answer === 'later') {
         if (answer === 'later') await subscription.answerFor(message)
         // Checks again after each wait: another loop's handler may have blocked the event loop and set `#turn` anew. So
@@ -326,13 +344,14 @@ export class Worker<T = unknown> {
           // The next message need not wait for the broker's answer.
           this.#handleSuccess(message, result)
         } catch (error) {
-          this.#handleFailure(message, error)
-          if (this.#isUnusable(error)) throw error
+          if (this.#threads !== undefined && error instanceof UnusableHandler) unusable = error
+          else this.#handleFailure(message, error)
         }
         message.handleEnded()
         this.#running[loop] = undefined
       }
       this.#runningCount--
+      if (unusable !== undefined) await this.#handleUnusable(message, unusable)
       if (subscription.isFlushDue) {
         // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
         // packet, and the second one writes it.
@@ -409,8 +428,7 @@ export class Worker<T = unknown> {
   async #handleBatch(messages: readonly GroupMessage<T>[]): Promise<FailedCall<GroupMessage<T>> | undefined> {
     if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
-    // The handler may change its array.
-    const handle = async () => this.#handle([...messages])
+    const handle = async () => this.#handle(messages)
     try {
       await (this.#hooks?.handle(messages as [GroupMessage<T>], handle) ?? handle())
     } catch (error) {
@@ -448,23 +466,16 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Waits until a thread has loaded the handler's file. That time is no part of the attempt.
+   * Called when no thread could be started for a message, which goes back. The other threads work on.
    *
-   * @returns a function that frees the thread, to be called directly before the handler
-   * @throws UnusableHandler
+   * @throws UnusableHandler  there is no other thread
    */
-  async #waitForThread(threads: HandlerThreads, message: GroupMessage<T>): Promise<() => void> {
-    try {
-      return await threads.reserve()
-    } catch (error) {
-      message.giveUp('returned', 'its worker ends')
-      this.#runningCount--
-      throw error
-    }
-  }
-
-  #isUnusable(error: unknown): boolean {
-    return this.#threads !== undefined && error instanceof UnusableHandler
+  async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
+    if (!message.isSettled) message.giveUp('returned', 'its worker has no thread')
+    if (this.#threads!.isEmpty) throw error
+    warnOnce(`thread of ${this.#group}`, `${asError(error).message}; the worker goes on with its other threads`)
+    this.#over ??= new Promise((resolve) => this.#subscription!.onEnd(resolve))
+    await atMost(THREAD_PAUSE_MS, this.#over)
   }
 
   /**
@@ -480,7 +491,7 @@ export class Worker<T = unknown> {
 
   #handle(work: Work<T>): unknown {
     try {
-      return this.#timeoutMs === Number.POSITIVE_INFINITY ? this.#handler(work) : this.#handleInTime(work)
+      return this.#calls.run(work, this.#timeoutMs)
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That
       // happens once per `COMPUTED_MS`, and costs less than timing each handler with two readings of the clock.
@@ -489,29 +500,6 @@ export class Worker<T = unknown> {
           this.#turn = undefined
           this.#turnedMs = performance.now()
         })
-    }
-  }
-
-  /**
-   * Runs the handler with a time limit, and ignores what it does later.
-   *
-   * @throws GomqError TIMEOUT  the handler took too long
-   */
-  async #handleInTime(work: Work<T>): Promise<unknown> {
-    const messages = [work].flat()
-    const timeoutMs = this.#timeoutMs
-    let stopTimer!: () => void
-    const timeUp = new Promise<never>((_, reject) => {
-      stopTimer = after(timeoutMs, () => {
-        const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
-        for (const message of messages) message.cancel(error)
-        reject(error)
-      })
-    })
-    try {
-      return await Promise.race([this.#handler(work), timeUp])
-    } finally {
-      stopTimer()
     }
   }
 
@@ -527,30 +515,23 @@ export class Worker<T = unknown> {
         this.#listeners.tell('completed', { message, result })
       else this.#tell(message)
     } else if (!hasListener) message.acknowledge(result)
-    else
-      message.ack({ result }).then(
-        () => this.#listeners.tell('completed', { message, result }),
-        (error: GomqError) => {
-          if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
-          else if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })
-        },
-      )
+    else {
+      void message.ack({ result })
+      this.#whenStored(message, () => listeners.tell('completed', { message, result }))
+    }
   }
 
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
   #handleCancelled(message: GroupMessage<T>): void {
-    void message.ack()
-    this.#listeners.tell('cancelled', { message })
+    const tell = () => this.#listeners.tell('cancelled', { message })
+    message.endCancelled().then(tell, tell)
   }
 
   #handleFailure(message: GroupMessage<T>, error: unknown): void {
     if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.lostBy !== undefined) return
-    // If the handler was told to stop, or could not start, the message has not failed.
-    if (this.#isCancelled || this.#isUnusable(error)) {
-      if (message.isSettled) return
-      return this.#isCancelled ? this.#abandon(message, error, error) : message.giveUp('returned', 'its worker ends')
-    }
+    // If the handler was told to stop, the message has not failed.
+    if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
     if (!message.isSettled) message.giveUp('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
     else message.unheededCall?.catch(() => message.giveUp('retry', error))
@@ -564,10 +545,20 @@ export class Worker<T = unknown> {
   #tell(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
     if (message.cancelledBy !== undefined) return
     const { outcome } = message
+    const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
+    if (!isDead && outcome !== 'retry' && thrown === undefined) return
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
-    const info = { message, error: asError(error) }
-    if (outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))) this.#listeners.tell('dead', info)
-    else if (outcome === 'retry' || thrown !== undefined) this.#listeners.tell('failed', info)
+    this.#whenStored(message, () =>
+      this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) }),
+    )
+  }
+
+  /** Calls `tell` when the broker has stored the outcome. If that does not count, the listeners hear why. */
+  #whenStored(message: GroupMessage<T>, tell: () => void): void {
+    message.stored.then(tell, (error: GomqError) => {
+      if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
+      else if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })
+    })
   }
 
   #watch(message: GroupMessage<T>): void {

@@ -153,6 +153,7 @@ export class HandlerThread {
       this.#isIdle = true
       this.#becomeReady.resolve()
     } else if (message.kind === 'unusable') {
+      this.#hasEnded = true
       this.#becomeReady.reject(new UnusableHandler(this.#path, errorFrom(message.error)))
       void this.end()
     } else if (message.kind === 'call') void this.#answer(message)

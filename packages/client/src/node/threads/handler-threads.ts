@@ -1,14 +1,22 @@
+import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import { type HandlerFile, handlerPath, type MessageCheck } from './handler-file.js'
 import { HandlerThread } from './handler-thread.js'
 import type { WorkExtras } from './thread-messages.js'
+
+/** A thread ends if it gets no message between two looks, which are this many ms apart. */
+const LOOK_MS = 15_000
 
 /** The threads of a worker whose handler is in a file: one for each message that it works on at a time. */
 export class HandlerThreads {
   readonly #path: string
   readonly #check: MessageCheck | undefined
   readonly #all = new Set<HandlerThread>()
+  /** The thread that has worked last comes last, and is taken first. */
   readonly #idle: HandlerThread[] = []
+  /** So many of the first idle threads were not taken since the last look. */
+  #unusedCount = 0
+  #timer: NodeJS.Timeout | undefined
 
   /** @throws GomqError INVALID_ARGUMENT  the file does not exist */
   constructor(file: HandlerFile, check?: MessageCheck) {
@@ -16,8 +24,14 @@ export class HandlerThreads {
     this.#path = handlerPath(file)
   }
 
+  /** Whether no thread runs or starts. */
+  get isEmpty(): boolean {
+    return [...this.#all].every(({ hasEnded }) => hasEnded)
+  }
+
   /** Starts the first thread. @throws GomqError INVALID_ARGUMENT  the file cannot be loaded */
   async start(): Promise<void> {
+    this.#timer = setInterval(() => this.endUnused(), LOOK_MS).unref()
     const free = await this.reserve()
     free()
   }
@@ -30,7 +44,12 @@ export class HandlerThreads {
    */
   async reserve(): Promise<() => void> {
     const thread = this.#takeIdle() ?? this.#add()
-    await thread.ready
+    try {
+      await thread.ready
+    } catch (error) {
+      this.#all.delete(thread)
+      throw error
+    }
     return () => void this.#idle.push(thread)
   }
 
@@ -59,7 +78,17 @@ export class HandlerThreads {
     }
   }
 
+  /** Ends the threads that have had no message since the last call. One stays, so that a message need not wait. */
+  endUnused(): void {
+    for (const thread of this.#idle.splice(0, Math.min(this.#unusedCount, this.#all.size - 1))) {
+      this.#all.delete(thread)
+      void thread.end()
+    }
+    this.#unusedCount = this.#idle.length
+  }
+
   async close(): Promise<void> {
+    clearInterval(this.#timer)
     await Promise.all([...this.#all].map((thread) => thread.end()))
   }
 
@@ -72,6 +101,7 @@ export class HandlerThreads {
   /** Takes an idle thread. Drops threads that have ended in the meantime. */
   #takeIdle(): HandlerThread | undefined {
     for (let thread = this.#idle.pop(); thread !== undefined; thread = this.#idle.pop()) {
+      this.#unusedCount = Math.min(this.#unusedCount, this.#idle.length)
       if (!thread.hasEnded) return thread
       this.#all.delete(thread)
     }

@@ -364,7 +364,8 @@ export class Membership {
    * Called when the broker has answered a BEGIN.
    * @param late  half-open ranges of the messages that the member no longer has; null: none
    */
-  handleBegun({ asked, isStored }: StartReport<HeldMessage>, late: readonly number[] | null): void {
+  handleBegun({ asked, isStored }: StartReport<HeldMessage>, late: readonly number[] | null, nowMs: number): void {
+    this.#starts.handleAllowed(nowMs)
     if (late !== null) this.#loseAmong(asked, late, reassigned('the group has taken it back'))
     const allowed = asked.filter(({ isSettled }) => !isSettled)
     for (const message of allowed) {
@@ -604,6 +605,7 @@ export class Membership {
     const ackTimeoutMs = this.#settings?.ackTimeoutMs ?? Number.POSITIVE_INFINITY
     const hasStoodStill = this.#hasStoodStill(nowMs)
     this.#lastTickMs = nowMs
+    this.#starts.handleTick(nowMs)
     for (const message of this.#held.toArray()) {
       if (nowMs < message.deadlineMs) continue
       const reason = `the consumer did not acknowledge it within ${ackTimeoutMs} ms`

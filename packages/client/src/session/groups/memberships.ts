@@ -245,7 +245,7 @@ export class Memberships {
     this.#asked.delete(requestId)
     if (asked.what === 'recall') return asked.entry.membership.handleRecalled()
     asked.entry.membership.handleAnswer(asked.sentMs)
-    if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late)
+    if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late, this.#port.nowMs())
     const error = late === null ? null : reassigned('its time limit passed')
     const ranges = new OffsetRanges()
     for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)

@@ -9,6 +9,15 @@ const PROMPT_REPORTS_MAX = 100
 const SURE_SHARE = 3 / 4
 
 /**
+ * A process that misses its ticks for this many ms has stalled. That is less than the time for which a broker waits for
+ * a worker before it confirms a pause.
+ */
+const STALL_MS = 200
+
+/** A process that stalls in every turn must still work. After so many stalls it trusts the answer that it just read. */
+const STALLS_MAX = 3
+
+/**
  * How far the start of a message has come.
  *
  *     taken -> begun
@@ -41,9 +50,10 @@ export interface StartReport<M> {
 
 /**
  * Tells the broker which messages the program starts on, so that exactly these count as attempts if the process dies.
- * Usually the program does not wait for that. It waits for the broker's answer in two cases:
+ * Usually the program does not wait for that. It waits for the broker's answer in three cases:
  *
  * - It is the message's last attempt. The start must be in the log, or a crash could cause one more attempt.
+ * - The process was blocked or frozen. The news that the message is cancelled may still be unread.
  * - The broker has answered nothing for so long that it may have given the message to another member. For example, the
  *   process was stopped, and the news of the loss is still unread.
  */
@@ -55,6 +65,12 @@ export class Starts<M extends Startable> {
    * has told it of all earlier losses.
    */
   #reachedMs = Number.NEGATIVE_INFINITY
+  /** The last tick, or the end of a later stall. */
+  #awakeMs = Number.POSITIVE_INFINITY
+  /** The end of the last stall. Answers to earlier requests do not show what the broker has said meanwhile. */
+  #stalledMs = Number.NEGATIVE_INFINITY
+  /** The stalls since a message first had to wait for one; undefined: none has since the last start. */
+  #stalls: number | undefined
   #promptReports = PROMPT_REPORTS_MAX
   #promptMs = Number.NEGATIVE_INFINITY
 
@@ -66,6 +82,23 @@ export class Starts<M extends Startable> {
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
   handleAnswer(sentMs: number): void {
     this.#reachedMs = Math.max(this.#reachedMs, sentMs)
+  }
+
+  /** Called when the answer to a BEGIN is read. */
+  handleAllowed(nowMs: number): void {
+    this.#noteStall(nowMs)
+    if ((this.#stalls ?? 0) >= STALLS_MAX) this.#stalledMs = Number.NEGATIVE_INFINITY
+  }
+
+  handleTick(nowMs: number): void {
+    this.#noteStall(nowMs)
+    this.#awakeMs = nowMs
+  }
+
+  #noteStall(nowMs: number): void {
+    if (nowMs - this.#awakeMs < STALL_MS) return
+    this.#awakeMs = this.#stalledMs = nowMs
+    if (this.#stalls !== undefined) this.#stalls++
   }
 
   /** Called when earlier answers prove nothing any more: the connection is lost, or the machine has slept. */
@@ -80,6 +113,9 @@ export class Starts<M extends Startable> {
     settings: GroupSettings,
     nowMs: number,
   ): boolean {
+    this.#noteStall(nowMs)
+    this.#stalls = this.#reachedMs < this.#stalledMs ? (this.#stalls ?? 1) : undefined
+    if (this.#stalls !== undefined) return true
     const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
     return (
       (attempt >= (maxAttempts ?? settings.maxAttempts) && !isStored) || nowMs - this.#reachedMs >= SURE_SHARE * keptMs

@@ -140,3 +140,32 @@ test('in a group with priorities, messages that were fetched ahead go back even 
   story.live(GROUP_QUEUED_MS_MAX, takeOne)
   expect(story.flushed(PacketType.SETTLE)).toMatchObject([{ outcome: 'returned', messages: [10, 14, 60] }])
 })
+
+test.each([true, false])(
+  'a blocked process hears of a cancellation before it begins; a tick comes first: %s',
+  (ticks) => {
+    const story = new Story()
+    const [cancelled, other] = [story.next(), story.next()]
+    story.nowMs += 250
+    if (ticks) story.session.handleTick(story.nowMs)
+    expect([story.begin(cancelled), story.begin(other)]).toEqual(['later', 'later'])
+    story.membership.handleCancelled([10, 11], [])
+    story.answer()
+    expect([story.begin(cancelled), story.begin(other)]).toEqual(['never', 'after a flush'])
+    story.live(1000)
+    expect(story.begin(story.next())).toBe('after a flush')
+  },
+)
+
+test('a process that is blocked in every turn still begins its messages', () => {
+  const story = new Story()
+  const message = story.next()
+  story.nowMs += 300
+  for (let turn = 0; turn < 2; turn++) {
+    expect(story.begin(message)).toBe('later')
+    story.session.flush(story.nowMs)
+    story.nowMs += 300
+    story.answer()
+  }
+  expect(story.begin(message)).toBe('after a flush')
+})
