@@ -7,7 +7,8 @@ import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
-import type { JobChanges } from './job-changes.js'
+import type { JobPort } from './groups/job-port.js'
+import type { JobTable } from './jobs/job-table.js'
 import type { MemoryBudget } from './memory/memory-budget.js'
 import type { CommittedState } from './state/committed-state.js'
 import type { Turns } from './turns.js'
@@ -27,7 +28,9 @@ export interface EngineContext {
   readonly reserve: DiskReserve
   readonly budget: MemoryBudget
   /** The jobs with their pending changes. */
-  readonly jobs: JobChanges
+  readonly jobs: JobTable
+  /** The jobs as groups know them. */
+  readonly jobPort: JobPort
   /** Runs requests that change something once, however often they are sent. */
   readonly calls: Calls
   /**

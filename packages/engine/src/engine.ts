@@ -34,8 +34,9 @@ import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
-import { JobChanges } from './job-changes.js'
+import { GroupReports } from './jobs/group-reports.js'
 import { JobService } from './jobs/job-service.js'
+import { JobTable } from './jobs/job-table.js'
 import { ENDED_PER_TURN, LIMITS_VERSION } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
@@ -126,6 +127,7 @@ export class Engine extends DeprecatedEngineMethods {
     const turns = new Turns(outbox)
     this.#reads = new LogReads(outbox)
     const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
+    const jobs = new JobTable(state.jobs, crc32, () => this.#context.delivery.nowMs, outbox)
     this.#context = {
       options,
       authorizer,
@@ -148,7 +150,8 @@ export class Engine extends DeprecatedEngineMethods {
         logEndOffset: () => this.#context.queue.logEndOffset,
         highWatermark: () => this.#context.delivery.highWatermark,
       }),
-      jobs: new JobChanges(state.jobs, crc32, () => this.#context.delivery.nowMs, outbox),
+      jobs,
+      jobPort: { of: (group) => new GroupReports(jobs, group), notes: jobs },
       calls: new Calls({
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,
@@ -256,7 +259,7 @@ export class Engine extends DeprecatedEngineMethods {
       },
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,
-      whenJobsReviewed: (then) => this.#jobs.whenReviewed(then),
+      whenJobsReviewed: (then) => this.#jobs.whenSwept(then),
       verify: (nowMs) => this.#jobs.verify(nowMs),
       needFeatureLevel: this.#context.needFeatureLevel,
     }

@@ -21,3 +21,20 @@ export function isWithin(ranges: readonly number[], offset: number): boolean {
   for (let i = 0; i < ranges.length; i += 2) if (offset >= ranges[i]! && offset < ranges[i + 1]!) return true
   return false
 }
+
+/** The index of the first of these ascending keys that is not below `key`. */
+export function firstFrom(keys: readonly number[], key: number): number {
+  let [low, high] = [0, keys.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if (keys[middle]! < key) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** The parts of [from, to) that are in none of these ascending ranges. */
+export function gapsIn(ranges: readonly number[], from: number, to: number): number[] {
+  const bounds = [from, ...ranges, to].map((bound) => Math.min(Math.max(bound, from), to))
+  return [...pairsOf(bounds)].filter(([first, end]) => first < end).flat()
+}

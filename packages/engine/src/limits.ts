@@ -557,8 +557,11 @@ export const DEAD_LOOK_MS_MIN = 250
 /** The most milliseconds between two such searches. */
 export const DEAD_LOOK_MS_MAX = 60_000
 
-/** Milliseconds for which the removal of a job waits for the worker that has fetched it to begin or return it. */
-export const FETCHED_WAIT_MS = 3_000
+/**
+ * Milliseconds for which the removal of a job waits for the worker that has fetched it to begin or return it. A client
+ * waits a second longer by default, and so learns the outcome.
+ */
+export const FETCHED_WAIT_MS = 9_000
 
 /** The most callers that wait for jobs at one time. The leader has each in memory. */
 export const JOB_WAITERS_MAX = 200_000

@@ -14,7 +14,6 @@ import { countOf, isWithin } from './flat-ranges.js'
 import type { ConsumerGroups } from './groups/consumer-groups.js'
 import type { GroupWork } from './groups/group-work.js'
 import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
-import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
 import type { GroupNow } from './groups/operating/message-state.js'
 import {
   type MessageInWork,
@@ -22,8 +21,9 @@ import {
   messagesInWork,
   messagesWaiting,
 } from './groups/operating/message-views.js'
-import { type Removal, UnfinishedTally } from './groups/operating/unfinished-tally.js'
 import type { JobsView } from './jobs/operating/jobs-view.js'
+import { type MessageStanding, messageStanding } from './jobs/operating/message-standing.js'
+import { type Removal, UnfinishedTally } from './jobs/operating/unfinished-tally.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'

@@ -33,14 +33,6 @@ export function ifLostInFailover({ reigns }: JobHistory, job: Job, run: JobRun, 
   return followsHttp && !isStored ? 'new-leader-repeats-jobs' : undefined
 }
 
-/** The fault, if a delayed or blocked job was removed when it may have been due, and before its first run. */
-export function ifRemovedWhenDue(history: JobHistory, job: Job): KnownFault | undefined {
-  const dueMs = Math.min(job.dueMs, ...history.changesOf(job, 'runNow').map(({ askedMs }) => askedMs))
-  const removals = job.dueMs === 0 ? [] : history.changesOf(job, 'remove', 'sweep')
-  const isMet = removals.some(({ askedMs, answeredMs }) => dueMs <= answeredMs && askedMs < job.runs[0]!.begunMs)
-  return isMet ? 'removed-job-runs' : undefined
-}
-
 /** When the leader of the epoch let the worker join. */
 function backMsOf({ contacts }: WorkerLife, epoch: number): number {
   return contacts.find((contact) => contact.epoch === epoch)?.answeredMs ?? NEVER

@@ -1,9 +1,12 @@
 import type { World } from '../world.js'
-import { ifLostInFailover, ifRemovedWhenDue } from './fault-signs.js'
+import { ifLostInFailover } from './fault-signs.js'
 import { type Job, type JobHistory, type JobRun, NEVER } from './job-history.js'
 
 /** By so much a worker's silence may look longer to the broker than to the worker. */
 const SILENCE_SLACK_MS = 400
+
+/** For this long a removal waits for the worker that has fetched a job. */
+const FETCHED_WAIT_MS = 9_000
 
 const WITHDRAWN = 'a removed or cancelled job does not start'
 
@@ -23,8 +26,7 @@ function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Find
   if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
     yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
   const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
-  if (run.attempt > maxAttempts)
-    yield ['attempts are right', `exceeds ${maxAttempts} attempts`, ifRemovedWhenDue(history, job)]
+  if (run.attempt > maxAttempts) yield ['attempts are right', `exceeds ${maxAttempts} attempts`]
 }
 
 function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
@@ -61,10 +63,13 @@ function* checkWithdrawn(history: JobHistory, job: Job, run: JobRun): Generator<
   const confirmed = history.changesOf(job, 'cancel', 'remove').filter(({ outcome }) => outcome === 'ok')
   const answers = confirmed.map(({ answeredMs }) => answeredMs)
   const withdrawnMs = Math.min(job.goneMs, job.ends.get('cancelled') ?? NEVER, ...answers)
-  if (run.handedMs > withdrawnMs) return yield [WITHDRAWN, 'was handed out later', ifRemovedWhenDue(history, job)]
-  // A cancellation may meet a job that runs, or is on its way to a worker. A removal may not.
-  if (history.changesOf(job, 'cancel').length === 0 && withdrawnMs !== NEVER) {
-    const fault = ifRemovedWhenDue(history, job) ?? ifLostInFailover(history, job, run, withdrawnMs)
+  if (run.handedMs > withdrawnMs) return yield [WITHDRAWN, 'was handed out later']
+  // A cancellation may meet a job that runs, or is on its way to a worker. So may a removal that gives up waiting.
+  const isUnsure = history
+    .changesOf(job, 'remove', 'sweep')
+    .some(({ outcome, askedMs }) => outcome !== 'ok' && askedMs + FETCHED_WAIT_MS <= withdrawnMs)
+  if (history.changesOf(job, 'cancel').length === 0 && !isUnsure && withdrawnMs !== NEVER) {
+    const fault = ifLostInFailover(history, job, run, withdrawnMs)
     if (run.begunMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal', fault]
     if (runsAt(run, withdrawnMs) && isOwed(history, run, withdrawnMs))
       yield ['a running job is not removed', 'was still running', fault]
@@ -76,7 +81,7 @@ function* checkSwept(history: JobHistory, job: Job, run: JobRun): Generator<Find
   if (run !== job.runs[0] || run.attempt > 1 || job.traits.maxAttempts === 1) return
   for (const { outcome, askedMs, answeredMs } of history.changesOf(job, 'sweep'))
     if (outcome === 'ok' && job.fetches.some(({ handedMs }) => handedMs < askedMs) && answeredMs < run.handedMs)
-      yield [WITHDRAWN, 'had been fetched before a removal in bulk', 'removal-skips-fetched-jobs']
+      yield [WITHDRAWN, 'had been fetched before a removal in bulk']
 }
 
 function runsAt({ begunMs, end }: JobRun, atMs: number): boolean {

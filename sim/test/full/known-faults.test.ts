@@ -13,7 +13,6 @@ const run = (options: Options) => simulate({ steps: 500, crc32, settle, hasQueue
 const SEARCHES: Partial<Record<KnownFault, Options>> = {
   'new-leader-repeats-jobs': { seed: 1, faults: ['worker-blocks', 'worker-blocks-and-broker-dies'] },
   'key-shared-by-tenants': { seed: 2, steps: 200, faults: [] },
-  'removal-skips-fetched-jobs': { seed: 2, faults: ['worker-blocks', 'worker-blocks-and-broker-dies'] },
 }
 
 it.each(Object.entries(SEARCHES))('random steps find the known fault %s', async (fault, options) => {

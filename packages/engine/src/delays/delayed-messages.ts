@@ -127,6 +127,7 @@ export class DelayedMessages implements Timed {
       }
       count++
       if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs)
+      else if (count <= DELAYED_AT_ONCE) this.#context.jobs.handleDue(offset)
       if (this.#ahead.get(offset) === undefined) unread.push(offset)
       else if (dueMs <= nowMs && unread.length === 0 && due.length < DELAYED_AT_ONCE) due.push(offset)
     }
@@ -165,7 +166,10 @@ export class DelayedMessages implements Timed {
     for (const offset of offsets) this.#leaving.add(offset)
     return {
       record: { kind: 'delays', due: offsets.flatMap((offset) => [offset, offset + 1, nowMs]) },
-      handleCommitted: () => this.#free(offsets),
+      handleCommitted: () => {
+        for (const offset of offsets) this.#context.jobs.handleDue(offset)
+        this.#free(offsets)
+      },
     }
   }
 
@@ -309,7 +313,9 @@ export class DelayedMessages implements Timed {
     this.#reads.readEach(waiting, isDelayedTopic, Number.POSITIVE_INFINITY, topicOf, ({ kept, error }) => {
       // The topic may have been deleted during the read, and its messages removed.
       const isWaiting = (offset: number) =>
-        delays.dueMsOf(offset) !== undefined && !this.deletedTopics.has(topic, offset)
+        delays.dueMsOf(offset) !== undefined &&
+        !this.deletedTopics.has(topic, offset) &&
+        (isCancelled || !this.#context.jobs.isWithdrawn(offset))
       const own = waiting.filter((offset) => kept.get(offset) === delayedTopicOf(topic) && isWaiting(offset))
       if (error !== undefined || own.length === 0) {
         release()
@@ -320,7 +326,8 @@ export class DelayedMessages implements Timed {
       const due = own.flatMap((offset) => [offset, offset + 1, dueMs])
       // The id of a cancelled message becomes free, so that another message with this id can be stored.
       const freed = isCancelled ? this.#context.state.dedupeIds.freeing(own, delivery.nowMs) : []
-      const ended = this.#context.jobs.withdraw(isCancelled ? own : [], then.by)
+      const cancel = { type: 'cancel', reason: 'notPublished', by: then.by } as const
+      const ended = this.#context.jobs.stepDelayed(isCancelled ? own : [], () => cancel)
       const records = [{ kind: 'delays', due } as const, ...freed, ...ended.records, ...recordsOf(then, own.length)]
       queue.appendControl(records, delivery.nowMs, () => {
         ended.handleCommitted()
@@ -354,7 +361,7 @@ export class DelayedMessages implements Timed {
       offsets.push(offset)
       this.#leaving.add(offset)
       if (batch === undefined || this.deletedTopics.has(topicOfDelayed(topicOf(batch)), offset)) continue
-      if (jobs.at(offset)?.stage === 'cancelled') continue
+      if (jobs.isWithdrawn(offset)) continue
       counted.add(batch)
       messages.push({ offset, batch: this.#readable?.of(batch) ?? batch })
     }
@@ -372,7 +379,7 @@ export class DelayedMessages implements Timed {
     // The published messages come last, in the order of their copies, so that `endOfWaitIn` can find each copy.
     const published = new Set(messages.map(({ offset }) => offset))
     const record = endOfWait([...offsets.filter((offset) => !published.has(offset)), ...published])
-    const moved = jobs.release([...published], queue.logEndOffset)
+    const moved = jobs.stepDelayed([...published], (i) => ({ type: 'publish', offset: queue.logEndOffset + i }))
     queue.appendAtomic(batches, [record, ...moved.records], nowMs, () => {
       moved.handleCommitted()
       this.#free(offsets)

@@ -18,14 +18,12 @@ import { Deadlines } from '../deadlines.js'
 import { ReadableBatches } from '../delivery/readable-batches.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { EngineContext } from '../engine-context.js'
-import { bytesOfResult } from '../job-changes.js'
 import { answerErrors } from '../late-errors.js'
 import {
   ACKED_CURSOR_OFFSETS,
   GROUP_RETURN_MS,
   GROUPS_BUFFER_BYTES_MAX,
   GROUPS_PASSING_PER_TURN,
-  NOTED_RESULTS_BYTES_MAX,
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
@@ -257,14 +255,13 @@ export class ConsumerGroups {
     const canWait = packet.type === PacketType.SETTLE && this.#canWait(work, packet)
     if (packet.type === PacketType.BEGIN) work.settling.begin(member, packet, nowMs)
     else {
-      const bytes = packet.results?.reduce((sum, result) => sum + bytesOfResult(result), 0) ?? 0
-      if (bytes > 0 && bytes + this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) this.records.flush(nowMs)
+      if (this.#context.jobPort.notes.isFullWith(packet.results)) this.records.flush(nowMs)
       work.settling.settle(member, packet, nowMs)
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     if (canWait) this.records.putOff(work)
     work.handOut(nowMs)
-    if (this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) this.records.flush(nowMs)
+    if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
     else this.records.flushIfIdle(nowMs)
   }
 

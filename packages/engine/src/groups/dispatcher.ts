@@ -54,8 +54,12 @@ export class Dispatcher {
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const hidden = hiddenLetters(this.#authorizer, member.connection.identity, slice.batch)
-    const isThinned = source instanceof TenantTurn || hidden !== undefined || messages.mayLeaveOut(slice.batch)
-    const isWhole = isReadable && !isThinned && slice.isWholeWithin(countMax, member.creditBytes)
+    const isThinned = source instanceof TenantTurn || hidden !== undefined
+    const isWhole =
+      isReadable &&
+      !isThinned &&
+      slice.isWholeWithin(countMax, member.creditBytes) &&
+      !messages.mayLeaveOut(slice.batch)
     if (!isWhole && this.#readable !== undefined) slice.open(this.#readable)
     if (!isWhole && member.isRequest && member.heldCount > 0 && slice.firstBytes > member.creditBytes) {
       // The size of an answer is a limit, which only a single message may exceed.
@@ -73,6 +77,7 @@ export class Dispatcher {
     const offsets = ranges.map((position) => base + position)
     if (isSeparate) member.handleSuspect(offsets[0]!, isLastAttempt)
     const handout = this.#memberSet.hold(member, offsets)
+    if (!member.reportsStarts) messages.reportHeld({ begun: offsets, unbegun: [] })
     const part = isWhole ? { header: null, ranges: null, payload: batch } : partOfBatch(batch, ranges)
     this.#send(member, { handout, attempt, ...part, afterCrash: member.reportsStarts ? slice.afterCrash : undefined })
     return count

@@ -64,7 +64,7 @@ export class GroupRecords {
 
   /** Whether there are changes that should not wait for a later record. */
   get isUrgent(): boolean {
-    if (this.#context.jobs.hasUrgentNotes) return true
+    if (this.#context.jobPort.notes.hasUrgentNotes) return true
     for (const { name } of this.dirty) if (!this.changing.has(name)) return true
     return false
   }
@@ -77,7 +77,7 @@ export class GroupRecords {
     if (this.#context.options.outbox.wakeLater === undefined) return
     this.dirty.delete(work)
     this.#putOff.add(work)
-    this.#context.jobs.putOff()
+    this.#context.jobPort.notes.putOff()
     if (this.#hasWritten === undefined) this.#wakeLater()
   }
 
@@ -96,7 +96,7 @@ export class GroupRecords {
 
   /** Like {@link flush}, but what was put off may stay, if it fits into one atomic unit with these batches. */
   makeRoomFor(batches: readonly Uint8Array[], nowMs: number): void {
-    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobs.resultBytes)
+    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, this.#context.jobPort.notes.resultBytes)
     if (this.isUrgent || bytes > ATOMIC_UNIT_BYTES_MAX) this.flush(nowMs)
   }
 
@@ -113,7 +113,7 @@ export class GroupRecords {
   /** Appends the unrecorded progress of all groups as one control batch. Members get their answers when it commits. */
   flush(nowMs: number): void {
     this.#resume()
-    if (this.#context.jobs.hasNotes || this.isUrgent) this.write([], nowMs)
+    if (this.#context.jobPort.notes.hasNotes || this.isUrgent) this.write([], nowMs)
   }
 
   /** Forgets all unrecorded progress, because this broker no longer leads. */
@@ -132,7 +132,7 @@ export class GroupRecords {
     onCommitted?: () => void,
     more: readonly ControlRecord[] = [],
   ): Offset[] {
-    const { queue, send, jobs: changes } = this.#context
+    const { queue, send, jobPort } = this.#context
     this.#resume()
     if (this.#hasWritten === false) this.#hasWritten = true
     const answers: SettleAnswer[] = []
@@ -149,7 +149,7 @@ export class GroupRecords {
       if (noted !== undefined) leases.push(noted)
     }
     const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
-    const jobs = changes.hasNotes || changes.runs.hasNotes ? changes.take(end) : undefined
+    const jobs = jobPort.notes.take(end)
     const answer = () => {
       jobs?.handleCommitted()
       for (const { work, record } of written) {
@@ -294,11 +294,9 @@ export class GroupRecords {
 
   /** The records that end the jobs which a deletion or a seek drops. The seek that creates a group drops none. */
   #droppedJobs(group: string, [first]: readonly ControlRecord[], by: string | undefined): ControlRecord[] {
-    const { jobs, queue } = this.#context
-    if (!jobs.mayName(group) || (first?.kind !== 'seekGroup' && first?.kind !== 'forgetGroup')) return []
-    const isDeleted = first.kind === 'forgetGroup'
-    const before = isDeleted ? queue.logEndOffset : first.position
-    return [...jobs.droppedBy('group', group, by), { kind: 'jobsDropped', group, before, isDeleted }]
+    const { jobPort, queue } = this.#context
+    if (first?.kind === 'seekGroup') return jobPort.of(group).dropping('seek', first.position, by)
+    return first?.kind === 'forgetGroup' ? jobPort.of(group).dropping('delete', queue.logEndOffset, by) : []
   }
 
   /**

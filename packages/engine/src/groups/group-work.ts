@@ -1,4 +1,4 @@
-import { type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
+import { continuesUnit, type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -16,7 +16,6 @@ import {
 } from '../limits.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
-import type { Job } from '../state/jobs/job.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
@@ -385,15 +384,10 @@ export class GroupWork {
     return { count: done.length + marked.length, marked, handleCommitted }
   }
 
-  /** The open jobs below `position` that a worker has begun, if that worker can be told of a cancellation. */
-  runningJobsBelow(position: number): Job[] {
-    const { jobs } = this.#port.context
-    if (!jobs.mayName(this.name)) return []
+  /** The messages that a worker has begun, if that worker can be told of a cancellation. Half-open ranges. */
+  get running(): number[] {
     const told = this.holders.filter((member) => member.reportsStarts || member.isRequest)
-    return [this.#messages.inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)]
-      .flatMap((ranges) => [...offsetsOf(ranges)])
-      .flatMap((offset) => (offset < position && jobs.ofMessage(this.name, offset)) || [])
-      .filter(({ stage }) => stage === 'queued')
+    return [this.#messages.inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
   }
 
   wants(topic: string): boolean {
@@ -461,6 +455,7 @@ export class GroupWork {
     this.notices.sendRanges(member, 'lost', lost)
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
+    this.#messages.reportHeld(member.heldByStart)
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
@@ -515,7 +510,8 @@ export class GroupWork {
     const level = this.#messages.ready.levelFor(topic)
     if (this.members.size === 0 && this.#settings.tenants === undefined) return level.fallBehind(batch)
     const bytesMax = this.#port.groupBufferBytesMax
-    if (level.isFull(bytesMax)) this.handOut(nowMs)
+    // The rows of jobs come with the last batch of their atomic unit.
+    if (level.isFull(bytesMax) && !continuesUnit(batch)) this.handOut(nowMs)
     // A batch beyond the group's share is read when a member can take it. Tenants are sorted without a member.
     const isTooLarge = batch.byteLength > bytesMax && this.#settings.tenants === undefined
     if (isTooLarge && this.#memberSet.next === undefined) level.fallBehind(batch)
@@ -677,7 +673,9 @@ export class GroupWork {
     if (messages.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
-    return !messages.otherJobOf(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
+    return (
+      !messages.admission.otherJobOf(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
+    )
   }
 
   #hasPlaceFor(offset: number, nowMs: number): boolean {
@@ -808,7 +806,7 @@ export class GroupWork {
     const messages = countOf(all)
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
-    this.settling.handleLost(member, begun, nowMs)
+    this.#messages.jobs.handleLeft(begun)
     if (member.reportsStarts) this.#messages.suspect(begun, waiting)
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, { cause, clientId, reason: 'lost', isFinal: false, delayMs: 0, atMs: nowMs })

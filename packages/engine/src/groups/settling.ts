@@ -13,10 +13,10 @@ import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
-import type { RunEvent } from '../job-run-notes.js'
 import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { CAUSES } from './failures/causes.js'
+import type { WorkerRun } from './job-port.js'
 import type { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
@@ -72,7 +72,7 @@ export class Settling {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       if (isStored || requestId === 0) {
         member.begin(handout, from, to, nowMs)
-        if (this.#hasJobs) this.#noteRun('handleBegun', member, member.heldWithin(handout, from, to), nowMs)
+        this.#port.messages().jobs.handleBegun(member.heldWithin(handout, from, to), this.#runOf(member, nowMs))
       }
       if (isStored || requestId !== 0) for (const bound of member.heldWithin(handout, from, to)) held.push(bound)
     }
@@ -113,17 +113,16 @@ export class Settling {
     const results = packet.results?.length
       ? new Map(packet.results.map((each) => [each.offset, reserve.resultToStore(each)]))
       : undefined
-    const attemptOf = (offset: number) => groupMessages.attempts.attemptOf(offset)
     const isPostponed = outcome === 'returned' && delayMs !== null
     for (let i = 0; i < messages.length; i += 3) {
       const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(to - from, nowMs)
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, from, to))
-      if (outcome !== 'returned' || isPostponed) {
-        member.handleProcessed(handout, ranges)
-        if (this.#hasJobs) this.#noteRun('handleEnded', member, ranges, handedMs)
-      } else if (this.#hasJobs) this.#noteRun('handleReleased', member, ranges, handedMs)
+      const run = outcome !== 'returned' || isPostponed ? this.#runOf(member, handedMs) : undefined
+      if (run !== undefined) member.handleProcessed(handout, ranges)
+      if (outcome === 'done') groupMessages.jobs.handleDone(ranges, run!, member.key, results)
+      else groupMessages.jobs.handleLeft(ranges, run)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         late.add(from, to)
@@ -136,7 +135,6 @@ export class Settling {
         counts.done += count
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
-        this.#port.context.jobs.handleDone(this.#port.name, member.key, ranges, attemptOf, results)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
@@ -159,19 +157,9 @@ export class Settling {
     )
   }
 
-  /** Called with the messages that a lost member had begun. */
-  handleLost(member: Member, ranges: readonly number[], nowMs: number): void {
-    if (this.#hasJobs) this.#noteRun('handleReleased', member, ranges, nowMs)
-  }
-
-  get #hasJobs(): boolean {
-    return this.#port.context.state.jobs.ofGroup(this.#port.name) !== undefined
-  }
-
-  #noteRun(event: RunEvent, member: Member, ranges: readonly number[], begunMs: number): void {
-    const { context, name, messages } = this.#port
-    const worker = partsOfSessionKey(member.connection.clientId).clientId.slice(0, JOB_NAME_BYTES_MAX)
-    context.jobs.handleRun(event, name, ranges, { worker, begunMs }, (offset) => messages().attempts.attemptOf(offset))
+  #runOf({ connection }: Member, begunMs: number): WorkerRun {
+    const worker = partsOfSessionKey(connection.clientId).clientId.slice(0, JOB_NAME_BYTES_MAX)
+    return { worker, begunMs, attemptOf: (offset) => this.#port.messages().attempts.attemptOf(offset) }
   }
 
   /**

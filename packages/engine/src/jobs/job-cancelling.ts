@@ -1,48 +1,52 @@
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import type { GroupWork } from '../groups/group-work.js'
-import { QueuedJobCancelling } from '../groups/operating/queued-job-cancelling.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
-import type { CancelReason, Job } from '../state/jobs/job.js'
+import type { CancelReason } from '../state/jobs/job.js'
+import type { JobRow } from '../state/jobs/transition.js'
 
 /** Ends jobs, and sees to it that their messages do not run. {@link flush} stores both in one atomic unit. */
 export class JobCancelling {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #delayed: DelayedMessages
-  readonly #queued: QueuedJobCancelling
-  #unpublished: number[] = []
+  readonly #unpublished: number[] = []
+  /** The published messages, by group. */
+  readonly #queued = new Map<string, number[]>()
 
   constructor(context: EngineContext, groups: ConsumerGroups, delayed: DelayedMessages) {
     this.#context = context
     this.#groups = groups
     this.#delayed = delayed
-    this.#queued = new QueuedJobCancelling(context, groups)
   }
 
-  /** Cancels a delayed or blocked job. Its message is never published, so other groups do not get it either. */
-  cancelUnpublished(job: Job, reason: CancelReason, records: ControlRecord[], nowMs: number, by?: string): void {
-    const { jobs, state } = this.#context
-    jobs.cancel(job, reason, by)
-    this.#unpublished.push(job.key)
-    records.push(...state.dedupeIds.freeing([job.key], nowMs))
+  /** The group of a published job must be ready. Any other job is never published, so no group gets its message. */
+  cancel(job: JobRow, reason: CancelReason, by: string | undefined): void {
+    const { stage, offset, kind } = job
+    this.#context.jobs.step(job, { type: 'cancel', reason, by })
+    if (stage !== 'queued') this.#unpublished.push(offset)
+    else if (!this.#queued.get(kind.group)?.push(offset)) this.#queued.set(kind.group, [offset])
   }
 
-  /** @param work  that of the job's group, which must be ready; undefined: there is no such group */
-  cancelQueued(job: Job, work: GroupWork | undefined, reason: CancelReason, by?: string): void {
-    this.#queued.cancel(job, work, reason, by)
-  }
-
-  /** Appends all noted changes of jobs and groups, together with `records`. */
+  /** Appends all noted changes of jobs and groups, together with `records`. Does nothing if all can wait. */
   flush(records: readonly ControlRecord[], nowMs: number, onCommitted?: () => void): void {
-    const unpublished = this.#unpublished
-    this.#unpublished = []
-    this.#queued.write(unpublished.length === 0 ? records : [endOfWait(unpublished), ...records], nowMs, () => {
-      this.#delayed.forgetRead(unpublished)
-      onCommitted?.()
+    const { state, jobs } = this.#context
+    const unpublished = this.#unpublished.splice(0)
+    const ended =
+      unpublished.length === 0 ? [] : [endOfWait(unpublished), ...state.dedupeIds.freeing(unpublished, nowMs)]
+    const all = [...ended, ...records]
+    const then = [...this.#queued].map(([name, offsets]) => {
+      const { marked = offsets, handleCommitted } = this.#groups.workOf(name)?.cancel(offsets, nowMs) ?? {}
+      if (marked.length > 0) all.push({ kind: 'cancelled', name, offsets: marked })
+      return handleCommitted
     })
+    this.#queued.clear()
+    const handleCommitted = () => {
+      this.#delayed.forgetRead(unpublished)
+      for (const run of [...then, onCommitted]) run?.()
+    }
+    if (all.length > 0 || jobs.hasUrgentNotes) this.#groups.records.write([], nowMs, handleCommitted, all)
     this.#groups.handOut(nowMs)
     this.#groups.records.flushIfIdle(nowMs)
   }

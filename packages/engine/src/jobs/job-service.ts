@@ -14,14 +14,13 @@ import type { Timed } from '../timed.js'
 import { JobAdding } from './adding/job-adding.js'
 import { JobParents } from './flows/job-parents.js'
 import { JobCancelling } from './job-cancelling.js'
-import { JobLists } from './job-lists.js'
 import { JobCommands } from './operating/job-commands.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
 import { JobRequests } from './operating/job-requests.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
-import { JobUpkeep } from './upkeep/job-upkeep.js'
+import { JobSweep } from './upkeep/job-sweep.js'
 import { verifyJobs } from './verify-jobs.js'
 
 /** Joins the parts that handle jobs on the leader. */
@@ -34,7 +33,7 @@ export class JobService {
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
-  readonly #upkeep: JobUpkeep
+  readonly #sweep: JobSweep
   readonly #waiters: JobWaiters
   readonly #deadLimits: DeadLimits
 
@@ -50,41 +49,42 @@ export class JobService {
     const cancelling = new JobCancelling(context, groups, delayed)
     const reports = new JobReports(context, groups, reads)
     const waiters = new JobWaiters(context, reports)
-    const handleChanged = (key: number) => {
-      context.jobs.runs.forgetProgress(key)
-      waiters.handleChanged(key)
-    }
+    const sweep = new JobSweep(context, { groups, delayed, cancelling, parents })
+    context.jobs.watcher = sweep
     this.#context = context
     this.#waiters = waiters
-    const lists = new JobLists(context.state.jobs.rows)
-    const upkeep = new JobUpkeep(context, { groups, delayed, cancelling, parents, lists, reports, handleChanged })
-    this.#parts = { groups, reports, lists, upkeep }
+    this.#parts = { groups, reports, sweep }
     const queries = new JobQueries(context, this.#parts)
-    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, reports, upkeep, reads })
-    this.#upkeep = upkeep
+    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, sweep, reads })
+    this.#sweep = sweep
     this.#deadLimits = new DeadLimits(context, groups)
     this.adding = new JobAdding(context, groups, groupCommands, ids, parents)
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
     this.queries = queries
     this.commands = commands
     this.queueRequests = new QueueRequests(context, { queries, commands, groups: groupCommands })
-    this.timed = [upkeep, waiters, commands, this.#deadLimits]
+    this.timed = [sweep, waiters, commands, this.#deadLimits]
   }
 
   /** Called when this broker becomes the leader. */
   start(): void {
-    this.#context.state.jobs.watcher = (record) => {
-      this.#upkeep.handleRecord(record as ControlRecord)
-      this.#deadLimits.handleRecord(record as ControlRecord)
+    this.#context.state.jobs.watcher = (given) => {
+      const record = given as ControlRecord
+      this.#sweep.handleRecord(record)
+      this.#deadLimits.handleRecord(record)
+      for (const { key } of record.kind === 'jobsChanged' ? record.changes : []) {
+        this.#context.jobs.runs.forgetProgress(key)
+        this.#waiters.handleChanged(key)
+      }
     }
-    this.#upkeep.start()
+    this.#sweep.start()
     this.#deadLimits.start()
   }
 
   /** Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
     this.#waiters.answerDue()
-    this.#upkeep.work(nowMs)
+    this.#sweep.handleTick(nowMs)
     this.#deadLimits.work(nowMs)
     this.commands.work()
   }
@@ -94,16 +94,16 @@ export class JobService {
     this.#waiters.handleRightsChanged()
   }
 
-  /** See {@link JobUpkeep.whenReviewed}. */
-  whenReviewed(then: () => void): void {
-    this.#upkeep.whenReviewed(then)
+  /** See {@link JobSweep.whenSwept}. */
+  whenSwept(then: () => void): void {
+    this.#sweep.whenSwept(then)
   }
 
   /** Describes the contradictions in groups and jobs, and changes nothing. Undefined: the engine is not at rest. */
   verify(nowMs: number): string[] | undefined {
     const { state, queue, turns } = this.#context
-    const { groups, upkeep } = this.#parts
-    const isDue = [groups, upkeep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
+    const { groups, sweep } = this.#parts
+    const isDue = [groups, sweep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
     if (isDue || !queue.isEmpty || turns.isAsked || groups.isReading) return undefined
     const pinned = new Set<number>(pinnedOffsetsOf(state).offsets)
     return [
@@ -116,7 +116,8 @@ export class JobService {
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */
   stop(error: GomqError): void {
     this.#context.state.jobs.watcher = undefined
-    this.#upkeep.clear()
+    this.#sweep.clear()
+    this.commands.clear()
     this.#deadLimits.clear()
     this.#waiters.clear(error)
   }

@@ -1,4 +1,5 @@
 import { invariant } from '@gomq/protocol'
+import { firstFrom } from '../flat-ranges.js'
 import type { JobKind } from '../state/jobs/job.js'
 
 /** Most jobs in one chunk. Adding or deleting a job moves half as many on average. */
@@ -107,15 +108,4 @@ export class SortedJobs {
     }
     return low
   }
-}
-
-/** The index of the first of these ascending keys that is not below `key`. */
-function firstFrom(keys: readonly number[], key: number): number {
-  let [low, high] = [0, keys.length]
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (keys[middle]! < key) low = middle + 1
-    else high = middle
-  }
-  return low
 }

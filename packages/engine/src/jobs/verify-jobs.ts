@@ -1,11 +1,14 @@
 import type { Offset } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, JOB_STATES } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { messageStanding } from '../groups/operating/message-standing.js'
 import type { Job } from '../state/jobs/job.js'
+import { jobRulesOf } from '../state/jobs/job-rules.js'
+import { type JobRow, transition } from '../state/jobs/transition.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
+import { isPassing } from './job-states.js'
 import type { JobQueryParts } from './operating/job-queries.js'
+import { messageStanding } from './operating/message-standing.js'
 
 /**
  * Describes each open job that nothing will move, and where the lists and the groups differ from the rows of the jobs.
@@ -13,17 +16,18 @@ import type { JobQueryParts } from './operating/job-queries.js'
  */
 export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs: number): Generator<string> {
   const { jobs } = context.state
-  const { groups, lists, upkeep } = parts
-  const all = [...jobs.values()].sort((a, b) => a.key - b.key)
+  const { groups, sweep } = parts
+  const lists = context.jobs.states
+  const all = Array.from(jobs.values(), ({ key }) => context.jobs.committed(key)!).sort((a, b) => a.key - b.key)
   for (const job of all) {
-    const mayWait = isJobEnd(job.stage) || upkeep.hasDeadline(job)
+    const mayWait = isJobEnd(job.stage) || sweep.hasDeadline(job)
     const stranded = mayWait ? undefined : whyStranded(context, groups, job, nowMs)
-    const why = stranded ?? whyMisfiled(parts, job) ?? whyNotEnded(context, job)
+    const why = stranded ?? whyMisfiled(parts, job, nowMs) ?? whyNotEnded(context, job)
     if (why !== undefined) yield `${describeJob(jobs, job)}, and ${why}`
   }
   for (const name of new Set([...jobs.groupNames, ...Array.from(context.state.groups.values(), ({ name }) => name)]))
     for (const [i, state] of JOB_STATES.entries()) {
-      const filed = all.flatMap(({ key, kind }) => (kind.group === name && lists.stateOf(key) === state ? key : []))
+      const filed = all.flatMap((job) => (job.kind.group === name && job.state === state ? job.key : []))
       const listed = lists.find(name, { states: [state], isNewestFirst: false, after: null, limit: all.length + 1 })
       const count = lists.countsOf(name)[i]
       if (listed.join() !== filed.join() || count !== filed.length)
@@ -31,21 +35,20 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
     }
 }
 
-function whyMisfiled({ groups, lists, reports }: JobQueryParts, job: Job): string | undefined {
-  const [filed, { state }] = [lists.stateOf(job.key), reports.phaseOf(job)]
-  if (filed === undefined) return 'is in no list'
-  // The claim of a returning member may bring failures that no record has. Its lease or its outcome files the job.
-  if (filed === 'queued' && state === 'retrying' && groups.workOf(job.kind.group)?.holderOf(job.offset))
-    return undefined
-  // A start, a return and a due time need no record, so such a job is filed only before the next question.
-  const isMoving = job.stage === 'queued' ? filed === 'inWork' || state === 'inWork' : filed === job.stage
-  return filed === state || isMoving ? undefined : `is listed as ${filed} while its status is ${state}`
+/** The row has its state from reports. A new leader would have it from delays and groups. */
+function whyMisfiled({ sweep }: JobQueryParts, job: JobRow, nowMs: number): string | undefined {
+  // The next tick finds that it is due.
+  if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
+  const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
+  const [told, found] = [job, isPassing(job) ? transition(job, sweep.restore(job), nowMs) : job].map(textOf)
+  return told === found ? undefined : `its row says ${told}, and its message ${found}`
 }
 
 /** Another group than a queue may be moved back, and then hands out the messages of ended jobs again. */
 function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): string | undefined {
   const group = state.groups.get(kind.group)
-  if (group === undefined || !isOfQueue(kind.group) || (stage !== 'done' && stage !== 'dead')) return undefined
+  if (group === undefined || !jobRulesOf(kind.group).ownsMessages || (stage !== 'done' && stage !== 'dead'))
+    return undefined
   if (group.open.has(offset) || group.waiting.has(offset)) return 'its message is unfinished'
   return stage === 'done' && group.dead.has(offset) ? 'its message is dead' : undefined
 }

@@ -15,7 +15,6 @@ import {
   topicOf,
   validateGroupName,
 } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { checkKeepsSettings, checkWorksIn } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { clientNameOf } from '../../client-name.js'
@@ -98,7 +97,9 @@ export class Joining {
     const { group: name, requestId, isSubscriber } = packet
     const { delivery, needFeatureLevel } = this.#context
     // A queue has no jobs before it exists.
-    const from = isOfQueue(name) ? ({ kind: 'offset', offset: delivery.highWatermark } as const) : packet.from
+    const from = this.#context.jobPort.of(name).rules.ownsMessages
+      ? ({ kind: 'offset', offset: delivery.highWatermark } as const)
+      : packet.from
     const { records } = this.#consumerGroups
     const settings = completeGroupSettings(name, { ...packet.settings, owner: null })
     this.#checkRights(connection, settings, deadLetterTopicOf(name))
@@ -256,7 +257,7 @@ export class Joining {
           !isExpired(batch, delivery.nowMs) &&
           !state.isDead(topicOf(batch), batch) &&
           // A new group gets its jobs, wherever it begins.
-          !state.jobs.ofGroup(group)?.open.has(baseOffsetOf(batch)),
+          !this.#context.jobPort.of(group).hasOpen(baseOffsetOf(batch), baseOffsetOf(batch) + 1),
       )
       if (found === undefined) this.#findStored(group, wants, result.nextOffset, end, then, readsLeft - 1)
       else then(baseOffsetOf(found) < end ? baseOffsetOf(found) : null)

@@ -8,11 +8,10 @@ import {
   OffsetRanges,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
-import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, gapsIn, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
@@ -30,6 +29,8 @@ import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
+import type { Admission, JobsOfGroup } from '../job-port.js'
+import type { HeldByStart } from '../members/member.js'
 import type { BatchCaches } from '../tenants/batch-cache.js'
 import type { Pauses } from '../tenants/pauses.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
@@ -43,14 +44,11 @@ import { type LeaseKind, Leases } from './leases.js'
 import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
-import { queueLevels } from './queue-levels.js'
 import { ReadyQueue, type Source } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
 import { RevokedMessages } from './revoked-messages.js'
 import { SetAside } from './set-aside.js'
-import { UniqueNames } from './unique-names.js'
 import { UnknownKeys } from './unknown-keys.js'
-import { WaitingParents } from './waiting-parents.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
@@ -114,7 +112,7 @@ export interface MessageStatesPort {
  * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
  * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link KeyOrder},
- *   {@link UniqueNames}, {@link WaitingParents}).
+ *   {@link admission}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
  *   earlier leader is in work, too ({@link inherited}). So is one whose handler may still run after a seek
@@ -131,6 +129,8 @@ export class MessageStates {
   readonly ready: ReadyQueue
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts
+  readonly jobs: JobsOfGroup
+  readonly admission: Admission
   readonly inherited: InheritedLeases = new InheritedLeases()
   readonly revoked: RevokedMessages = new RevokedMessages()
   readonly #port: MessageStatesPort
@@ -144,8 +144,6 @@ export class MessageStates {
   readonly #notes = new ProgressNotes()
   readonly #leases: Leases
   readonly #deleted: DeletedRetries
-  readonly #names: UniqueNames
-  readonly #parents: WaitingParents
   readonly #repeated: RepeatedKeys
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
@@ -159,6 +157,8 @@ export class MessageStates {
   #waitsForRecord = false
   /** The floors of the policies when the backlogs were last compared with them. */
   #floors: Floors | undefined
+  /** The positions in the last progress record that has committed. */
+  #written: readonly number[]
 
   constructor(port: MessageStatesPort, group: Group) {
     const { context, readable, reads } = port
@@ -167,16 +167,12 @@ export class MessageStates {
     this.#group = group
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.#repeated = new RepeatedKeys(port.inheritedEnd)
-    const handleFree = (offset: number) => {
+    this.jobs = context.jobPort.of(group.name)
+    this.admission = this.jobs.admission((offset) => {
       this.ready.addAgain(offset, offset + 1)
       port.wake()
-    }
-    this.#names = new UniqueNames({ nameAt: (offset) => context.state.jobs.nameAt(group.name, offset), handleFree })
-    this.#parents = new WaitingParents({
-      openChildOf: (offset) => context.jobs.openChildOf(group.name, offset),
-      whenEnded: (key, then) => context.jobs.whenEnded(key, then),
-      handleFree,
     })
+    this.#written = group.positions
     this.#leases = new Leases({
       attempts: this.attempts,
       notes: this.#notes,
@@ -232,7 +228,7 @@ export class MessageStates {
         handleGone: (ranges) => this.finish(ranges),
         isWindowFull: () => port.isWindowFull(),
         bufferBytes: () => port.bufferBytes(),
-        jobLevels: isOfQueue(group.name) ? queueLevels(context.state.jobs, group.name) : undefined,
+        jobs: this.jobs,
       },
       group.positions,
       context.state.backlogs.of(group.name),
@@ -320,7 +316,7 @@ export class MessageStates {
    */
   restart(held: readonly number[]): void {
     const inWork = this.ready.tenantQueues?.inWork.ranges ?? held
-    this.ready.restart(this.#group.positions, undefined)
+    this.ready.restart((this.#written = this.#group.positions), undefined)
     for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
     if (this.#keys !== undefined || this.#port.settings().orderBy === 'key') this.#setOrder(held)
   }
@@ -429,7 +425,8 @@ export class MessageStates {
     const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, free) : free
     const admitted = this.#keys?.order.admit(batch, left) ?? left
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
-    return this.#hasJobsThatMayWait(batch) ? this.#admitJobs(base, inOrder) : inOrder
+    const areAdmitted = inOrder.length === 0 || this.admission.admitsAll(base + inOrder[0]!, base + inOrder.at(-1)!)
+    return areAdmitted ? inOrder : this.#admitJobs(base, inOrder)
   }
 
   /** @returns the other record positions */
@@ -449,26 +446,32 @@ export class MessageStates {
     return left.toArray()
   }
 
-  #hasJobsThatMayWait(batch: Uint8Array): boolean {
-    const { jobs } = this.#port.context.state
-    return (
-      jobs.ofGroup(this.#group.name) !== undefined && jobs.hasNamesOrChildren(baseOffsetOf(batch), nextOffsetOf(batch))
-    )
-  }
-
-  /** A job that waits for its name or a child stays the first of its key. */
+  /** A job that is parked stays the first of its key. */
   #admitJobs(base: number, positions: readonly number[]): number[] {
     const admitted = new OffsetRanges()
-    for (const position of offsetsOf(positions))
-      if (this.#parents.admit(base + position) && this.#names.admit(base + position))
-        admitted.add(position, position + 1)
-      else this.#keys?.order.stop(base + position, base + position + 1)
+    for (const position of offsetsOf(positions)) {
+      const [offset, verdict] = [base + position, this.admission.admit(base + position)]
+      if (verdict === 'admitted') admitted.add(position, position + 1)
+      else if (verdict === 'refused') this.finish([offset, offset + 1])
+      else this.#keys?.order.stop(offset, offset + 1)
+    }
     return admitted.toArray()
+  }
+
+  /** Tells their jobs that a member holds these messages, which it has not just reported as begun. */
+  reportHeld({ begun, unbegun }: HeldByStart): void {
+    this.jobs.handleBegun(begun, { attemptOf: (offset) => this.attempts.attemptOf(offset) })
+    this.#reportReady(unbegun)
+  }
+
+  #reportReady(ranges: readonly number[]): void {
+    this.jobs.handleWaiting(ranges, (offset) => this.attempts.failuresOf(offset))
   }
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
-    return this.isOrdered || !this.revoked.isEmpty || this.#hasJobsThatMayWait(batch) || this.#hasCancelled(batch)
+    if (this.isOrdered || !this.revoked.isEmpty || this.#hasCancelled(batch)) return true
+    return !this.admission.admitsAll(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
   isCancelled(offset: number): boolean {
@@ -500,7 +503,7 @@ export class MessageStates {
       source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
     const ranges = taken.map((position) => baseOffsetOf(batch) + position)
     if (ranges.length === 0) return
-    for (const [from, to] of pairsOf(ranges)) this.#names.stop(from, to)
+    for (const [from, to] of pairsOf(ranges)) this.admission.stop(from, to)
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     const keepsTurn = source instanceof TenantTurn && this.#port.topics().levelOf(topic) >= 0
     if (keepsTurn) this.ready.tenantQueues!.setAside(source, ranges[0]!)
@@ -546,6 +549,7 @@ export class MessageStates {
     const others = this.revoked.without(ranges)
     const { reached, unreached } = this.revoked.take(ranges)
     for (const [from, to] of pairsOf([...reached, ...unreached])) this.#stop(from, to)
+    this.#reportReady([...reached, ...unreached])
     for (const [from, to] of pairsOf(reached)) this.#makeReady(from, to)
     for (const [from, to] of pairsOf(unreached)) this.#forget(from, to)
     return others
@@ -627,14 +631,7 @@ export class MessageStates {
 
   /** That of the group, unless the message is a job with one of its own. */
   maxAttemptsOf(offset: number): number {
-    return this.#traitsOf(offset)?.maxAttempts ?? this.#port.settings().maxAttempts
-  }
-
-  /** Undefined: the message is no job of a queue. */
-  #traitsOf(offset: number): JobTraits | undefined {
-    const { name } = this.#group
-    const job = isOfQueue(name) ? this.#port.context.state.jobs.ofMessage(name, offset) : undefined
-    return job && jobTraitsOf(job.kind.topic)
+    return this.jobs.traitsAt(offset)?.maxAttempts ?? this.#port.settings().maxAttempts
   }
 
   /** Waiting -> ready, or dying if no attempt is left. */
@@ -679,8 +676,7 @@ export class MessageStates {
       if (mayBeHeld(offset) && marks(offset)) marked.push(offset)
       else if (this.#takeOut(offset)) done.push(offset)
       else if (marks(offset)) marked.push(offset)
-    for (const offset of [...done, ...marked])
-      this.#port.context.jobs.handleCancelled(this.#group.name, offset, this.attempts.failuresOf(offset), by)
+    for (const offset of [...done, ...marked]) this.jobs.handleCancelled(offset, 'asked', by)
     for (const offset of done) this.finish([offset, offset + 1])
     this.#noteCancelled([...done, ...marked], nowMs)
     if (marked.length > 0) this.#port.handleProgress()
@@ -690,12 +686,7 @@ export class MessageStates {
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
-    return !this.#names.isTaken(offset) && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
-  }
-
-  /** For which other job this free message waits: one with its `unique` name that is in work, or a redriven child. */
-  otherJobOf(offset: number): 'name' | 'child' | undefined {
-    return this.#parents.has(offset) ? 'child' : this.#names.isTaken(offset) ? 'name' : undefined
+    return this.admission.otherJobOf(offset) !== 'name' && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
   }
 
   /**
@@ -723,15 +714,13 @@ export class MessageStates {
       this.#leases.handleClaimed(offset)
       return 'held'
     }
-    const { name, open, dead, cancelled } = this.#group
+    const { open, dead, cancelled } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
     const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
     if (isKnown || cancelled.has(offset)) return 'lost'
-    const job = this.#port.context.jobs.ofMessage(name, offset)
-    if (job === undefined) return this.ready.mayBeNew(offset) ? 'lost' : 'done'
-    // A job has the result of the run that has ended it. After a crash, two members can have the same attempt number.
-    const isOwnEnd = job.attempt === attempt && (job.finisher === undefined || job.finisher === doneBy?.key)
-    return job.stage === 'done' && (isOwnEnd || doneBy === undefined) ? 'done' : 'lost'
+    return (this.jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !this.ready.mayBeNew(offset))
+      ? 'done'
+      : 'lost'
   }
 
   /**
@@ -763,7 +752,7 @@ export class MessageStates {
 
   /** Dying -> dead. The dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
-    this.#port.context.jobs.handleDead(this.#group.name, offset, this.attempts.failuresOf(offset), letterOffset)
+    this.jobs.handleDead(offset, this.attempts.failuresOf(offset), letterOffset)
     this.#notes.markDead(offset, letterOffset)
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
@@ -774,7 +763,7 @@ export class MessageStates {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
-      this.#port.context.jobs.handleRevived(this.#group.name, offset)
+      this.jobs.handleRevived(offset)
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, followsCrash: false })
       this.#makeReady(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
@@ -821,6 +810,12 @@ export class MessageStates {
   /** Must be called when a progress record has committed. */
   handleWritten(record: GroupProgress): void {
     this.attempts.handleCommitted(record, this.#leases)
+    const before = this.#written
+    this.#written = record.positions
+    if (!this.jobs.counts?.published) return
+    this.jobs.handlePassed(record.done)
+    for (const [level, position] of record.positions.entries())
+      if (this.jobs.hasLevel(level)) this.jobs.handlePassed(gapsIn(record.opened, before[level] ?? 0, position), level)
   }
 
   /** Drops the failures that are not noted yet. Called after a seek, which forgets all retries. */
@@ -892,13 +887,13 @@ export class MessageStates {
   #start(offset: number): void {
     this.#keys?.order.start(offset, offset + 1)
     this.ready.tenantQueues?.inWork.start(offset, offset + 1)
-    this.#names.start(offset)
+    this.admission.start(offset)
   }
 
   /** Frees the places that the messages in [from, to) have in their tenants and names. */
   #stop(from: number, to: number): void {
     this.ready.tenantQueues?.inWork.stop(from, to)
-    this.#names.stop(from, to)
+    this.admission.stop(from, to)
   }
 
   /** In work -> ready, dying or done. The member of an earlier leader has not returned before its lease ended. */
@@ -940,6 +935,7 @@ export class MessageStates {
       this.ready.addGivenBack(from, to)
       this.#keys?.order.stop(from, to)
       this.#leases.release(from, to)
+      this.#reportReady([from, to])
     }
   }
 
@@ -950,8 +946,7 @@ export class MessageStates {
       this.ready.removeAgain(offset, offset + 1).length > 0 ||
       this.#aside.delete(offset) ||
       this.#suspectsAside.delete(offset) ||
-      this.#names.delete(offset) ||
-      this.#parents.delete(offset) ||
+      this.admission.unpark(offset) ||
       (this.#keys?.order.unpark(offset) ?? false)
     )
   }
@@ -1003,7 +998,7 @@ export class MessageStates {
     }
     if (isFinal || (count >= this.maxAttemptsOf(offset) && !isPostponed))
       return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, count)
-    const retry = this.#traitsOf(offset)?.retry ?? this.#port.settings().retry
+    const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count, this.#port.context.options.random)
     this.#noteWait(offset, { reason, failures: count, dueMs: atMs + waitMs, followsCrash })
     if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
@@ -1014,6 +1009,7 @@ export class MessageStates {
   #noteWait(offset: number, wait: Wait): void {
     this.attempts.set(offset, wait)
     this.#notes.wait(offset, wait)
+    this.jobs.handleWaiting([offset, offset + 1], () => wait.failures, wait.reason === 'dying' ? 0 : wait.dueMs)
     if (wait.reason === 'returned' || wait.reason === 'redriven') this.#givenBack.set(offset, 0)
     else this.#givenBack.delete(offset)
   }
@@ -1021,7 +1017,7 @@ export class MessageStates {
   /** Notes that an operator has given up these messages. The list of errors has the time of the last ones. */
   #noteCancelled(offsets: readonly number[], atMs: number): void {
     for (const offset of offsets) this.#notes.cancel(offset)
-    for (const offset of offsets.slice(-GROUP_ERRORS_MAX))
+    for (const offset of this.jobs.rules.ownsMessages ? [] : offsets.slice(-GROUP_ERRORS_MAX))
       this.#notes.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
   }
 
@@ -1048,8 +1044,7 @@ export class MessageStates {
     const { context } = this.#port
     if (!isExpired(batch, context.delivery.nowMs) && !context.isRemoved(topic, batch)) return false
     // A job that the group has passed ends or runs only when a record says so.
-    const jobs = context.state.jobs.ofGroup(this.#group.name)?.open
-    if (jobs?.countIn(baseOffsetOf(batch), nextOffsetOf(batch))) {
+    if (this.jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch))) {
       this.#port.handleProgress()
       this.#port.wake()
     }

@@ -1,4 +1,4 @@
-import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import {
   GROUP_BACKLOGS_MAX,
@@ -10,10 +10,10 @@ import {
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
+import type { JobsOfGroup } from '../job-port.js'
 import { type Demand, TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import { FormerTopicClaims } from './former-topic-claims.js'
 import { PriorityLevel } from './priority-level.js'
-import type { QueueLevels } from './queue-levels.js'
 import { Redeliveries } from './redeliveries.js'
 
 /** Where the next messages come from. The first slice has them. */
@@ -36,8 +36,7 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   backlogsFill(): number
   isWindowFull(): boolean
   bufferBytes(): number
-  /** Only for a queue. */
-  readonly jobLevels?: QueueLevels | undefined
+  readonly jobs: JobsOfGroup
 }
 
 /**
@@ -114,10 +113,13 @@ export class ReadyQueue {
 
   /** Adds the messages in [from, to), which were handed out before. */
   addAgain(from: number, to: number): void {
-    const { jobLevels } = this.#port
-    if (jobLevels === undefined) return this.#levels[0]!.redeliveries.add(from, to)
+    const { jobs } = this.#port
+    if (!jobs.rules.ownsMessages) return this.#levels[0]!.redeliveries.add(from, to)
     for (let offset = from; offset < to; offset++)
-      this.#levels[jobLevels.levelAt(offset)]!.redeliveries.add(offset, offset + 1)
+      this.#levels[GROUP_PRIORITY_MAX - (jobs.traitsAt(offset)?.priority ?? GROUP_PRIORITY_MAX)]!.redeliveries.add(
+        offset,
+        offset + 1,
+      )
   }
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
@@ -272,7 +274,7 @@ export class ReadyQueue {
       (position) => new PriorityLevel(position, port.highWatermark, new Redeliveries(port)),
     )
     for (const [index, level] of this.#levels.entries())
-      if (port.jobLevels?.isEmpty(index)) level.advance(port.highWatermark, port.highWatermark)
+      if (!port.jobs.hasLevel(index)) level.advance(port.highWatermark, port.highWatermark)
     this.#givenBackEnd = 0
     for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addGivenBack(from, to)
     this.#formerClaims = new FormerTopicClaims()

@@ -6,11 +6,12 @@ import {
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
-import { isOfQueue, queueOf, shown } from '@gomq/protocol/internal'
+import { queueOf, shown } from '@gomq/protocol/internal'
 import { checkCopiesJobs } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
+import { offsetsOf } from '../../flat-ranges.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
@@ -18,7 +19,6 @@ import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
-import { QueuedJobCancelling } from './queued-job-cancelling.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
@@ -92,7 +92,7 @@ export class GroupCommands {
     else
       records.change(
         name,
-        newGroupRecords(name, group, (isOfQueue(name) ? undefined : position) ?? delivery.highWatermark),
+        newGroupRecords(name, group, (this.#ownsMessages(name) ? undefined : position) ?? delivery.highWatermark),
         nowMs,
         onCommitted,
       )
@@ -142,7 +142,7 @@ export class GroupCommands {
    */
   seek(name: string, position: Offset, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
-    if (isOfQueue(name))
+    if (this.#ownsMessages(name))
       throw new GomqError(
         'INVALID_ARGUMENT',
         `the queue ${shown(queueOf(name))} has no position to move; retry or remove its jobs`,
@@ -163,11 +163,12 @@ export class GroupCommands {
    */
   purge(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
-    const { delivery, jobs } = this.#context
+    const { delivery, jobPort } = this.#context
     const position = delivery.highWatermark
-    const records: ControlRecord[] = [{ kind: 'seekGroup', name, position }]
-    if (jobs.mayName(name))
-      records.push({ kind: 'jobsDropped', group: name, before: position, isDeleted: false, isPurged: true })
+    const records: ControlRecord[] = [
+      { kind: 'seekGroup', name, position },
+      ...jobPort.of(name).dropping('purge', position),
+    ]
     this.#cancelRunningJobs(name, position, nowMs, onCommitted?.by)
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
@@ -188,7 +189,7 @@ export class GroupCommands {
         'workers have taken messages of the group over HTTP; stop them and wait for their leases to end, or purge the group, then remove it',
       )
     const { records } = this.#consumerGroups
-    const schedules = isOfQueue(name) ? this.#removeSchedules(name) : undefined
+    const schedules = this.#ownsMessages(name) ? this.#removeSchedules(name) : undefined
     records.change(name, [{ kind: 'forgetGroup', name }, ...(schedules?.records ?? [])], nowMs, onCommitted)
     if (schedules?.records.length)
       this.#context.queue.waitFor(this.#context.queue.logEndOffset, schedules.handleCommitted)
@@ -245,9 +246,12 @@ export class GroupCommands {
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
   #cancelRunningJobs(name: string, position: number, nowMs: number, by: string | undefined): void {
     const work = this.#consumerGroups.ifReady(name, nowMs)?.work ?? this.#consumerGroups.workOf(name)
-    const cancelling = new QueuedJobCancelling(this.#context, this.#consumerGroups)
-    for (const job of work?.runningJobsBelow(position) ?? []) cancelling.cancel(job, work, 'skipped', by)
-    cancelling.write([], nowMs)
+    const offsets = [...offsetsOf(work?.running ?? [])].filter(
+      (offset) => offset < position && work!.messages.jobs.handleCancelled(offset, 'skipped', by),
+    )
+    if (offsets.length === 0) return
+    const { marked, handleCommitted } = work!.cancel(offsets, nowMs)
+    this.#consumerGroups.records.write([], nowMs, handleCommitted, [{ kind: 'cancelled', name, offsets: marked }])
   }
 
   #changeMessages(
@@ -273,6 +277,10 @@ export class GroupCommands {
       if (record.kind === 'groupProgress' && record.name === name)
         for (let i = 0; i < record.retries.length; i += 3) offsets.add(record.retries[i]!)
     return offsets
+  }
+
+  #ownsMessages(name: string): boolean {
+    return this.#context.jobPort.of(name).rules.ownsMessages
   }
 
   #of(name: string): Group {

@@ -23,8 +23,8 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { Listing } from '../../listing.js'
 import type { LogReads } from '../../log-reads.js'
+import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import type { Group } from '../../state/groups/groups.js'
-import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
 import type { GroupCommands } from './group-commands.js'
 
 /** A page of the messages of a group, as in LISTREQ. */
@@ -136,7 +136,7 @@ export class GroupQueries {
   ): void {
     const principal = new Principal(this.#context.authorizer, connection.identity)
     checkManagesGroup(principal, this.#groupOf(principal, name))
-    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= JOBS_LEVEL)) {
+    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
       const handleUnsupported = (error: GomqError) => {
         reply(error)
         return false

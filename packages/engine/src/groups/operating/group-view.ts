@@ -1,5 +1,4 @@
 import type { GroupSettings, Offset } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'
@@ -82,14 +81,14 @@ export interface GroupView {
 export function groupView(
   group: Group,
   work: GroupWork | undefined,
-  { connections, delivery, state }: Pick<EngineContext, 'connections' | 'delivery' | 'state'>,
+  { connections, delivery, state, jobPort }: EngineContext,
 ): GroupView {
   const places = placesOf(state, group, work)
   const position = Math.min(...places.map((place) => place.position)) as Offset
   const waiting = work?.waitingUnheld ?? group.waiting.size
   const returned = Math.max(0, (work?.unheld ?? unfinished(group)) - waiting)
   const pausedUntilMs = work?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
-  const jobs = state.jobs.ofGroup(group.name)
+  const { counts, rules } = jobPort.of(group.name)
   return {
     name: group.name,
     settings: group.settings,
@@ -104,8 +103,8 @@ export function groupView(
     inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
     waiting,
     returned,
-    unpublishedJobs: jobs?.unpublishedCount,
-    publishedJobs: isOfQueue(group.name) ? (jobs?.open.size ?? 0) - (jobs?.unpublishedCount ?? 0) : undefined,
+    unpublishedJobs: counts?.unpublished,
+    publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
     isWindowFull: work?.isWindowFull ?? false,

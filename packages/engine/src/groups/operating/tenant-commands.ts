@@ -1,5 +1,5 @@
 import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
-import { hasBurst, isOfQueue, QUEUES_LEVEL, shortTenant, tenantOf, validateTenantChange } from '@gomq/protocol/internal'
+import { hasBurst, QUEUES_LEVEL, shortTenant, tenantOf, validateTenantChange } from '@gomq/protocol/internal'
 import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { readVisible } from '../../access/visible-messages.js'
@@ -73,7 +73,8 @@ export class TenantCommands {
       if (principal === undefined || maySeeAllTenants(principal, state.groups.get(name)!)) rank(views)
       else this.#keepVisible(principal, work, [...views].filter(isWanted), only !== undefined, rank)
     }
-    if (isOfQueue(name)) this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))
+    if (this.#context.jobPort.of(name).rules.ownsMessages)
+      this.#findQueued(name, (jobs) => this.#groups.whenReady(name, (work) => list(work, jobs)))
     else this.#groups.whenReady(name, (work) => list(work))
   }
 

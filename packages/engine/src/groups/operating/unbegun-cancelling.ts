@@ -4,7 +4,7 @@ import type { EngineContext } from '../../engine-context.js'
 import { levelRefusal, tryFeatureLevel } from '../../feature-gate.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { JOBS_LEVEL } from '../../state/jobs/job-records.js'
+import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
@@ -65,7 +65,7 @@ export class UnbegunCancelling {
             const isNew = stored?.keys.has(offset) === true && offset >= firstNew(stored.topic, stored.keys.get(offset))
             return isNew || unbegun.has(offset)
           }
-          const refusal = levelRefusal(this.#context, JOBS_LEVEL, FEATURE)
+          const refusal = levelRefusal(this.#context, CANCELLATIONS_LEVEL, FEATURE)
           const isRefused = refusal !== undefined && offsets.some(needsMark)
           if (isRefused && reply.handleUnsupported?.(refusal) === false) return
           const { count, marked, handleCommitted } = this.#cancel(work, offsets, needsMark, nowMs, reply.by)
@@ -89,7 +89,7 @@ export class UnbegunCancelling {
     by: string | undefined,
   ) {
     const { inherited } = work.messages
-    const mayMark = () => tryFeatureLevel(this.#context, JOBS_LEVEL, FEATURE, nowMs)
+    const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, nowMs)
     const isMarked = (offset: number) =>
       !work.messages.isCancelled(offset) && (needsMark(offset) || inherited.has(offset)) && mayMark()
     const left = offsets.filter((offset) => !inherited.hasBegun(offset))

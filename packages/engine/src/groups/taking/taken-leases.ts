@@ -293,6 +293,7 @@ export class TakenLeases {
     this.#takers.set(number, { taker, delivery })
     memberSet.restore(taker, RESTORED_HANDOUT, [offset, offset + 1])
     memberSet.update(taker)
+    messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
     return this.#add(offset, delivery, taker, RESTORED_HANDOUT)
   }
 

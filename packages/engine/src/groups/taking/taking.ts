@@ -2,8 +2,6 @@ import { GomqError } from '@gomq/protocol'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import { bytesOfResult } from '../../job-changes.js'
-import { NOTED_RESULTS_BYTES_MAX } from '../../limits.js'
 import { TAKING_LEVEL } from '../../state/groups/taken-messages.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
@@ -131,7 +129,7 @@ export class Taking {
     nowMs: number,
     then: (errors: ReceiptErrors | GomqError) => void,
   ): void {
-    const { delivery, jobs } = this.#context
+    const { delivery, jobPort } = this.#context
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
     const step: ReceiptStep = (work, receipt, index, onNoted) => {
@@ -141,8 +139,7 @@ export class Taking {
         return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
       }
       const result = value && { offset: receipt.offset, value, code: null, error: null }
-      if (result && jobs.resultBytes + bytesOfResult(result) > NOTED_RESULTS_BYTES_MAX)
-        this.#groups.records.flush(delivery.nowMs)
+      if (result && jobPort.notes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const verdict = { outcome, delayMs, reason, pauses, results: result && [result] }
       return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
@@ -192,7 +189,7 @@ export class Taking {
         for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
         onNoted()
         work.handOut(delivery.nowMs)
-        if (this.#context.jobs.resultBytes > NOTED_RESULTS_BYTES_MAX) records.flush(delivery.nowMs)
+        if (this.#context.jobPort.notes.isFullWith()) records.flush(delivery.nowMs)
         else records.flushIfIdle(delivery.nowMs)
       })
     handleGroupEnded()

@@ -43,6 +43,7 @@ import type { Job } from '../../state/jobs/job.js'
 import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
+import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
@@ -211,6 +212,11 @@ export class JobAdding {
       const [baseOffset, own] = left[i] ? [filtered.baseOffsets[at]!, filtered.duplicates[at++]!] : [NO_OFFSET, []]
       baseOffsets.push(baseOffset)
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
+    }
+    for (const [key, dueMs] of filtered.debounced) {
+      const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
+      if (replaced && allows(replaced.state, 'cancel'))
+        this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
     }
     return {
       ...filtered,

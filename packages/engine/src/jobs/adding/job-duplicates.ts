@@ -1,7 +1,7 @@
 import { type BatchJobs, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
 import type { IdentifiedBatch, IdFilter } from '../../dedupe/id-filter.js'
-import { type JobChanges, nameIn } from '../../job-changes.js'
 import type { Job } from '../../state/jobs/job.js'
+import { type JobTable, nameIn } from '../job-table.js'
 
 const NO_CHILDREN: readonly string[] = []
 
@@ -30,7 +30,7 @@ export interface NewJob {
 
 /** What {@link findDuplicates} compares the jobs with. */
 export interface KnownJobs {
-  readonly jobs: JobChanges
+  readonly jobs: JobTable
   readonly ids: IdFilter
   /** When the client first sent the transaction. */
   readonly sentMs: number
@@ -120,7 +120,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
 function matchChildren(
   { earlier, after }: NewJob,
   all: ReadonlyMap<string, NewJob>,
-  jobs: JobChanges,
+  jobs: JobTable,
   counterparts: Map<string, NewJob | number>,
 ): void {
   if (after.length === 0) return

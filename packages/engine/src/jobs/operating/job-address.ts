@@ -1,8 +1,9 @@
 import { GomqError } from '@gomq/protocol'
 import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
-import type { JobChanges } from '../../job-changes.js'
 import type { Job } from '../../state/jobs/job.js'
+import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobTable } from '../job-table.js'
 import { mayNameJob } from './job-access.js'
 
 /** Names a job, as in JOBREQ. */
@@ -12,12 +13,10 @@ export type JobAddress = Pick<JobreqPacket, 'group' | 'id' | 'name' | 'before'>
  * The job with its pending changes. Names can be guessed, so a name finds no job with which the user has nothing to do.
  * @throws GomqError NO_SUCH_JOB
  */
-export function findJob(jobs: JobChanges, principal: Principal, { group, id, name, before }: JobAddress): Job {
+export function findJob(jobs: JobTable, principal: Principal, { group, id, name, before }: JobAddress): JobRow {
   const isEarly = ({ key }: Job) => before == null || key < before
-  const job =
-    id !== null
-      ? jobs.withId(id)
-      : jobs.withName(group, name ?? '').find((each) => isEarly(each) && mayNameJob(principal, each.kind))
+  const isWanted = (each: Job) => isEarly(each) && mayNameJob(principal, each.kind)
+  const job = id !== null ? jobs.withId(id) : jobs.withName(group, name ?? '', isWanted).find(isWanted)
   if (job !== undefined && isEarly(job) && (group === '' || group === job.kind.group)) return job
   const what = id === null ? `the name ${shown(name)}` : `the id ${shown(id)}`
   const queue = queueOf(group)

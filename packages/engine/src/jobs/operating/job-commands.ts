@@ -1,26 +1,25 @@
-import { GomqError, isExpired } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, type JobState } from '@gomq/protocol/internal'
+import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
+import { isJobEnd, isOfQueue, type JobState, laneOf } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import { Deadlines } from '../../deadlines.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
-import { pairsOf } from '../../flat-ranges.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import type { GroupWork } from '../../groups/group-work.js'
 import { FETCHED_WAIT_MS, JOB_LOOK_MS, JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
+import { allows, type JobRow } from '../../state/jobs/transition.js'
 import type { Timed } from '../../timed.js'
 import type { JobParents } from '../flows/job-parents.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import type { JobUpkeep } from '../upkeep/job-upkeep.js'
+import type { JobSweep } from '../upkeep/job-sweep.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobFilter } from './job-filter.js'
 import type { JobQueries, SelectedJobs } from './job-queries.js'
-import type { JobReports } from './job-reports.js'
 
 /** What a change of jobs has done. */
 export interface ChangedJobs {
@@ -37,8 +36,6 @@ export interface BulkChange extends JobFilter {
    * the parents that the earlier steps would have removed.
    */
   readonly dryRun?: Map<number, number> | undefined
-  /** Whether it continues a change, and so need not wait for the jobs that workers have fetched. */
-  readonly goesOn?: boolean | undefined
 }
 
 /** Gets the outcome of a change when that has committed. */
@@ -51,12 +48,16 @@ export interface JobCommandParts {
   readonly cancelling: JobCancelling
   readonly parents: JobParents
   readonly queries: JobQueries
-  readonly reports: JobReports
-  readonly upkeep: JobUpkeep
+  readonly sweep: JobSweep
   readonly reads: LogReads
 }
 
-const ONE: ChangedJobs = { count: 1, next: null }
+/** What one step of a command changes. */
+interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
+  readonly group: string
+  /** Jobs that cannot be changed, or are not in these states, are skipped. Undefined: the one job is refused. */
+  readonly states?: readonly JobState[]
+}
 
 /** The states of the jobs that each action changes. */
 const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = {
@@ -107,65 +108,25 @@ export class JobCommands implements Timed {
     for (const look of this.#looks) look()
   }
 
+  /** Drops the commands that wait. A worker cannot answer a broker that stops. */
+  clear(): void {
+    for (const look of this.#looks) this.#waiting.delete(look)
+    this.#looks.clear()
+  }
+
   /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
   retry(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    const { state, delivery } = this.#context
-    const found = this.#find(principal, 'retry', address)
-    const retry = (hasExpired: boolean) =>
-      this.#withJob(found, reply, (job, now) => {
-        const group = state.groups.get(job.kind.group)
-        if (now !== 'dead') return reply(wrongState('only a dead job can be retried', now))
-        if (hasExpired) return reply(new GomqError('WRONG_JOB_STATE', 'the ttlMs of the job has passed; add a new job'))
-        if (!group?.dead.has(job.offset))
-          return reply(new GomqError('WRONG_JOB_STATE', 'the dead letter of the job was discarded; add a new job'))
-        this.#parts.groups.changeMessages(group, 'revive', [job.offset], delivery.nowMs, forOne(reply))
-      })
-    this.#whenExpiryIsKnown([found], reply, (expired) => retry(expired.has(found.key)))
+    this.#changeOne(principal, 'retry', address, reply)
   }
 
-  /**
-   * Ends the wait of a delayed or retrying job. It has its place in the queue before any job that follows the answer.
-   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
-   */
+  /** Ends the wait of a delayed or retrying job. It has its place before any job that follows the answer. */
   runNow(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    const { state, delivery } = this.#context
-    const { groups, delayed } = this.#parts
-    this.#withJob(this.#find(principal, 'run', address), reply, ({ key, stage, offset, kind }, now) => {
-      if (now !== 'delayed' && now !== 'retrying')
-        return reply(wrongState('only a delayed or retrying job can be run at once', now))
-      if (stage !== 'delayed')
-        return groups.changeMessages(state.groups.get(kind.group)!, 'retryNow', [offset], delivery.nowMs, forOne(reply))
-      const isUnpublished = () => state.jobs.get(key)?.stage === 'delayed'
-      const whenPublished = (answer: () => void) => {
-        delayed.handleTick(delivery.nowMs)
-        this.#unless(isUnpublished, answer)
-      }
-      delayed.settle(kind.topic, [key], false, forOne(reply, whenPublished))
-    })
+    this.#changeOne(principal, 'runNow', address, reply)
   }
 
-  /**
-   * Removes a job that no worker has, with its result. An open one is cancelled for those that wait for it. If its
-   * parent still needs it, it stays as cancelled until the parent is done.
-   * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
-   */
+  /** Cancels a job that does not run, and forgets it. If its parent needs it, it stays until the parent is done. */
   remove(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    const { key, offset, kind } = this.#find(principal, 'remove', address)
-    const remove = (job: Job, now: JobState, work: GroupWork | undefined) => {
-      if (work?.isInWork(job.offset))
-        return reply(
-          new GomqError(
-            'WRONG_JOB_STATE',
-            `a job cannot be removed while a worker has it; ${now === 'cancelled' ? 'wait until its handler has stopped' : ADVICE.inWork}`,
-          ),
-        )
-      if (isJobEnd(now) && this.#parts.parents.isHeld(job.key))
-        return reply(
-          new GomqError('WRONG_JOB_STATE', 'a parent still needs the end of this job; remove that one first'),
-        )
-      this.#remove([job], work, ONE, reply)
-    }
-    this.#afterFetched(kind.group, [offset, offset + 1], () => this.#withJob({ key, kind }, reply, remove))
+    this.#changeOne(principal, 'remove', address, reply)
   }
 
   /**
@@ -174,9 +135,8 @@ export class JobCommands implements Timed {
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   changeAll(principal: Principal, group: string, change: BulkChange, reply: ChangeReply): void {
-    const { state, jobs, options } = this.#context
     const { queries } = this.#parts
-    const { action, dryRun, goesOn = change.after !== null } = change
+    const { action, dryRun } = change
     if (action === 'remove' && (change.states.length === 0 ? !change.ids : change.states.includes('inWork')))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -187,132 +147,158 @@ export class JobCommands implements Timed {
     if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
     const states = STATES_FOR[action].filter((each) => change.states.length === 0 || change.states.includes(each))
     if (states.length === 0) return reply({ count: 0, next: null })
-    const limit = options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
+    const limit = this.#context.options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
     const filter = { ...change, states, isNewestFirst: true, limit }
     const mayChange = (kind: JobKind) => mayChangeJob(principal, kind)
-    const whenSure = (then: (work: GroupWork | undefined) => void) =>
-      this.#whenSure(group, states.some(mayBeHeld), then)
-    const apply = ({ keys, next }: SelectedJobs, work: GroupWork | undefined) => {
-      const chosen = this.#changeable(
-        action,
-        keys.flatMap((key) => jobs.get(key) ?? []),
-        states,
-        work,
-        dryRun ?? new Map(),
-      )
-      const result = { count: chosen.length, next }
-      if (dryRun || chosen.length === 0) this.#context.queue.whenCommitted(() => reply(result))
-      else if (action === 'remove') this.#remove(chosen, work, result, reply)
-      else this.#hurry(chosen, work, result, reply)
-    }
-    const select = (work: GroupWork | undefined) =>
-      queries.select(group, filter, mayChange, ({ keys, next }) => {
-        if (action !== 'retry' && change.hasError === undefined) return apply({ keys, next }, work)
-        const retried = action === 'retry' ? keys.flatMap((key) => state.jobs.get(key) ?? []) : []
-        // The jobs may move on while the log is read.
-        this.#whenExpiryIsKnown(retried, reply, (expired) =>
-          whenSure((now) => apply({ keys: keys.filter((key) => !expired.has(key)), next }, now)),
-        )
-      })
-    const mayBeFetched = action === 'remove' && !goesOn && (states.includes('queued') || states.includes('retrying'))
-    const fetched = mayBeFetched ? this.#parts.groups.workOf(group)?.unbegun.toArray() : undefined
-    this.#afterFetched(group, fetched ?? [], () => whenSure(select))
+    this.#whenSure(group, states.some(mayBeHeld), () =>
+      queries.select(group, filter, mayChange, (found) =>
+        this.#change({ ...found, group, action, dryRun, states }, reply),
+      ),
+    )
   }
 
-  /**
-   * Those of the jobs that are in one of the states, and for which the action can be taken now. An ended child can be
-   * removed together with its parents, which come before it.
-   * @param ending  the holds of the parents that are chosen for removal, but still there
-   */
-  #changeable(
-    action: BulkChange['action'],
-    found: readonly Job[],
-    states: readonly JobState[],
-    work: GroupWork | undefined,
-    ending: Map<number, number>,
-  ): Job[] {
-    const { state, jobs } = this.#context
-    const { reports, parents, delayed } = this.#parts
-    const held = work?.held
-    return found.filter((job) => {
-      const { key, stage, offset, kind } = job
-      if (held?.has(offset) || !states.includes(reports.phaseOf(job, null).state)) return false
-      if (action === 'remove') {
-        // A job whose end has not committed was still open when the request came.
-        if (isJobEnd(stage) && (parents.isHeld(key, ending) || jobs.isPending(key))) return false
-        parents.planRelease(key, ending)
-        return true
-      }
-      if (stage === 'delayed') return !delayed.isLeaving(key)
-      const group = state.groups.get(kind.group)
-      if (action === 'runNow') return group?.waiting.has(offset)
-      return !jobs.isPending(key) && group?.dead.has(offset) && offset >= state.policies.deletedBeforeOf(kind.topic)
+  #changeOne(principal: Principal, action: Step['action'], address: JobAddress, reply: ChangeReply): void {
+    const { jobs } = this.#context
+    const { key, kind } = findJob(jobs, principal, address)
+    checkChangesJob(principal, kind, action === 'runNow' ? 'run' : action)
+    const ask = (): void =>
+      this.#whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
+        jobs.isPending(key) ? ask() : this.#change({ group: kind.group, action, keys: [key], next: null }, reply),
+      )
+    ask()
+  }
+
+  /** Learns what the rows do not tell, and then takes the step. The jobs may move on meanwhile. */
+  #change(step: Step, reply: ChangeReply): void {
+    const { jobs, delivery } = this.#context
+    const { groups, reads } = this.#parts
+    const { group, action, keys, dryRun } = step
+    const found = keys.flatMap((key) => jobs.get(key) ?? [])
+    const apply = (expired: readonly Job[], then?: () => void) =>
+      groups.whenReady(group, (work) => {
+        this.#apply(step, work, new Set(expired.map(({ key }) => key)), reply)
+        then?.()
+      })
+    if (action === 'remove' && !dryRun) {
+      // Only its worker knows whether it has begun a job that it has fetched. It soon says so, or gives the job back.
+      const removal = { keys: new Set(keys), waiting: [] as (() => void)[] }
+      jobs.withheld.add(removal)
+      let fetched = found
+      const isAnyFetched = () => (fetched = this.#fetched(fetched, groups.workOf(group))).length > 0
+      return this.#unless(isAnyFetched, () =>
+        apply([], () => {
+          jobs.withheld.delete(removal)
+          for (const free of removal.waiting) free()
+        }),
+      )
+    }
+    // Only its message tells whether the `ttlMs` of a dead job has passed.
+    const expiring = found.filter(({ kind }) => action === 'retry' && kind.ttlMs > 0)
+    const [offsets, hasExpired] = [
+      expiring.map(({ offset }) => offset),
+      (batch: Uint8Array) => isExpired(batch, delivery.nowMs),
+    ]
+    reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) =>
+      error ? reply(error) : apply(expiring.filter(({ offset }) => kept.get(offset) ?? !damaged.has(offset))),
+    )
+  }
+
+  /** Stores the step in one atomic unit. An ended child can be removed with its parents, which come before it. */
+  #apply(step: Step, work: GroupWork | undefined, expired: ReadonlySet<number>, reply: ChangeReply): void {
+    const { jobs, queue, delivery } = this.#context
+    const { action, states, dryRun, next } = step
+    const facts = { held: work?.held, expired, ending: dryRun ?? new Map<number, number>() }
+    const chosen: JobRow[] = []
+    for (const job of step.keys.map((key) => jobs.get(key))) {
+      if (job === undefined && states === undefined)
+        return reply(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
+      // A job whose end has not committed was still open when the request came.
+      if (
+        job === undefined ||
+        (states && (!states.includes(job.state) || (isJobEnd(job.state) && jobs.isPending(job.key))))
+      )
+        continue
+      if (action === 'runNow' && states && facts.held?.has(job.offset)) continue
+      const refusal = this.#refusalOf(action, job, facts)
+      if (refusal !== undefined && states === undefined) return reply(new GomqError('WRONG_JOB_STATE', refusal))
+      if (refusal === undefined && chosen.push(job)) this.#parts.parents.planRelease(job.key, facts.ending)
+    }
+    const unsure = action === 'remove' && !dryRun ? this.#fetched(chosen, work).length : 0
+    const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
+    if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
+    if (action === 'remove') this.#remove(chosen, work, recordsOf(reply, result), reply.by)
+    else this.#hurry(chosen, work, recordsOf(reply, result))
+    this.#parts.groups.records.flush(delivery.nowMs)
+    const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
+    queue.whenCommitted(() => {
+      if (action === 'runNow') this.#parts.delayed.handleTick(delivery.nowMs)
+      this.#unless(isUnpublished, () => reply(result))
     })
   }
 
-  /** Makes dead, delayed and retrying jobs ready for a worker, in one atomic unit. */
-  #hurry(chosen: readonly Job[], work: GroupWork | undefined, result: ChangedJobs, reply: ChangeReply): void {
-    const { queue, delivery } = this.#context
-    const { delayed, cancelling } = this.#parts
-    const { nowMs } = delivery
+  /** Why the action cannot be taken now. @param facts  `ending`: the holds of parents that are chosen for removal */
+  #refusalOf(
+    action: Step['action'],
+    { key, state, stage, offset, kind }: JobRow,
+    facts: { held: OffsetRanges | undefined; expired: ReadonlySet<number>; ending: Map<number, number> },
+  ): string | undefined {
+    const { groups, policies } = this.#context.state
+    if (action === 'remove') {
+      if (state === 'inWork' || (isJobEnd(state) && facts.held?.has(offset)))
+        return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
+      const isNeeded = isJobEnd(state) && this.#parts.parents.isHeld(key, facts.ending)
+      return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
+    }
+    const rule =
+      action === 'retry' ? 'only a dead job can be retried' : 'only a delayed or retrying job can be run at once'
+    if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${state}; ${ADVICE[state]}`
+    if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
+    if (facts.expired.has(key)) return 'the ttlMs of the job has passed; add a new job'
+    const hasLetter = groups.get(kind.group)?.dead.has(offset) && offset >= policies.deletedBeforeOf(kind.topic)
+    return state !== 'dead' || hasLetter ? undefined : 'the dead letter of the job was discarded; add a new job'
+  }
+
+  /** Those of the jobs that a worker has, and has not reported as begun. */
+  #fetched(some: readonly JobRow[], work: GroupWork | undefined): JobRow[] {
+    const held = work?.held
+    const waits = (state: JobState = 'done') => state !== 'inWork' && !isJobEnd(state)
+    return some.filter(({ key, offset }) => held?.has(offset) && waits(this.#context.jobs.get(key)?.state))
+  }
+
+  /** Makes dead, delayed and retrying jobs ready for a worker. */
+  #hurry(chosen: readonly Job[], work: GroupWork | undefined, records: readonly ControlRecord[]): void {
+    const { nowMs } = this.#context.delivery
     const offsetsAt = (wanted: Job['stage']) =>
       chosen.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
     const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
     if (dead.length > 0) work!.messages.revive(dead)
     if (waiting.length > 0) work!.messages.retryNow(waiting, nowMs)
     work?.handOut(nowMs)
-    const due = unpublished.length > 0 ? delayed.hurry(unpublished, nowMs) : undefined
-    cancelling.flush([...(due ? [due.record] : []), ...recordsOf(reply, result)], nowMs, due?.handleCommitted)
-    this.#parts.groups.records.flush(nowMs)
-    queue.whenCommitted(() => reply(result))
+    const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
+    this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
   }
 
-  /** Stores the end and the removal of the jobs in one atomic unit. */
-  #remove(chosen: readonly Job[], work: GroupWork | undefined, result: ChangedJobs, reply: ChangeReply): void {
-    const { state, queue, delivery } = this.#context
-    const { cancelling, parents, upkeep } = this.#parts
-    const { nowMs } = delivery
-    const records: ControlRecord[] = []
-    const dead: number[] = []
+  #remove(
+    chosen: readonly JobRow[],
+    work: GroupWork | undefined,
+    records: readonly ControlRecord[],
+    by?: string,
+  ): void {
+    const { state, jobs, delivery } = this.#context
+    const { cancelling, parents, sweep } = this.#parts
+    const [dead, named]: [number[], number[]] = [[], []]
     for (const job of chosen) {
-      const { key, stage, offset, kind } = job
-      if (stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
-      else if (!isJobEnd(stage)) cancelling.cancelUnpublished(job, 'asked', records, nowMs, reply.by)
-      else if (stage === 'dead' && state.groups.get(kind.group)?.dead.has(offset)) dead.push(offset)
-      if (parents.isHeld(key)) upkeep.release(key)
-      else upkeep.forget(job)
+      const { key, offset, kind } = job
+      if (allows(job.state, 'cancel')) cancelling.cancel(job, 'asked', by)
+      else if (state.groups.get(kind.group)?.dead.has(offset) && job.state === 'dead') dead.push(offset)
+      // An outbox sends a job's id as its `dedupeId`. That stays, because the row may be sent again.
+      if (state.dedupeIds.has(key) && state.dedupeIds.get(laneOf(kind.topic), jobs.idOf(key)!) === undefined)
+        named.push(key)
+      if (parents.isHeld(key)) sweep.release(key)
+      else sweep.forget(job)
     }
-    if (dead.length > 0) work!.messages.discard(dead, nowMs)
-    cancelling.flush([...records, ...recordsOf(reply, result)], nowMs)
-    queue.whenCommitted(() => reply(result))
-  }
-
-  /** @param then  gets the keys of those jobs whose `ttlMs` has passed. Only their messages tell that */
-  #whenExpiryIsKnown(jobs: readonly Job[], reply: ChangeReply, then: (expired: ReadonlySet<number>) => void): void {
-    const expiring = jobs.filter(({ kind }) => kind.ttlMs > 0)
-    const topics = new Set(expiring.map(({ kind }) => kind.topic))
-    this.#parts.reads.readEach(
-      expiring.map(({ offset }) => offset),
-      (topic) => topics.has(topic),
-      Number.POSITIVE_INFINITY,
-      (batch) => isExpired(batch, this.#context.delivery.nowMs),
-      ({ kept, damaged, error }) => {
-        if (error !== undefined) return reply(error)
-        then(new Set(expiring.flatMap(({ key, offset }) => ((kept.get(offset) ?? !damaged.has(offset)) ? key : []))))
-      },
-    )
-  }
-
-  /**
-   * Calls `then` when none of these messages waits in a worker's client, or after {@link FETCHED_WAIT_MS}. Only the
-   * client knows whether it has begun such a message. It soon says so, or gives the message back.
-   * @param ranges  half-open
-   */
-  #afterFetched(group: string, ranges: readonly number[], then: () => void): void {
-    this.#unless(() => {
-      const unbegun = ranges.length === 0 ? undefined : this.#parts.groups.workOf(group)?.unbegun
-      return unbegun !== undefined && [...pairsOf(ranges)].some(([from, to]) => unbegun.within(from, to).length > 0)
-    }, then)
+    if (dead.length > 0) work!.messages.discard(dead, delivery.nowMs)
+    cancelling.flush([...state.dedupeIds.freeing(named, delivery.nowMs), ...records], delivery.nowMs)
   }
 
   /** Calls `then` as soon as `waits` returns false, and after {@link FETCHED_WAIT_MS} at the latest. */
@@ -329,43 +315,13 @@ export class JobCommands implements Timed {
     look()
   }
 
-  #find(principal: Principal, action: string, address: JobAddress): Job {
-    const job = findJob(this.#context.jobs, principal, address)
-    checkChangesJob(principal, job.kind, action)
-    return job
-  }
-
-  #withJob(
-    { key, kind }: Pick<Job, 'key' | 'kind'>,
-    reply: ChangeReply,
-    then: (job: Job, state: JobState, work: GroupWork | undefined) => void,
-  ): void {
-    const { jobs } = this.#context
-    const ask = () => this.#whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), look)
-    const look = (work: GroupWork | undefined) => {
-      if (jobs.isPending(key)) return ask()
-      const job = jobs.get(key)
-      if (job === undefined) reply(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
-      else then(job, this.#parts.reports.phaseOf(job).state, work)
-    }
-    ask()
-  }
-
   /**
    * Calls `then` when the states of the group's jobs are known.
    * @param needsHeld  also of those that an earlier leader handed out
    */
-  #whenSure(group: string, needsHeld: boolean, then: (work: GroupWork | undefined) => void): void {
-    const { groups, queries } = this.#parts
-    const again = () => this.#whenSure(group, needsHeld, then)
-    groups.whenReady(group, (work) => {
-      if (needsHeld && work?.waitsForReturn(this.#context.delivery.nowMs, again)) return
-      queries.whenFiled(group, () => {
-        const ready = groups.ifReady(group, this.#context.delivery.nowMs)
-        if (ready === undefined) again()
-        else then(ready.work)
-      })
-    })
+  #whenSure(group: string, needsHeld: boolean, then: () => void): void {
+    const { groups, sweep } = this.#parts
+    groups[needsHeld ? 'whenMembersAreKnown' : 'whenReady'](group, () => sweep.whenSwept(then))
   }
 }
 
@@ -374,12 +330,9 @@ function mayBeHeld(state: JobState | undefined): boolean {
   return state === 'queued' || state === 'retrying' || state === 'cancelled'
 }
 
-function wrongState(rule: string, state: JobState): GomqError {
-  return new GomqError('WRONG_JOB_STATE', `${rule}, and this one is ${state}; ${ADVICE[state]}`)
-}
-
-/** The reply for a command that counts messages. If it finds none, the job has moved on by itself just now. */
-function forOne(reply: ChangeReply, when = (then: () => void) => then()): Reply<number | GomqError> {
-  const answer = (result: number | GomqError) => (result instanceof GomqError ? reply(result) : when(() => reply(ONE)))
-  return Object.assign(answer, { records: () => recordsOf(reply, ONE) })
+function unsureRemoval(count: number, hasMore: boolean): GomqError {
+  return new GomqError(
+    'OUTCOME_UNKNOWN',
+    `a worker that does not answer had fetched ${count} of the removed jobs; it starts none of them any more, but may have started some before${hasMore ? '; call again to remove the other jobs' : ''}`,
+  )
 }

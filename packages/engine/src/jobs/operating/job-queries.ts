@@ -1,20 +1,17 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
 import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import { offsetsOf } from '../../flat-ranges.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { topicsOf } from '../../groups/group-topics.js'
-import type { Member } from '../../groups/members/member.js'
 import type { QueuedOfTopic } from '../../groups/operating/tenant-views.js'
-import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
-import type { Job, JobKind } from '../../state/jobs/job.js'
-import type { JobLists } from '../job-lists.js'
-import type { JobUpkeep } from '../upkeep/job-upkeep.js'
+import type { JobKind } from '../../state/jobs/job.js'
+import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobSweep } from '../upkeep/job-sweep.js'
 import { checkSeesJob, maySeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
-import { type Child, childrenOf } from './job-children.js'
+import { childrenOf } from './job-children.js'
 import { type JobFilter, kindChooser } from './job-filter.js'
 import type { JobDetails, JobReports } from './job-reports.js'
 import type { JobsView } from './jobs-view.js'
@@ -40,8 +37,7 @@ export interface JobPage {
 export interface JobQueryParts {
   readonly groups: ConsumerGroups
   readonly reports: JobReports
-  readonly lists: JobLists
-  readonly upkeep: JobUpkeep
+  readonly sweep: JobSweep
 }
 
 /**
@@ -65,7 +61,7 @@ export class JobQueries {
   counts(principal: Principal, group: string, then: (counts: number[]) => void): void {
     if (!principal.isMonitor) this.checkMayAsk(principal, group)
     else this.#checkKnown(group)
-    this.whenFiled(group, () => then(this.#countsFor(principal, group)))
+    this.#parts.sweep.whenSwept(() => then(this.#countsFor(principal, group)))
   }
 
   /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
@@ -73,13 +69,13 @@ export class JobQueries {
     this.checkMayAsk(principal, group)
     const maySee = (kind: JobKind) => maySeeJob(principal, kind)
     const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, then)
-    this.whenFiled(group, () => this.select(group, filter, maySee, describe))
+    this.#parts.sweep.whenSwept(() => this.select(group, filter, maySee, describe))
   }
 
   /** Like {@link counts}, for those children of a job that the user may see. @throws GomqError  as {@link get} */
   countChildren(principal: Principal, id: string, then: (counts: number[] | GomqError) => void): void {
     this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
-      const children = this.#childrenOf(parent, (kind) => maySeeJob(principal, kind))
+      const children = childrenOf(this.#context.jobs, parent, (kind) => maySeeJob(principal, kind))
       then(JOB_STATES.map((wanted) => children.filter(({ state }) => state === wanted).length))
     })
   }
@@ -89,7 +85,7 @@ export class JobQueries {
     const { states, after } = filter
     const isWanted = kindChooser(filter, (kind) => maySeeJob(principal, kind))
     this.#withCommitted(principal, { group: '', id, name: null }, then, (parent) => {
-      const all = this.#childrenOf(parent, isWanted).filter(
+      const all = childrenOf(this.#context.jobs, parent, isWanted).filter(
         ({ state, place }) => place > (after ?? -1) && (states.length === 0 || states.includes(state)),
       )
       const some = all.slice(0, lookedAtOnce(filter))
@@ -112,10 +108,9 @@ export class JobQueries {
   idsNamed(principal: Principal, text: string): string[] {
     const { jobs } = this.#context.state
     const keys = new Set([jobs.keyOfId(text)])
-    for (const group of jobs.groupNames) {
-      const { byName, namesakes } = jobs.ofGroup(group)!
-      for (const key of namesakes.get(text) ?? [byName.get(text)]) keys.add(key)
-    }
+    for (const group of jobs.groupNames)
+      for (const [i, { key, state }] of this.#context.jobs.withName(group, text).entries())
+        if (jobs.get(key) !== undefined && (i === 0 || !isJobEnd(state))) keys.add(key)
     return [...keys].flatMap((key) =>
       key !== undefined && maySeeJob(principal, jobs.get(key)!.kind) ? jobs.idOf(key)! : [],
     )
@@ -124,9 +119,9 @@ export class JobQueries {
   /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
   queued(group: string, then: (queued: readonly QueuedOfTopic[]) => void): void {
     const { jobs } = this.#context.state
-    this.whenFiled(group, () =>
+    this.#parts.sweep.whenSwept(() =>
       then(
-        [...this.#parts.lists.byKind(group, 'queued')].map(([{ topic }, { count, first }]) => {
+        [...this.#context.jobs.states.byKind(group, 'queued')].map(([{ topic }, { count, first }]) => {
           return { topic, count, first: jobs.get(first)?.offset ?? first }
         }),
       ),
@@ -140,38 +135,21 @@ export class JobQueries {
    */
   view(name: string, principal?: Principal): JobsView | undefined {
     const { groups, jobs } = this.#context.state
-    const { lists, upkeep } = this.#parts
+    const lists = this.#context.jobs.states
     if (jobs.ofGroup(name) === undefined && !isOfQueue(name)) return undefined
-    this.#fileMoving(name)
     const counts = this.#countsFor(principal, name)
     const [oldest = -1] = lists.find(name, { states: ['queued'], isNewestFirst: false, after: null, limit: 1 })
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
     return {
       counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
-      isComplete: upkeep.hasFiledAll,
+      isComplete: this.#parts.sweep.hasFiledAll,
       unreadTopic:
         topic !== undefined && group !== undefined && topicsOf(group).levelOf(topic) >= 0 ? undefined : topic,
     }
   }
 
-  /** Calls `then` when the lists of the group show all changes so far. */
-  whenFiled(group: string, then: () => void): void {
-    const { queue, delivery } = this.#context
-    const { groups, upkeep } = this.#parts
-    upkeep.handleTick(delivery.nowMs)
-    // A job that runs now and ends during the wait must not count as queued.
-    this.#fileMoving(group)
-    groups.records.flush(delivery.nowMs)
-    queue.whenCommitted(() =>
-      upkeep.whenReviewed(() => {
-        this.#fileMoving(group)
-        then()
-      }),
-    )
-  }
-
   /**
-   * Finds the next jobs of a filter. Call it only from {@link whenFiled}.
+   * Finds the next jobs of a filter. Call it only from {@link JobSweep.whenSwept}.
    * @param then  called at once, unless errors must be read
    */
   select(
@@ -180,7 +158,7 @@ export class JobQueries {
     isAllowed: (kind: JobKind) => boolean,
     then: (selected: SelectedJobs) => void,
   ): void {
-    const { lists } = this.#parts
+    const lists = this.#context.jobs.states
     const { jobs } = this.#context.state
     const { ids, hasError, after, isNewestFirst } = filter
     const states = (filter.states.length > 0 ? filter.states : JOB_STATES).filter(
@@ -189,9 +167,9 @@ export class JobQueries {
     if (states.length === 0) return then({ keys: [], next: null })
     const [limit, isWanted, step] = [lookedAtOnce(filter), kindChooser(filter, isAllowed), isNewestFirst ? -1 : 1]
     const isChosen = (key: number) => {
-      const { kind } = jobs.get(key)!
+      const { kind, state } = this.#context.jobs.committed(key)!
       const isAhead = after === null || step * (key - after) > 0
-      return isAhead && kind.group === group && isWanted(kind) && states.includes(lists.stateOf(key)!)
+      return isAhead && kind.group === group && isWanted(kind) && states.includes(state)
     }
     const chosen = ids && [...new Set(ids)].flatMap((id) => jobs.keyOfId(id) ?? []).filter(isChosen)
     const keys =
@@ -218,7 +196,7 @@ export class JobQueries {
   }
 
   #countsFor(principal: Principal | undefined, group: string): number[] {
-    const { lists } = this.#parts
+    const lists = this.#context.jobs.states
     // All topics of a queue have the same rights.
     if (principal === undefined || principal.isMonitor || isOfQueue(group)) return lists.countsOf(group)
     const mayCount = ({ topic }: JobKind) => principal.mayPublish(topic) || principal.maySee(topic)
@@ -229,21 +207,17 @@ export class JobQueries {
     principal: Principal,
     address: JobAddress,
     fail: (error: GomqError) => void,
-    then: (job: Job) => void,
+    then: (job: JobRow) => void,
   ): void {
-    const { state, jobs, queue, delivery } = this.#context
+    const { jobs, queue, delivery } = this.#context
     const { key, kind } = findJob(jobs, principal, address)
     checkSeesJob(principal, kind)
     this.#parts.groups.records.flush(delivery.nowMs)
     queue.whenCommitted(() => {
-      const job = state.jobs.get(key)
+      const job = jobs.committed(key)
       if (job === undefined) fail(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
       else then(job)
     })
-  }
-
-  #childrenOf(parent: Job, isWanted: (kind: JobKind) => boolean): Child[] {
-    return childrenOf(parent, isWanted, { ...this.#parts, jobs: this.#context.state.jobs })
   }
 
   #withError(keys: readonly number[], { hasError }: JobFilter, then: (keys: readonly number[]) => void): void {
@@ -261,7 +235,7 @@ export class JobQueries {
     placeOf: (key: number) => number,
     then: (page: JobPage | GomqError) => void,
   ): void {
-    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    const jobs = keys.flatMap((key) => this.#context.jobs.committed(key) ?? [])
     this.#parts.reports.describe(principal, jobs.slice(0, limit), (described) => {
       if (described instanceof GomqError) return then(described)
       then({
@@ -275,26 +249,6 @@ export class JobQueries {
   #checkKnown(name: string): void {
     const { state, jobs } = this.#context
     if (!isOfQueue(name) && state.groups.get(name) === undefined && !jobs.mayName(name)) throw noSuchGroup(name)
-  }
-
-  /** Files the jobs whose state changes without a record: those that are or were in work, and those that are due. */
-  #fileMoving(group: string): void {
-    const { state, jobs, delivery } = this.#context
-    const { groups, lists, reports } = this.#parts
-    const holders = new Map<number, Member | null>()
-    const inWork = { states: ['inWork' as const], isNewestFirst: false, after: null, limit: Number.POSITIVE_INFINITY }
-    for (const key of lists.find(group, inWork)) holders.set(key, null)
-    for (const member of groups.workOf(group)?.holders ?? [])
-      for (const offset of offsetsOf(member.heldByStart.begun)) holders.set(state.jobs.keyAt(offset), member)
-    let left = GROUP_MESSAGES_PER_TURN
-    for (const key of state.delays.earliest())
-      if (left-- > 0 && state.delays.dueMsOf(key)! <= delivery.nowMs) holders.set(key, null)
-      else break
-    for (const [key, member] of holders) {
-      const job = state.jobs.get(key)
-      if (job?.kind.group === group && jobs.get(key) !== undefined)
-        lists.set(key, job.kind, reports.phaseOf(job, member).state)
-    }
   }
 }
 

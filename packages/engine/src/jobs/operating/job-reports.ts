@@ -1,16 +1,15 @@
 import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
-import { batchOfRanges, type DescribedJob, type JobState, type ListedJob } from '@gomq/protocol/internal'
+import { batchOfRanges, type DescribedJob, isJobEnd, type JobState, type ListedJob } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { DEAD_LETTER_HEADERS } from '../../groups/failures/dead-letter.js'
-import type { Member } from '../../groups/members/member.js'
-import { messageState } from '../../groups/operating/message-state.js'
 import { consumerOf } from '../../groups/operating/message-views.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../../state/jobs/job.js'
+import type { JobRow } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
 import { mayChangeJob } from './job-access.js'
 
@@ -26,14 +25,6 @@ export interface JobDetails extends DescribedJob {
   /** Null: nobody has asked for it, or the user may not know who. */
   readonly cancelledBy: string | null
   readonly mayChange: boolean
-}
-
-/** Where a job stands, without what is read from the log or from its errors. */
-export interface Phase {
-  readonly state: JobState
-  readonly attempt: number
-  /** When it is due, or has ended; null in the other states. */
-  readonly atMs: number | null
 }
 
 const NOTHING = { atMs: null, progress: null, error: null, code: null }
@@ -67,9 +58,13 @@ export class JobReports {
   }
 
   /** The job as it is now. {@link complete} adds what is in the log. */
-  report(job: Job, wantsResult: boolean): Report {
-    const { key, offset, stage, detail, kind } = job
-    const { state, attempt, atMs } = this.phaseOf(job)
+  report(job: JobRow, wantsResult: boolean): Report {
+    const { key, offset, stage, detail, kind, state, attempt, dueMs } = job
+    const atMs = isJobEnd(state)
+      ? job.atMs
+      : (state === 'delayed' || dueMs > this.#context.delivery.nowMs) && dueMs > 0
+        ? dueMs
+        : null
     const told = this.#context.jobs.runs.progressOf(key)
     const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
@@ -113,7 +108,7 @@ export class JobReports {
         if (unread.length > 0) read(unread)
         else then(errors)
       })
-    const jobs = keys.flatMap((key) => this.#context.state.jobs.get(key) ?? [])
+    const jobs = keys.flatMap((key) => this.#context.jobs.committed(key) ?? [])
     read(jobs.map((job) => ({ ...this.report(job, false), key: job.key })))
   }
 
@@ -121,7 +116,7 @@ export class JobReports {
    * Reads all about the first of these jobs, and about as many more as fit into a page.
    * @param then  gets them in their order, or why the first cannot be read
    */
-  describe(principal: Principal, jobs: readonly Job[], then: (jobs: JobDetails[] | GomqError) => void): void {
+  describe(principal: Principal, jobs: readonly JobRow[], then: (jobs: JobDetails[] | GomqError) => void): void {
     const reports = jobs.map((job) => ({ ...this.report(job, true), known: this.#knownOf(principal, job) }))
     const readFirst = (count: number) => {
       const some = reports.slice(0, count)
@@ -144,32 +139,6 @@ export class JobReports {
       })
     }
     readFirst(reports.length)
-  }
-
-  /**
-   * The state of a job. Its status, the lists and the counts all come from here.
-   * @param member  the one that holds its message, if the caller knows; null: none does
-   */
-  phaseOf(job: Job, member?: Member | null): Phase {
-    const { key, stage, offset, attempt, atMs, kind } = job
-    if (stage === 'blocked') return { state: stage, attempt, atMs: null }
-    const { state, jobs, delivery } = this.#context
-    const { nowMs } = delivery
-    if (stage === 'delayed') {
-      const dueMs = state.delays.dueMsOf(key) ?? nowMs
-      return dueMs > nowMs ? { state: stage, attempt, atMs: dueMs } : { state: 'queued', attempt, atMs: null }
-    }
-    if (stage !== 'queued') return { state: stage, attempt, atMs }
-    // A job that has just ended stays in work until its end has committed.
-    const coming = jobs.isPending(key) ? jobs.get(key) : undefined
-    if (coming?.stage === 'done' || coming?.stage === 'dead')
-      return { state: 'inWork', attempt: coming.attempt, atMs: null }
-    const group = state.groups.get(kind.group)
-    const now = group && messageState({ state, group, work: this.#groups.workOf(kind.group), nowMs }, offset, member)
-    if (now?.state === 'inWork' && now.isBegun) return { state: 'inWork', attempt: now.attempt, atMs: null }
-    const failures = now?.failures ?? 0
-    const dueMs = now?.state === 'waiting' && now.dueMs > nowMs ? now.dueMs : null
-    return { state: failures > 0 ? 'retrying' : dueMs === null ? 'queued' : 'delayed', attempt: failures, atMs: dueMs }
   }
 
   #errorOf(job: Job, state: JobState, attempt: number): Pick<ListedJob, 'error' | 'code'> {

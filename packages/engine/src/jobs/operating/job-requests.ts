@@ -15,7 +15,6 @@ import { runFenced } from '../../fenced-request.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import type { GroupWork } from '../../groups/group-work.js'
 import { READ_BYTES_MAX } from '../../limits.js'
-import type { ControlRecord } from '../../state/control-record.js'
 import { type Job, needsChildren } from '../../state/jobs/job.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import { checkChangesJob, checkSeesJob, maySeeChild, refusalToSeeJob } from './job-access.js'
@@ -138,16 +137,14 @@ export class JobRequests {
     const { groups, cancelling } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
-    groups.whenReady(kind.group, (work) => {
+    groups.whenReady(kind.group, () => {
       const job = jobs.get(key)
       if (job === undefined || isJobEnd(job.stage)) {
         groups.records.flush(delivery.nowMs)
         return queue.whenCommitted(() => reply(false))
       }
-      const records: ControlRecord[] = [...recordsOf(reply, true)]
-      if (job.stage === 'queued') cancelling.cancelQueued(job, work, 'asked', reply.by)
-      else cancelling.cancelUnpublished(job, 'asked', records, delivery.nowMs, reply.by)
-      cancelling.flush(records, delivery.nowMs, () => reply(true))
+      cancelling.cancel(job, 'asked', reply.by)
+      cancelling.flush(recordsOf(reply, true), delivery.nowMs, () => reply(true))
     })
   }
 
@@ -160,10 +157,10 @@ export class JobRequests {
   ): void {
     const { reports } = this.#parts
     const missing = needsChildren(parent) ? MISSING_CHILD : null
-    const { jobs, groups } = this.#context.state
-    const group = groups.get(parent.kind.group)
+    const { jobs, state } = this.#context
+    const group = state.groups.get(parent.kind.group)
     const children = keys.map((key) => {
-      const job = jobs.get(key)
+      const job = jobs.committed(key)
       if (job === undefined) return undefined
       return maySeeChild(principal, job.kind, parent, group) ? reports.report(job, true) : HIDDEN_CHILD
     })

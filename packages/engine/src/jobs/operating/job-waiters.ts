@@ -112,7 +112,7 @@ export class JobWaiters implements Timed {
   /** @returns whether the wait is over */
   #look(waiter: JobWaiter, isLate: boolean): boolean {
     const { key, wantsResult, seen } = waiter
-    const job = this.#context.state.jobs.get(key)
+    const job = this.#context.jobs.committed(key)
     if (job !== undefined && wantsResult && !isLate && !isJobEnd(job.stage)) return false
     const report = job && this.#reports.report(job, wantsResult)
     if (!wantsResult && !isLate && report?.listed.version === seen) return false

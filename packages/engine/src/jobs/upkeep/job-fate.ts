@@ -1,10 +1,10 @@
 import type { Offset } from '@gomq/protocol'
 import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
-import { messageStanding } from '../../groups/operating/message-standing.js'
 import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { CancelReason, Job } from '../../state/jobs/job.js'
+import { messageStanding } from '../operating/message-standing.js'
 
 /**
  * What has become of an open job. `open`: it can still run, or its group will report its end. `overlooked`: its group
@@ -40,12 +40,12 @@ export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowM
   if (key < purgedBefore && offset >= purgedBefore) return 'skipped'
   const level = topics.levelOf(topic)
   if (level < 0) return offset < skippedBefore ? 'skipped' : 'open'
-  const isAhead = offset >= topics.firstNewFrom(topic, group.positions[level]!)
-  if (!isAhead && offset < skippedBefore) return 'skipped'
+  const isNew = offset >= topics.firstNewFrom(topic, group.positions[level]!)
+  if (!isNew && offset < skippedBefore) return 'skipped'
   const isRemoved = offset < state.policies.floorOf(topic)
   const now = { state, group, work: undefined, nowMs }
   if (isRemoved && messageStanding(now, topic, offset as Offset)?.state === 'missed') return 'missed'
-  return isAhead ? 'open' : 'overlooked'
+  return isNew ? 'open' : 'overlooked'
 }
 
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
@@ -54,6 +54,12 @@ export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, 
   const expiryMs =
     job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
   return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job, ledSinceMs))
+}
+
+/** Whether the job's group reads its topic, and has yet to come to its message. */
+export function isAhead({ groups }: CommittedState, { offset, kind }: Job): boolean {
+  const group = groups.get(kind.group)
+  return group !== undefined && offset >= group.positions[topicsOf(group).levelOf(kind.topic)]!
 }
 
 /** Until when a job waits for its group to read its topic; infinity: the group reads it. */

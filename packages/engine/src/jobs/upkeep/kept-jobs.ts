@@ -1,10 +1,11 @@
-import { isOfQueue, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { Deadlines } from '../../deadlines.js'
 import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { Room } from '../../memory/room.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
 import { extraBytesOfJob } from '../../state/jobs/job-holdings.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { DueRows } from './due-rows.js'
 
 /** Number of one user's jobs that make room before the largest user is searched for again. */
@@ -44,10 +45,6 @@ export class KeptJobs {
     this.#room = room
   }
 
-  get isEmpty(): boolean {
-    return this.#byUser.size === 0
-  }
-
   /** When {@link takeDue} may have a job, if the table does not fill up before. */
   get nextMs(): number | undefined {
     return this.#deadlines.nextMs
@@ -59,7 +56,7 @@ export class KeptJobs {
     const group = this.#state.groups.get(kind.group)
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
-      return isOfQueue(kind.group) ? undefined : this.#ofRow(row).dead.set(row, atMs)
+      return jobRulesOf(kind.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
     this.#keep(row, atMs, this.#keepMsOf(job))
     if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
     const counted = this.#counted.get(kind.group) ?? new DueRows()
@@ -164,11 +161,9 @@ export class KeptJobs {
   }
 
   #keepMsOf({ key, stage, kind }: Job): number {
-    const { groups, jobs } = this.#state
-    const keep = groups.get(kind.group)?.settings.keep
-    if (!isOfQueue(kind.group)) return stage !== 'dead' ? (keep?.done?.ms ?? kind.keepMs) : keep?.dead ? 0 : kind.keepMs
-    if (stage === 'dead' || key < jobs.ofGroup(kind.group)!.deletedBefore) return 0
-    return kind.keepMs || (keep?.done?.ms ?? 0)
+    const { rules, deletedBefore } = this.#state.jobs.ofGroup(kind.group)!
+    if (rules.ownsMessages && key < deletedBefore) return 0
+    return rules.keepMsOf(stage === 'dead', kind.keepMs, this.#state.groups.get(kind.group)?.settings.keep)
   }
 
   /** The time is rounded up, so that many jobs share a record. */

@@ -1,12 +1,14 @@
 import { offsetsOf } from '../../flat-ranges.js'
 import { GROUPS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { JOBS_LEVEL } from '../jobs/job-records.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { CancelledRanges } from './cancelled-ranges.js'
 import type { GroupRecord } from './group-records.js'
 import type { Group, Groups } from './groups.js'
 import { formerFilters } from './topic-periods.js'
+
+/** Feature level of a log that may hold cancellations of messages that their group has not reached. */
+export const CANCELLATIONS_LEVEL = 4
 
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
@@ -27,7 +29,7 @@ export class CancelledMessages implements Feature {
   readonly records: RecordFormats<CancelledRecord> = {
     cancelled: {
       type: 66,
-      level: JOBS_LEVEL,
+      level: CANCELLATIONS_LEVEL,
       toBody: ({ name, offsets }) => [name, offsets],
       fromBody: ([name, offsets]) => ({ kind: 'cancelled', name, offsets }),
     },
@@ -35,7 +37,7 @@ export class CancelledMessages implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 66,
-      level: JOBS_LEVEL,
+      level: CANCELLATIONS_LEVEL,
       rowsPerBlock: 1,
       entries: () => this.#unfinishedRows(),
       restore: (rows: StateRows) => this.add(rows.text(), rows.numbers()),

@@ -3,7 +3,7 @@ import type { RecordFormats } from '../feature.js'
 import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
 
-/** Feature level of a log that may hold jobs, and cancellations of messages that their group has not reached. */
+/** Feature level of a log that may hold jobs. */
 export const JOBS_LEVEL = 4
 
 /** The messages from `offset` on are jobs, one for each id. */

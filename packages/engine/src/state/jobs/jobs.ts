@@ -1,5 +1,5 @@
 import { invariant, type Offset } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
+import { isJobEnd, jobTraitsOf } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { Inheritance } from '../inheritance.js'
 import { OffsetNumbers } from '../offset-numbers.js'
@@ -7,8 +7,10 @@ import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
+import { JobNames } from './job-names.js'
 import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
 import { JobRows } from './job-rows.js'
+import { type JobRules, jobRulesOf } from './job-rules.js'
 import { JobRuns } from './job-runs.js'
 import { KEYLESS_HASH, MessageKeys } from './message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
@@ -20,7 +22,7 @@ const KINDS_MAX = 1_024
 const SEARCHED_MAX = 64
 
 /** The jobs that name one group, which need not exist. */
-export interface GroupJobs {
+export interface GroupJobs extends Pick<JobNames, 'byName' | 'namesakes' | 'outlasted'> {
   /** Open and kept. */
   count: number
   /** Number of delayed and blocked jobs. */
@@ -29,12 +31,10 @@ export interface GroupJobs {
   readonly queuedCounts: number[] | undefined
   /** The key of each open job, by the offset of its message. */
   readonly open: OffsetNumbers
-  /** The key of the open job with each name, or else of the newest. */
-  readonly byName: Map<string, number>
-  /** All open jobs of each name that has several. A redrive leads to that, or a job that holds no name. */
-  readonly namesakes: Map<string, Set<number>>
-  /** The newest ended job of each name for which {@link byName} has another, perhaps that of another team. */
-  readonly outlasted: Map<string, number>
+  /** @internal */
+  readonly names: JobNames
+  /** @internal */
+  readonly rules: JobRules
   /** A seek has dropped the unfinished messages below this offset. */
   skippedBefore: number
   /** A purge has dropped the delayed and blocked jobs with a lower key. */
@@ -183,11 +183,11 @@ export class Jobs implements Feature {
 
   /** The messages of open jobs and of queues, and the kept results. Reads the state while it is iterated. */
   *pinnedOffsets(): Generator<Offset> {
-    for (const [name, { open }] of this.#groups) if (!isOfQueue(name)) yield* open.keys() as Iterable<Offset>
+    for (const { open, rules } of this.#groups.values()) if (!rules.ownsMessages) yield* open.keys() as Iterable<Offset>
     // A job keeps its row in every state, so none is missed while it ends or is retried.
     if (this.#pinnedByQueues > 0)
       for (const row of this.rows.rows()) {
-        if (!isOfQueue(this.rows.kindAt(row).group)) continue
+        if (!jobRulesOf(this.rows.kindAt(row).group).ownsMessages) continue
         const { offset, stage, detail } = this.rows.stepAt(row)
         yield offset as Offset
         // The letter has the cause, and its group forgets it before the job is forgotten.
@@ -240,10 +240,20 @@ export class Jobs implements Feature {
     this.#forget(key)
     let group = this.#groups.get(kind.group)
     if (group === undefined) {
-      const names = { byName: new Map(), namesakes: new Map(), outlasted: new Map() }
+      const names = new JobNames()
+      const rules = jobRulesOf(kind.group)
       const dropped = { skippedBefore: 0, purgedBefore: 0, deletedBefore: 0 }
-      const queuedCounts = isOfQueue(kind.group) ? [] : undefined
-      group = { count: 0, unpublishedCount: 0, queuedCounts, open: new OffsetNumbers(), ...names, ...dropped }
+      const queuedCounts = rules.ownsMessages ? [] : undefined
+      group = {
+        count: 0,
+        unpublishedCount: 0,
+        queuedCounts,
+        open: new OffsetNumbers(),
+        rules,
+        names,
+        ...names,
+        ...dropped,
+      }
       this.#groups.set(kind.group, group)
     }
     group.count++
@@ -265,9 +275,6 @@ export class Jobs implements Feature {
     if (row === NO_ROW) return
     const { group: groupName } = this.rows.kindAt(row)
     const group = this.#groups.get(groupName)!
-    const name = this.#nameOf(key)
-    if (name !== undefined && group.byName.get(name) === key) group.byName.delete(name)
-    if (name !== undefined && group.outlasted.get(name) === key) group.outlasted.delete(name)
     this.#leave(row, key)
     this.#countKept(this.rows.kindAt(row), key, -1)
     this.#names.delete(key)
@@ -294,28 +301,18 @@ export class Jobs implements Feature {
       this.#openCount++
     }
     const name = this.#nameOf(key)
-    if (name !== undefined) this.#enterName(group, name, key, isJobEnd(stage))
+    if (name !== undefined) group.names.add(name, key, (each) => isJobEnd(this.get(each)!.stage))
   }
 
-  #enterName({ byName, namesakes, outlasted }: GroupJobs, name: string, key: number, hasEnded: boolean): void {
-    const other = this.get(byName.get(name) ?? -1)
-    if (other === undefined || (hasEnded === isJobEnd(other.stage) ? key > other.key : !hasEnded)) byName.set(name, key)
-    const open = namesakes.get(name)
-    if (hasEnded && open?.delete(key)) {
-      if (byName.get(name) === key) byName.set(name, open.values().next().value!)
-      if (open.size === 1) namesakes.delete(name)
-    } else if (!hasEnded && other !== undefined && other.key !== key && !isJobEnd(other.stage))
-      namesakes.set(name, (open ?? new Set([other.key])).add(key))
-    if (hasEnded && byName.get(name) !== key && key > (outlasted.get(name) ?? -1)) outlasted.set(name, key)
-  }
-
-  /** The reverse of {@link #enter}, except for the name. */
+  /** The reverse of {@link #enter}. */
   #leave(row: number, key: number): void {
     const { stage, offset, detail } = this.rows.stepAt(row)
     if (offset !== key) this.#moved.delete(offset)
     if (stage === 'done') this.#results.delete(detail)
     const group = this.#groups.get(this.rows.kindAt(row).group)!
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
+    const name = this.#nameOf(key)
+    if (name !== undefined) group.names.delete(name, key)
     if (group.open.delete(offset)) this.#openCount--
     invariant(group.unpublishedCount >= 0, 'a job leaves the stage that it has entered')
     this.#count(group, row, stage, -1)
@@ -330,8 +327,8 @@ export class Jobs implements Feature {
     return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0)
   }
 
-  #count({ queuedCounts }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
-    if (!isJobEnd(stage) || (stage === 'dead' && queuedCounts !== undefined))
+  #count({ queuedCounts, rules }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
+    if (!isJobEnd(stage) || (stage === 'dead' && rules.keepsDead))
       this.lasting.change(this.rows.kindAt(row), this.#extraBytesOf(this.rows.keyAt(row)), change)
     if (queuedCounts === undefined) return
     this.#pinnedByQueues += stage === 'dead' ? 2 * change : change

@@ -36,11 +36,33 @@ describe.for([
     ])
   })
 
-  test('it stays if the worker is silent, because it may run', () => {
-    const { bench, remove } = fetched()
+  test('no other worker gets it meanwhile', () => {
+    const { bench, remove, held } = fetched()
+    bench.work(2, { settings: {}, messages: 1 }, QUEUE)
+    const answers = remove()
+    bench.settle(1, held, 'returned')
+    bench.pass(JOB_LOOK_MS)
+    expect([answers, bench.takeHanded(2)]).toMatchObject([[{ count: 1 }], []])
+  })
+
+  test('it runs again if it was begun and has failed, once the removal has ended', () => {
+    const { bench, remove, held } = fetched()
+    bench.work(2, { settings: {}, messages: 1 }, QUEUE)
+    const answers = remove()
+    bench.sendBegin(1, held)
+    bench.pass(JOB_LOOK_MS)
+    bench.settle(1, held, 'retry', { delayMs: 0 })
+    expect([answers, bench.takeHanded(2).length]).toMatchObject([untouched, 1])
+  })
+
+  test('it is cancelled in a silent worker, and the caller learns that it may have run', () => {
+    const { bench, remove, held } = fetched()
     const answers = remove()
     bench.pass(FETCHED_WAIT_MS + JOB_LOOK_MS)
-    expect([answers, bench.get(1).job.state]).toMatchObject([untouched, state])
+    expect([answers, bench.status(1)]).toMatchObject([[{ code: 'OUTCOME_UNKNOWN' }], 'NO_SUCH_JOB'])
+    bench.work(2, { settings: {}, messages: 1 }, QUEUE)
+    bench.settle(1, held, 'returned')
+    expect(bench.takeHanded(2)).toEqual([])
   })
 
   test('a new leader waits for the worker, which has begun it', () => {

@@ -37,8 +37,8 @@ test('a job is removed when its worker gives it back', () => {
   expect(bench.status(1)).toBe('NO_SUCH_JOB')
 })
 
-test('the removal of a job that a frozen worker has fetched is refused after a while', () => {
-  expect(fetchedAndRemoved().answerAfter(FETCHED_WAIT_MS + 100)).toMatchObject({ code: 'WRONG_JOB_STATE' })
+test('the removal of a job that a frozen worker has fetched says that it may have run', () => {
+  expect(fetchedAndRemoved().answerAfter(FETCHED_WAIT_MS + 100)).toMatchObject({ code: 'OUTCOME_UNKNOWN' })
 })
 
 test('a removal that still waits when the broker stops leaves the job to its worker', () => {

@@ -68,7 +68,8 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row)
   const { id, topic, value, options: given, job, settings = null, isCancelled = row.isCancelled } = entry as Sending
   const options = {
     ...given,
-    ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
+    // The removal of a job frees its `dedupeId`, unless that is the job's id.
+    ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: job?.id ?? id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
     ...(given.after && { after: (given.after as string[]).map((child) => outcomes.earlierJobs.get(child) || child) }),
     ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),

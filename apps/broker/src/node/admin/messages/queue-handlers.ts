@@ -119,7 +119,7 @@ async function changeAll(broker: Broker, action: BulkChange['action'], input: Jo
   let progress = (memory?.progress ?? { count: 0, next: before, before }) as Progress
   for (; progress.next !== null; await work.pause()) {
     const last = progress
-    const change = { ...filterOf(input, last.next), ...counting, action, ids, goesOn: last.next !== last.before }
+    const change = { ...filterOf(input, last.next), ...counting, action, ids }
     const outcome = await storedChange(
       broker,
       memory,

@@ -1,11 +1,11 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
+import { firstNewIn } from '../../groups/backlogs/first-new.js'
+import { topicsOf } from '../../groups/group-topics.js'
+import type { MessageKey } from '../../groups/messages/message-key.js'
+import { type GroupNow, messageState } from '../../groups/operating/message-state.js'
+import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from '../../groups/operating/message-views.js'
 import { cancelReasonOf } from '../../state/jobs/job.js'
-import { firstNewIn } from '../backlogs/first-new.js'
-import { topicsOf } from '../group-topics.js'
-import type { MessageKey } from '../messages/message-key.js'
-import { type GroupNow, messageState } from './message-state.js'
-import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './message-views.js'
 
 interface BehindKey {
   /** The earlier message with the same key for which this one waits. */
@@ -59,7 +59,7 @@ export function messageStanding(
   }
   if (barred?.has(offset)) return cancelled()
   const waitsFor = key === undefined ? undefined : work?.messages.blockerOf(topic, key, offset)
-  const waitsForJob = job && work?.messages.otherJobOf(offset)
+  const waitsForJob = job && work?.messages.admission.otherJobOf(offset)
   const behindKey = waitsFor !== undefined ? { waitsFor } : waitsForJob && { waitsForJob }
   const unfinished = messageState(now, offset)
   if (unfinished?.state === 'inWork') {

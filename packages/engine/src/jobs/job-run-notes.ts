@@ -1,13 +1,10 @@
-import type { Outbox } from './outbox.js'
-import type { Job, JobRun } from './state/jobs/job.js'
-import type { JobRunsRecord } from './state/jobs/job-records.js'
-import type { JobRuns } from './state/jobs/job-runs.js'
+import type { Outbox } from '../outbox.js'
+import type { Job, JobRun } from '../state/jobs/job.js'
+import type { JobRunsRecord } from '../state/jobs/job-records.js'
+import type { JobRuns } from '../state/jobs/job-runs.js'
 
 /** Most runs, and most values of progress, in one record. So it fits into one atomic unit with other batches. */
 const NOTES_PER_RECORD = 500
-
-/** What a worker reports of an attempt. */
-export type RunEvent = 'handleBegun' | 'handleEnded' | 'handleReleased'
 
 /** The progress that the worker of a job has told last. */
 export interface Progress {
@@ -100,11 +97,6 @@ export class JobRunNotes {
     const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
     this.#outbox.jobsMeasured?.(job.kind.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
     this.keepProgress(job.key)
-  }
-
-  /** The worker is lost, or gives the job back. It may not have begun it. */
-  handleReleased({ key }: Job): void {
-    this.keepProgress(key)
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {

@@ -1,0 +1,88 @@
+import type { JobResult, JobTraits } from '@gomq/protocol/internal'
+import type { ControlRecord } from '../state/control-record.js'
+import type { JobRules } from '../state/jobs/job-rules.js'
+
+/** All that groups know of jobs. Groups deliver messages, and report here what becomes of them. */
+export interface JobPort {
+  /** The jobs that name a group, which need not exist. */
+  of(group: string): JobsOfGroup
+  /** What the reports have changed. Groups store it in one atomic unit with their progress. */
+  readonly notes: {
+    readonly hasNotes: boolean
+    /** Whether there are notes from after {@link putOff}. */
+    readonly hasUrgentNotes: boolean
+    /** Upper bound for the size of the batches that {@link take} returns. */
+    readonly resultBytes: number
+    /** Whether the notes must be stored before these results are noted. */
+    isFullWith(results?: readonly JobResult[] | null): boolean
+    /** Lets the notes so far wait for a later record. */
+    putOff(): void
+    /** @param offset  where the first of the batches will be */
+    take(offset: number): TakenChanges | undefined
+  }
+}
+
+/** What is to be appended for changes of jobs. */
+export interface TakenChanges {
+  readonly batches: readonly { readonly batch: Uint8Array; readonly topic: string }[]
+  readonly records: readonly ControlRecord[]
+  handleCommitted(): void
+}
+
+/** The attempts that one worker has of some messages. */
+export interface WorkerRun {
+  /** Its client id. */
+  readonly worker: string
+  /** When it has begun them, or else has got them, ms since 1970. */
+  readonly begunMs: number
+  attemptOf(offset: number): number
+}
+
+/** Offsets are those of messages, and ranges are half-open. A report of a message without an open job is ignored. */
+export interface JobsOfGroup {
+  readonly rules: JobRules
+  /** The numbers of open jobs whose messages are published, and are not. Undefined: the group has no job. */
+  readonly counts: { readonly published: number; readonly unpublished: number } | undefined
+  /** Whether a message in [from, to) is that of an open job. */
+  hasOpen(from: number, to: number): boolean
+  /** False if it is known that no message of this priority level needs to be read. */
+  hasLevel(level: number): boolean
+  /** Undefined: the message is no job of a queue. */
+  traitsAt(offset: number): JobTraits | undefined
+  /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
+  isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
+  /** @param handleFree  gets a parked message that may pass now */
+  admission(handleFree: (offset: number) => void): Admission
+  /** The records that end the jobs below `before`, for an operator's change of the group. */
+  dropping(change: 'seek' | 'purge' | 'delete', before: number, by?: string): ControlRecord[]
+
+  /** @param run  without a worker: the start is only assumed, or was reported before */
+  handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>): void
+  /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
+  handleLeft(ranges: readonly number[], run?: WorkerRun): void
+  handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
+  /** In place of {@link handleLeft}. @param key  that of the member */
+  handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void
+  handleDead(offset: number, attempt: number, letterOffset: number): void
+  handleRevived(offset: number): void
+  /** @returns whether this has ended a job */
+  handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean
+  /** The log says that the group is past these messages: those of one priority level, or all. */
+  handlePassed(ranges: readonly number[], level?: number): void
+}
+
+/** Lets the messages of jobs through when their rows allow it, and parks the others. */
+export interface Admission {
+  /** Whether each message in [from, to) passes, so that {@link admit} is not needed. */
+  admitsAll(from: number, to: number): boolean
+  /** `refused`: the message must never be handed out. */
+  admit(offset: number): 'admitted' | 'parked' | 'refused'
+  /** For which other job a free message waits: one in work with its `unique` name, or a redriven child. */
+  otherJobOf(offset: number): 'name' | 'child' | undefined
+  /** The message is in work, and was not admitted here. */
+  start(offset: number): void
+  /** The messages in [from, to) are not in work. They need not have been. */
+  stop(from: number, to: number): void
+  /** Takes out a message. @returns whether it was parked */
+  unpark(offset: number): boolean
+}

@@ -1,0 +1,128 @@
+import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
+import { type JobResult, type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
+import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
+import type { ControlRecord } from '../state/control-record.js'
+import { type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
+import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
+import type { GroupJobs } from '../state/jobs/jobs.js'
+import { allows, type JobEvent, type JobRow } from '../state/jobs/transition.js'
+import { JobAdmission } from './flows/job-admission.js'
+import type { JobTable } from './job-table.js'
+
+/** Answers a group's questions from the rows of its jobs, and turns its reports into their events. */
+export class GroupReports implements JobsOfGroup {
+  readonly rules: JobRules
+  readonly #table: JobTable
+  readonly #name: string
+
+  constructor(table: JobTable, group: string) {
+    this.rules = jobRulesOf(group)
+    this.#table = table
+    this.#name = group
+  }
+
+  get counts(): JobsOfGroup['counts'] {
+    const own = this.#own
+    return own && { published: own.open.size - own.unpublishedCount, unpublished: own.unpublishedCount }
+  }
+
+  hasOpen(from: number, to: number): boolean {
+    return Boolean(this.#own?.open.countIn(from, to))
+  }
+
+  hasLevel(level: number): boolean {
+    return !this.rules.ownsMessages || Boolean(this.#own?.queuedCounts?.[GROUP_PRIORITY_MAX - level])
+  }
+
+  traitsAt(offset: number): JobTraits | undefined {
+    const job = this.rules.ownsMessages ? this.#table.stored.ofMessage(this.#name, offset) : undefined
+    return job && jobTraitsOf(job.kind.topic)
+  }
+
+  isDone(offset: number, by?: Parameters<JobsOfGroup['isDone']>[1]): boolean | undefined {
+    const job = this.#table.ofMessage(this.#name, offset)
+    if (job?.state !== 'done') return job && false
+    // After a crash, two members can have the same attempt number.
+    return by === undefined || (job.attempt === by.attempt && (job.finisher ?? by.key) === by.key)
+  }
+
+  admission(handleFree: (offset: number) => void): Admission {
+    return new JobAdmission(this.#table, this.#name, handleFree)
+  }
+
+  dropping(change: 'seek' | 'purge' | 'delete', before: number, by?: string): ControlRecord[] {
+    const record = { kind: 'jobsDropped', group: this.#name, before, isDeleted: change === 'delete' } as const
+    if (!this.#table.mayName(this.#name)) return []
+    // A purge is a seek, too.
+    return change === 'purge'
+      ? [{ ...record, isPurged: true }]
+      : [...this.#table.droppedBy('group', this.#name, by), record]
+  }
+
+  handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>): void {
+    this.#forEach(ranges, (job) => {
+      if ('worker' in run) this.#table.runs.handleBegun(job, runOf(job, run))
+      this.#step(job, { type: 'begin', attempt: run.attemptOf(job.offset) })
+    })
+  }
+
+  handleLeft(ranges: readonly number[], run?: WorkerRun): void {
+    const { runs } = this.#table
+    this.#forEach(ranges, (job) => (run ? runs.handleEnded(job, runOf(job, run)) : runs.keepProgress(job.key)))
+  }
+
+  handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs = 0): void {
+    this.#forEach(ranges, (job) => this.#step(job, { type: 'wait', failures: failuresOf(job.offset), dueMs }))
+  }
+
+  handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void {
+    this.#forEach(ranges, (job) => {
+      const [own, result] = [runOf(job, run), results?.get(job.offset)]
+      this.#table.runs.handleEnded(job, own)
+      const isDone = this.#step(job, { type: 'finish', attempt: own.attempt, finisher: key ?? KEYLESS_FINISHER })
+      if (isDone && result !== undefined) this.#table.results.add(job, result)
+    })
+  }
+
+  handleDead(offset: number, attempt: number, letterOffset: number): void {
+    this.#step(this.#table.ofMessage(this.#name, offset), { type: 'die', attempt, letterOffset })
+  }
+
+  handleRevived(offset: number): void {
+    this.#step(this.#table.ofMessage(this.#name, offset), { type: 'retry' })
+  }
+
+  handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean {
+    return this.#step(this.#table.ofMessage(this.#name, offset), { type: 'cancel', reason, by })
+  }
+
+  handlePassed(ranges: readonly number[], level?: number): void {
+    this.#table.watcher.handlePassed(this.#name, ranges, level)
+  }
+
+  get #own(): GroupJobs | undefined {
+    return this.#table.stored.ofGroup(this.#name)
+  }
+
+  /** A job has one end, and the first counts. But its message may go on, after a cancel or a seek. */
+  #step(job: JobRow | undefined, event: JobEvent): boolean {
+    if (job === undefined || !allows(job.state, event.type)) return false
+    this.#table.step(job, event)
+    return true
+  }
+
+  #forEach(ranges: readonly number[], visit: (job: JobRow) => unknown): void {
+    if (this.#own === undefined) return
+    for (let i = 0; i < ranges.length; i += 2)
+      for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) {
+        const job = this.#table.ofMessage(this.#name, offset)
+        // A cancelled job is kept until its handler has ended.
+        if (job?.state === 'cancelled') this.#table.watcher.lookAt(job.key, 0)
+        if (job !== undefined) visit(job)
+      }
+  }
+}
+
+function runOf({ offset }: Job, { begunMs, worker, attemptOf }: WorkerRun): JobRun {
+  return { begunMs, worker, attempt: attemptOf(offset) }
+}

@@ -1,0 +1,99 @@
+import { JOB_STATES, type JobSelection, type JobState } from '@gomq/protocol/internal'
+import type { Job, JobKind } from '../state/jobs/job.js'
+import type { JobRows } from '../state/jobs/job-rows.js'
+import { type JobRow, rowOf } from '../state/jobs/transition.js'
+import { OffsetNumbers } from '../state/offset-numbers.js'
+import { SortedJobs } from './sorted-jobs.js'
+
+/** Bits of a state's number, which is 1 more than its index in {@link JOB_STATES}. */
+const [STATE_BITS, STATE_MASK] = [4, 15]
+
+/** The columns of the rows that only the leader has, and the jobs of each group by state, in the order of adding. */
+export class JobStates {
+  readonly #rows: JobRows
+  /** For each group one list for each of {@link JOB_STATES}. */
+  readonly #byGroup = new Map<string, readonly SortedJobs[]>()
+  /**
+   * By row, from the lowest bits: the state in whose list the job is, its last state while it was delayed or queued in
+   * the log, and its attempt then. The two states differ while a record is pending. 0: none.
+   */
+  #packed = new Int32Array(1024)
+  /** By key. */
+  readonly #dueMs = new OffsetNumbers()
+
+  constructor(rows: JobRows) {
+    this.#rows = rows
+  }
+
+  /** The job with its state; undefined: this leader has not given it one yet. */
+  rowOf(job: Job): JobRow | undefined {
+    if (!isPassing(job)) return rowOf(job)
+    const packed = this.#packed[this.#rows.rowOfKey(job.key)]! >> STATE_BITS
+    if (packed === 0) return undefined
+    const state = JOB_STATES[(packed & STATE_MASK) - 1]!
+    return rowOf(job, state, packed >> STATE_BITS, state === 'queued' ? 0 : this.#dueMs.get(job.key))
+  }
+
+  /** Keeps the state of a job, if its stage does not tell it. */
+  set(job: JobRow): void {
+    if (!isPassing(job)) return
+    const row = this.#placeOf(job.key)
+    const packed = (job.attempt << STATE_BITS) | (JOB_STATES.indexOf(job.state) + 1)
+    this.#packed[row] = (packed << STATE_BITS) | (this.#packed[row]! & STATE_MASK)
+    if (job.dueMs > 0) this.#dueMs.set(job.key, job.dueMs)
+    else if (this.#dueMs.size > 0) this.#dueMs.delete(job.key)
+  }
+
+  /** Moves a committed job to the list of a state. @param state  undefined: it is about to be forgotten */
+  file({ key, kind }: Job, state: JobState | undefined): void {
+    const row = this.#placeOf(key)
+    const [known, place] = [this.#packed[row]! & STATE_MASK, JOB_STATES.indexOf(state!) + 1]
+    if (place === 0) this.#dueMs.delete(key)
+    if (known === place) return
+    this.#packed[row]! += place - known
+    let lists = this.#byGroup.get(kind.group)
+    if (lists === undefined) this.#byGroup.set(kind.group, (lists = JOB_STATES.map(() => new SortedJobs())))
+    if (known > 0) lists[known - 1]!.delete(key)
+    if (place > 0) lists[place - 1]!.add(key, kind)
+    else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(kind.group)
+  }
+
+  /** One number for each of {@link JOB_STATES}. @param isWanted  if given, each job of the group is looked at */
+  countsOf(group: string, isWanted?: (kind: JobKind) => boolean): number[] {
+    const lists = this.#byGroup.get(group)
+    return lists?.map((list) => (isWanted ? list.countOf(isWanted) : list.count)) ?? JOB_STATES.map(() => 0)
+  }
+
+  /** See {@link SortedJobs.byKind}. */
+  byKind(group: string, state: JobState): ReturnType<SortedJobs['byKind']> {
+    return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]?.byKind() ?? new Map()
+  }
+
+  /** The keys of a page of jobs, in the order of the selection. */
+  find(
+    group: string,
+    { states, isNewestFirst, after, limit }: Omit<JobSelection, 'kind' | 'tenant'>,
+    isWanted: (kind: JobKind) => boolean = () => true,
+  ): number[] {
+    const [step, start] = isNewestFirst ? ([-1, Number.POSITIVE_INFINITY] as const) : ([1, -1] as const)
+    return (this.#byGroup.get(group) ?? [])
+      .filter((_, i) => states.length === 0 || states.includes(JOB_STATES[i]!))
+      .flatMap((list) => list.find(after ?? start, step, limit, isWanted))
+      .sort((a, b) => step * (a - b))
+      .slice(0, limit)
+  }
+
+  #placeOf(key: number): number {
+    const row = this.#rows.rowOfKey(key)
+    if (row < this.#packed.length) return row
+    const packed = new Int32Array(2 * row)
+    packed.set(this.#packed)
+    this.#packed = packed
+    return row
+  }
+}
+
+/** Whether the job's state changes without a record. */
+export function isPassing({ stage }: Job): boolean {
+  return stage === 'queued' || stage === 'delayed'
+}

@@ -1,0 +1,315 @@
+import { type Crc32, invariant } from '@gomq/protocol'
+import { isJobEnd, type JobResult } from '@gomq/protocol/internal'
+import type { TakenChanges } from '../groups/job-port.js'
+import { NOTED_RESULTS_BYTES_MAX } from '../limits.js'
+import type { Outbox } from '../outbox.js'
+import type { ControlRecord } from '../state/control-record.js'
+import { afterStep, type Job, NO_DETAIL } from '../state/jobs/job.js'
+import type { DropperRecord } from '../state/jobs/job-droppers.js'
+import type { JobChange, JobsAddedRecord } from '../state/jobs/job-records.js'
+import type { Jobs } from '../state/jobs/jobs.js'
+import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
+import { NO_ROW } from '../state/producers/row-index.js'
+import { bytesOfResult, JobResults } from './job-results.js'
+import { JobRunNotes } from './job-run-notes.js'
+import { JobStates } from './job-states.js'
+
+/** What the table needs from the rest of the leader. */
+export interface TableWatcher {
+  /**
+   * The state that delays and leases give a job which is delayed or queued in the log.
+   * @param member  null: no member has begun it
+   */
+  restore(job: Job, member?: null): PassingEvent
+  /** Asks for a look at a job at this time, or earlier. */
+  lookAt(key: number, atMs: number): void
+  /** See {@link JobsOfGroup.handlePassed}. */
+  handlePassed(group: string, ranges: readonly number[], level: number | undefined): void
+}
+
+/** A job as it will be when its pending records have committed; undefined: it will be forgotten. */
+interface Coming {
+  readonly job: Job | undefined
+  /** Only for a job whose adding has not committed. */
+  readonly id: string | undefined
+  /** For a job that will be forgotten: its last change, if no record has that yet. */
+  readonly last: Job | undefined
+  /** The offset of its result, when {@link JobTable.take} has placed that. */
+  resultOffset: number
+}
+
+/**
+ * The jobs as the leader has them. Each changes by {@link transition}, and its list with it. Decisions go by
+ * {@link get}, which includes the pending steps. Callers learn of a stored step only when it has {@link committed}.
+ */
+export class JobTable {
+  readonly stored: Jobs
+  readonly states: JobStates
+  readonly runs: JobRunNotes
+  readonly results: JobResults = new JobResults()
+  /** The jobs that no worker gets while a removal waits, and what to call afterwards. */
+  readonly withheld: Set<{ readonly keys: ReadonlySet<number>; readonly waiting: (() => void)[] }> = new Set()
+  /** Set before the first input. */
+  watcher!: TableWatcher
+  readonly #crc32: Crc32
+  readonly #nowMs: () => number
+  readonly #outbox: Pick<Outbox, 'jobsMeasured'>
+  readonly #coming = new Map<number, Coming>()
+  /** The keys of pending new jobs by id, and those of new and retried ones by group and name. */
+  readonly #comingIds = new Map<string, number>()
+  readonly #comingNames = new Map<string, number>()
+  /** The last change of each job that is in no record yet. */
+  #noted = new Map<number, Coming>()
+  #isUrgent = false
+  /** By the key of an open job, the functions to call at its end. */
+  readonly #endListeners = new Map<number, (() => void)[]>()
+
+  constructor(stored: Jobs, crc32: Crc32, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
+    this.stored = stored
+    this.states = new JobStates(stored.rows)
+    this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
+    this.#outbox = outbox
+    this.#crc32 = crc32
+    this.#nowMs = nowMs
+  }
+
+  get(key: number): JobRow | undefined {
+    const coming = this.#coming.get(key)
+    if (coming === undefined) return this.committed(key)
+    return coming.job && (this.stored.rows.rowOfKey(key) === NO_ROW ? rowOf(coming.job) : this.#withState(coming.job))
+  }
+
+  committed(key: number): JobRow | undefined {
+    const job = this.stored.get(key)
+    return job && this.#withState(job)
+  }
+
+  idOf(key: number): string | undefined {
+    return this.#coming.get(key)?.id ?? this.stored.idOf(key)
+  }
+
+  /** Whether a change of the job has not committed. */
+  isPending(key: number): boolean {
+    return this.#coming.has(key)
+  }
+
+  /** Whether the end of the job has committed, and it is not being retried. */
+  hasEnded(key: number): boolean {
+    return isJobEnd(this.stored.get(key)?.stage ?? 'done') && isJobEnd(this.#coming.get(key)?.job?.stage ?? 'done')
+  }
+
+  /** Whether a delayed message is that of a job which is cancelled or removed, so that it must not be published. */
+  isWithdrawn(offset: number): boolean {
+    const job = this.get(offset)
+    return job === undefined ? this.isPending(offset) : !allows(job.state, 'publish')
+  }
+
+  withId(id: string): JobRow | undefined {
+    const key = this.#comingIds.get(id) ?? this.stored.keyOfId(id)
+    return key === undefined ? undefined : this.get(key)
+  }
+
+  /** The open jobs with a name, the newest first, and the newest ended one that is wanted. */
+  withName(group: string, name: string, isWanted: (ended: Job) => boolean = () => true): JobRow[] {
+    const found = [this.get(this.#comingNames.get(nameIn(group, name)) ?? -1) ?? []].flat()
+    for (const key of this.stored.ofGroup(group)?.names.keysOf(name) ?? []) {
+      const job = this.get(key)
+      if (job === undefined || (isJobEnd(job.state) && !isWanted(job))) continue
+      found.push(job)
+      if (this.hasEnded(key)) break
+    }
+    return found.sort((a, b) => Number(isJobEnd(a.state)) - Number(isJobEnd(b.state)) || b.key - a.key)
+  }
+
+  /** The job whose message is, or was, at this committed offset. */
+  at(offset: number): JobRow | undefined {
+    return this.stored.count === 0 ? undefined : this.get(this.stored.keyAt(offset))
+  }
+
+  /** The job of the group whose message is at this committed offset. */
+  ofMessage(group: string, offset: number): JobRow | undefined {
+    const job = this.at(offset)
+    return job?.kind.group === group && job.offset === offset ? job : undefined
+  }
+
+  /** Calls `then` when the end of the open job with this key has committed. */
+  whenEnded(key: number, then: () => void): void {
+    if (!this.#endListeners.get(key)?.push(then)) this.#endListeners.set(key, [then])
+  }
+
+  /** Whether a job, committed or pending, may name the group. */
+  mayName(group: string): boolean {
+    return this.#comingIds.size > 0 || this.stored.ofGroup(group) !== undefined
+  }
+
+  /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
+  expect({ jobKind: kind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): () => void {
+    this.#outbox.jobsMeasured?.(kind.group, 'added', ids.length)
+    const added = ids.map((id, i) => {
+      const key = first + i
+      const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
+      this.#comingIds.set(id, key)
+      return this.#expect(key, afterStep({ key, kind, name: names?.[i] ?? undefined, wait }, step), id)
+    })
+    return () => {
+      for (const coming of added) {
+        this.#settle(coming.job!.key, coming)
+        this.#comingIds.delete(coming.id!)
+      }
+    }
+  }
+
+  /** Takes a step of a job as {@link get} has it. After a cancel the caller must keep its message from running. */
+  step(job: JobRow, event: JobEvent): void {
+    if (event.type === 'begin' || event.type === 'wait') return void this.#pass(job, event)
+    if (event.type === 'cancel') this.runs.keepProgress(job.key)
+    this.#noted.set(job.key, this.#change(job, event))
+    this.#isUrgent = true
+  }
+
+  /** Like {@link step}, for the jobs among delayed messages. The caller stores this with the end of their wait. */
+  stepDelayed(offsets: readonly number[], eventOf: (index: number) => JobEvent): Omit<TakenChanges, 'batches'> {
+    const changed = offsets.flatMap((key, i) => {
+      const job = this.at(key)
+      return job === undefined || isJobEnd(job.state) ? [] : this.#change(job, eventOf(i))
+    })
+    const handleCommitted = () => {
+      for (const each of changed) this.#settle(each.job!.key, each)
+    }
+    const changes = changed.map(({ job }) => job!)
+    return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
+  }
+
+  /** Called when the time of a delayed job has come. Ignores any other key. */
+  handleDue(key: number): void {
+    const job = this.stored.count === 0 ? undefined : this.get(key)
+    if (job?.state === 'delayed') this.step(job, { type: 'wait', failures: 0, dueMs: 0 })
+  }
+
+  /** Gives a job whose adding has just committed its first state. @param dueMs  of its delay */
+  handleAdded(job: Job, dueMs: number): JobRow {
+    const row = rowOf(job, job.stage, 0, job.stage === 'delayed' ? dueMs : 0)
+    this.states.set(row)
+    return row
+  }
+
+  /** Puts a {@link committed} job into the list of its state. @returns false if it is being forgotten */
+  file(job: JobRow): boolean {
+    const coming = this.#coming.get(job.key)
+    if (coming !== undefined && coming.job === undefined) return false
+    this.states.file(job, job.state)
+    return true
+  }
+
+  /** The record that says who drops the jobs of a group or a topic; none if there are no jobs. */
+  droppedBy(scope: DropperRecord['scope'], name: string, by: string | undefined): DropperRecord[] {
+    return this.stored.count + this.#comingIds.size > 0 ? [{ kind: 'jobsDroppedBy', scope, name, by: by ?? null }] : []
+  }
+
+  /** Forgets a job that has ended, or whose end is noted. */
+  forget(job: Job): void {
+    invariant(isJobEnd(this.get(job.key)?.state ?? 'done'), 'a job ends before it is forgotten')
+    this.states.file(job, undefined)
+    this.#noted.set(job.key, this.#expect(job.key, undefined, undefined, this.#noted.get(job.key)?.job))
+    this.#isUrgent = true
+  }
+
+  // The notes of `JobPort`.
+
+  get hasNotes(): boolean {
+    return this.#noted.size > 0 || this.runs.isFull
+  }
+
+  get hasUrgentNotes(): boolean {
+    return this.#isUrgent || this.runs.isFull
+  }
+
+  get resultBytes(): number {
+    return this.results.bytes
+  }
+
+  isFullWith(results?: readonly JobResult[] | null): boolean {
+    return (results ?? []).reduce((sum, each) => sum + bytesOfResult(each), this.resultBytes) > NOTED_RESULTS_BYTES_MAX
+  }
+
+  putOff(): void {
+    this.#isUrgent = false
+  }
+
+  take(first: number): TakenChanges | undefined {
+    if (!this.hasNotes && !this.runs.hasNotes) return undefined
+    const noted = this.#noted
+    let next = first
+    const batches = this.results.take(this.#nowMs(), this.#crc32, (key) => (noted.get(key)!.resultOffset = next++))
+    this.#isUrgent = false
+    this.#noted = new Map()
+    const changes: JobChange[] = []
+    const keys: number[] = []
+    noted.forEach(({ job, last = job, resultOffset: detail }, key) => {
+      if (job === undefined) keys.push(key)
+      if (last === undefined) return
+      const { stage, offset, atMs, attempt, finisher } = last
+      changes.push(detail === NO_DETAIL ? last : afterStep(last, { stage, offset, atMs, attempt, detail, finisher }))
+    })
+    const runs = this.runs.hasNotes ? this.runs.take() : undefined
+    const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
+    if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
+    if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
+    const handleCommitted = () => {
+      runs?.handleCommitted()
+      noted.forEach((coming, key) => void this.#settle(key, coming))
+    }
+    return { batches, records, handleCommitted }
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    this.take(0)
+    for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#endListeners]) map.clear()
+  }
+
+  /** A new leader restores the state of a job when it first needs it. */
+  #withState(job: Job): JobRow {
+    return this.states.rowOf(job) ?? this.#pass(rowOf(job), this.watcher.restore(job, null))
+  }
+
+  #pass(job: JobRow, event: PassingEvent): JobRow {
+    const next = transition(job, event, this.#nowMs())
+    this.states.set(next)
+    this.file(this.isPending(job.key) ? this.committed(job.key)! : next)
+    // A postponed job is queued again when it is due, also if no worker is free.
+    if (next.state === 'delayed' && next.stage === 'queued') this.watcher.lookAt(next.key, next.dueMs)
+    return next
+  }
+
+  #change(job: JobRow, event: JobEvent): Coming {
+    const next = transition(job, event, this.#nowMs())
+    if (isJobEnd(next.state)) this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
+    else this.states.set(next)
+    return this.#expect(job.key, next, this.#coming.get(job.key)?.id)
+  }
+
+  #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): Coming {
+    const coming = { job, id, last, resultOffset: NO_DETAIL }
+    this.#coming.set(key, coming)
+    if (job?.name !== undefined && !isJobEnd(job.stage) && isJobEnd(this.stored.get(key)?.stage ?? 'done'))
+      this.#comingNames.set(nameIn(job.kind.group, job.name), key)
+    return coming
+  }
+
+  #settle(key: number, coming: Coming): void {
+    const { last, job = last } = coming
+    if (this.#coming.get(key) === coming) this.#coming.delete(key)
+    const name = job?.name && nameIn(job.kind.group, job.name)
+    if (name && this.#comingNames.get(name) === key) this.#comingNames.delete(name)
+    if (this.#endListeners.size === 0 || !isJobEnd(job?.stage ?? 'done')) return
+    const listeners = this.#endListeners.get(key) ?? []
+    this.#endListeners.delete(key)
+    for (const then of listeners) then()
+  }
+}
+
+/** Unique, since names of groups do not contain NUL. */
+export function nameIn(group: string, name: string): string {
+  return `${group}\0${name}`
+}

@@ -1,0 +1,366 @@
+import { isJobEnd } from '@gomq/protocol/internal'
+import type { DelayedMessages } from '../../delays/delayed-messages.js'
+import type { EngineContext } from '../../engine-context.js'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { topicsOf } from '../../groups/group-topics.js'
+import { messageState } from '../../groups/operating/message-state.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import { DueOffsets } from '../../state/delays/due-offsets.js'
+import { cancelReasonOf, type Job, needsChildren } from '../../state/jobs/job.js'
+import type { Jobs } from '../../state/jobs/jobs.js'
+import type { JobRow, PassingEvent } from '../../state/jobs/transition.js'
+import { NO_ROW } from '../../state/producers/row-index.js'
+import type { Timed } from '../../timed.js'
+import type { JobParents } from '../flows/job-parents.js'
+import type { JobCancelling } from '../job-cancelling.js'
+import type { TableWatcher } from '../job-table.js'
+import { fateOf, isAhead, type JobFate, nextFateMs } from './job-fate.js'
+import { KeptJobs } from './kept-jobs.js'
+
+/** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
+const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped']
+
+/** Up to this length, looking up each offset of a range is faster than sorting the pages of the index. */
+const SHORT_RANGE = 4_096
+
+/** The parts with which {@link JobSweep} works. */
+export interface JobSweepParts {
+  readonly groups: ConsumerGroups
+  readonly delayed: DelayedMessages
+  readonly cancelling: JobCancelling
+  readonly parents: JobParents
+}
+
+/**
+ * Takes the steps that no worker reports, in portions: for jobs that their group has passed or an operator has dropped,
+ * and for those whose time or children have ended. It stores nothing of its own, so a new leader sweeps all jobs.
+ */
+export class JobSweep implements Timed, TableWatcher {
+  /** Whether this leader has filed all jobs that it has found at its start. */
+  hasFiledAll = false
+  readonly #context: EngineContext
+  readonly #parts: JobSweepParts
+  readonly #kept: KeptJobs
+  /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
+  readonly #sweeps = new Map<unknown, Iterator<number>>()
+  /** By key: when to look at a single job. */
+  readonly #looks = new DueOffsets()
+  /** The setting `keep` of each group that has one, as text. */
+  readonly #keeps = new Map<string, string>()
+  /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
+  readonly #handed = new Set<number>()
+  /** Jobs that an operator has dropped, and that could not be cancelled yet. */
+  readonly #overdue = new Set<number>()
+  /** By blocked job, the position of the last seek for which its children were checked. */
+  readonly #checkedSeeks = new Map<number, number>()
+  /** The callers of {@link whenSwept}. */
+  readonly #waiting: (() => void)[] = []
+  #isLeading = false
+  #ledSinceMs = 0
+
+  constructor(context: EngineContext, parts: JobSweepParts) {
+    this.#context = context
+    this.#parts = parts
+    this.#kept = new KeptJobs(context.state, context.budget.keptJobs)
+  }
+
+  get nextDeadlineMs(): number | undefined {
+    const { nextMs } = this.#kept
+    return nextMs === undefined ? this.#looks.firstMs : Math.min(nextMs, this.#looks.firstMs ?? nextMs)
+  }
+
+  /** Whether the open job is looked at again at a certain time. */
+  hasDeadline({ key }: Job): boolean {
+    return this.#looks.dueMsOf(key) !== undefined
+  }
+
+  /** Calls `then` when all changes so far have committed, and so have the steps that follow from them here. */
+  whenSwept(then: () => void): void {
+    const { queue, delivery } = this.#context
+    this.#parts.groups.records.flush(delivery.nowMs)
+    queue.whenCommitted(() => {
+      this.#waiting.push(then)
+      this.handleTick(delivery.nowMs)
+    })
+  }
+
+  /** Called when this broker becomes the leader. */
+  start(): void {
+    const { jobs, groups } = this.#context.state
+    this.#isLeading = true
+    this.#ledSinceMs = this.#context.delivery.nowMs
+    for (const { name } of groups.values()) this.#hasNewKeep(name)
+    // First, so that no child is forgotten before its parent is looked at.
+    for (const key of jobs.parents)
+      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
+    this.hasFiledAll = jobs.count === 0
+    if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    this.#isLeading = false
+  }
+
+  /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
+  handleTick(nowMs: number): void {
+    const { state, options, turns, queue } = this.#context
+    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size === 0) return
+    const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+    const records: ControlRecord[] = []
+    let left = perTurn
+    for (; left > 0 && this.#looks.firstMs! <= nowMs; left--) this.#look(this.#looks.first!, records, nowMs)
+    for (const [name, keys] of this.#sweeps)
+      for (; left > 0 && this.#sweeps.has(name); left--) {
+        const { done, value } = keys.next()
+        if (done) this.#sweeps.delete(name)
+        else this.#look(value, records, nowMs)
+      }
+    left = perTurn
+    for (const row of this.#kept.takeDue(nowMs)) {
+      this.#expire(state.jobs.rows.keyAt(row))
+      if (--left === 0) break
+    }
+    // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
+    const publish = () => records.length > 0 && this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
+    this.#parts.cancelling.flush(records, nowMs, publish)
+    if (this.#sweeps.size > 0 || this.#looks.firstMs! <= nowMs) return turns.wake()
+    this.hasFiledAll = true
+    if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
+  }
+
+  /** Called with each committed record. */
+  handleRecord(record: ControlRecord): void {
+    const { state, jobs } = this.#context
+    switch (record.kind) {
+      case 'jobsAdded':
+        // Children that have ended no longer count for `keep`.
+        this.#lookSoon(record.wait?.after ?? [])
+        for (let key = record.offset; key < record.offset + record.ids.length; key++)
+          this.#handleStored(jobs.handleAdded(state.jobs.get(key)!, state.delays.dueMsOf(key) ?? 0))
+        return
+      case 'jobsChanged':
+        for (const { key } of record.changes) this.#handleStored(jobs.committed(key))
+        return
+      case 'jobsForgotten':
+        return this.#kept.handleForgotten(record.keys)
+      case 'delays':
+        for (let i = 0; i < record.due.length; i += 3)
+          if (record.due[i + 2] === 0) this.#lookSoon(offsetsOf(record.due.slice(i, i + 2)))
+        return
+      case 'erasure':
+        return this.#lookSoon(offsetsOf(record.ranges))
+      case 'groupProgress':
+        return this.#lookSoon(offsetsOf(record.cancelled ?? []))
+      case 'missed':
+        return record.untold === null ? undefined : this.handlePassed(record.name, record.untold)
+      case 'group':
+      case 'seekGroup':
+      case 'forgetGroup':
+        // A seek and a deletion may remove dead letters without naming them.
+        if ((this.#hasNewKeep(record.name) || record.kind !== 'group') && state.jobs.ofGroup(record.name))
+          this.#sweeps.set(state.jobs, allKeys(state.jobs))
+        return this.#sweepGroup(record.name)
+      case 'retentionTick':
+        if (record.isDeletion) for (const name of state.jobs.groupNames) this.#sweepGroup(name)
+    }
+  }
+
+  restore({ key, stage, offset, kind }: Job, member?: null): PassingEvent {
+    const { state, delivery } = this.#context
+    if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(key) ?? 0 }
+    const [group, work] = [state.groups.get(kind.group), this.#parts.groups.workOf(kind.group)]
+    const now = group && messageState({ state, group, work, nowMs: delivery.nowMs }, offset, member)
+    if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
+    return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
+  }
+
+  lookAt(key: number, atMs: number): void {
+    this.#looks.set(key, Math.min(atMs, this.#looks.dueMsOf(key) ?? atMs))
+  }
+
+  handlePassed(group: string, ranges: readonly number[], level?: number): void {
+    if (ranges.length > 0) this.#sweeps.set(ranges, this.#openKeys(group, ranges, level))
+  }
+
+  /** Forgets a job that has ended, or whose end is noted. */
+  forget(job: Job): void {
+    const { state, jobs } = this.#context
+    this.#kept.delete(job, state.jobs.rows.rowOfKey(job.key))
+    this.#drop(job.key)
+    jobs.forget(job)
+    this.#kept.handleLeaving(job)
+    this.release(job.key)
+  }
+
+  /** Ends the hold on its children of a parent that no longer needs them. */
+  release(parent: number): void {
+    this.#lookSoon(this.#parts.parents.release(parent))
+  }
+
+  /** A job that only waits for its time or for a worker needs no look. */
+  #handleStored(job: JobRow | undefined): void {
+    const { state, jobs, delivery } = this.#context
+    if (job === undefined || !jobs.file(job)) return
+    if (isJobEnd(job.state)) this.#handleEnded(job, delivery.nowMs)
+    else if (job.stage !== 'queued' || job.offset !== job.key || job.kind.ttlMs > 0 || !isAhead(state, job))
+      this.#lookSoon([job.key])
+  }
+
+  /** @param offsets  of messages, or keys */
+  #lookSoon(offsets: Iterable<number>): void {
+    const { jobs } = this.#context.state
+    if (jobs.count === 0) return
+    for (const offset of offsets)
+      if (jobs.rows.rowOfKey(jobs.keyAt(offset)) !== NO_ROW) this.#looks.set(jobs.keyAt(offset), 0)
+  }
+
+  #sweepGroup(name: string): void {
+    if (this.#context.state.jobs.ofGroup(name))
+      this.#sweeps.set(name, this.#openKeys(name, [0, Number.POSITIVE_INFINITY]))
+  }
+
+  /** The open jobs of a group in the order of their messages. They may change meanwhile. */
+  *#openKeys(name: string, ranges: readonly number[], level?: number): Generator<number> {
+    const { jobs, groups } = this.#context.state
+    for (let [from, to] of pairsOf(ranges))
+      while (from < to) {
+        const [open, group] = [jobs.ofGroup(name)?.open, groups.get(name)]
+        if (to - from > SHORT_RANGE) from = open?.ascendingFrom(from).next().value?.[0] ?? to
+        for (const end = Math.min(to, from + SHORT_RANGE); from < end; from++) {
+          const key = open?.get(from)
+          if (key === undefined) continue
+          const { topic } = jobs.rows.kindAt(jobs.rows.rowOfKey(key))
+          if (level === undefined || group === undefined || topicsOf(group).levelOf(topic) === level) yield key
+        }
+      }
+  }
+
+  /** Notes the setting `keep` of a group. @returns whether it has changed */
+  #hasNewKeep(name: string): boolean {
+    const [known, keep] = [this.#keeps.get(name), this.#context.state.groups.get(name)?.settings.keep]
+    if (keep === undefined) this.#keeps.delete(name)
+    else this.#keeps.set(name, JSON.stringify(keep))
+    return known !== this.#keeps.get(name)
+  }
+
+  #drop(key: number): void {
+    if (this.#looks.count > 0) this.#looks.delete(key)
+    for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
+  }
+
+  #look(key: number, records: ControlRecord[], nowMs: number): void {
+    const { state, jobs } = this.#context
+    this.#overdue.delete(key)
+    this.#looks.delete(key)
+    const job = jobs.committed(key)
+    // A job with a pending change is handled when that has committed.
+    if (job === undefined || !jobs.file(job) || jobs.isPending(key)) return
+    if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
+    this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
+    const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
+    if (fate === 'open' && job.state !== 'blocked') {
+      const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.NaN
+      if (Number.isFinite(nextMs)) this.#looks.set(key, nextMs)
+      // Its time may have come, or a seek may have taken its retries and its worker.
+      if (job.state !== 'queued') jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
+    } else if (!(fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs))) {
+      this.#looks.set(key, nowMs + JOB_LOOK_MS)
+      if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
+    }
+  }
+
+  #handleEnded(job: JobRow, nowMs: number): void {
+    const { key, offset } = job
+    const { state, jobs } = this.#context
+    const { parents } = this.#parts
+    const row = state.jobs.rows.rowOfKey(key)
+    this.#kept.delete(job, row)
+    this.#drop(key)
+    this.#lookSoon(parents.takeWatchers(key))
+    if (!needsChildren(job)) this.release(key)
+    // The name and the result may quote the message.
+    if (state.erasures.has(offset) || state.erasures.has(key))
+      return jobs.isPending(key) ? this.#lookSoon([key]) : this.forget(job)
+    if (parents.isHeld(key)) return
+    // The next leader finds the name of a cancelled job whose handler still runs only in its row.
+    const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
+    if (work && (work.messages.isLoading || work.isInWork(offset))) this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    else this.#kept.add(job, row)
+  }
+
+  /** Lets a blocked job be published if all its children have ended. @returns false if that must be tried again */
+  #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
+    const { state, jobs } = this.#context
+    const { key, wait } = job
+    const waits = this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))
+    const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
+    if (waits && !isSkipped) return true
+    if (this.#parts.delayed.isLeaving(key)) return false
+    if (isSkipped) return this.#settle(job, 'skipped', nowMs)
+    jobs.step(job, { type: 'unblock' })
+    records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
+    return true
+  }
+
+  /**
+   * Whether a seek has passed both the blocked job and one of its children in the same group.
+   * @param waits  whether a child is open. Then the children are checked once for each seek, as there may be thousands
+   */
+  #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
+    const { state, jobs } = this.#context
+    const { skippedBefore } = state.jobs.ofGroup(kind.group)!
+    if (key >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
+    this.#checkedSeeks.set(key, skippedBefore)
+    return wait!.after.some((childKey) => {
+      const child = jobs.get(childKey)
+      if (child?.kind.group !== kind.group) return false
+      if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
+      return child.stage === 'queued' && fateOf(state, child, this.#ledSinceMs, nowMs) === 'skipped'
+    })
+  }
+
+  /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
+  #settle(job: JobRow, fate: Exclude<JobFate, 'open'>, nowMs: number): boolean {
+    const { groups, cancelling } = this.#parts
+    const { key, offset, kind } = job
+    const reason = fate === 'overlooked' ? 'gone' : fate
+    const by = this.#context.state.droppers.of(kind, reason)
+    if (job.stage !== 'queued') {
+      cancelling.cancel(job, reason, by)
+      return true
+    }
+    const ready = groups.ifReady(kind.group, nowMs)
+    if (ready === undefined) return false
+    const { work } = ready
+    // The group has handed the message out since its last record.
+    if (work?.messages.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
+    if (fate === 'overlooked' && !this.#handed.has(key)) {
+      this.#handed.add(key)
+      work!.messages.revive([offset])
+      groups.handOutLater(work!)
+      return true
+    }
+    const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.away.mayClaim(offset, nowMs))
+    if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
+    // For the other reasons the group has passed the message, or will.
+    const isInGroup =
+      ['erased', 'topicDeleted', 'topicLeft'].includes(reason) || (reason === 'skipped' && offset !== key)
+    if (isInGroup) cancelling.cancel(job, reason, by)
+    else this.#context.jobs.step(job, { type: 'cancel', reason, by })
+    return true
+  }
+
+  /** Forgets an ended job whose time is over, unless it was redriven or has got a parent meanwhile. */
+  #expire(key: number): void {
+    const { jobs } = this.#context
+    const job = jobs.isPending(key) ? undefined : jobs.get(key)
+    if (job !== undefined && isJobEnd(job.stage) && !this.#parts.parents.isHeld(key)) this.forget(job)
+  }
+}
+
+function* allKeys({ rows }: Jobs): Generator<number> {
+  for (const row of rows.rows()) yield rows.keyAt(row)
+}

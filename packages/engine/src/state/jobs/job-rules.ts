@@ -1,0 +1,32 @@
+import type { GroupSettings } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
+
+/** How a group treats its jobs. */
+export interface JobRules {
+  /**
+   * Whether each of its messages is one of its jobs, and is kept as long as that. Then the group has no position that
+   * could be chosen, and a level for each priority of jobs.
+   */
+  readonly ownsMessages: boolean
+  /** Whether dead jobs stay although the table is full. */
+  readonly keepsDead: boolean
+  /** Milliseconds for which an ended job is kept; a dead one once it is discarded. @param ownMs  the job's `keepMs` */
+  keepMsOf(isDead: boolean, ownMs: number, keep: GroupSettings['keep']): number
+}
+
+const OF_QUEUE: JobRules = {
+  ownsMessages: true,
+  keepsDead: true,
+  keepMsOf: (isDead, ownMs, keep) => (isDead ? 0 : ownMs || (keep?.done?.ms ?? 0)),
+}
+
+const OF_GROUP: JobRules = {
+  ownsMessages: false,
+  keepsDead: false,
+  keepMsOf: (isDead, ownMs, keep) => (isDead ? (keep?.dead ? 0 : ownMs) : (keep?.done?.ms ?? ownMs)),
+}
+
+/** The rules of a queue, or those of any other group. */
+export function jobRulesOf(group: string): JobRules {
+  return isOfQueue(group) ? OF_QUEUE : OF_GROUP
+}

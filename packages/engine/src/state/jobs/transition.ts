@@ -1,0 +1,93 @@
+import { invariant } from '@gomq/protocol'
+import type { JobState } from '@gomq/protocol/internal'
+import { afterStep, type CancelReason, detailOfReason, type Job, NO_DETAIL } from './job.js'
+
+/**
+ * The life of a job: for each state, the events that may happen in it and the state that follows. `waiting` stands for
+ * `retrying` if an attempt has failed, `delayed` if the job's time has not come, and `queued` otherwise.
+ */
+const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: JobState | 'waiting' } } = {
+  /** Waits for its children. */
+  blocked: { unblock: 'waiting', cancel: 'cancelled' },
+  /** Waits for its time. One that a worker has postponed may be handed out before it is seen to be due. */
+  delayed: { publish: 'queued', wait: 'waiting', begin: 'inWork', finish: 'done', die: 'dead', cancel: 'cancelled' },
+  /** Waits for a worker, or in one that has fetched it. A quick handler reports only its end. */
+  queued: { publish: 'queued', wait: 'waiting', begin: 'inWork', finish: 'done', die: 'dead', cancel: 'cancelled' },
+  /** Like `delayed` and `queued`, after a failure. */
+  retrying: { wait: 'waiting', begin: 'inWork', finish: 'done', die: 'dead', cancel: 'cancelled' },
+  /** A handler runs. A worker that returns reports its start again. */
+  inWork: { wait: 'waiting', begin: 'inWork', finish: 'done', die: 'dead', cancel: 'cancelled' },
+  /** Has no attempt left, until an operator retries it. */
+  dead: { retry: 'queued' },
+  done: {},
+  /** Also a job that is removed, just before it is forgotten. */
+  cancelled: {},
+}
+
+/** The steps that need no record of the job. A new leader restores them from delays, leases and claims. */
+export type PassingEvent =
+  | { readonly type: 'begin'; readonly attempt: number }
+  | { readonly type: 'wait'; readonly failures: number; readonly dueMs: number }
+
+/** What can happen to a job. */
+export type JobEvent =
+  | PassingEvent
+  | { readonly type: 'unblock' | 'retry' }
+  /** Its delayed message is copied to `offset`, where its group gets it. */
+  | { readonly type: 'publish'; readonly offset: number }
+  | { readonly type: 'finish'; readonly attempt: number; readonly finisher: number }
+  | { readonly type: 'die'; readonly attempt: number; readonly letterOffset: number }
+  | { readonly type: 'cancel'; readonly reason: CancelReason; readonly by?: string | undefined }
+
+/** A job with its state. While it is open, `attempt` is that which runs, or else the number of failed ones. */
+export interface JobRow extends Job {
+  readonly state: JobState
+  /** When the wait of a delayed or retrying job ends, ms since 1970; otherwise 0. */
+  readonly dueMs: number
+}
+
+/** Whether the event may happen to a job in this state. */
+export function allows(state: JobState, event: JobEvent['type']): boolean {
+  return STEPS[state][event] !== undefined
+}
+
+/** The job after an event, which its state must {@link allows allow}. Nothing else changes a job. */
+export function transition(row: JobRow, event: JobEvent, nowMs: number): JobRow {
+  const next = STEPS[row.state][event.type]
+  if (next === undefined) invariant(false, `a job that is ${row.state} cannot ${event.type}`)
+  const job = storedAfter(row, event, nowMs)
+  if (next !== 'waiting') return rowOf(job, next, event.type === 'begin' ? event.attempt : job.attempt)
+  const { failures, dueMs } = event.type === 'wait' ? event : { failures: 0, dueMs: row.wait!.dueMs }
+  const isEarly = dueMs > nowMs
+  return rowOf(job, failures > 0 ? 'retrying' : isEarly ? 'delayed' : 'queued', failures, isEarly ? dueMs : 0)
+}
+
+/** What the log has of the job after the event. */
+function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
+  const { offset, attempt } = row
+  const detail = NO_DETAIL
+  switch (event.type) {
+    case 'unblock':
+      return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail })
+    case 'publish':
+      return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail })
+    case 'retry':
+      return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail })
+    case 'finish':
+      return afterStep(row, { stage: 'done', offset, atMs, attempt: event.attempt, detail, finisher: event.finisher })
+    case 'die':
+      return afterStep(row, { stage: 'dead', offset, atMs, attempt: event.attempt, detail: event.letterOffset })
+    case 'cancel': {
+      const reason = detailOfReason(event.reason)
+      return afterStep(row, { stage: 'cancelled', offset, atMs, attempt, detail: reason, cancelledBy: event.by })
+    }
+    default:
+      return row
+  }
+}
+
+/** A stored job with a state. Written out for speed, like {@link afterStep}. */
+export function rowOf(job: Job, state: JobState = job.stage, attempt: number = job.attempt, dueMs = 0): JobRow {
+  const { key, kind, stage, offset, atMs, detail, finisher, cancelledBy, name, wait } = job
+  return { key, kind, stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait, state, dueMs }
+}
