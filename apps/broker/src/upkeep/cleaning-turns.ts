@@ -234,8 +234,6 @@ export class CleaningTurns {
     const { log, snapshots, committedState, isDiskLow, spareBytes, moveOn } = this.#options
     const state = committedState()
     if (isDiskLow?.() !== true || this.#isFull || state === undefined) return
-    // Without a policy, only delayed messages leave something to remove.
-    if (this.#wantedTo === undefined && state.policies.count === 0 && state.delays.count === 0) return
     const tailBytesMax = Math.max(DISK_TAIL_BYTES_MIN, DISK_TAIL_SHARE * (spareBytes?.() ?? 0))
     if (this.#wantedTo === undefined || this.#tailBytes >= tailBytesMax) {
       this.#wantedTo = log.logEndOffset

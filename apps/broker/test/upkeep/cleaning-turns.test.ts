@@ -1,3 +1,4 @@
+import { CommittedState } from '@gomq/engine'
 import { RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SurveyResult } from '@gomq/storage'
 import { expect, test } from 'vitest'
@@ -181,7 +182,9 @@ test('on a nearly full disk a run seals the active segment and writes two snapsh
   const moveOn = async () => void log.highWatermark++
   let isLow = false
   const parts = { log: log as never, snapshots: snapshots as never, moveOn, isDiskLow: () => isLow }
-  const { turns } = makeTurns({}, parts)
+  // It has no policy: jobs leave without one.
+  const state = new CommittedState()
+  const { turns } = makeTurns({}, { ...parts, committedState: () => state })
   await turns.run()
   expect(said).toEqual([])
   isLow = true
