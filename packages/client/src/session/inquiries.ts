@@ -279,9 +279,15 @@ function isOnce(inquiry: Inquiry): boolean {
 
 /** Rejects a request if its deadline has passed. @returns whether it was rejected */
 function isLate(asked: Asked, nowMs: number): boolean {
-  const { timeoutMs, deadlineMs } = asked
+  const { timeoutMs, deadlineMs, call, sentMs } = asked
   if (nowMs < deadlineMs) return false
-  fail(asked, new GomqError('TIMEOUT', `the broker did not answer within ${timeoutMs} ms`))
+  const silence = `the broker did not answer within ${timeoutMs} ms`
+  if (call === undefined || sentMs === undefined) fail(asked, new GomqError('TIMEOUT', silence))
+  else
+    fail(
+      asked,
+      new GomqError('OUTCOME_UNKNOWN', `${silence}, and may still make the change; check that before you repeat it`),
+    )
   return true
 }
 

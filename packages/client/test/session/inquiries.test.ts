@@ -110,3 +110,20 @@ test('a request with a short timeout can end before an earlier request', () => {
   expect(hurried.error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('200 ms') })
   expect([patient.error, inquiries.nextDeadlineMs()]).toEqual([undefined, 1000])
 })
+
+test('a change without an answer in time has an unknown outcome, unless it was never sent', () => {
+  const { inquiries, line, ask } = asking()
+  const removal: Inquiry = {
+    type: PacketType.QUEUEREQ,
+    action: 'remove',
+    group: 'g',
+    id: null,
+    selection: null,
+    settings: null,
+  }
+  const sent = ask(removal)
+  line.isEstablished = false
+  const unsent = ask(removal)
+  inquiries.handleTick(1000)
+  expect([sent.error?.code, unsent.error?.code]).toEqual(['OUTCOME_UNKNOWN', 'TIMEOUT'])
+})

@@ -74,7 +74,11 @@ export async function* listJobs<Value, Result>(
 export async function removeJobs(port: JobPort, group: string, options: JobRemoveOptions): Promise<number> {
   let selection = selectionOf(checkNames('remove', options ?? {}, ['states', 'kind', 'tenant']))
   for (let count = 0; ; ) {
-    const { counts, next } = await askAboutQueue(port, group, { action: 'remove', selection })
+    const { counts, next } = await askAboutQueue(port, group, { action: 'remove', selection }).catch((cause) => {
+      if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause
+      const message = `${count} jobs were removed before the broker stopped answering; call remove again for the others`
+      throw new GomqError('OUTCOME_UNKNOWN', message, { cause })
+    })
     count += counts[0]!
     if (next === null) return count
     selection = { ...selection, after: next }

@@ -330,7 +330,7 @@ export class Transactions {
     const message = isUnknown
       ? 'the broker did not answer in time; the job may still be stored, so give it a unique name before you add it again'
       : 'no broker accepted the job in time; it is not stored'
-    transaction.waiter.reject(new GomqError('TIMEOUT', message))
+    transaction.waiter.reject(new GomqError(isUnknown ? 'OUTCOME_UNKNOWN' : 'TIMEOUT', message))
   }
 
   #giveUp(transaction: Pending): void {

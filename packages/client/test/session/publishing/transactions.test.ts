@@ -2,6 +2,7 @@ import { type Offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
 import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
+import { Outcome } from '../../harness/messages.js'
 import { recordsAt } from '../../harness/scripted-broker.js'
 import { DEAF, DURABLE, drain } from '../../harness/session-pair.js'
 
@@ -88,4 +89,12 @@ test('a transaction cannot acknowledge a message of an earlier connection until 
   transact(1)
   transact(2)
   expect(sent).toHaveLength(2)
+})
+
+test('a transaction that was sent and has no answer within its time has an unknown outcome', () => {
+  const { transactions } = working()
+  const outcome = new Outcome<unknown>()
+  transactions.transact([], [], outcome, 0, undefined, undefined, 100)
+  transactions.handleTick(100)
+  expect(outcome.error?.code).toBe('OUTCOME_UNKNOWN')
 })
