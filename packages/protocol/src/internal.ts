@@ -34,6 +34,7 @@ export {
 } from './packets/fence.js'
 export {
   type BatchJobs,
+  EARLY_CHILD_KEEP_MS,
   isJobEnd,
   JOB_AFTER_MAX,
   JOB_HEADER,
@@ -93,3 +94,4 @@ export {
   validateTenants,
 } from './tenants.js'
 export { TopicCache, TopicCaches } from './topic-cache.js'
+export { selectsStored } from './topic-name.js'

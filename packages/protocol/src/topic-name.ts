@@ -1,6 +1,6 @@
 import { GomqError } from './errors.js'
 import { TOPIC_BYTES_MAX, TOPIC_LEVELS_MAX } from './limits.js'
-import { isOfQueue } from './queue-names.js'
+import { isOfQueue, queueOf } from './queue-names.js'
 import { shown } from './shown-value.js'
 import { utf8Bytes } from './utf8.js'
 
@@ -51,6 +51,14 @@ export function validateTopicFilter(filter: string): void {
       refuse('INVALID_FILTER', `topic filter ${shown(filter)}: '+' must be a whole level, as in 'a/+/c'`)
     }
   }
+}
+
+/**
+ * Whether a filter selects the stored data of a topic. A queue goes by its name, as it does for rights. Subscriptions
+ * and retention policies use {@link topicMatches}, so they never reach jobs.
+ */
+export function selectsStored(filter: string, topic: string): boolean {
+  return topicMatches(filter, queueOf(topic) ?? topic)
 }
 
 /**

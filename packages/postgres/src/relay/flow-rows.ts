@@ -2,7 +2,8 @@ import { laneOf } from '@gomq/protocol/internal'
 import { handlesOf, type Row, type Sending } from '../entry.js'
 
 /**
- * Rows that the broker must get in one transaction, in their order. It can drop a repeated flow as a whole only then.
+ * Rows that the broker must get in one transaction, in their order. Only then can it drop a repeated flow as a whole,
+ * and no child ends before its parent is stored.
  * A block is a single row, or the rows of one database transaction from the first job of a flow to its last.
  */
 export type Block = readonly Row[]
@@ -14,12 +15,17 @@ export type Block = readonly Row[]
  *     child of A, row of B, message of A, parent of A   ->   [row of B] [child, message and parent of A]
  *
  * @param later  the parents that come after these rows
+ * @param divide  finds the flows
  * @returns the blocks that can be sent now
  */
-export function blocksOf(rows: readonly Row[], later: readonly Row[] = []): Block[] {
+export function blocksOf(
+  rows: readonly Row[],
+  later: readonly Row[],
+  divide: (rows: readonly Row[]) => Block[] = flowsOf,
+): Block[] {
   const all = [...rows, ...later]
   const places = new Map(all.map((row, i) => [row, i]))
-  const flowEnds = new Map(flowsOf(all).flatMap((flow) => flow.map((row) => [row, places.get(flow.at(-1)!)!] as const)))
+  const flowEnds = new Map(divide(all).flatMap((flow) => flow.map((row) => [row, places.get(flow.at(-1)!)!] as const)))
   const lastUses = new Map(rows.flatMap((row, i) => namesOf(row).map((name) => [name, i] as const)))
   const blocks: Block[] = []
   /** By transaction: the block that still lacks rows, and the place of the last one. */
@@ -61,9 +67,26 @@ export function blocksOf(rows: readonly Row[], later: readonly Row[] = []): Bloc
 
 /**
  * Divides rows into flows, in the order of their last rows. A flow is the jobs of one database transaction that `after`
- * connects, if one of its parents can be a duplicate. Each other row stands alone.
+ * connects. Each other row stands alone.
  */
-export function flowsOf(rows: readonly Row[]): Block[] {
+function flowsOf(rows: readonly Row[]): Block[] {
+  return connect(rows, () => true)
+}
+
+/** Like {@link flowsOf}, for the flows that must never be divided, because one of their parents can be a duplicate. */
+export function repeatableFlowsOf(rows: readonly Row[]): Block[] {
+  return connect(rows, isNamedParent)
+}
+
+/** Gives each job among `rows` the `seq` of its last parent. @param later  as for {@link blocksOf} */
+export function withLastParents(rows: readonly Row[], later: readonly Row[]): readonly Row[] {
+  const parents = new Map<string | undefined, string>()
+  for (const row of [...rows, ...later]) for (const id of childrenOf(row)) parents.set(id, row.seq)
+  return parents.size === 0 ? rows : rows.map((row) => ({ ...row, lastParent: parents.get(jobOf(row)?.job?.id) }))
+}
+
+/** @param binds  whether a row holds its flow together. The rows of other flows stand alone */
+function connect(rows: readonly Row[], binds: (row: Row) => boolean): Block[] {
   const jobs = new Map<string | undefined, Row>()
   const connected = new Map<Row, Row[]>()
   for (const row of rows) {
@@ -82,10 +105,10 @@ export function flowsOf(rows: readonly Row[]): Block[] {
     }
     jobs.set(jobOf(row)?.job?.id, row)
   }
-  const repeatable = new Set(rows.filter(isNamedParent).map((row) => connected.get(row)!))
+  const whole = new Set(rows.filter(binds).map((row) => connected.get(row)!))
   const flows = new Map<object, Row[]>()
   for (const row of rows.toReversed()) {
-    const key = repeatable.has(connected.get(row)!) ? connected.get(row)! : row
+    const key = whole.has(connected.get(row)!) ? connected.get(row)! : row
     if (flows.get(key)?.push(row) === undefined) flows.set(key, [row])
   }
   return [...flows.values()].map((flow) => flow.reverse()).reverse()

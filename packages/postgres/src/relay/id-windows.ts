@@ -1,7 +1,7 @@
 import { DEDUPE_MS_DEFAULT } from '@gomq/protocol'
 import { msOf, sql, textsOf } from '../database/statement.js'
 import { dueMsOf, type Row, type Sending } from '../entry.js'
-import { type Block, childrenOf, flowsOf, jobOf } from './flow-rows.js'
+import { type Block, childrenOf, jobOf, repeatableFlowsOf } from './flow-rows.js'
 import type { Store } from './store.js'
 
 /** The time in which a message holds its `dedupeId`, by the clock of the database. */
@@ -73,7 +73,7 @@ export async function withWindows(store: Store, blocks: readonly Block[], rowIdM
 /** A flow is a duplicate as a whole: a child is left out if all its parents in the flow are. */
 function withRepeatedChildren(block: Block, changed: ReadonlyMap<Row, Row>): Block {
   const leftOut = new Set<Row>()
-  for (const flow of block.some((row) => changed.get(row)?.repeats !== undefined) ? flowsOf(block) : []) {
+  for (const flow of block.some((row) => changed.get(row)?.repeats !== undefined) ? repeatableFlowsOf(block) : []) {
     const [needed, needless] = [new Set<string | undefined>(), new Set<string | undefined>()]
     for (const row of flow.toReversed()) {
       const id = jobOf(row)?.job?.id

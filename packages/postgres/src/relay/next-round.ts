@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { sql } from '../database/statement.js'
 import { handlesOf, type Row } from '../entry.js'
-import { type Block, blocksOf, flowsOf, isCancelling, jobOf } from './flow-rows.js'
+import { type Block, blocksOf, isCancelling, jobOf, repeatableFlowsOf, withLastParents } from './flow-rows.js'
 import { BYTES_MAX, ROWS_MAX, readRows, SCALE_MAX } from './read-rows.js'
 import { withCancelledJobs } from './sent-jobs.js'
 import type { Store } from './store.js'
@@ -21,7 +21,7 @@ export interface Round {
   readonly nextScale: number
 }
 
-/** Chooses the oldest rows, and never a part of a flow. There is no cursor, so a late commit is not missed. */
+/** Chooses the oldest rows, with whole flows if they fit. There is no cursor, so a late commit is not missed. */
 export async function nextRound(store: Store, firstScale: number): Promise<Round> {
   // Each read starts from the beginning. Two reads could see different parts of a transaction that commits in between.
   for (let scale = firstScale; ; scale *= 2) {
@@ -30,7 +30,10 @@ export async function nextRound(store: Store, firstScale: number): Promise<Round
     const later = hasMore ? await laterParents(store, rows) : []
     // Each round reads the later parents again, so it must be large enough to be worth that.
     if (later.length > rows.length && scale < SCALE_MAX) continue
-    const blocks = ofOneKind(await withCancelledJobs(store, blocksOf(rows, later)))
+    const linked = withLastParents(rows, later)
+    const whole = blocksOf(linked, later)
+    const ready = whole.length > 0 || scale < SCALE_MAX ? whole : blocksOf(linked, later, repeatableFlowsOf)
+    const blocks = ofOneKind(await withCancelledJobs(store, ready))
     if (blocks.length > 0) {
       const share = blocks.flat().length / rows.length
       const nextScale = Math.min(1, Math.max(SCALE_MIN, 2 ** Math.round(Math.log2(4 * scale * share))))
@@ -74,7 +77,7 @@ function tooLong(rows: readonly Row[], later: readonly Row[]): Map<Row, GomqErro
     'LIMIT_EXCEEDED',
     `the flow of this job is spread over more than ${limit} of the outbox, so it cannot be sent as a whole; add smaller flows`,
   )
-  const flow = new Set(flowsOf([...rows, ...later]).find(([first]) => first === rows[0]))
+  const flow = new Set(repeatableFlowsOf([...rows, ...later]).find(([first]) => first === rows[0]))
   return new Map(rows.filter((row) => flow.has(row)).map((row) => [row, error]))
 }
 

@@ -56,3 +56,14 @@ test('rounds that can take only one row read only a few, and grow again afterwar
   expect(read).toBeLessThan(5 * 700)
   expect(rounds.length).toBeLessThan(210)
 })
+
+test('a flow without a name is in one round too, although it is longer than a read', async () => {
+  const setting = await setUp()
+  const { outbox, commit } = setting
+  await commit(async (client) => {
+    const after: string[] = []
+    for (let i = 0; i < 3; i++) after.push((await outbox.add(client, QUEUE, 'x'.repeat(300_000))).id)
+    await outbox.add(client, QUEUE, '', { after })
+  })
+  expect((await takeAll(setting)).rounds).toEqual([[1, 2, 3, 4]])
+})

@@ -127,3 +127,21 @@ test('a cancelled job that the broker still refuses does not count, and goes aft
   relay({ keepSentMs: 3_600_000 })
   await expect.poll(async () => (await pool.query(`select from ${table('outbox')}`)).rowCount).toBe(0)
 })
+
+test('children that the broker gets without their parent outlast keep, and the others do not', async () => {
+  const { outbox, mq, commit, relayAll } = await setUp({}, SMALL)
+  const pages = mq.queue('pages', { keep: { done: { count: 0 } } })
+  const addFlow = async (value: string) => {
+    const child = await commit(async (client) => {
+      const { id } = await outbox.add(client, pages, '')
+      await outbox.add(client, pages, value, { after: [id] })
+      return pages.job(id)
+    })
+    await relayAll({ onRefused() {} })
+    return child
+  }
+  const [early, other] = [await addFlow(LARGE), await addFlow('')]
+  pages.work(() => 1)
+  await expect.poll(() => other.status().catch(({ code }) => code)).toBe('NO_SUCH_JOB')
+  expect(await early.result()).toBe(1)
+})

@@ -35,6 +35,12 @@ export const JOB_NAME_BYTES_MAX = 256
 /** The most jobs for which one job waits. */
 export const JOB_AFTER_MAX = 10_000
 
+/**
+ * The `keepMs` of a child whose parent follows in a later transaction: a day, and a millisecond that tells it from the
+ * times of programs. No `keep` shortens it. Brokers before 0.6.0 take it as a plain time.
+ */
+export const EARLY_CHILD_KEEP_MS = 86_400_001
+
 /** The most jobs that one transaction adds. The broker handles it in one turn of its event loop. */
 export const TRANSACTION_JOBS_MAX = 20_000
 

@@ -22,7 +22,7 @@ export interface Schedule extends ScheduleProgress {
   readonly isPaused: boolean
   /** A batch with one record. */
   readonly message: Uint8Array
-  /** The owner of a queue's schedule: the first user to put it. Missing for a topic, without users, and before 0.6.0. */
+  /** The user who first put the schedule of a queue. Missing for a topic, without users, and before 0.6.0. */
   readonly user?: string | undefined
   /** Offsets of the messages of the latest runs and of older open runs, ascending; {@link WATCHED_RUNS_MAX} at most. */
   readonly runOffsets: readonly number[]

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
-import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { EARLY_CHILD_KEEP_MS, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { JOB_LOOK_MS } from '../../../src/limits.js'
 import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'
@@ -37,6 +37,14 @@ test("a job's own keepMs holds in place of the queue's, whether it is shorter or
     bench.pass(1_000 + JOB_LOOK_MS)
     expect(bench.status(number)).toBe('NO_SUCH_JOB')
   }
+})
+
+test('a child whose parent is still to come outlasts keep, also with the next leader', () => {
+  const bench = queue({ keep: { done: { count: 1, ms: 1_000 } } })
+  run(bench, 'done', job(1, EARLY_CHILD_KEEP_MS), job(2, EARLY_CHILD_KEEP_MS), job(3))
+  bench.crash()
+  bench.pass(2 * FORGET_MS)
+  expect([1, 2, 3].map((number) => bench.status(number))).toEqual(['done', 'done', 'NO_SUCH_JOB'])
 })
 
 test('the next leader removes a dead job when the time of keep.dead is over', () => {

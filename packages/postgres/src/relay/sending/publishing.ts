@@ -1,6 +1,6 @@
 import type { Queue, Transaction } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
-import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+import { EARLY_CHILD_KEEP_MS, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { dueMsOf, type Row, type Sending } from '../../entry.js'
 import { jobOf } from '../flow-rows.js'
 import type { Sent } from '../sent-rows.js'
@@ -24,8 +24,9 @@ async function store(sender: Sender, rows: readonly Row[]): Promise<Map<Row, Sen
   const fresh = rows.filter(({ repeats }) => repeats === undefined)
   for (const row of rows)
     if (row.repeats !== undefined && jobOf(row)) outcomes.earlierJobs.set(jobOf(row)!.job!.id, row.repeats)
+  const seqs = new Set(rows.map(({ seq }) => seq))
   const fill = (transaction: Transaction) => {
-    for (const row of fresh) add(sender, transaction, row)
+    for (const row of fresh) add(sender, transaction, row, !seqs.has(row.lastParent ?? row.seq))
   }
   const ack = fresh.length === 0 ? undefined : await fence.commit(fill)
   const end = (await endCancelled(sender, fresh)) ? await endOf(sender) : view?.end
@@ -62,7 +63,8 @@ function storedIds(rows: readonly Row[], duplicateIds: readonly string[]): Set<s
   return new Set([...counts].flatMap(([id, left]) => (left > 0 ? [id] : [])))
 }
 
-function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row): void {
+/** @param isEarly  whether the row is a job whose parent comes in a later transaction */
+function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row, isEarly: boolean): void {
   const { entry, createdMs, readMs } = row
   if (entry instanceof Error) throw entry
   const { id, topic, value, options: given, job, settings = null, isCancelled = row.isCancelled } = entry as Sending
@@ -72,6 +74,7 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row)
     ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: job?.id ?? id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
     ...(given.after && { after: (given.after as string[]).map((child) => outcomes.earlierJobs.get(child) || child) }),
+    ...(isEarly && (given.keepMs ?? 0) < EARLY_CHILD_KEEP_MS && { keepMs: EARLY_CHILD_KEEP_MS }),
     ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),
     // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
     ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),

@@ -1,7 +1,14 @@
 import { GomqError } from '@gomq/protocol'
 import { pause } from '../../database/waiting.js'
 import type { Row } from '../../entry.js'
-import { apartFromOthersChildren, type Block, childrenOf, flowsOf, isCancelling, jobOf } from '../flow-rows.js'
+import {
+  apartFromOthersChildren,
+  type Block,
+  childrenOf,
+  isCancelling,
+  jobOf,
+  repeatableFlowsOf,
+} from '../flow-rows.js'
 import { DeniedTopic, topicOf } from '../set-aside.js'
 import { cancelAll } from './cancelling.js'
 import { publish } from './publishing.js'
@@ -30,7 +37,7 @@ export async function sendRows(sender: Sender, blocks: readonly Block[]): Promis
     const error = thrown as GomqError
     // A broker before 0.5.0 tells a full table only by its text.
     const isFull = error.code === 'TABLE_FULL' || (!sender.view && /dedupe-ids-max/.test(error.message))
-    const parts = some.length > 1 ? some : flowsOf(some.flat())
+    const parts = some.length > 1 ? some : repeatableFlowsOf(some.flat())
     if (!sender.mq.isConnected || !(isFull ? parts.length > 1 : REFUSALS.test(error.code))) throw error
     if (parts.length === 1) return refuse(sender, some.flat(), error)
     await send(parts.slice(0, parts.length >> 1))
@@ -58,7 +65,7 @@ function hasProgress({ sent, refused }: Outcomes): boolean {
 /** Refuses the flows with a topic that is denied, and the parents of their jobs. */
 function withoutDenied({ view, outcomes }: Sender, blocks: readonly Block[]): Block[] {
   if (!view?.denied.size) return [...blocks]
-  for (const flow of blocks.flatMap(flowsOf)) {
+  for (const flow of blocks.flatMap(repeatableFlowsOf)) {
     const ofChildren = flow.flatMap(childrenOf).map((id) => outcomes.deniedJobs.get(id))
     const topic = [...flow.map(topicOf), ...ofChildren].find((each) => view.denied.has(each ?? ''))
     if (topic === undefined) continue
