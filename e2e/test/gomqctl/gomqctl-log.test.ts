@@ -213,3 +213,37 @@ test('an export carries delayed messages with their time, and leaves out cancell
     { deliverAt: new Date(deliverAt) },
   ])
 })
+
+test('an export has each job of a queue once, and an import adds the open ones with their ids and options', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('shop/emails')
+  const traits = { kind: 'welcome', tenant: 'acme', priority: 3, key: 'k' }
+  const due = await queue.add({ to: 'ann' }, { ...traits, unique: 'ann', delayMs: 3_600_000 })
+  const delayed = await queue.add('later', { delayMs: 3_600_000 })
+  const [cancelled, removed] = [await queue.add('cancelled'), await queue.add('removed')]
+  await Promise.all([cancelled.cancel(), removed.remove()])
+  const orphan = await queue.add('orphan', { after: [await mq.queue('other').add('child')] })
+  const parent = await queue.add('parent', { after: [due] })
+  await due.runNow()
+  const { stdout: input } = await log(['export', broker.dataDirectory, '--live', '-t', 'shop/+'])
+  const ids = input
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line).job.id)
+  expect(ids).toEqual([delayed, cancelled, due, orphan, parent].map(({ id }) => id))
+
+  await using second = await BrokerProcess.start()
+  for (const said of [`job ${orphan.id} is left out`, 'jobs that the broker still has: 3'])
+    expect(await gomqctl(second, ['log', 'import'], { input })).toMatchObject({
+      code: 65,
+      stderr: expect.stringContaining(said),
+    })
+  await using other = await connect(second.url)
+  const imported = other.queue('shop/emails')
+  expect(await imported.counts()).toMatchObject({ queued: 1, delayed: 1, blocked: 1, cancelled: 0 })
+  expect(await imported.job(due.id).get()).toMatchObject({ ...traits, value: { to: 'ann' } })
+  expect((await imported.find('ann'))?.id).toBe(due.id)
+  await imported.job(due.id).cancel()
+  await expect.poll(() => imported.job(parent.id).status()).toMatchObject({ state: 'queued' })
+})

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { erasesIn, lateErasureBatches, redactedBatch } from '@gomq/engine/internal'
-import { appendTimeMsOf, DELAYED_PREFIX, topicMatches } from '@gomq/protocol'
-import { RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { appendTimeMsOf, DELAYED_PREFIX, topicOf } from '@gomq/protocol'
+import { isOfQueue, RESULTS_PREFIX, selectsStored } from '@gomq/protocol/internal'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   type ArchivedLog,
@@ -173,12 +173,13 @@ export async function exportFromArchive(
   await refuseUnixTime(log, '--to', to)
   const writer = new ExportWriter(notes)
   let thinned = 0
+  let hasMetQueue = false
   // A delayed message is in the log again when it is due.
   const wants = (topic: string) =>
     topic !== '' &&
     !topic.startsWith(DELAYED_PREFIX) &&
     !topic.startsWith(RESULTS_PREFIX) &&
-    (topics.length === 0 || topics.some((filter) => topicMatches(filter, topic)))
+    (topics.length === 0 || topics.some((filter) => selectsStored(filter, topic)))
   const isWithin = (value: number, start = 0, end = Number.POSITIVE_INFINITY) => value >= start && value < end
   for await (const piece of dumpArchive({ log, inflate, from, to, wants })) {
     if (piece.kind === 'damage') writer.warn(piece.problem)
@@ -187,13 +188,19 @@ export async function exportFromArchive(
       for (const batch of piece.batches.filter((batch) => isWithin(appendTimeMsOf(batch), from.timeMs, to.timeMs)))
         for (const record of storedRecordsOf(batch)) {
           if (!isWithin(record.offset, from.offset, to.offset)) continue
-          const room = writer.write(batch, record)
+          const isJob = isOfQueue(topicOf(batch))
+          hasMetQueue ||= isJob
+          const room = isJob ? undefined : writer.write(batch, record)
           if (room !== undefined) await room
         }
     if (!writer.hasReader) return
   }
   await writer.flush()
   if (thinned > 0) notes.warn(`below offset ${thinned}, the archive may lack messages that retention had removed first`)
+  if (hasMetQueue)
+    notes.warn(
+      "the jobs of queues are left out, because their states are not known; use 'gomqctl log restore', and export that directory",
+    )
   writer.report()
 }
 

@@ -9,9 +9,9 @@ import {
   type Offset,
   producerIdOf,
   recordCountOf,
-  topicMatches,
   topicOf,
 } from '@gomq/protocol'
+import { selectsStored } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { type DumpedPiece, type DumpOptions, dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
@@ -102,7 +102,7 @@ function optionsOf(directory: string, { from, to, live = false }: DumpFlags): Du
 function isWanted(batch: Uint8Array, topics: readonly string[], { control = false, batches = false }: DumpFlags) {
   if (!batches && isControl(batch) !== control) return false
   if (topics.length === 0) return true
-  return !isControl(batch) && topics.some((filter) => topicMatches(filter, topicOf(batch)))
+  return !isControl(batch) && topics.some((filter) => selectsStored(filter, topicOf(batch)))
 }
 
 function batchOf({ batch, file, position }: DumpedBatch): Record<string, string | number> {

@@ -1,13 +1,5 @@
-import {
-  appendTimeMsOf,
-  baseOffsetOf,
-  GomqError,
-  isControl,
-  isDelayed,
-  type Offset,
-  topicMatches,
-} from '@gomq/protocol'
-import { publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { appendTimeMsOf, baseOffsetOf, GomqError, isControl, isDelayed, type Offset } from '@gomq/protocol'
+import { isOfQueue, publishedTopicOf, RESULTS_PREFIX, selectsStored } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
@@ -46,7 +38,7 @@ export async function exportMessages(
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),
   }
-  /** Loaded at the first delayed batch; null: it cannot be loaded. */
+  /** Loaded at the first batch that is delayed or has wanted jobs; null: it cannot be loaded. */
   let waiting: WaitingMessages | null | undefined
   for await (const piece of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive: live, ...range })) {
     if (piece.kind === 'damage') {
@@ -57,18 +49,21 @@ export async function exportMessages(
     }
     const { batch } = piece
     if (to?.timeMs !== undefined && appendTimeMsOf(batch) >= to.timeMs) break
-    if (isDelayed(batch) && waiting === undefined) waiting = await loadWaiting(directory, writer)
+    const topic = isControl(batch) ? '' : publishedTopicOf(batch)
+    const isWanted = topics.length === 0 || topics.some((filter) => selectsStored(filter, topic))
+    const hasJobs = isWanted && isOfQueue(topic)
+    if ((isDelayed(batch) || hasJobs) && waiting === undefined) waiting = await loadWaiting(directory, writer)
     waiting?.handleRead(batch)
     // Later batches of a running broker may hold messages that were just exported as waiting.
     if (waiting && baseOffsetOf(batch) >= waiting.endOffset) break
     if (isControl(batch) || appendTimeMsOf(batch) < (from?.timeMs ?? 0)) continue
-    if (publishedTopicOf(batch).startsWith(RESULTS_PREFIX)) continue
-    if (topics.length > 0 && !topics.some((filter) => topicMatches(filter, publishedTopicOf(batch)))) continue
+    if (!isWanted || topic.startsWith(RESULTS_PREFIX)) continue
     for (const record of storedRecordsOf(batch)) {
       if (record.offset < (from?.offset ?? 0) || record.offset >= (to?.offset ?? Number.POSITIVE_INFINITY)) continue
-      const dueMs = isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : undefined
-      if (isDelayed(batch) && dueMs === undefined) continue
-      const room = writer.write(batch, record, dueMs)
+      const found = hasJobs ? waiting?.jobAt(record.offset) : undefined
+      const dueMs = !hasJobs && isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : found?.dueMs
+      if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
+      const room = writer.write(batch, record, dueMs, found?.job)
       if (room !== undefined) await room
     }
     if (!writer.hasReader) return
@@ -86,7 +81,9 @@ async function loadWaiting(directory: string, writer: ExportWriter): Promise<Wai
     return await WaitingMessages.load(directory)
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
-    writer.warn(`delayed messages are left out, because it is not known which of them still wait: ${error.message}`)
+    writer.warn(
+      `jobs and delayed messages are left out, because it is not known which of them still wait: ${error.message}`,
+    )
     return null
   }
 }

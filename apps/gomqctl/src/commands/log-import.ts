@@ -1,11 +1,13 @@
 import { createReadStream } from 'node:fs'
 import { GomqError } from '@gomq/client'
-import { decodeUtf8, topicMatches } from '@gomq/protocol'
+import { decodeUtf8 } from '@gomq/protocol'
+import { selectsStored } from '@gomq/protocol/internal'
 import { withBroker } from '../connecting/connection.js'
 import { importedMessage } from '../messages/exported-message.js'
+import { JobImporter } from '../messages/job-importer.js'
 import { splitLines } from '../messages/lines.js'
 import { utf8Of } from '../messages/text-stream.js'
-import { usageError } from '../output/exit.js'
+import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { Notes } from '../output/notes.js'
 import { messagesText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
@@ -31,20 +33,20 @@ export async function importMessages(file: string | undefined, globals: GlobalOp
   await withBroker(globals, notes, async (mq) => {
     const underWay: { readonly line: number; readonly bytes: number; readonly stored: Promise<unknown> }[] = []
     let [line, count, expired, bytes] = [0, 0, 0, 0]
+    const jobs = new JobImporter(mq, notes)
     const settleOldest = async () => {
       const oldest = underWay.shift()!
-      await oldest.stored.catch((error: unknown) => {
+      const outcome = await oldest.stored.catch((error: unknown) => {
         throw atLine(oldest.line, error)
       })
       bytes -= oldest.bytes
-      count++
+      if (outcome !== false) count++
     }
-    const publish = (text: string, byteLength: number) => {
-      const message = importedMessage(text, Date.now())
+    const publish = (message: ReturnType<typeof importedMessage>, byteLength: number) => {
       if (message === undefined) return void expired++
-      const { topic, value, ...options } = message
-      if (topics.length > 0 && !topics.some((filter) => topicMatches(filter, topic))) return
-      const stored = mq.publish(topic, value, options)
+      const { topic, value, job, ...options } = message
+      if (topics.length > 0 && !topics.some((filter) => selectsStored(filter, topic))) return
+      const stored = job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options })
       // Awaited later, when it is the oldest one.
       stored.catch(() => undefined)
       underWay.push({ line, bytes: byteLength, stored })
@@ -53,17 +55,24 @@ export async function importMessages(file: string | undefined, globals: GlobalOp
     for await (const lines of splitLines(utf8Of(input), LINE_BYTES_MAX))
       for (const each of lines) {
         line++
+        let message: ReturnType<typeof importedMessage>
         try {
           const text = textOf(each)
-          if (text.trim() !== '') publish(text, each.byteLength)
+          if (text.trim() === '') continue
+          message = importedMessage(text, Date.now())
         } catch (error) {
           while (underWay.length > 0) await settleOldest()
           throw atLine(line, error)
         }
+        // The children may be in other queues, whose jobs the client sends in any order.
+        if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
+        publish(message, each.byteLength)
         while (bytes > UNDER_WAY_BYTES_MAX || underWay.length > UNDER_WAY_MAX) await settleOldest()
       }
     while (underWay.length > 0) await settleOldest()
     notes.report(`${messagesText(count)} stored${expired > 0 ? `, ${expired} had expired` : ''}`)
+    jobs.report()
+    if (!jobs.isComplete) throw new Exit(ExitCode.DATA)
   })
 }
 

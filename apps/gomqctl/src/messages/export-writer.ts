@@ -1,8 +1,8 @@
-import { isOfQueue, publishedTopicOf } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
 import { messagesText } from '../output/units.js'
+import type { ExportedJob } from './exported-job.js'
 import { exportedMessage } from './exported-message.js'
 import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 
@@ -12,9 +12,11 @@ export class ExportWriter {
   hasReader = true
   readonly #notes: Notes
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
+  /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
+  readonly #parents: Uint8Array[] = []
   #count = 0
   #delayedCount = 0
-  #hasMetQueue = false
+  #jobCount = 0
   #isComplete = true
 
   constructor(notes: Notes) {
@@ -31,24 +33,30 @@ export class ExportWriter {
    * @param dueMs  set for a delayed message
    * @returns a promise if the caller must wait before it writes more
    */
-  write(batch: Uint8Array, record: StoredRecord | UnreadableRecord, dueMs?: number): Promise<void> | void {
-    // An import could not publish it: only its queue adds a job.
-    if (isOfQueue(publishedTopicOf(batch))) return void (this.#hasMetQueue = true)
+  write(
+    batch: Uint8Array,
+    record: StoredRecord | UnreadableRecord,
+    dueMs?: number,
+    job?: ExportedJob,
+  ): Promise<void> | void {
     if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
     this.#count++
+    if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
-    return this.#output.write(Buffer.from(`${JSON.stringify(exportedMessage(batch, record, dueMs))}\n`))
+    const line = Buffer.from(`${JSON.stringify(exportedMessage(batch, record, dueMs, job))}\n`)
+    return job?.state === 'blocked' ? void this.#parents.push(line) : this.#output.write(line)
   }
 
   async flush(): Promise<void> {
+    for (const line of this.#parents.splice(0)) await this.#output.write(line)
     await this.#output.flush()
   }
 
   /** Reports the count. Exits with code 65 if the export lacks messages. */
   report(): void {
     const delayed = this.#delayedCount > 0 ? `, ${this.#delayedCount} of them delayed` : ''
-    this.#notes.report(`${messagesText(this.#count)} exported${delayed}`)
-    if (this.#hasMetQueue) this.#notes.report("the jobs of queues are left out; 'gomqctl log backup' keeps them")
+    const jobs = this.#jobCount > 0 ? `, ${this.#jobCount} of them jobs of queues` : ''
+    this.#notes.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)
     if (!this.#isComplete) throw new Exit(ExitCode.DATA)
   }
 }

@@ -1,7 +1,8 @@
 import type { OutgoingMessage } from '@gomq/client'
 import { Attribute, appendTimeMsOf, attributesOf, DELAYED_PREFIX, decodeUtf8, qosOf, ttlMsOf } from '@gomq/protocol'
-import { publishedTopicOf } from '@gomq/protocol/internal'
+import { JOB_ID_PATTERN, publishedTopicOf } from '@gomq/protocol/internal'
 import { usageError } from '../output/exit.js'
+import type { ExportedJob } from './exported-job.js'
 import type { StoredRecord } from './stored-records.js'
 
 /** Text is exported as it is. Binary data is exported as base64, so that no byte changes. */
@@ -27,17 +28,24 @@ export interface ExportedMessage {
   readonly key?: ExportedBytes
   readonly headers?: Readonly<Record<string, ExportedBytes>>
   readonly value: ExportedBytes
+  readonly job?: ExportedJob
 }
 
 /**
  * @param deliverAt  given if the message is delayed
  * @throws GomqError  the text of the record is not UTF-8
  */
-export function exportedMessage(batch: Uint8Array, record: StoredRecord, deliverAt?: number): ExportedMessage {
+export function exportedMessage(
+  batch: Uint8Array,
+  record: StoredRecord,
+  deliverAt?: number,
+  job?: ExportedJob,
+): ExportedMessage {
   const { offset, timestamp, key, value, isText, headers } = record
   const ttlMs = ttlMsOf(batch)
   return {
     topic: publishedTopicOf(batch),
+    ...(job && { job }),
     offset,
     timestamp,
     qos: qosOf(batch) as 0 | 1 | 2,
@@ -58,7 +66,10 @@ export function exportedMessage(batch: Uint8Array, record: StoredRecord, deliver
  * @returns undefined if the message has expired
  * @throws GomqError INVALID_ARGUMENT  the line is not an exported message
  */
-export function importedMessage(line: string, nowMs: number): OutgoingMessage | undefined {
+export function importedMessage(
+  line: string,
+  nowMs: number,
+): (OutgoingMessage & Pick<ExportedMessage, 'job'>) | undefined {
   const message = parsed(line)
   const { topic, timestamp, qos, retain = false, expiresAt, deliverAt, ttlMs, key, headers } = message
   if (topic.startsWith(DELAYED_PREFIX))
@@ -79,6 +90,7 @@ export function importedMessage(line: string, nowMs: number): OutgoingMessage | 
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),
     }),
     value: imported(message.value),
+    ...(message.job && { job: message.job }),
   }
 }
 
@@ -96,6 +108,7 @@ function parsed(line: string): ExportedMessage {
     const { topic, timestamp, key = '', headers = {}, value } = message
     if (
       typeof topic === 'string' &&
+      (message.job === undefined || JOB_ID_PATTERN.test(message.job.id)) &&
       typeof timestamp === 'number' &&
       [key, value, ...Object.values(headers)].every(isExported)
     )

@@ -1,11 +1,12 @@
 import type { CommittedState } from '@gomq/engine'
 import { baseOffsetOf, isControl, isDelayed, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { publishedTopicOf } from '@gomq/protocol/internal'
+import { exportedJobAt } from './exported-job.js'
 import { loadState } from './stored-state.js'
 
 /**
- * The delayed messages of a data directory that still wait. Their batches do not show this: a batch stays in the log
- * for a while after its messages were published or cancelled.
+ * The delayed messages of a data directory that still wait, and its jobs. Their batches do not show this: a batch
+ * stays in the log for a while after its messages were published, cancelled or removed.
  */
 export class WaitingMessages {
   /** The answers are true for the log below this offset. A running broker may have appended more since. */
@@ -29,6 +30,11 @@ export class WaitingMessages {
   dueMsOf(batch: Uint8Array, offset: Offset): number | undefined {
     if (this.#state.isDeleted(publishedTopicOf(batch), batch)) return undefined
     return this.#state.delays.dueMsOf(offset)
+  }
+
+  /** See {@link exportedJobAt}. */
+  jobAt(offset: Offset): ReturnType<typeof exportedJobAt> {
+    return exportedJobAt(this.#state, offset)
   }
 
   /** Must be called for each batch that is read after the load, in the order of the log. */

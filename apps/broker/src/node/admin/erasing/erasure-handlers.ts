@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { queueOf, shown } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { ErasureRuns, namedOf } from './erasure-runs.js'
@@ -14,6 +15,16 @@ export function erasureHandlers(
       requester.manages(query.filter)
       if ((query.offsets === undefined) === (query.key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
+      const queue = queueOf(query.filter)
+      if (queue !== undefined && broker.listing.group(query.filter) === undefined) {
+        // The jobs of a deleted queue may still be in the files or in the archive.
+        const { problems, result } = await runs.preview(query, requester)
+        if (problems.length + result.messages + result.copies === 0)
+          throw new GomqError(
+            'NO_SUCH_GROUP',
+            `no queue has the name ${shown(queue)}, so nothing is erased; 'gomqctl queues' lists them`,
+          )
+      }
       if (dryRun) {
         const { problems, result, isArchiveAway } = await runs.preview(query, requester)
         const code = isArchiveAway ? 'UNAVAILABLE' : 'ERASURE_INCOMPLETE'

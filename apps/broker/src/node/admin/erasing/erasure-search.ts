@@ -6,7 +6,6 @@ import {
   DELAYED_PREFIX,
   type DecodedRecord,
   delayedTopicOf,
-  filtersOverlap,
   GomqError,
   isControl,
   isDelayed,
@@ -19,7 +18,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { ErasureResult } from '@gomq/protocol/api/internal'
-import { laneOf, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
+import { NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -30,7 +29,7 @@ import { ErasureClues } from './erasure-clues.js'
 import { HistoryReader, messagesOf, type StoredMessage } from './history-reader.js'
 import { StrayResults } from './stray-results.js'
 import { UnknownKeys } from './unknown-keys.js'
-import { covers, type Wanted } from './wanted.js'
+import { covers, coversSome, type Wanted } from './wanted.js'
 
 interface Found {
   readonly offset: number
@@ -405,7 +404,7 @@ export class ErasureSearch {
   }
 
   readonly #isGroupMeant = (filters: readonly string[]): boolean =>
-    filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter)) && this.#query.mayManage(filters)
+    coversSome(this.#query.filter, filters) && this.#query.mayManage(filters)
 
   /** Decides about what has outlived its message. Call it when log and archive are searched. */
   async #findRemains(): Promise<void> {

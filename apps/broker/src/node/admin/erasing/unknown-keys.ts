@@ -5,11 +5,10 @@ import {
   ScatteredOffsets,
   type SnapshotJob,
 } from '@gomq/engine/internal'
-import { baseOffsetOf, filtersOverlap, isControl, presentRanges } from '@gomq/protocol'
-import { laneOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, isControl, presentRanges } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { LongWork } from '../long-work.js'
-import { covers, type Wanted } from './wanted.js'
+import { covers, coversSome, type Wanted } from './wanted.js'
 
 /** Number of jobs whose offsets are named. */
 const NAMED_JOBS_MAX = 100
@@ -99,8 +98,7 @@ export class UnknownKeys {
     return { offsets, unreached }
   }
 
-  readonly #overlaps = (filters: readonly string[]): boolean =>
-    filters.some((own) => filtersOverlap(laneOf(own), this.#query.filter))
+  readonly #overlaps = (filters: readonly string[]): boolean => coversSome(this.#query.filter, filters)
 
   /** A deleted group may have read any topic. */
   #noteErrors(all: readonly RecordedErrors[]): void {

@@ -1,5 +1,5 @@
-import { topicMatches } from '@gomq/protocol'
-import { isOfQueue, laneOf } from '@gomq/protocol/internal'
+import { filtersOverlap } from '@gomq/protocol'
+import { isOfQueue, laneOf, selectsStored } from '@gomq/protocol/internal'
 
 /** The messages to erase. */
 export interface Wanted {
@@ -15,5 +15,10 @@ export interface Wanted {
 
 /** Whether an erasure's filter includes the topic. @param filter  a topic filter, or the group of a queue */
 export function covers(filter: string, topic: string): boolean {
-  return isOfQueue(filter) ? laneOf(topic) === filter : topicMatches(filter, topic)
+  return isOfQueue(filter) ? laneOf(topic) === filter : selectsStored(filter, topic)
+}
+
+/** Whether an erasure's filter includes a topic of a group with these filters. */
+export function coversSome(filter: string, filters: readonly string[]): boolean {
+  return filters.some((own) => (isOfQueue(own) ? covers(filter, own) : filtersOverlap(own, filter)))
 }

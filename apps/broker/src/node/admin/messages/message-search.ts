@@ -15,7 +15,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { FoundMessage } from '@gomq/protocol/api/internal'
-import { QUEUES_PREFIX, queueOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, QUEUES_PREFIX, RESULTS_PREFIX, selectsStored } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
@@ -163,7 +163,12 @@ class LogPart {
   ): Promise<{ readonly found: FoundMessage[]; readonly from: number; readonly bytes: number } | undefined> {
     const { topic, isDelayed: isOnlyDelayed = false } = this.#request
     const delayed = delayedTopicOf(topic)
-    const filters = isOnlyDelayed ? [delayed] : topic === '#' ? undefined : [topic, delayed]
+    const queues = `${QUEUES_PREFIX}#`
+    const filters = isOnlyDelayed
+      ? [delayed]
+      : topic === '#'
+        ? undefined
+        : [topic, delayed, queues, delayedTopicOf(queues)]
     const found: FoundMessage[] = []
     let first = from
     let bytes = 0
@@ -273,12 +278,7 @@ function hasHeader({ headers }: DecodedRecord, header: string): boolean {
   return at < 0 || textOrBase64(headers[name]!) === header.slice(at + 1)
 }
 
+/** A queue's notes of why its jobs died are left out, because the jobs themselves are found. */
 function isSearched(filter: string, topic: string): boolean {
-  return topicMatches(filter, topic) || (filter === '#' && hasJobsOfQueue(topic))
-}
-
-/** No wildcard matches these topics, but a search of everything must find jobs too. */
-function hasJobsOfQueue(topic: string): boolean {
-  const queue = queueOf(topic)
-  return queue !== undefined && topic !== deadLetterTopicOf(QUEUES_PREFIX + queue)
+  return selectsStored(filter, topic) && !(isOfQueue(topic) && topic === deadLetterTopicOf(laneOf(topic)))
 }

@@ -137,6 +137,16 @@ test('the jobs of one queue are erased by their key', async () => {
   expect(await items('/v1/jobs/list?queue=q/eu')).toHaveLength(1)
 })
 
+test('a filter of topics finds and erases the jobs of the queues whose names it matches', async () => {
+  const { send, items, add } = await scene()
+  const erase = (filter: string) => send('POST', '/v1/messages/erase', { filter, key: 'k' })
+  await Promise.all(['q', 'q/eu', 'r'].map((queue) => add({ queue, key: 'k' })))
+  expect(await items('/v1/messages/search?key=k&topic=q/%2B')).toMatchObject([{ job: { queue: 'q/eu' } }])
+  expect(await erase('$queues/typo')).toMatchObject({ code: 'NO_SUCH_GROUP' })
+  expect([await erase('q/+'), await erase('#')]).toMatchObject([{ messages: 1 }, { messages: 2 }])
+  await expect.poll(() => items('/v1/jobs/list?queue=r')).toEqual([])
+})
+
 test('jobs are listed by a part of their error, or by its kind', async () => {
   const { read, items, add, fail } = await scene()
   const ids = [

@@ -1,0 +1,37 @@
+import type { CommittedState } from '@gomq/engine'
+import { type JobState, type JobTraits, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+
+/** What an exported line says about the job of a queue, besides its message. */
+export interface ExportedJob extends JobTraits {
+  readonly queue: string
+  readonly id: string
+  /** A job that is in work or retrying counts as `queued`. */
+  readonly state: JobState
+  readonly unique?: string | undefined
+  readonly keepMs?: number | undefined
+  /** The ids of its children; empty text for one that is no longer kept. */
+  readonly after?: readonly string[] | undefined
+}
+
+/**
+ * The job whose message is at `offset` in a topic of a queue, and when it is due if it waits for that. Undefined for a
+ * job that is removed, and for an earlier copy of a job's message.
+ */
+export function exportedJobAt(
+  { jobs, delays }: CommittedState,
+  offset: number,
+): { job: ExportedJob; dueMs: number | undefined } | undefined {
+  const row = jobs.get(jobs.keyAt(offset))
+  if (row?.offset !== offset) return undefined
+  const { key, kind, stage, name, wait } = row
+  const job = {
+    queue: queueOf(kind.group)!,
+    id: jobs.idOf(key)!,
+    state: stage,
+    ...jobTraitsOf(kind.topic),
+    unique: name,
+    keepMs: kind.keepMs || undefined,
+    after: wait?.after.map((child) => jobs.idOf(child) ?? ''),
+  }
+  return { job, dueMs: stage === 'blocked' ? wait?.dueMs : delays.dueMsOf(offset) }
+}
