@@ -78,7 +78,7 @@ test.each(['log', 'snapshot'])("a user who may only add reaches no other user's 
   const bench = benchWithUsers()
   bench.changeUsers({ kind: 'addUser', user: { ...NOTHING, name: 'other', publish: ['a'] } })
   expect([putOfQueue(bench, 1), putOfQueue(bench, 0, 1)]).toEqual([undefined, undefined])
-  if (source === 'snapshot') bench.snapshot()
+  if (source === 'snapshot') bench.takeSnapshot()
   bench.crash()
   bench.connectAs('writer', 5, 'writer')
   bench.connectAs('other', 6, 'other')
