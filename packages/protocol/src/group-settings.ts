@@ -159,6 +159,20 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
   })
 }
 
+/** The settings in `part` that would change those of a queue. */
+export function unappliedSettings(settings: GroupSettings, part: GroupSettingsPart): (keyof GroupSettings)[] {
+  return GROUP_SETTING_NAMES.filter((name) => {
+    if (part[name] == null) return false
+    try {
+      const value = name === 'keep' ? queueKeep(part.keep || {}, part.keep ? settings.keep : undefined) : part[name]
+      return differingSetting(settings, { [name]: value }) !== undefined
+    } catch {
+      // The settings of a job are checked only if they make its queue.
+      return true
+    }
+  })
+}
+
 function isSame(one: unknown, other: unknown): boolean {
   return JSON.stringify(one) === JSON.stringify(other)
 }

@@ -17,7 +17,7 @@ export {
   type GroupSetting,
   mapGroupSettings,
 } from './group-setting-table.js'
-export { storedGroupSettings, validateRetry } from './group-settings.js'
+export { storedGroupSettings, unappliedSettings, validateRetry } from './group-settings.js'
 export { JOB_KIND_BYTES_MAX, type JobTraits, jobTopicOf, jobTraitsOf, validateJobTopic } from './job-topics.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
@@ -32,6 +32,7 @@ export {
   OUTBOX_HEADER,
   outboxIdOf,
 } from './packets/fence.js'
+export type { UnappliedSettings } from './packets/group-settings-field.js'
 export {
   type BatchJobs,
   EARLY_CHILD_KEEP_MS,

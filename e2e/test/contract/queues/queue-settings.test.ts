@@ -1,5 +1,5 @@
 import { admin } from '@gomq/client/admin'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { NO_JOBS, queueWorld, valuesOf } from '../../support/clients/queue-world.js'
 
 const HOUR_MS = 3_600_000
@@ -64,4 +64,41 @@ test('the refusal of attempts over HTTP names maxAttempts', async () => {
   })
   expect(response.status).toBe(400)
   expect(await response.text()).toMatch('is unknown; did you mean maxAttempts?')
+})
+
+/** The warnings of the process from now on. Each comes once, so each test has a queue of its own. */
+function warnings(): string[] {
+  const texts: string[] = []
+  const spy = vi.spyOn(process, 'emitWarning').mockImplementation((text) => void texts.push(String(text)))
+  onTestFinished(() => spy.mockRestore())
+  return texts
+}
+
+test('a program is warned once of each setting that is not in force', async () => {
+  const [{ mq }, texts] = [await queueWorld(), warnings()]
+  await mq.queue('a').add(0)
+  const queue = mq.queue('a', { maxAttempts: 3, tenants: true, keep: { dead: { count: 5 } }, rate: false })
+  await Promise.all([queue.add(1), queue.work(() => {}).ready, queue.add(2)])
+  await queue.add(3)
+  expect(texts).toEqual([])
+  for (const value of [1, 2]) await mq.queue('a', { maxAttempts: 1 }).add(value)
+  await mq.queue('a', { inWorkMax: 2 }).schedule('s', { everyMs: HOUR_MS }, 1)
+  await admin(mq).groups.set('$queues/a', { tenants: false })
+  await expect
+    .poll(() => texts)
+    .toEqual(
+      ['has another maxAttempts', 'has another inWorkMax', 'has tenants: false'].map((text) =>
+        expect.stringContaining(text),
+      ),
+    )
+})
+
+test('a worker is warned of what an earlier worker has left, and not of what an operator has set', async () => {
+  const [{ mq }, texts] = [await queueWorld(), warnings()]
+  const earlier = mq.queue('b', { maxAttempts: 10, inWorkMax: 2, rate: { count: 1, perMs: HOUR_MS } })
+  await earlier.add(1)
+  await earlier.work(() => {}).ready
+  await admin(mq).groups.set('$queues/b', { inWorkMax: 2, ackTimeoutMs: 5_000 })
+  await mq.queue('b').work(() => {}).ready
+  expect(texts).toEqual([expect.stringContaining('keeps rate: {"count":1,"perMs":3600000} from an earlier worker')])
 })

@@ -11,6 +11,7 @@ import {
   type TransactedPacket,
   topicOf,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
 import type { Membership } from '../session/groups/membership.js'
@@ -77,6 +78,7 @@ import {
   queueJobRequest,
   queueTarget,
 } from './queues/queue-options.js'
+import { SettingWarnings } from './queues/setting-warnings.js'
 import { RunClock } from './run-clock.js'
 import { AckFlusher } from './subscribing/ack-flusher.js'
 import { Message } from './subscribing/message.js'
@@ -130,6 +132,7 @@ export class GomqClient {
     ask: (inquiry, timeoutMs) => this.#inquire(inquiry, timeoutMs),
     add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
   }
+  readonly #settingWarnings = new SettingWarnings()
   readonly #adder: JobAdder
   readonly #listeners = new ClientListeners()
   /** Lists and controls the broker's schedules. {@link schedule} creates a schedule. */
@@ -538,7 +541,11 @@ export class GomqClient {
         schedules: this.schedules,
         addTo: (...given) => this.#addToQueue(...given),
         transaction: () => this.transaction(),
-        worker: (how, handler) => this.worker([], how, handler as WorkHandler),
+        ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),
+        worker: (how, handler) => {
+          this.#settingWarnings.handleWorker(how.group, { ...how })
+          return this.worker([], how, handler as WorkHandler)
+        },
       },
       queueTarget(name, options),
     )
@@ -801,6 +808,9 @@ export class GomqClient {
         // The released type of the event names only `Subscription`, and widening it would break programs.
         handleMissed: (group, from, to) =>
           this.#listeners.tellMissed({ subscription: group as never, from, to, group: options.group }, options.group),
+        handleSettings: (...news) => {
+          if (isOfQueue(request.group)) this.#settingWarnings.handleJoined(request.group, request.settings, ...news)
+        },
         // A program that asks for new messages needs no event.
         handlePassedOver: (group, offset) => {
           if (options.from !== 'new') this.#listeners.tellPassedOver({ subscription: group, offset }, options.group)
@@ -864,8 +874,9 @@ export class GomqClient {
     done: readonly TransactedMessage[],
     timeoutMs?: number,
   ): Promise<TransactedPacket> {
-    return new Promise((resolve, reject) => {
+    return new Promise((answer, reject) => {
       this.#assertOpen()
+      const resolve = (packet: TransactedPacket) => answer(this.#settingWarnings.handleAnswer(packet))
       this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids, jobs, timeoutMs, fence)
     })
   }

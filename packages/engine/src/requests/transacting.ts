@@ -22,6 +22,7 @@ import type { CheckedJobs, JobAdding } from '../jobs/adding/job-adding.js'
 import type { JobBatch } from '../jobs/adding/job-duplicates.js'
 import { bytesOfResult } from '../jobs/job-results.js'
 import { answerErrors } from '../late-errors.js'
+import { unappliedIn } from '../state/groups/setting-authors.js'
 import type { Acknowledging } from './acknowledging.js'
 import type { NamingPublishers } from './naming-publishers.js'
 import type { Publishing } from './publishing.js'
@@ -69,7 +70,15 @@ export class Transacting {
     if (this.#defers(connection, packet, again)) return
     const { requestId } = packet
     const { epoch, durability } = this.#context.options
-    const answerOf = (stored: Stored) => ({ type: PacketType.TRANSACTED, requestId, ...stored, epoch, durability })
+    const unapplied = () => (packet.jobs ? unappliedIn(this.#context.state.groups, packet.jobs) : undefined)
+    const answerOf = (stored: Stored) => ({
+      type: PacketType.TRANSACTED,
+      requestId,
+      ...stored,
+      epoch,
+      durability,
+      unapplied: unapplied(),
+    })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
       runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
     )

@@ -38,6 +38,8 @@ export const texts = (messages: readonly { readonly text: string }[]): string[] 
 export interface JoinOptions {
   subscriptionId?: number
   settings?: GroupSettingsPart
+  /** Those of a queue's worker that joins again. */
+  ownSettings?: GroupSettingsPart
   messages?: number
   bytes?: number
   from?: JoinPacket['from']
@@ -86,6 +88,7 @@ export class GroupBench extends EngineBench {
       filters,
       consumer,
       returnsRevoked,
+      ownSettings,
     }: JoinOptions = {},
   ): void {
     this.packet(connectionId, {
@@ -101,6 +104,7 @@ export class GroupBench extends EngineBench {
       filters,
       consumer,
       returnsRevoked,
+      ownSettings,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
       done: done?.flatMap(claimOf),

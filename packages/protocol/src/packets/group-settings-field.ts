@@ -1,5 +1,7 @@
 import { fromGroupFields, type GroupSettingsPart, toGroupFields } from '../group-settings.js'
-import { type Field, refuseField } from './field.js'
+import { GROUP_NAME_BYTES_MAX, TRANSACTION_BATCHES_MAX } from '../limits.js'
+import { type Field, list, refuseField, text } from './field.js'
+import { tuple } from './tuple.js'
 
 /** Some settings of a group, in a packet. */
 export const groupSettingsField: Field<GroupSettingsPart> = {
@@ -15,3 +17,18 @@ export const groupSettingsField: Field<GroupSettingsPart> = {
     return part
   },
 }
+
+/** Names of settings. Those of a later version may be among them. */
+export const settingNamesField: Field<string[]> = list(text(64), 64)
+
+/** The settings that a request names for a queue, and that are not in force there. */
+export interface UnappliedSettings {
+  readonly group: string
+  readonly names: string[]
+}
+
+/** A list of {@link UnappliedSettings}. */
+export const unappliedField: Field<UnappliedSettings[]> = list(
+  tuple<UnappliedSettings>({ group: text(GROUP_NAME_BYTES_MAX), names: settingNamesField }),
+  TRANSACTION_BATCHES_MAX,
+)

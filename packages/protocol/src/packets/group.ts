@@ -30,7 +30,12 @@ import {
   text,
   u32,
 } from './field.js'
-import { groupSettingsField } from './group-settings-field.js'
+import {
+  groupSettingsField,
+  settingNamesField,
+  type UnappliedSettings,
+  unappliedField,
+} from './group-settings-field.js'
 import {
   type BatchJobs,
   batchJobsField,
@@ -118,6 +123,11 @@ export interface JoinPacket {
    * their places at once.
    */
   readonly returnsRevoked?: boolean | null | undefined
+  /**
+   * The settings of a queue's worker that joins again; it then leaves them out of `settings`. They apply only where no
+   * worker or operator has given one, as in a queue that is made again.
+   */
+  readonly ownSettings?: GroupSettingsPart | null | undefined
 }
 
 /**
@@ -163,6 +173,8 @@ export interface JoinedPacket {
    * room for them. Missing or null: it should not.
    */
   readonly mayFetchAhead?: boolean | null | undefined
+  /** For a queue, in the answer to JOIN: the names of the settings that a worker has given last. */
+  readonly setByWorkers?: string[] | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -295,6 +307,8 @@ export interface TransactedPacket {
    * second id is empty if the earlier message is no job that the broker still keeps. Missing: none was a duplicate.
    */
   readonly knownJobs?: string[] | null | undefined
+  /** The queues that have other settings than their jobs name. Missing: none. */
+  readonly unapplied?: UnappliedSettings[] | null | undefined
 }
 
 /** A flat array of triples: a handout and a half-open range of offsets. */
@@ -376,6 +390,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     done: addedLater(claims),
     consumer: addedLater(oneOf('loop', 'worker')),
     returnsRevoked: addedLater(bool),
+    ownSettings: addedLater(settings),
   },
 }
 
@@ -393,6 +408,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     cancelled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     revoked: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     mayFetchAhead: addedLater(bool),
+    setByWorkers: addedLater(settingNamesField),
   },
 }
 
@@ -471,5 +487,6 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     durability,
     duplicates: addedLater(list(duplicatesField, TRANSACTION_BATCHES_MAX)),
     knownJobs: addedLater(knownJobsField),
+    unapplied: addedLater(unappliedField),
   },
 }

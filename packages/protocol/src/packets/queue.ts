@@ -4,7 +4,7 @@ import { GROUP_NAME_BYTES_MAX } from '../limits.js'
 import { TENANT_BYTES_MAX } from '../tenants.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bool, bytes, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
-import { groupSettingsField } from './group-settings-field.js'
+import { groupSettingsField, type UnappliedSettings, unappliedField } from './group-settings-field.js'
 import {
   JOB_NAME_BYTES_MAX,
   JOB_STATES,
@@ -80,6 +80,8 @@ export interface QueuerespPacket {
   readonly jobs: DescribedJob[]
   /** The `after` of the next page; nil after the last. A page may be shorter than its limit, or empty. */
   readonly next: number | null
+  /** The queue, if it has other settings than the request names. */
+  readonly unapplied?: UnappliedSettings[] | null | undefined
 }
 
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
@@ -123,5 +125,6 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
     counts: list(u32, JOB_STATES.length),
     jobs: list(describedJob, LISTED_JOBS_MAX),
     next: nullable(counter),
+    unapplied: addedLater(unappliedField),
   },
 }

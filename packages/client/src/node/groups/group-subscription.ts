@@ -35,6 +35,7 @@ export interface GroupSubscriptionOwner extends JobPort {
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
   handleMissed(subscription: GroupSubscription, from: number, to: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void
+  readonly handleSettings?: MembershipListener['handleSettings']
 }
 
 /**
@@ -159,6 +160,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     handleReadable: () => this.#handleReadable(),
     handleWindow: (isFull, open) => this.#owner.handleWindow(this, isFull, open),
     handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
+    handleSettings: (...news) => this.#owner.handleSettings?.(...news),
     handlePassedOver: (offset) => this.#owner.handlePassedOver(this, offset),
   }
 

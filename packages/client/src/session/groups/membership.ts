@@ -14,7 +14,7 @@ import {
   type SettleOutcome,
   type StartPosition,
 } from '@gomq/protocol'
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { DeliveryQueue } from '../subscribing/delivery-queue.js'
@@ -61,6 +61,8 @@ export interface MembershipListener {
   handleMissed?(from: Offset, to: Offset): void
   /** The group is new, and skips messages that were already stored. The first of them is at `offset`. */
   handlePassedOver?(offset: Offset): void
+  /** The client has joined, or the group may have other settings. */
+  handleSettings?(settings: GroupSettings, setByWorkers: readonly string[]): void
 }
 
 /** A message that the program is working on. */
@@ -255,6 +257,7 @@ export class Membership {
       // Like a loop, a batch worker collects messages before it settles any.
       consumer: this.request.consumer === 'worker' ? 'worker' : 'loop',
       returnsRevoked: true,
+      ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
     }
   }
 
@@ -265,6 +268,8 @@ export class Membership {
    */
   handleJoined(packet: JoinedPacket, isNew: boolean): void {
     const { settings, isKept, lost, revoked, passedOver, expectsBegin, mayFetchAhead } = packet
+    // What workers have set after this one began is no remainder of an earlier deployment.
+    this.#listener.handleSettings?.(settings as GroupSettings, (!this.#settings && packet.setByWorkers) || [])
     this.#settings = settings as GroupSettings
     this.#shares.isAllowed = mayFetchAhead === true && this.request.consumer === 'worker'
     if (!this.#shares.isAllowed && this.#shares.isAhead) this.#stopFetchingAhead()

@@ -25,6 +25,7 @@ import { SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
 import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
+import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
 import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
@@ -75,8 +76,9 @@ export class Joining {
       )
     if (this.#consumerGroups.records.defers(name, this.#later(connection, packet, progress))) return
     const known = this.#context.state.groups.get(name)
-    if (known === undefined) this.#create(connection, packet, nowMs, progress)
-    else this.#enter(connection, packet, known, nowMs, progress)
+    const whole = packet.ownSettings ? { ...packet, settings: withoutAuthor(known, packet.ownSettings) } : packet
+    if (known === undefined) this.#create(connection, whole, nowMs, progress)
+    else this.#enter(connection, whole, known, nowMs, progress)
   }
 
   /** Returns a function that continues the JOIN, if the connection still exists. */
@@ -128,7 +130,8 @@ export class Joining {
     if (from.kind === 'earliest')
       this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
     const made = { settings, isPaused: false }
-    const history = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
+    const first = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
+    const history = withAuthor(name, undefined, first, 'workers', packet.settings)
     const join = this.#afterChange(connection, packet, progress)
     records.change(name, newGroupRecords(name, { ...made, history }, position), nowMs, join)
   }
@@ -161,6 +164,7 @@ export class Joining {
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
       mayFetchAhead: work.notices.mayFetchAhead,
+      setByWorkers: group.history?.setBy?.workers.slice(),
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
     this.#consumerGroups.losses.tell(name)
@@ -194,7 +198,8 @@ export class Joining {
     const { records } = this.#consumerGroups
     const work = this.#consumerGroups.workOf(name)
     const wanted = this.#settingsAfter(packet, group)
-    const history = historyOf(group, { settings: wanted, isPaused }, { by: clientNameOf(connection), atMs: nowMs })
+    const changed = historyOf(group, { settings: wanted, isPaused }, { by: clientNameOf(connection), atMs: nowMs })
+    const history = withAuthor(name, group, changed, 'workers', packet.settings)
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
     checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)

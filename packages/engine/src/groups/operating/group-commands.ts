@@ -17,6 +17,7 @@ import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
+import { withAuthor } from '../../state/groups/setting-authors.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
@@ -30,6 +31,8 @@ export interface GroupChange extends GroupSettingsPart {
   readonly by?: string | undefined
   /** Whether the author is a team, see `isTeamOf`. */
   readonly isByTeam?: boolean | undefined
+  /** Whether the settings came with the first use of a queue, and not from an operator. */
+  readonly isImplicit?: boolean
   /** Offset of a stored message that a new group will not get, because the group starts later; null: there is none. */
   readonly passedOver?: number | null
 }
@@ -83,7 +86,8 @@ export class GroupCommands {
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
     const changed = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
-    const history = (change.isByTeam && withTeamSettings(changed ?? known?.history, change)) || changed
+    const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
+    const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
     const group = { settings, isPaused, history }
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
@@ -123,7 +127,7 @@ export class GroupCommands {
     const { deadLetterTopic } = completeGroupSettings(name, settings)
     if (principal !== undefined && deadLetterTopic !== deadLetterTopicOf(name))
       checkCopiesJobs(principal, name, deadLetterTopic)
-    this.put(name, { ...settings, owner: null, by }, undefined, nowMs)
+    this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */

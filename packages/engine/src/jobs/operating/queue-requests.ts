@@ -5,6 +5,7 @@ import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupCommands } from '../../groups/operating/group-commands.js'
+import { unappliedIn } from '../../state/groups/setting-authors.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobQueries } from './job-queries.js'
 
@@ -38,7 +39,8 @@ export class QueueRequests {
       if (outcome instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null } = outcome
-      return { type: PacketType.QUEUERESP, requestId, counts, jobs, next }
+      const unapplied = unappliedIn(this.#context.state.groups, [packet])
+      return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
     const once = (run: (reply: ChangeReply) => void) =>

@@ -19,7 +19,12 @@ export interface GroupHistory {
   readonly addedFilters: readonly string[]
   /** The settings that a team has given, which a consumer that may only read does not change. Missing: none. */
   readonly teamSettings?: readonly (keyof GroupSettings)[]
+  /** Only for a queue. Missing also if a broker before 0.6.0 has changed it last. */
+  readonly setBy?: SettingAuthors | undefined
 }
+
+/** Who has given which setting of a queue last. The other settings are defaults, or came with its first job. */
+export type SettingAuthors = Readonly<Record<'workers' | 'operators', readonly (keyof GroupSettings)[]>>
 
 /**
  * Settings and history of a group as stored in the log. Earlier versions ignore the fields after the settings.
@@ -46,7 +51,8 @@ export function storedGroupFields(
     history.change,
     history.passedOver,
     history.addedFilters,
-    ...(history.teamSettings === undefined ? [] : [history.teamSettings]),
+    ...((history.teamSettings ?? history.setBy) ? [history.teamSettings ?? null] : []),
+    ...(history.setBy ? [history.setBy.workers, history.setBy.operators] : []),
   ]
   fields[SLOTS.history] = stored ?? null
   if (hasPlaces) {
@@ -77,12 +83,17 @@ export function storedPeriodsOf(fields: readonly unknown[]): readonly TopicPerio
 export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | undefined {
   const history = fields[SLOTS.history]
   if (!Array.isArray(history)) return undefined
-  const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings] = history as [
-    ...[number, string, string, number | null],
-    string[]?,
-    (keyof GroupSettings)[]?,
-  ]
-  return { changedAtMs, changedBy, change, passedOver, addedFilters, ...(teamSettings && { teamSettings }) }
+  const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings, workers, operators = []] =
+    history as [...[number, string, string, number | null], string[]?, ...(keyof GroupSettings)[][]]
+  return {
+    changedAtMs,
+    changedBy,
+    change,
+    passedOver,
+    addedFilters,
+    ...(teamSettings && { teamSettings }),
+    ...(workers && { setBy: { workers, operators } }),
+  }
 }
 
 /** The parts of a group whose changes are in its history. */
@@ -105,7 +116,7 @@ export function historyOf(
 ): GroupHistory | undefined {
   const change = before === undefined ? 'made' : changeText(before, after)
   if (change === '') return undefined
-  const { passedOver: known = passedOver, addedFilters: added = [], teamSettings } = before?.history ?? {}
+  const { passedOver: known = passedOver, addedFilters: added = [], teamSettings, setBy } = before?.history ?? {}
   const isAdded = (filter: string) =>
     added.includes(filter) || (isOperator && before !== undefined && !before.settings.filters.includes(filter))
   const addedFilters = after.settings.filters.filter(isAdded)
@@ -116,6 +127,7 @@ export function historyOf(
     passedOver: known,
     addedFilters,
     ...(teamSettings && { teamSettings }),
+    ...(setBy && { setBy }),
   }
 }
 

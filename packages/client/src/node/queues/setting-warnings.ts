@@ -1,0 +1,57 @@
+import { completeGroupSettings, differingSetting, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
+import { GROUP_SETTING_NAMES, queueOf, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import { warnOnce } from '../option-rules.js'
+
+interface Answer {
+  readonly type: number
+  readonly unapplied?: UnappliedSettings[] | null | undefined
+}
+
+/** Warns a program once of each setting in which a queue differs from what the program says. */
+export class SettingWarnings {
+  /** By group: the settings of a worker that has not joined yet. A job may reach the broker before they apply. */
+  readonly #ofWorkers = new Map<string, Readonly<Record<string, unknown>>>()
+
+  /** Called when the program starts a worker of a queue. */
+  handleWorker(group: string, own: Readonly<Record<string, unknown>>): void {
+    this.#ofWorkers.set(group, own)
+  }
+
+  /** Called with the answer to a request that names settings, such as that of `add`. @returns that answer */
+  handleAnswer<A extends Answer>(answer: A): A {
+    for (const { group, names } of answer.unapplied ?? [])
+      for (const name of names)
+        if (this.#ofWorkers.get(group)?.[name] == null)
+          warn(
+            group,
+            name,
+            `has another ${name} than this program gives to mq.queue, because only a worker changes an existing queue; give the setting to the worker's program`,
+          )
+    return answer
+  }
+
+  /** Called when a worker learns the settings of its queue. @param earlier  those that workers have given before it */
+  handleJoined(group: string, own: GroupSettingsPart, inForce: GroupSettings, earlier: readonly string[]): void {
+    this.#ofWorkers.delete(group)
+    const shown = (name: keyof GroupSettings) => `${name}: ${JSON.stringify(inForce[name] ?? false)}`
+    for (const name of unappliedSettings(inForce, own))
+      warn(
+        group,
+        name,
+        `has ${shown(name)}, and this worker says ${JSON.stringify(own[name])}; another worker or an operator has set that, and the worker that starts last decides`,
+      )
+    if (earlier.length === 0) return
+    const meant = completeGroupSettings(group, own)
+    for (const name of GROUP_SETTING_NAMES)
+      if (earlier.includes(name) && differingSetting(inForce, { [name]: meant[name] ?? false }))
+        warn(
+          group,
+          name,
+          `keeps ${shown(name)} from an earlier worker, because this one leaves it out; give the setting to mq.queue, or set it with gomqctl queues set`,
+        )
+  }
+}
+
+function warn(group: string, name: string, text: string): void {
+  warnOnce(`${name} of ${group}`, `the queue ${JSON.stringify(queueOf(group))} ${text}`)
+}

@@ -1,0 +1,52 @@
+import type { GroupSettingsPart } from '@gomq/protocol'
+import { GROUP_SETTING_NAMES, isOfQueue, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
+import type { Groups } from './groups.js'
+
+/**
+ * Notes who has given these settings to a queue.
+ * @param before   undefined: the queue is made
+ * @param changed  the history after the change; undefined: the settings stay as they are
+ * @returns the history to store; undefined: it stays as it is
+ */
+export function withAuthor(
+  name: string,
+  before: KnownGroup | undefined,
+  changed: GroupHistory | undefined,
+  author: keyof SettingAuthors,
+  given: GroupSettingsPart,
+): GroupHistory | undefined {
+  const history = changed ?? before?.history
+  if (history === undefined || !isOfQueue(name)) return changed
+  const known = authorsOf(before)
+  const names = GROUP_SETTING_NAMES.filter((each) => given[each] != null && !known[author].includes(each))
+  if (names.length === 0 && before !== undefined) return changed
+  const after = (who: keyof SettingAuthors) =>
+    who === author ? [...known[who], ...names] : known[who].filter((each) => !names.includes(each))
+  return { ...history, setBy: { workers: after('workers'), operators: after('operators') } }
+}
+
+/** Those of a returning worker's settings that no worker or operator has given to the queue. */
+export function withoutAuthor(queue: KnownGroup | undefined, own: GroupSettingsPart): GroupSettingsPart {
+  const taken: readonly string[] = Object.values(authorsOf(queue)).flat()
+  return Object.fromEntries(Object.entries(own).filter(([name, value]) => value != null && !taken.includes(name)))
+}
+
+/** The settings in a request that its existing queues do not have; undefined: none. */
+export function unappliedIn(
+  groups: Groups,
+  named: readonly ({ readonly group: string; readonly settings?: GroupSettingsPart | null | undefined } | null)[],
+): UnappliedSettings[] | undefined {
+  const byGroup = new Map<string, string[]>()
+  for (const each of named) {
+    const known = each?.settings && !byGroup.has(each.group) && isOfQueue(each.group) && groups.get(each.group)
+    if (known) byGroup.set(each.group, unappliedSettings(known.settings, each.settings))
+  }
+  const unapplied = [...byGroup].flatMap(([group, names]) => (names.length > 0 ? { group, names } : []))
+  return unapplied.length > 0 ? unapplied : undefined
+}
+
+/** Where an older broker has not noted the authors, an operator may have given any setting. */
+function authorsOf(queue: KnownGroup | undefined): SettingAuthors {
+  return queue?.history?.setBy ?? { workers: [], operators: queue === undefined ? [] : GROUP_SETTING_NAMES }
+}
