@@ -640,6 +640,8 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#jobs.requests.handle(connection, packet, nowMs)
       case PacketType.QUEUEREQ:
         return this.#jobs.queueRequests.handle(connection, packet, nowMs)
+      case PacketType.DEATHREQ:
+        return this.#jobs.deaths.handle(connection, packet)
       case PacketType.PROGRESS:
         return this.#jobs.requests.handleProgress(connection, packet)
       case PacketType.BEGIN:

@@ -634,3 +634,6 @@ export const GROUP_WORK_SHARE = 0.3
  * the upgrade drops none of them (`state/inheritance.ts`).
  */
 export const LIMITS_VERSION = 1
+
+/** Jobs of one queue that have died without a worker, and of which no worker has heard. The oldest are not told. */
+export const UNHEARD_DEATHS_MAX = 10_000

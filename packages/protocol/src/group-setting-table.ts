@@ -1,4 +1,5 @@
 import { invariant } from './errors.js'
+import { JOB_ROWS_LEVEL } from './feature-level.js'
 import type { KeepSettings } from './keep.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
@@ -6,6 +7,7 @@ import {
   GROUP_ATTEMPTS_MAX,
   GROUP_DELAY_MS_MAX,
   GROUP_IN_WORK_MAX,
+  GROUP_INTERRUPTIONS_MAX,
 } from './limits.js'
 import { QUEUES_LEVEL } from './queue-names.js'
 import type { Rate, TenantSettings } from './tenants.js'
@@ -61,11 +63,18 @@ export interface GroupSettings {
    * may subscribe, and in a queue no other user.
    */
   readonly owner?: string
+  /**
+   * How often a message runs again after its consumer was lost, 0 to 20. These attempts do not count against
+   * `maxAttempts`. Missing: they count as failed.
+   */
+  readonly maxInterruptions?: number
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
 export type GroupSettingKind =
   | { readonly kind: 'count'; readonly min: number; readonly max: number }
+  /** A count that may be missing. */
+  | { readonly kind: 'allowance'; readonly min: number; readonly max: number }
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
@@ -85,8 +94,14 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
   readonly text: string
 }
 
+/** The settings that a group need not have. `false` removes them. */
+export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInterruptions'] as const
+
+/** One of {@link REMOVABLE_SETTINGS}. */
+export type RemovableSetting = (typeof REMOVABLE_SETTINGS)[number]
+
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'rate' | 'tenants' | 'keep' | 'owner'
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | RemovableSetting
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -218,6 +233,16 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'owner',
     text: 'the user or role that may consume, besides those who administer the topics',
+  },
+  maxInterruptions: {
+    slot: 19,
+    level: JOB_ROWS_LEVEL,
+    kind: 'allowance',
+    min: 0,
+    max: GROUP_INTERRUPTIONS_MAX,
+    default: undefined,
+    flag: 'max-interruptions',
+    text: 'how often a message runs again after its consumer was lost, without using up its attempts',
   },
 }
 

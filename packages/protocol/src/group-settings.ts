@@ -4,6 +4,8 @@ import {
   GROUP_SETTINGS,
   type GroupSettings,
   mapGroupSettings,
+  REMOVABLE_SETTINGS,
+  type RemovableSetting,
   type RetryDelays,
 } from './group-setting-table.js'
 import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
@@ -32,12 +34,12 @@ import { utf8Bytes } from './utf8.js'
 
 /**
  * Some settings of a group. A missing, null or undefined setting is not specified. `false` removes `rate`, `tenants`,
- * `keep` or `owner`.
+ * `keep`, `owner` or `maxInterruptions`.
  */
 export type GroupSettingsPart = {
   readonly [K in keyof GroupSettings]?:
     | GroupSettings[K]
-    | (K extends 'rate' | 'tenants' | 'keep' | 'owner' ? false : never)
+    | (K extends RemovableSetting ? false : never)
     | null
     | undefined
 }
@@ -97,7 +99,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
-  for (const field of ['rate', 'tenants', 'keep', 'owner'] as const)
+  for (const field of REMOVABLE_SETTINGS)
     if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
   const isFixed = (field: keyof GroupSettings) =>
     isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
@@ -152,7 +154,7 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
-    if (field === 'owner') return value !== (settings.owner ?? false)
+    if (field === 'owner' || field === 'maxInterruptions') return value !== (settings[field] ?? false)
     if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
     return !isSame(canonical(value), canonical(settings[field]))
@@ -222,7 +224,7 @@ const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromK
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
   const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
-    if (kind === 'owner') return value ?? undefined
+    if (kind === 'owner' || kind === 'allowance') return value ?? undefined
     if (kind === 'rate' || kind === 'tenants' || kind === 'keep')
       return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
@@ -260,8 +262,10 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
   const setting = GROUP_SETTINGS[name]
   const value: unknown = settings[name]
   switch (setting.kind) {
+    case 'allowance':
     case 'count':
     case 'duration':
+      if (value === undefined && setting.kind === 'allowance') return null
       return isWithin(value, setting.min, setting.max) ? null : `a whole number from ${setting.min} to ${setting.max}`
     case 'choice':
       return setting.choices.includes(value as string) ? null : setting.choices.map((one) => `'${one}'`).join(' or ')

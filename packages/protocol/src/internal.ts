@@ -1,5 +1,12 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
 export { ADMIN_PREAMBLE, beginsWithAdminPreamble } from './admin-preamble.js'
+export {
+  type Attempt,
+  type AttemptLimits,
+  bearsNoInterruption,
+  diesOfFailure,
+  diesOfInterruption,
+} from './attempt-limits.js'
 export { batchOfRanges } from './batch/batch-part.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
@@ -10,6 +17,7 @@ export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
 export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL } from './feature-level.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
+export type { RemovableSetting } from './group-setting-table.js'
 export {
   GROUP_SETTING_NAMES,
   GROUP_SETTINGS,
@@ -59,6 +67,7 @@ export {
   SETTLE_RESULTS_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
+export type { DeathreqPacket, DeathsPacket } from './packets/queue.js'
 export {
   type DescribedJob,
   type JobSelection,

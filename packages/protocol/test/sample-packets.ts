@@ -79,6 +79,7 @@ const rejoin: JoinPacket = {
   done: null,
   consumer: null,
   returnsRevoked: null,
+  ownSettings: null,
 }
 const part = partOfBatch(plainBatch(6), [0, 1, 3, 5])
 
@@ -241,6 +242,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       done: null,
       consumer: null,
       returnsRevoked: null,
+      ownSettings: null,
     },
   ],
   ['join-again', { ...rejoin, requestId: 33, member: 0x1f_ffff_ffff_ffff, claims: [17, 2, 812, 813, 18, 1, 815, 817] }],
@@ -261,6 +263,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       cancelled: null,
       revoked: null,
       mayFetchAhead: null,
+      setByWorkers: null,
     },
   ],
   [
@@ -277,6 +280,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       cancelled: null,
       revoked: null,
       mayFetchAhead: null,
+      setByWorkers: null,
     },
   ],
   [
@@ -293,12 +297,32 @@ export const samplePackets: [name: string, packet: Packet][] = [
       cancelled: null,
       revoked: null,
       mayFetchAhead: null,
+      setByWorkers: null,
     },
   ],
-  ['handout', { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: null }],
+  [
+    'handout',
+    {
+      type: PacketType.HANDOUT,
+      subscriptionId: 4,
+      handout: 17,
+      attempt: 2,
+      ...part,
+      afterCrash: null,
+      interruptions: null,
+    },
+  ],
   [
     'handout-suspect',
-    { type: PacketType.HANDOUT, subscriptionId: 4, handout: 17, attempt: 2, ...part, afterCrash: 'begun' },
+    {
+      type: PacketType.HANDOUT,
+      subscriptionId: 4,
+      handout: 17,
+      attempt: 2,
+      ...part,
+      afterCrash: 'begun',
+      interruptions: null,
+    },
   ],
   ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],
   ['begin', { type: PacketType.BEGIN, requestId: 38, subscriptionId: 4, messages: [17, 100, 103], isStored: true }],
@@ -391,6 +415,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       baseOffsets: [offset(104), offset(105)],
       duplicates: null,
       knownJobs: null,
+      unapplied: null,
       epoch: epoch(3),
       durability: 'synced',
     },
@@ -444,7 +469,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'queueresp',
     {
-      ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640 },
+      ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null },
       jobs: [
         {
           job: {
@@ -580,6 +605,8 @@ export const samplePackets: [name: string, packet: Packet][] = [
     },
   ],
   ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
+  ['deathreq', { type: PacketType.DEATHREQ, subscriptionId: 4, isListening: true }],
+  ['deaths', { type: PacketType.DEATHS, subscriptionId: 4, jobs: [] }],
   ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50) }],
   [
     'jobreq',

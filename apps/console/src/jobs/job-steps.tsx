@@ -32,7 +32,7 @@ export function JobSteps(props: {
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
     done: `Done${took && ` in ${took}`}.`,
     dead: `Dead after ${attempt === 1 ? 'one attempt' : `${countText(attempt)} attempts`}.`,
-    cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.`,
+    cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.${job.isStopping ? ' Its handler still runs.' : ''}`,
   }
   return (
     <ol>

@@ -9,7 +9,7 @@ import {
   type SomeGroupSettings,
   tenantsText,
 } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, type RemovableSetting } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, DURATION, typedOf, type Unit } from '../amounts.js'
@@ -48,7 +48,7 @@ function amountsOf(text: string, separator: RegExp, unit: Unit): number[] | unde
 
 /** The compiler asks for a row when the protocol gets a new setting. */
 const SETTINGS: {
-  readonly [N in Name]: Setting<N extends 'rate' | 'tenants' | 'keep' | 'owner' ? SomeGroupSettings[N] : GroupInfo[N]>
+  readonly [N in Name]: Setting<N extends RemovableSetting ? SomeGroupSettings[N] : GroupInfo[N]>
 } = {
   filters: {
     label: 'Topics',
@@ -70,6 +70,12 @@ const SETTINGS: {
     parse: (text) => amountsOf(text, /[\s,]+/, COUNT),
   },
   maxAttempts: amount('Attempts at most', COUNT),
+  maxInterruptions: {
+    label: 'Interruptions at most',
+    example: '3, or off',
+    textOf: (count) => (typeof count === 'number' ? String(count) : 'off'),
+    parse: (text) => text !== 'off' && amount('', COUNT).parse(text),
+  },
   retry: {
     label: 'Retry after',
     example: '1s to 10m, or 5s, 1m, 1h',

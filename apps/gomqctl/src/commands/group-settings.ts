@@ -33,8 +33,8 @@ export function addSettingOptions(command: Command): void {
 
 /** Adds an option for each setting of a queue. */
 export function addQueueSettingOptions(command: Command): void {
-  const { ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep, owner } = GROUP_SETTINGS
-  for (const setting of [ackTimeoutMs, maxAttempts, retry, inWorkMax, rate, keep, owner])
+  const { ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner } = GROUP_SETTINGS
+  for (const setting of [ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner])
     command.addOption(optionOf(setting))
   const examples = 'on, or in-work-max=5,rate=30/1m; or none'
   // The broker replaces `key` with the tenant of each job.
@@ -84,6 +84,7 @@ export function groupWords(group: GroupInfo): string {
       : `${name} shares the messages of ${filters.join(' ')}`,
     `a consumer has ${durationWords(ackTimeoutMs)} for each${isOfQueue(name) ? ' job' : ''}`,
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
+    ...(group.maxInterruptions === undefined ? [] : [`interruptions that do not count: ${group.maxInterruptions}`]),
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
     ...(group.owner ? [`its owner is ${group.owner}`] : []),
@@ -98,6 +99,8 @@ function optionOf(setting: GroupSetting): Option {
   switch (setting.kind) {
     case 'count':
       return option('n').argParser(setting.min === 0 ? parseLimit : parseCount)
+    case 'allowance':
+      return option('n', '; or off').argParser((text) => text !== 'off' && parseLimit(text))
     case 'duration':
       return option('time').argParser((text) => {
         const timeMs = setting.min === 0 ? parseDelayMs(text) : parseAgeMs(text)

@@ -101,7 +101,12 @@ function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
     // An older broker lacks newer settings.
     if (setting.flag === null || setting.kind === 'priorities' || value === undefined) return []
     const none = isTable ? (setting.kind === 'duration' ? 'never' : 'no limit') : ''
-    return [[ROW_NAMES[name] ?? setting.flag.replaceAll('-', ' '), value === 0 ? none : settingText(setting, value)]]
+    return [
+      [
+        ROW_NAMES[name] ?? setting.flag.replaceAll('-', ' '),
+        value === 0 && setting.default === 0 ? none : settingText(setting, value),
+      ],
+    ]
   })
 }
 

@@ -42,6 +42,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     job.result !== null && `  result: ${JSON.stringify(job.result)}`,
     job.error !== null && `  error: ${job.error}`,
     job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,
+    job.isStopping === true && '  its handler still runs, and keeps its key and its place in the worker',
     ...(job.failures ?? []).map((each) => `  attempt ${each.attempt} failed ${timeText(each.at)}: ${each.error}`),
   ].filter((line) => line !== false)
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Worker } from '@gomq/client'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 import { until } from '../../support/until.js'
 
@@ -204,4 +204,27 @@ test('a file that is missing or cannot be loaded ends the worker, and its messag
   }
   const { value } = await (await mq.subscribe('jobs', options)).next()
   expect(value).toMatchObject({ text: 'a', attempt: 1 })
+})
+
+test('a thread that fails to start ends no other message, and costs no attempt', async () => {
+  const { mq, file } = await start()
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  const handler = file(
+    'connects.mjs',
+    `import { existsSync } from 'node:fs'
+    import { setTimeout } from 'node:timers/promises'
+    if (existsSync(new URL('refuse', import.meta.url))) throw new Error('too many connections')
+    export default async ({ attempt }) => {
+      while (!existsSync(new URL('end', import.meta.url))) await setTimeout(10)
+      return attempt
+    }`,
+  )
+  await using worker = mq.worker('jobs', { ...options, maxAttempts: 1, concurrency: 2 }, handler)
+  const events = eventsOf(worker)
+  await worker.ready
+  file('refuse', '')
+  await mq.publishAll('jobs', ['a', 'b'])
+  await expect.poll(() => warn.mock.calls.join()).toMatch('too many connections')
+  file('end', '')
+  await expect.poll(() => events).toEqual(['a: 1', 'b: 1'])
 })

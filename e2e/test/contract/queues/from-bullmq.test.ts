@@ -255,12 +255,12 @@ const IN_A_HANDLER: Record<string, Check> = {
     const job = await handled(mq.queue('emails', { ackTimeoutMs: 1000 }), () => delay(1500))
     expect(await job.get()).toMatchObject({ state: 'done', attempt: 1 })
   },
-  'a stalled job': async (_, { queue, broker }) => {
+  'a stalled job, maxStalledCount: 1': async (row, { queue, broker }) => {
     const { processor, begun } = slowHandler()
     await using proxy = await FaultProxy.start(new URL(broker.url).host)
     const lost = await connect(`gomq://${proxy.address}`)
     onTestFinished(() => lost.close({ timeoutMs: 0 }))
-    lost.queue('emails', { ackTimeoutMs: 1000 }).work(processor)
+    lost.queue('emails', { ackTimeoutMs: 1000, maxAttempts: 1, ...row.run() }).work(processor)
     const job = await queue.add(data)
     await begun
     await expect.poll(async () => (await job.get()).begunAt).not.toBeNull()
@@ -281,6 +281,15 @@ const OPTIONS_OF_A_JOB: Record<string, Check> = {
   'attempts: 3': async (row, { queue }) => {
     const job = await handled(queue, fail, { ...row.run(), retry: { delaysMs: [1] } })
     expect(await job.get()).toMatchObject({ state: 'dead', attempt: 3 })
+  },
+  'attempts: 1, the default': async (row, { mq }) => {
+    const [queue, { processor, begun }] = [mq.queue('emails', row.run()), slowHandler()]
+    const [old, interrupted] = [queue.work(processor), await queue.add(data)]
+    await begun
+    await old.close({ timeoutMs: 0 })
+    queue.work(() => Promise.reject(new Error('in the next worker')))
+    await expect(interrupted.result()).rejects.toThrow('in the next worker')
+    expect(await interrupted.get()).toMatchObject({ state: 'dead', attempt: 1 })
   },
   "backoff: { type: 'exponential', delay: 1000 }": (row, { mq }) =>
     expectRetry(mq.queue('emails', SLOW_RETRY), fail, row.run(), [500, 1000]),

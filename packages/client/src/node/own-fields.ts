@@ -5,7 +5,10 @@ import type { PublishOptions as CheckedPublishOptions } from './options.js'
  * The options of a consumer in a program of release 0.3.0. That release ignored these names, so the program may use
  * them for fields of its own.
  */
-export type WithOwnFields<Options> = Omit<Options, 'rate' | 'tenants' | 'mqttErrors' | 'parseJson' | 'keep'>
+export type WithOwnFields<Options> = Omit<
+  Options,
+  'rate' | 'tenants' | 'mqttErrors' | 'parseJson' | 'keep' | 'maxInterruptions'
+>
 
 /** Programs of 0.3.0 read a key that is never null, and those of 0.4.0 assign null. No other type allows both. */
 // biome-ignore lint/suspicious/noExplicitAny: the calls themselves check the type of a key

@@ -55,6 +55,10 @@ export const NO_TENANTS =
 export const NO_QUEUES =
   'the broker has no queues, no lists and counts of jobs, and no keep, burst and uniqueWhile; they came with @gomq/broker 0.5.0; upgrade it'
 
+/** The refusal of a broker that would ignore `maxInterruptions`. */
+export const NO_INTERRUPTIONS =
+  'the broker has no setting maxInterruptions; it came with @gomq/broker 0.6.0; upgrade it'
+
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
   [PacketType.LISTREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],

@@ -469,6 +469,8 @@ export class ClientSession {
         return this.#transactions.handleTransacted(packet)
       case PacketType.SETTLED:
         return this.#memberships.handleSettled(packet)
+      case PacketType.DEATHS:
+        return this.#memberships.handleDeaths(packet)
       case PacketType.WINDOW:
         return this.#memberships.handleWindow(packet)
       case PacketType.UNSUBACK:

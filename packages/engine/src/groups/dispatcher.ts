@@ -49,7 +49,7 @@ export class Dispatcher {
    */
   give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
-    const isLastAttempt = slice.afterCrash === 'begun' && slice.attempt >= messages.maxAttemptsOf(slice.firstOffset)
+    const isLastAttempt = slice.afterCrash === 'begun' && messages.isLastStart(slice.firstOffset, slice.attempt)
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = isSeparate ? 1 : Math.min(member.roomAt(nowMs), messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
@@ -79,7 +79,8 @@ export class Dispatcher {
     const handout = this.#memberSet.hold(member, offsets)
     if (!member.reportsStarts) messages.reportHeld({ begun: offsets, unbegun: [] })
     const part = isWhole ? { header: null, ranges: null, payload: batch } : partOfBatch(batch, ranges)
-    this.#send(member, { handout, attempt, ...part, afterCrash: member.reportsStarts ? slice.afterCrash : undefined })
+    const afterCrash = member.reportsStarts ? slice.afterCrash : undefined
+    this.#send(member, { handout, attempt, ...part, afterCrash, interruptions: slice.interruptions || undefined })
     return count
   }
 

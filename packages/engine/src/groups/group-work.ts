@@ -1,4 +1,5 @@
 import { continuesUnit, type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
+import { bearsNoInterruption } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -202,6 +203,7 @@ export class GroupWork {
       post: port.post,
       handleDead: (count) => {
         this.counts.dead += count
+        this.settling.reviewFailed()
       },
     })
     this.#messagesPort = {
@@ -471,7 +473,7 @@ export class GroupWork {
   /**
    * Removes a member. Its messages go to others.
    *
-   * - `left`: it gave its messages back. With `maxAttempts: 1` those that it had begun must not run again.
+   * - `left`: it gave its messages back. Those that it had begun and that bear no interruption are dead.
    * - `lost`: its connection ended without a DISCONNECT. A member with a key keeps its messages for a while, because
    *   its process may still be running.
    * - `stopped`: this broker stops. A member with a key keeps its messages for `ackTimeoutMs`, also with the next
@@ -481,7 +483,7 @@ export class GroupWork {
     if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
     const { ackTimeoutMs } = this.#settings
-    const runsOnce = (offset: number) => this.#messages.maxAttemptsOf(offset) === 1
+    const runsOnce = (offset: number) => bearsNoInterruption(this.#messages.limitsOf(offset))
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
@@ -601,6 +603,7 @@ export class GroupWork {
     // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)
+    if (this.settling.reviewFailed()) this.#port.handleProgress(this)
     this.takes.look(nowMs)
     this.notices.reviewRecall(this.members)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))

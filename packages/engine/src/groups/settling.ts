@@ -51,6 +51,8 @@ export interface SettlingPort {
 export class Settling {
   readonly #port: SettlingPort
   #answers: SettleAnswer[] = []
+  /** The reports of failures that are noted and not answered, the oldest first. */
+  readonly #failed: { readonly triples: readonly number[]; answer(): void }[] = []
 
   constructor(port: SettlingPort) {
     this.#port = port
@@ -153,8 +155,24 @@ export class Settling {
     groupMessages.fail(
       failed,
       { cause: reason ?? CAUSES.noReason, details: reserve.detailsToStore(packet.details), letterCause, ...how },
-      answerLater,
+      () => this.#failed.push({ triples: messages, answer: answerLater }),
     )
+    this.reviewFailed()
+  }
+
+  /**
+   * Lets the next record answer the reports whose messages are no longer dying, so that a member hears of a death when
+   * it is stored. Only a full disk is not waited for. @returns whether there were any
+   */
+  reviewFailed(): boolean {
+    if (this.#failed.length === 0) return false
+    const { unread } = this.#port.messages().dying
+    const isDying = (from: number, i: number, all: readonly number[]) =>
+      i % 3 === 1 && unread.within(from, all[i + 1]!).length > 0
+    const at =
+      this.#port.context.reserve.letterBytes > 0 ? this.#failed.findIndex(({ triples }) => triples.some(isDying)) : -1
+    for (const { answer } of this.#failed.splice(0, at < 0 ? this.#failed.length : at)) answer()
+    return at !== 0
   }
 
   #runOf({ connection }: Member, begunMs: number): WorkerRun {

@@ -14,6 +14,7 @@ import type { Timed } from '../timed.js'
 import { JobAdding } from './adding/job-adding.js'
 import { JobParents } from './flows/job-parents.js'
 import { JobCancelling } from './job-cancelling.js'
+import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
@@ -30,6 +31,7 @@ export class JobService {
   readonly queries: JobQueries
   readonly commands: JobCommands
   readonly queueRequests: QueueRequests
+  readonly deaths: DeathNotices
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
@@ -63,7 +65,8 @@ export class JobService {
     this.queries = queries
     this.commands = commands
     this.queueRequests = new QueueRequests(context, { queries, commands, groups: groupCommands })
-    this.timed = [sweep, waiters, commands, this.#deadLimits]
+    this.deaths = new DeathNotices(context, groups, reports)
+    this.timed = [this.deaths, sweep, waiters, commands, this.#deadLimits]
   }
 
   /** Called when this broker becomes the leader. */
@@ -72,6 +75,7 @@ export class JobService {
       const record = given as ControlRecord
       this.#sweep.handleRecord(record)
       this.#deadLimits.handleRecord(record)
+      if (record.kind === 'groupProgress' && record.dead.length > 0) this.deaths.review(record.name)
       for (const { key } of record.kind === 'jobsChanged' ? record.changes : []) {
         this.#context.jobs.runs.forgetProgress(key)
         this.#waiters.handleChanged(key)

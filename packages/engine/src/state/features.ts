@@ -9,6 +9,7 @@ import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
 import { TakenMessages } from './groups/taken-messages.js'
 import { TenantLimits } from './groups/tenant-limits.js'
+import { UnheardDeaths } from './groups/unheard-deaths.js'
 import { Inheritance } from './inheritance.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
@@ -62,6 +63,8 @@ export class Features {
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly droppers: JobDroppers = new JobDroppers()
+  /** @internal */
+  readonly unheardDeaths: UnheardDeaths = new UnheardDeaths()
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()
   readonly taken: TakenMessages = new TakenMessages()

@@ -23,6 +23,7 @@ type ClientPacket = Exclude<
   | 'TENANTRESP'
   | 'JOBRESP'
   | 'QUEUERESP'
+  | 'DEATHS'
   | 'FENCERESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
@@ -52,6 +53,7 @@ export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe
   RETRYREQ: 'administer',
   TENANTREQ: 'subscribe',
   PROGRESS: 'own',
+  DEATHREQ: 'own',
   JOBREQ: 'subscribe',
   QUEUEREQ: 'subscribe',
   SCHEDULE: 'publish',

@@ -4,6 +4,7 @@ import type { JobState, JobTraits } from '@gomq/protocol/internal'
 /** The settings of a queue. An `inWorkMax` of 0 is no limit. */
 export interface Settings {
   readonly maxAttempts: number
+  readonly maxInterruptions?: number | false
   readonly retry: RetryDelays
   readonly inWorkMax: number
   readonly tenants: false | { readonly inWorkMax: number }
@@ -77,6 +78,8 @@ export interface QueueCalls {
   /** @param tenant  undefined: the whole queue */
   pause(isPaused: boolean, tenant?: string): void
   purge(): void
+  /** A worker that listens comes and goes. @returns the jobs of whose deaths it hears, ascending */
+  hearDeaths(): number[]
   erase(id: number): void
 
   progress(id: number, value: string): void

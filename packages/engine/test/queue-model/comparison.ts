@@ -95,6 +95,7 @@ class Comparison {
     this.calls.push(['finish'])
     this.#rest()
     this.#compareAll()
+    this.#hearDeaths()
     for (const tenant of [...model.paused]) this.#both('pause', false, tenant)
     for (let waits = 0; waits < 100; ) {
       this.#startWorker()
@@ -148,6 +149,8 @@ class Comparison {
         return this.#both('configure', { ...model.settings, ...step.settings })
       case 'pause':
         return this.#both('pause', step.isPaused, model.settings.tenants ? step.tenant : undefined)
+      case 'hearDeaths':
+        return this.#hearDeaths()
       case 'purge':
         return this.#both('purge')
       case 'startWorker':
@@ -216,6 +219,11 @@ class Comparison {
     this.calls.push(['startWorker'])
     this.#engine.startWorker()
     this.#rest()
+  }
+
+  #hearDeaths(): void {
+    this.#rest()
+    if (!this.#mayExpire) this.#both('hearDeaths')
   }
 
   #killWorker(id: number): void {

@@ -232,6 +232,22 @@ export class EngineQueue implements QueueCalls {
     this.bench.lose(connection)
   }
 
+  hearDeaths(): number[] {
+    const { bench } = this
+    const member = this.#nextConnection++
+    bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0 })
+    const ids: number[] = []
+    for (let count = -1; count < ids.length; ) {
+      count = ids.length
+      bench.packet(member, { type: PacketType.DEATHREQ, subscriptionId: 1, isListening: true })
+      this.rest()
+      for (const packet of bench.take(member))
+        if (packet.type === PacketType.DEATHS) ids.push(...packet.jobs.map((job) => this.#detailsOf(job).id))
+    }
+    bench.leave(member)
+    return ids.sort((a, b) => a - b)
+  }
+
   // Questions
 
   listed(id: number): ListedJob {

@@ -65,3 +65,19 @@ test('keep.dead removes a job that dies a second time', () =>
 
 test('a dead job keeps its cause while only its parent keeps the job', () =>
   run(keepDeadBriefly, add({ ttlMs: 1_000 }, { after: [0] }), fail, wait, start, wait, { does: 'clean' }))
+
+const kill: Deed = { does: 'killWorker', job: 0 }
+const snapshot: Deed = { does: 'snapshot' }
+const hear: Deed = { does: 'hearDeaths' }
+
+test('interruptions are counted over snapshots and crashes, and a later worker hears of the death once', () =>
+  run(
+    { maxAttempts: 1, maxInterruptions: 2 },
+    ...[add({}), start, kill, snapshot, crash, start, crash, kill, start, kill, snapshot, crash, hear, crash],
+  ))
+
+test('an interruption uses up no attempt and no delay', () =>
+  run({ maxInterruptions: 1, retry: { delaysMs: [1_000, 3 * ROUND_MS] } }, add({}), start, kill, fail, wait, fail))
+
+test('no worker is told of a job that was retried and has then died in a worker', () =>
+  run({ maxAttempts: 1 }, add({}), start, kill, retry, giveUp))

@@ -125,13 +125,26 @@ export class ModelQueue implements QueueCalls {
     if (outcome.is === 'returned') return this.#wait(row, outcome.delayMs ?? 0, row.attempt - 1)
     const { maxAttempts, retry } = { ...this.settings, ...row }
     row.error = outcome.error
-    if (outcome.is === 'dead' || row.attempt >= maxAttempts!) return this.#end(row, 'dead')
-    this.#wait(row, outcome.delayMs ?? delayOf(retry!, row.attempt))
+    const failures = row.attempt - (row.interruptions ?? 0)
+    if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
+    this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
   }
 
   /** The job's worker has been away for too long. */
   loseWorker(id: number): void {
-    this.settle(id, { is: 'retry', error: CAUSES.notBack, delayMs: 0 })
+    const row = this.#row(id)
+    const { maxInterruptions = false } = this.settings
+    if (maxInterruptions !== false) row.interruptions = (row.interruptions ?? 0) + 1
+    const error = CAUSES.notBack
+    const isSpent = maxInterruptions !== false && row.interruptions! > maxInterruptions
+    this.settle(id, isSpent ? { is: 'dead', error } : { is: 'retry', error, delayMs: 0 })
+    row.isUnheard = row.state === 'dead'
+  }
+
+  hearDeaths(): number[] {
+    const unheard = this.rows.filter((row) => row.isUnheard)
+    for (const row of unheard) row.isUnheard = false
+    return unheard.map(({ id }) => id)
   }
 
   // Commands
@@ -147,6 +160,7 @@ export class ModelQueue implements QueueCalls {
   change(action: Action, id: number): void {
     const row = this.#row(id)
     if (!this.#allows(action, row)) refuse('WRONG_JOB_STATE')
+    if (action === 'retry') Object.assign(row, { interruptions: 0, isUnheard: false })
     if (action !== 'remove') return this.#wait(row, 0, action === 'retry' ? 0 : row.attempt)
     this.cancel(id)
     this.#freeId(row)
@@ -241,7 +255,8 @@ export class ModelQueue implements QueueCalls {
   #expire(row: Row): void {
     const { state = 'cancelled' } = this.#choice(row.id) ?? {}
     if (!isInLine(row) && !isJobEnd(state)) return
-    if (row.attempt > 0 || (row.hasRun && state === 'dead')) this.#end(row, 'dead', { error: CAUSES.expired })
+    if (row.attempt > 0 || (row.hasRun && state === 'dead'))
+      this.#end(row, 'dead', { error: CAUSES.expired, isUnheard: true })
     else this.#cancel(row, 'expired')
   }
 

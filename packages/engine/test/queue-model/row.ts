@@ -6,6 +6,10 @@ export interface Row extends NewJob {
   state: JobState
   /** The number of the running attempt, or else of the last one that counted. */
   attempt: number
+  /** How many of its attempts count against `maxInterruptions`. */
+  interruptions?: number
+  /** Whether it has died without a worker, and no worker has heard of that. */
+  isUnheard?: boolean
   /** It does not start before this time. */
   dueMs: number
   /** When it first became `queued`. That gives it its place in the queue, and starts its time to live. */

@@ -24,7 +24,7 @@ export type Deed =
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
   | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
-  | { readonly does: 'startWorker' | 'purge' | 'wait' | 'crash' | 'snapshot' | 'clean' }
+  | { readonly does: 'startWorker' | 'hearDeaths' | 'purge' | 'wait' | 'crash' | 'snapshot' | 'clean' }
 
 /** One step of a program. */
 export type Step = Deed & {
@@ -138,7 +138,8 @@ const step = weighted(
   [8, stepOf('startWorker')],
   [6, stepOf('settle', { job, outcome })],
   [2, stepOf('progress', { job })],
-  [2, stepOf('killWorker', { job })],
+  [4, stepOf('killWorker', { job })],
+  [2, stepOf('hearDeaths')],
   [4, stepOf('cancel', { job })],
   [12, stepOf('change', { action, job })],
   [4, stepOf('changeAll', { action, filter })],
@@ -164,7 +165,7 @@ const LEFT_OUT = [
 export const programs: fc.Arbitrary<Program> = record({
   steps: fc.array(step, { maxLength: 80, size: 'max' }),
   used: fc.subarray(LEFT_OUT),
-  settings: record<Settings>({ maxAttempts, ...SETTINGS }),
+  settings: record<Settings>({ maxAttempts, maxInterruptions: of<(number | false)[]>(false, 0, 1, 2), ...SETTINGS }),
   hasTinyLimits: fc.boolean(),
 }).map(({ steps, used, ...program }) => {
   const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()

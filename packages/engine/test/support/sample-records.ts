@@ -143,6 +143,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'scrub' },
   { kind: 'messageKeys', offset: 812, hashes: [4_000_000_000_000_001, 0] },
   { kind: 'erasureTask', id: '5f0c9e2b', isOpen: true, keyHash: 'q83v', details: '{}' },
+  { kind: 'deathsHeard', name: '$queues/emails', offsets: [812] },
   { kind: 'groupIdle', name: 'billing', idleMs: 86_400_000 },
   {
     ...{ kind: 'missed', name: 'billing', count: 12, atMs: 1_700_000_000_000 },

@@ -109,6 +109,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
     ...{ type: PacketType.BEGIN, requestId: 7, subscriptionId: 2, isStored: true },
     messages: [handout, offset, offset + 1],
   }),
+  DEATHREQ: () => ({ type: PacketType.DEATHREQ, subscriptionId: 2, isListening: true }),
   PROGRESS: (_, { offset }) => ({ type: PacketType.PROGRESS, subscriptionId: 2, offset, value: Uint8Array.of(1) }),
   SETTLE: (_, { handout, offset }) => ({
     ...{ type: PacketType.SETTLE, requestId: 7, subscriptionId: 2, outcome: 'done', delayMs: null, reason: null },

@@ -193,6 +193,8 @@ export interface HandoutPacket {
   readonly payload: Uint8Array
   /** Missing or null: no member was lost with these messages, or this member sends no BEGIN. */
   readonly afterCrash?: CrashHint | null | undefined
+  /** How many of the earlier attempts count against `maxInterruptions`, and not as failed. Missing or null: none. */
+  readonly interruptions?: number | null | undefined
 }
 
 /**
@@ -423,6 +425,7 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     ranges: nullable(ranges(BATCH_RECORDS_MAX / 2, BATCH_RECORDS_MAX)),
     payload: bytes,
     afterCrash: addedLater(oneOf('unknown', 'begun')),
+    interruptions: addedLater(u32),
   },
 }
 

@@ -49,4 +49,6 @@ export const PacketType = {
   QUEUERESP: 49,
   FENCEREQ: 50,
   FENCERESP: 51,
+  DEATHREQ: 52,
+  DEATHS: 53,
 } as const

@@ -68,7 +68,16 @@ import { JOBREQ, JOBRESP, type JobreqPacket, type JobrespPacket, PROGRESS, type 
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
 import { PUBACK, PUBLISH, type PubackPacket, type PublishPacket } from './publish.js'
-import { QUEUEREQ, QUEUERESP, type QueuereqPacket, type QueuerespPacket } from './queue.js'
+import {
+  DEATHREQ,
+  DEATHS,
+  type DeathreqPacket,
+  type DeathsPacket,
+  QUEUEREQ,
+  QUEUERESP,
+  type QueuereqPacket,
+  type QueuerespPacket,
+} from './queue.js'
 import {
   SCHEDREQ,
   SCHEDRESP,
@@ -128,6 +137,8 @@ export type Packet =
   | TenantrespPacket
   | QueuereqPacket
   | QueuerespPacket
+  | DeathreqPacket
+  | DeathsPacket
   | FencereqPacket
   | FencerespPacket
   | ProgressPacket
@@ -178,6 +189,8 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.TENANTRESP]: TENANTRESP,
   [PacketType.QUEUEREQ]: QUEUEREQ,
   [PacketType.QUEUERESP]: QUEUERESP,
+  [PacketType.DEATHREQ]: DEATHREQ,
+  [PacketType.DEATHS]: DEATHS,
   [PacketType.FENCEREQ]: FENCEREQ,
   [PacketType.FENCERESP]: FENCERESP,
   [PacketType.BEGIN]: BEGIN,
@@ -230,7 +243,7 @@ export function encodeFrame(packet: Packet): Uint8Array {
 /**
  * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, HANDOUT), without these bytes. The caller
  * must send them directly after the result, so that they need not be copied. A HANDOUT must have no
- * `afterCrash`, which follows the bytes.
+ * `afterCrash` or `interruptions`, which follow the bytes.
  */
 export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload

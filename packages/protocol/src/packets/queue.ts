@@ -84,6 +84,24 @@ export interface QueuerespPacket {
   readonly unapplied?: UnappliedSettings[] | null | undefined
 }
 
+/**
+ * A worker asks for the jobs of its queue that have died without a worker. The answer is DEATHS, as soon as there are
+ * some. It needs the feature `job-rows`.
+ */
+export interface DeathreqPacket {
+  readonly type: typeof PacketType.DEATHREQ
+  readonly subscriptionId: number
+  /** True also confirms the last DEATHS. False: the worker has no listener, so another worker gets these jobs. */
+  readonly isListening: boolean
+}
+
+/** Jobs that have died without a worker. Unless the worker confirms them within `ackTimeoutMs`, another gets them. */
+export interface DeathsPacket {
+  readonly type: typeof PacketType.DEATHS
+  readonly subscriptionId: number
+  readonly jobs: DescribedJob[]
+}
+
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
 
 /** Fields of QUEUEREQ, in their order on the wire. */
@@ -127,4 +145,16 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
     next: nullable(counter),
     unapplied: addedLater(unappliedField),
   },
+}
+
+/** Fields of DEATHREQ, in their order on the wire. */
+export const DEATHREQ: PacketTable<DeathreqPacket> = {
+  name: 'DEATHREQ',
+  fields: { subscriptionId: u32, isListening: bool },
+}
+
+/** Fields of DEATHS, in their order on the wire. */
+export const DEATHS: PacketTable<DeathsPacket> = {
+  name: 'DEATHS',
+  fields: { subscriptionId: u32, jobs: list(describedJob, LISTED_JOBS_MAX) },
 }

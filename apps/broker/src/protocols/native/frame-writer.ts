@@ -16,7 +16,8 @@ export class FrameWriter {
 
   add(packet: Packet): void {
     const endsInPayload =
-      packet.type === PacketType.DELIVER || (packet.type === PacketType.HANDOUT && packet.afterCrash == null)
+      packet.type === PacketType.DELIVER ||
+      (packet.type === PacketType.HANDOUT && (packet.afterCrash ?? packet.interruptions) == null)
     if (!endsInPayload) {
       this.#small.push(encodeFrame(packet))
       return

@@ -11,6 +11,8 @@ export interface FailedCall<M> {
 export interface NarrowingPort<M> {
   /** Whether the message is dead if this attempt fails. */
   isLast(message: M): boolean
+  /** Whether an earlier attempt counts as failed. */
+  isRetry(message: M): boolean
   /** Takes the message from the call that has failed, which may still run. @returns it for the next call */
   renew(message: M): M
   /** Calls the handler again, in the same attempt. @returns undefined if no message is left to narrow down */
@@ -31,9 +33,9 @@ const LONE_FAILURES_MAX = 2
  * A batch of first attempts fails as a whole: most failures pass by themselves, and with `maxAttempts: 1` no message
  * may run twice. If every call fails, as when a database is down, the search ends after about log2(n) calls.
  */
-export async function narrowDown<M extends { readonly attempt: number }>(
+export async function narrowDown<M>(
   first: FailedCall<M>,
-  { isLast, renew, call, fail }: NarrowingPort<M>,
+  { isLast, isRetry, renew, call, fail }: NarrowingPort<M>,
 ): Promise<void> {
   let loneFailures = 0
   const search = async (failed: FailedCall<M> | undefined): Promise<void> => {
@@ -55,8 +57,8 @@ export async function narrowDown<M extends { readonly attempt: number }>(
     for (const message of messages) if (isLast(message)) await search(await call([message], error))
   }
   // A job with `maxAttempts: 1` may be in a batch with others.
-  const isOnce = (message: M) => message.attempt === 1 && isLast(message)
-  const isNarrowed = first.messages.some(({ attempt }) => attempt > 1)
+  const isOnce = (message: M) => !isRetry(message) && isLast(message)
+  const isNarrowed = first.messages.some(isRetry)
   for (const message of first.messages) if (!isNarrowed || isOnce(message)) fail(message, first.error)
   if (isNarrowed) await search({ ...first, messages: first.messages.filter((message) => !isOnce(message)) })
 }

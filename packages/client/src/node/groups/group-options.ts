@@ -54,6 +54,12 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   /** How many times a message is tried before it becomes a dead letter, 1 to 1,000; 10 by default. */
   readonly maxAttempts?: number
   /**
+   * How often a message runs again after its consumer was lost, 0 to 20. One more interruption makes it a dead letter.
+   * Interrupted attempts then do not count against `maxAttempts`. Without this setting they count as failed; `false`
+   * removes it.
+   */
+  readonly maxInterruptions?: number | false
+  /**
    * The delay before a failed message is tried again, in milliseconds. By default it grows from one second to ten
    * minutes. A delay has at most 366 days.
    *
@@ -144,6 +150,8 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'count':
     case 'duration':
       return integer(0, Number.MAX_SAFE_INTEGER)
+    case 'allowance':
+      return laterOption('a whole number, or false', (value) => value === false || typeof value === 'number')
     case 'choice':
       return setting.level === undefined ? oneOf(...setting.choices) : laterChoice(setting.choices)
     case 'rate':

@@ -1,4 +1,6 @@
-import type { GroupSettings } from '@gomq/protocol'
+import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
+import type { DescribedJob } from '@gomq/protocol/internal'
+import { crc32 } from '@gomq/protocol/node'
 import {
   type HeldMessage,
   type Membership,
@@ -238,6 +240,15 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
   }
 
+  /** Sets who hears of the jobs that die without a worker. @internal */
+  onDeath(listener: ((info: { message: GroupMessage<T>; error: GomqError }) => void) | undefined): void {
+    const tell = ({ job, message }: DescribedJob) =>
+      message &&
+      listener!({ message: this.#deadMessage(job, message), error: new GomqError('JOB_DEAD', job.error ?? '') })
+    this.#membership.onDeaths = listener && ((jobs) => jobs.forEach(tell))
+    this.#owner.flushAfterTurn()
+  }
+
   /** Must be called before readers that wait give up. See `Membership.recallCredit`. @internal */
   recallCredit(then: () => void): void {
     this.#membership.recallCredit(then)
@@ -278,6 +289,14 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       this.#answer = new Promise((resolve) => settlement.onFinished(resolve))
     }
     return this.#answer!
+  }
+
+  /** A job that this member has never held. It cannot be settled. */
+  #deadMessage({ attempt, topic }: DescribedJob['job'], batch: Uint8Array): GroupMessage<T> {
+    const handout = { membership: this.#membership, attempt }
+    const held = { handout, isSettled: true, lostBy: undefined, cancelledBy: undefined, onLost: undefined }
+    const records = DeliveredRecords.ofBatch(batch, crc32)
+    return new (messageClassOf(topic))(records, 0, this.#messageOwner, this.#groupOwner, held)
   }
 
   #tellReaders(): void {

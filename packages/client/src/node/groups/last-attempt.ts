@@ -1,13 +1,29 @@
+import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
+import { limitsOf } from '../../session/groups/starts.js'
 import type { GroupMessage } from './group-message.js'
-
-/** The `maxAttempts` of a message that a worker has: that of its job, or else that of its group. */
-export function maxAttemptsOf({ held }: GroupMessage<unknown>): number {
-  const { handout } = held as HeldMessage
-  return handout.maxAttempts ?? handout.membership.settings!.maxAttempts
-}
 
 /** Whether the message is dead if this attempt fails. */
 export function isLastAttempt(message: GroupMessage<unknown>): boolean {
-  return message.attempt >= maxAttemptsOf(message)
+  return diesOfFailure(...attemptOf(message))
+}
+
+/** Whether an earlier attempt counts as failed. */
+export function isRetry(message: GroupMessage<unknown>): boolean {
+  return message.attempt - attemptOf(message)[0].interruptions > 1
+}
+
+/** Whether the message is dead if this process dies with it. */
+export function isLastStart(message: GroupMessage<unknown>): boolean {
+  return diesOfInterruption(...attemptOf(message))
+}
+
+/** Whether the message must not begin again after its worker was closed. */
+export function runsOnce(message: GroupMessage<unknown>): boolean {
+  return bearsNoInterruption(attemptOf(message)[1])
+}
+
+function attemptOf({ held }: GroupMessage<unknown>) {
+  const { handout } = held as HeldMessage
+  return [handout, limitsOf(handout, handout.membership.settings!)] as const
 }

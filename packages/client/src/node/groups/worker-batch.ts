@@ -5,7 +5,7 @@ import { after } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
 import type { GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
-import { isLastAttempt } from './last-attempt.js'
+import { isLastStart } from './last-attempt.js'
 
 /** The option `batch` of a worker, whose handler then gets an array of messages. */
 export interface BatchOptions {
@@ -76,7 +76,7 @@ export async function gather<T>(
       onFirst()
       stopTimer = after(waitMs ?? WAIT_MS_DEFAULT, end)
     }
-    if (isSuspect(value) && isLastAttempt(value)) end()
+    if (isSuspect(value) && isLastStart(value)) end()
   }
   try {
     await Promise.all(loops.map(read))
@@ -96,7 +96,7 @@ export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMes
   const calls = [messages.filter((message) => !isSuspect(message))]
   for (const message of messages.filter(isSuspect).sort((a, b) => a.attempt - b.attempt)) {
     const { attempt } = message
-    const countMax = isLastAttempt(message) ? 1 : size / 2 ** (attempt - 2)
+    const countMax = isLastStart(message) ? 1 : size / 2 ** (attempt - 2)
     const last = calls.at(-1)!
     if (calls.length > 1 && last[0]!.attempt === attempt && last.length < countMax) last.push(message)
     else calls.push([message])

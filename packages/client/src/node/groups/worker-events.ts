@@ -22,9 +22,9 @@ export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents
    */
   failed: (info: { readonly message: GroupMessage<T>; readonly error: Thrown }) => void
   /**
-   * The message became a dead letter: this was the last attempt, or the handler called `message.fail()`. There is no
-   * event if no handler had it then, as when its process died or its time to live ended. To learn of every dead letter,
-   * subscribe to the group's `deadLetterTopic`.
+   * The message became a dead letter: this was the last attempt, or the handler called `message.fail()`. If a job of
+   * a queue dies without a handler, as when its process is killed, one of the queue's workers that listen emits this
+   * with the code JOB_DEAD. In another group there is no event then: subscribe to its `deadLetterTopic`.
    */
   dead: (info: { readonly message: GroupMessage<T>; readonly error: Thrown }) => void
   /** The worker has been idle for one second since it finished its last message. */

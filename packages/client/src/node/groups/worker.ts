@@ -24,7 +24,7 @@ import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
 import { HandlerCalls, type Work } from './handler-calls.js'
-import { isLastAttempt, maxAttemptsOf } from './last-attempt.js'
+import { isLastAttempt, isRetry, runsOnce } from './last-attempt.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 import { WorkerLoops } from './worker-loops.js'
@@ -208,15 +208,19 @@ export class Worker<T = unknown> {
     const remove = this.#listeners.add(event, listener)
     // A program with a listener need not handle the promise too.
     if (event === 'error') this.done.catch(() => {})
-    return remove
+    this.#listenForDeaths()
+    return () => {
+      remove()
+      this.#listenForDeaths()
+    }
   }
 
   /**
    * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. After
    * `timeoutMs` it stops waiting: `message.signal` aborts, and the messages go to other workers without counting the
-   * attempt; with `maxAttempts: 1` they become dead letters. Waits without a limit by default. If it is called several
-   * times, the earliest deadline applies. If no broker can be reached, it waits for `ackTimeoutMs`, but at least 30
-   * seconds; then the unconfirmed messages come again.
+   * attempt. They become dead letters with `maxInterruptions: 0`, or with `maxAttempts: 1` alone. Waits without a limit
+   * by default. If it is called several times, the earliest deadline applies. If no broker can be reached, it waits for
+   * `ackTimeoutMs`, but at least 30 seconds; then the unconfirmed messages come again.
    *
    * @throws GomqError  the error that had already ended the worker
    */
@@ -234,6 +238,11 @@ export class Worker<T = unknown> {
   /** Closes the worker at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  #listenForDeaths(): void {
+    const listeners = this.#listeners
+    this.#subscription?.onDeath(listeners.has('dead') ? (info) => listeners.tell('dead', info) : undefined)
   }
 
   #stop(): void {
@@ -276,6 +285,7 @@ export class Worker<T = unknown> {
     while (!this.#isClosing)
       try {
         this.#subscription = await subscribe()
+        this.#listenForDeaths()
         return this.#subscription
       } catch (error) {
         const { code } = GomqError.from(error)
@@ -419,7 +429,7 @@ export class Worker<T = unknown> {
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message.renewed()))
     const begun = taken.filter(({ held }) => places.has(held))
     const failed = await this.#handleBatch(begun)
-    if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, renew, call, fail })
+    if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
     for (const message of begun) message.handleEnded()
     this.#running.fill(undefined, first, first + places.size)
   }
@@ -484,8 +494,8 @@ export class Worker<T = unknown> {
    * @param error  for the listeners
    */
   #abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || maxAttemptsOf(message) > 1) return message.giveUp('returned', cause)
-    message.giveUp('retry', cause)
+    if (message.isSettled || !runsOnce(message)) return message.giveUp('returned', cause)
+    message.giveUp('dead', cause)
     this.#tell(message, { error })
   }
 

@@ -27,6 +27,8 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['lifo', 'the oldest job goes first; give urgent ones a priority'],
   ['limiter', 'give rate: { count, perMs } to mq.queue'],
   ['ratePerSec', 'give rate: { count, perMs: 1000 } to mq.queue'],
+  ['maxStalledCount', 'give maxInterruptions to mq.queue'],
+  ['maxInterruptions', SETTING],
   ['lockDuration', 'give ackTimeoutMs to mq.queue'],
   ['defaultJobOptions', 'give maxAttempts, retry and keep to mq.queue itself'],
   ['connection', 'the queue uses the connection of its client'],

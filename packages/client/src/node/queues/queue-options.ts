@@ -9,7 +9,7 @@ import type { StandardSchema } from '../typed/standard-schema.js'
 import { checkNames } from './option-names.js'
 
 /** The settings of a queue that a group has too. */
-type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
+type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
 
 /**
  * The settings of a queue. The first `add` makes the queue with them. After that only a worker changes them, when it
@@ -55,6 +55,7 @@ export interface QueueTarget {
 const QUEUE_NAMES = [
   'ackTimeoutMs',
   'maxAttempts',
+  'maxInterruptions',
   'retry',
   'inWorkMax',
   'rate',

@@ -14,7 +14,7 @@ import {
   type SettleOutcome,
   type StartPosition,
 } from '@gomq/protocol'
-import { isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
+import { type DescribedJob, diesOfInterruption, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { DeliveryQueue } from '../subscribing/delivery-queue.js'
@@ -28,7 +28,7 @@ import {
   type Settlement,
   Settlements,
 } from './settlements.js'
-import { type Startable, type StartReport, Starts } from './starts.js'
+import { limitsOf, type Startable, type StartReport, Starts } from './starts.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -65,6 +65,9 @@ export interface MembershipListener {
   handleSettings?(settings: GroupSettings, setByWorkers: readonly string[]): void
 }
 
+/** Gets the jobs of a queue that have died without a worker. */
+export type DeathListener = (jobs: readonly DescribedJob[]) => void
+
 /** A message that the program is working on. */
 export interface HeldMessage extends Startable {
   readonly handout: Handout
@@ -100,6 +103,7 @@ export type StartAnswer = 'now' | 'after a flush' | 'later' | 'never'
 export interface Handout extends NumberedHandout {
   readonly membership: Membership
   readonly afterCrash: CrashHint | undefined
+  readonly interruptions: number
   readonly arrivedMs: number
   /** Set if its messages are jobs with a `maxAttempts` of their own. */
   readonly maxAttempts?: number | undefined
@@ -156,6 +160,7 @@ export class Membership {
   #lastTickMs: number | undefined
   /** Since when a message has been waiting here without a loop that wants it. */
   #waitingSinceMs: number | undefined
+  #onDeaths: DeathListener | undefined
   #isLeaving = false
   #end: GomqError | null | undefined
 
@@ -210,6 +215,16 @@ export class Membership {
   /** Whether unsent outcomes must reach the broker, and the broker would accept them on the next connection. */
   get outlivesConnection(): boolean {
     return this.#isKept && this.#settlements.waiting.some(({ mustArrive }) => mustArrive)
+  }
+
+  /** Undefined: the program does not listen, so the broker tells another worker. */
+  get onDeaths(): DeathListener | undefined {
+    return this.#onDeaths
+  }
+
+  set onDeaths(listener: DeathListener | undefined) {
+    this.#onDeaths = listener
+    this.#markDirty()
   }
 
   get hasSettlements(): boolean {
@@ -332,7 +347,11 @@ export class Membership {
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
-  handleHandout({ handout, attempt, afterCrash }: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
+  handleHandout(
+    { handout, attempt, afterCrash, interruptions }: HandoutPacket,
+    records: DeliveredRecords,
+    nowMs: number,
+  ): void {
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
     this.#grantedBytes -= records.bytes
@@ -343,6 +362,7 @@ export class Membership {
       number: handout,
       attempt,
       afterCrash: afterCrash ?? undefined,
+      interruptions: interruptions ?? 0,
       arrivedMs: nowMs,
       maxAttempts: jobTraitsOf(records.topic).maxAttempts,
       tenants: tenants ? this.#shares.handleArrived(tenants, records) : undefined,
@@ -475,8 +495,7 @@ export class Membership {
     if (message.isSettled) return
     this.#held.settle(message)
     const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
-    settlement.takesBackStart ||=
-      message.handout.attempt >= (message.handout.maxAttempts ?? this.#settings!.maxAttempts)
+    settlement.takesBackStart ||= diesOfInterruption(message.handout, limitsOf(message.handout, this.#settings!))
     this.#markDirty()
     message.onAnswer?.()
   }

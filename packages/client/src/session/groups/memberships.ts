@@ -13,13 +13,15 @@ import {
 } from '@gomq/protocol'
 import {
   CREDIT_RESET_FEATURE,
+  type DeathsPacket,
   hasBurst,
   isOfQueue,
+  JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   QUEUES_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
-import { NO_QUEUES, NO_TENANTS } from '../inquiries.js'
+import { NO_INTERRUPTIONS, NO_QUEUES, NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -61,6 +63,8 @@ interface Entry {
   leaving: { readonly waiters: Waiter<void>[]; readonly deadlineMs: number; isSent: boolean } | null
   /** When to tell the broker next that this client is still working. */
   nextSignMs: number
+  /** Whether the client has asked on this connection for the jobs that die without a worker. */
+  isListening: boolean
 }
 
 /** A request of this connection that has no answer. */
@@ -120,7 +124,7 @@ export class Memberships {
     const names = { id: this.#nextId++, key: this.#port.nextMemberKey() }
     const membership = new Membership(names, request, listener, (each) => this.#dirty.add(each))
     const opening = { waiter, deadlineMs: nowMs + this.#port.requestTimeoutMs }
-    const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0 }
+    const entry: Entry = { membership, isStanding: false, opening, leaving: null, nextSignMs: 0, isListening: false }
     this.#entries.set(membership.id, entry)
     membership.handleTick(nowMs)
     if (this.#port.isEstablished) this.#sendJoin(entry)
@@ -170,6 +174,7 @@ export class Memberships {
           this.#port.send({ type: PacketType.PROGRESS, subscriptionId: membership.id, ...report })
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
+      if (membership.onDeaths !== undefined && !entry.isListening && !membership.isOver) this.#askForDeaths(entry, true)
       if (membership.takeRecall()) this.#sendRecall(entry)
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
@@ -187,7 +192,7 @@ export class Memberships {
     this.#asked.clear()
     for (const { entry, sent } of entries) {
       const { membership, leaving } = entry
-      entry.isStanding = false
+      entry.isStanding = entry.isListening = false
       entry.nextSignMs = 0
       membership.handleClosed(sent)
       if (leaving !== null && (leaving.isSent || !membership.outlivesConnection)) this.#end(entry, null)
@@ -223,6 +228,14 @@ export class Memberships {
     const { crc32, inflate } = this.#port
     const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
     this.#entries.get(packet.subscriptionId)?.membership.handleHandout(packet, records, nowMs)
+  }
+
+  handleDeaths({ subscriptionId, jobs }: DeathsPacket): void {
+    const entry = this.#entries.get(subscriptionId)
+    if (entry === undefined) return
+    const { onDeaths, isOver } = entry.membership
+    if (!isOver) onDeaths?.(jobs)
+    this.#askForDeaths(entry, !isOver && onDeaths !== undefined)
   }
 
   handleMissed({ subscriptionId, from, to }: MissedPacket): void {
@@ -332,6 +345,8 @@ export class Memberships {
     // An older broker would ignore these settings.
     if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))
+    if (typeof settings.maxInterruptions === 'number' && !this.#port.hasFeature(JOB_ROWS_FEATURE))
+      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS))
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     this.#port.send(entry.membership.joinPacket(requestId, isNew))
@@ -355,6 +370,13 @@ export class Memberships {
       if (requestId !== 0) this.#asked.set(requestId, { what: 'begin', entry, report, sentMs: membership.knownMs })
       this.#port.send({ type: PacketType.BEGIN, requestId, subscriptionId: membership.id, messages, isStored })
     }
+  }
+
+  #askForDeaths(entry: Entry, isListening: boolean): void {
+    const { id: subscriptionId, request } = entry.membership
+    entry.isListening = isListening
+    if (isOfQueue(request.group) && this.#port.hasFeature(JOB_ROWS_FEATURE))
+      this.#port.send({ type: PacketType.DEATHREQ, subscriptionId, isListening })
   }
 
   #sendRecall(entry: Entry): void {

@@ -1,4 +1,5 @@
 import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
+import { type AttemptLimits, diesOfInterruption } from '@gomq/protocol/internal'
 import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
 import type { NumberedHandout } from './settlements.js'
 
@@ -29,6 +30,7 @@ export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
 export interface Startable {
   readonly handout: NumberedHandout & {
     readonly afterCrash: CrashHint | undefined
+    readonly interruptions: number
     readonly arrivedMs: number
     readonly maxAttempts?: number | undefined
   }
@@ -52,7 +54,7 @@ export interface StartReport<M> {
  * Tells the broker which messages the program starts on, so that exactly these count as attempts if the process dies.
  * Usually the program does not wait for that. It waits for the broker's answer in three cases:
  *
- * - It is the message's last attempt. The start must be in the log, or a crash could cause one more attempt.
+ * - The message is dead if it is interrupted. The start must be in the log, or a crash could cause one more attempt.
  * - The process was blocked or frozen. The news that the message is cancelled may still be unread.
  * - The broker has answered nothing for so long that it may have given the message to another member. For example, the
  *   process was stopped, and the news of the loss is still unread.
@@ -107,18 +109,14 @@ export class Starts<M extends Startable> {
   }
 
   /** Whether the program must wait for the broker before it starts on a message of this handout. */
-  mustAsk(
-    { attempt, maxAttempts }: NumberedHandout & Partial<Startable['handout']>,
-    isStored: boolean,
-    settings: GroupSettings,
-    nowMs: number,
-  ): boolean {
+  mustAsk(handout: Startable['handout'], isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
     this.#noteStall(nowMs)
     this.#stalls = this.#reachedMs < this.#stalledMs ? (this.#stalls ?? 1) : undefined
     if (this.#stalls !== undefined) return true
     const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
     return (
-      (attempt >= (maxAttempts ?? settings.maxAttempts) && !isStored) || nowMs - this.#reachedMs >= SURE_SHARE * keptMs
+      (diesOfInterruption(handout, limitsOf(handout, settings)) && !isStored) ||
+      nowMs - this.#reachedMs >= SURE_SHARE * keptMs
     )
   }
 
@@ -145,8 +143,8 @@ export class Starts<M extends Startable> {
    * Removes and returns what is to be sent. Messages that are settled by now need no report.
    * @param heldCount  number of messages that the program has
    */
-  take({ maxAttempts }: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
-    const isLast = ({ handout }: M) => handout.attempt >= (handout.maxAttempts ?? maxAttempts)
+  take(settings: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
+    const isLast = ({ handout }: M) => diesOfInterruption(handout, limitsOf(handout, settings))
     // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
     const waitsForOthers = (message: M) =>
       heldCount > 1 &&
@@ -171,6 +169,11 @@ export class Starts<M extends Startable> {
     this.#unasked = unasked.filter(waitsForOthers)
     return reports
   }
+}
+
+/** The limits of a handout's messages: those of their group, unless they are jobs with their own. */
+export function limitsOf({ maxAttempts }: Startable['handout'], settings: GroupSettings): AttemptLimits {
+  return maxAttempts === undefined ? settings : { maxAttempts, maxInterruptions: settings.maxInterruptions }
 }
 
 function* reportsOf<M extends Startable>(

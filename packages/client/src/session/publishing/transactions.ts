@@ -16,6 +16,7 @@ import {
 import {
   type BatchJobs,
   isOfQueue,
+  JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   laneOf,
   QUEUES_FEATURE,
@@ -24,7 +25,7 @@ import {
 } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
 import { resultBytes } from '../groups/settlements.js'
-import { NO_JOBS, NO_QUEUES } from '../inquiries.js'
+import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES } from '../inquiries.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import type { TransactedMessage } from './transacted-message.js'
@@ -291,6 +292,11 @@ export class Transactions {
       jobs?.some((each) => each && (isOfQueue(each.group) || each.isUniqueWhileWaiting))
     )
       return new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES)
+    if (
+      !this.#port.hasFeature(JOB_ROWS_FEATURE) &&
+      jobs?.some((each) => typeof each?.settings?.maxInterruptions === 'number')
+    )
+      return new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS)
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)

@@ -11,6 +11,7 @@ async function narrowed(attempts: readonly number[], isBad: (n: number) => boole
   await narrowDown(
     { messages, wasAlone: messages.length === 1, error: 'no' },
     {
+      isRetry: ({ attempt }) => attempt > 1,
       isLast: ({ attempt }) => attempt >= MAX_ATTEMPTS,
       renew: (message) => message,
       call: async (some) => {

@@ -47,6 +47,11 @@ export class Attempts {
     return unpackedWait(this.#recent.get(offset) ?? this.#group.waiting.get(offset) ?? 0).failures
   }
 
+  /** How many of these count as interruptions. */
+  interruptionsOf(offset: number): number {
+    return this.waitOf(offset)?.interruptions ?? 0
+  }
+
   /** The attempt number of the member that holds the message. */
   attemptOf(offset: number): number {
     return this.failuresOf(offset) + (this.#overtaken.has(offset) ? 0 : 1)
@@ -96,8 +101,13 @@ export class Attempts {
   }
 
   /** Keeps the true count of a message that a member holds, whatever its lease says. */
-  hold(offset: number, failures: number, followsCrash: boolean): void {
-    this.set(offset, { reason: 'reserved', failures, dueMs: 0, followsCrash })
+  hold(
+    offset: number,
+    failures: number,
+    followsCrash: boolean,
+    interruptions: number = this.interruptionsOf(offset),
+  ): void {
+    this.set(offset, { reason: 'reserved', failures, dueMs: 0, followsCrash, interruptions })
   }
 
   /**
@@ -110,8 +120,15 @@ export class Attempts {
     const isOvertaken = this.isReported(offset, attempt)
     if (isOvertaken) this.#overtaken.add(offset)
     else this.#overtaken.delete(offset)
-    if (failures === attempt && !isOvertaken) this.hold(offset, attempt - 1, wait!.followsCrash)
-    else if (failures < attempt - 1) {
+    if (failures === attempt && !isOvertaken) {
+      const { reason, followsCrash, interruptions } = wait!
+      this.hold(
+        offset,
+        attempt - 1,
+        followsCrash,
+        reason === 'running' ? interruptions : Math.max(0, interruptions - 1),
+      )
+    } else if (failures < attempt - 1) {
       this.hold(offset, attempt - 1, this.hasCrashed(offset))
       if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, attempt - 1)
     }

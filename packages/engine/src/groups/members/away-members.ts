@@ -214,7 +214,7 @@ export class AwayMembers {
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
           begun.push([handout, attempt, offset, offset + 1])
         const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, nowMs)
-        const isLast = attempt >= messages.maxAttemptsOf(offset)
+        const isLast = messages.isLastStart(offset, attempt)
         if (outcome === 'held' && messages.isSuspect(offset) && member.separatesSuspects(isLast))
           member.handleSuspect(offset, isLast)
         if (outcome === 'held') held.add(offset, offset + 1)

@@ -16,6 +16,8 @@ export class BatchSlice {
   readonly attempt: number
   /** Set if a member was lost with these messages. */
   readonly afterCrash: CrashHint | undefined
+  /** How many of the earlier attempts count as interruptions. */
+  readonly interruptions: number
   /** Bytes of memory that the slice keeps in use. */
   readonly heldBytes: number
   count: number = 0
@@ -25,11 +27,19 @@ export class BatchSlice {
   #at = 0
 
   /** @param ranges  half-open ranges of record positions, ascending, not empty */
-  constructor(batch: Uint8Array, topic: string, ranges: number[], attempt: number, afterCrash?: CrashHint) {
+  constructor(
+    batch: Uint8Array,
+    topic: string,
+    ranges: number[],
+    attempt: number,
+    afterCrash?: CrashHint,
+    interruptions = 0,
+  ) {
     this.#batch = batch
     this.topic = topic
     this.attempt = attempt
     this.afterCrash = afterCrash
+    this.interruptions = interruptions
     this.heldBytes = batch.byteLength
     this.#ranges = ranges
     for (let i = 0; i < ranges.length; i += 2) this.count += ranges[i + 1]! - ranges[i]!

@@ -66,9 +66,10 @@ export class Leases {
       this.#notedCount++
       this.#leased.set(offset, this.#leased.get(offset) ?? Number(attempts.endsInLetter(offset)))
       const [failures, followsCrash] = [attempts.failuresOf(offset), attempts.hasCrashed(offset)]
+      const lease = { dueMs: untilMs, followsCrash, interruptions: attempts.interruptionsOf(offset) }
       // The count must not exceed the member's attempt, or the next leader would refuse the member's claim.
-      if (kind === 'unbegun') notes.wait(offset, { reason: 'reserved', failures, dueMs: untilMs, followsCrash })
-      else notes.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), dueMs: untilMs, followsCrash })
+      if (kind === 'unbegun') notes.wait(offset, { reason: 'reserved', failures, ...lease })
+      else notes.wait(offset, { reason: 'running', failures: attempts.attemptOf(offset), ...lease })
       attempts.hold(offset, failures, followsCrash)
     }
     this.#parts.handleProgress()
@@ -119,6 +120,7 @@ export class Leases {
       handleEnded(offset, {
         ...(endsInLetter ? { reason: 'requeued', dueMs: nowMs } : { reason: 'returned', dueMs: FIXED_DUE_MS.returned }),
         ...{ failures: attempts.failuresOf(offset), followsCrash: attempts.hasCrashed(offset) },
+        interruptions: attempts.interruptionsOf(offset),
       })
     }
     this.#released.remove(from, to)

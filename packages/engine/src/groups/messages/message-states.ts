@@ -8,6 +8,7 @@ import {
   OffsetRanges,
   topicOf,
 } from '@gomq/protocol'
+import { type AttemptLimits, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -17,7 +18,16 @@ import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-back
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
 import { formerFilters } from '../../state/groups/topic-periods.js'
-import { FIXED_DUE_MS, hasCrashed, isLease, type Wait } from '../../state/groups/waits.js'
+import {
+  FIXED_DUE_MS,
+  hasCrashed,
+  isInterruption,
+  isLease,
+  isSpent,
+  NO_CRASHES,
+  type Wait,
+  withInterruption,
+} from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
 import { KeyBacklogs } from '../backlogs/key-backlogs.js'
@@ -220,6 +230,7 @@ export class MessageStates {
         },
         hasUnfinished: (topic) => this.#hasUnfinished(topic),
         failuresOf: (offset) => this.attempts.failuresOf(offset),
+        interruptionsOf: (offset) => this.attempts.interruptionsOf(offset),
         crashHintOf: (offset) => this.#suspects.hintOf(offset),
         isKnown: (offset) => this.attempts.has(offset),
         isGone: (batch) => this.#isGone(batch),
@@ -605,7 +616,7 @@ export class MessageStates {
    */
   fail(given: readonly number[], failure: Failure, onNoted?: () => void): void {
     const ranges = this.endRevoked(given)
-    if (isSurvived(failure)) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
+    if (!isInterruption(failure.reason)) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
     for (const [from, to] of pairsOf(ranges)) this.#stop(from, to)
     this.#failed.add(ranges, failure, onNoted)
     this.#noteFailed()
@@ -629,9 +640,15 @@ export class MessageStates {
     return this.#suspects.hintOf(offset) === 'begun'
   }
 
-  /** That of the group, unless the message is a job with one of its own. */
-  maxAttemptsOf(offset: number): number {
-    return this.jobs.traitsAt(offset)?.maxAttempts ?? this.#port.settings().maxAttempts
+  /** Those of the group, unless the message is a job with its own. */
+  limitsOf(offset: number): AttemptLimits {
+    const { maxAttempts, maxInterruptions } = this.#port.settings()
+    return { maxAttempts: this.jobs.traitsAt(offset)?.maxAttempts ?? maxAttempts, maxInterruptions }
+  }
+
+  /** Whether the message is dead if its member is lost in this attempt. */
+  isLastStart(offset: number, attempt: number): boolean {
+    return diesOfInterruption({ attempt, interruptions: this.attempts.interruptionsOf(offset) }, this.limitsOf(offset))
   }
 
   /** Waiting -> ready, or dying if no attempt is left. */
@@ -739,7 +756,7 @@ export class MessageStates {
     }
     this.lease(held, untilMs, 'begun')
     for (const offset of offsetsOf(inherited)) {
-      this.#noteWait(offset, { reason: 'running', failures: 1, dueMs: untilMs, followsCrash: false })
+      this.#noteWait(offset, { reason: 'running', failures: 1, dueMs: untilMs, ...NO_CRASHES })
       this.#dueTimes.add(offset, untilMs)
       this.inherited.add(offset, true)
     }
@@ -764,7 +781,7 @@ export class MessageStates {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
       this.jobs.handleRevived(offset)
-      this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, followsCrash: false })
+      this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
       this.#makeReady(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
       this.#keys?.unknown.unread.add(offset, offset + 1)
@@ -830,8 +847,8 @@ export class MessageStates {
     for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addGivenBack(from, to)
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
-      const { reason, failures, dueMs } = wait
-      const isFree = !isLease(reason) && failures < this.maxAttemptsOf(offset)
+      const { reason, dueMs } = wait
+      const isFree = !isLease(reason) && !isSpent(wait, this.limitsOf(offset))
       if (reason === 'dying') this.dying.add(offset, this.#lastCauseOf(offset))
       else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
       // Until the next tick, messages of a lower priority would pass it.
@@ -902,7 +919,8 @@ export class MessageStates {
     this.inherited.delete(offset)
     this.#stop(offset, offset + 1)
     if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
-    this.#noteWait(offset, { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' })
+    const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
+    this.#noteWait(offset, withInterruption(wait, this.limitsOf(offset)))
     if (isBegun) this.suspect([offset, offset + 1], [])
     this.#handleDue(offset, isBegun ? { cause: CAUSES.leaseEnded } : undefined)
     this.#port.handleProgress()
@@ -910,9 +928,13 @@ export class MessageStates {
 
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
-    const [failures, maxAttempts] = [this.attempts.failuresOf(offset), this.maxAttemptsOf(offset)]
-    if (failures < maxAttempts) this.#makeReady(offset, offset + 1)
-    else this.#giveUp(offset, cause ?? this.#lastCauseOf(offset) ?? { cause: attemptsCause(failures, maxAttempts) })
+    const [wait, limits] = [this.attempts.waitOf(offset), this.limitsOf(offset)]
+    if (wait === undefined || !isSpent(wait, limits)) this.#makeReady(offset, offset + 1)
+    else
+      this.#giveUp(
+        offset,
+        cause ?? this.#lastCauseOf(offset) ?? { cause: attemptsCause(wait.failures, limits.maxAttempts) },
+      )
   }
 
   /** @returns the positions in `taken` of the messages that are not cancelled, as half-open ranges */
@@ -988,7 +1010,7 @@ export class MessageStates {
     const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = failure
     const isPostponed = reason === 'postponed'
     const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)
-    const followsCrash = !isSurvived(failure) && this.attempts.hasCrashed(offset)
+    const followsCrash = isInterruption(reason) && this.attempts.hasCrashed(offset)
     this.attempts.handleReleased(offset)
     this.#leases.forget(offset, offset + 1)
     if (!isPostponed) {
@@ -996,11 +1018,13 @@ export class MessageStates {
       const error = cause.slice(0, ERROR_LENGTH_MAX)
       this.#notes.fail({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
-    if (isFinal || (count >= this.maxAttemptsOf(offset) && !isPostponed))
-      return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, count)
+    const [limits, interruptions] = [this.limitsOf(offset), this.attempts.interruptionsOf(offset)]
+    const wait = withInterruption({ reason, failures: count, dueMs: atMs, followsCrash, interruptions }, limits)
+    if (isFinal || (isSpent(wait, limits) && !isPostponed))
+      return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, wait)
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
-    const waitMs = delayMs ?? retryDelayMs(retry, count, this.#port.context.options.random)
-    this.#noteWait(offset, { reason, failures: count, dueMs: atMs + waitMs, followsCrash })
+    const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
+    this.#noteWait(offset, { ...wait, dueMs: atMs + waitMs })
     if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
     this.#keys?.order.stop(offset, offset + 1)
@@ -1055,9 +1079,11 @@ export class MessageStates {
     return this.#port.context.state.isDeleted(topic, batch) || isExpired(batch, nowMs) || !this.#port.mayRead(topic)
   }
 
-  /** Any state -> dying. The message must have been taken out of that state. */
-  #giveUp(offset: number, cause: Cause, failures: number = this.attempts.failuresOf(offset)): void {
-    this.#noteWait(offset, { reason: 'dying', failures, dueMs: FIXED_DUE_MS.dying, followsCrash: false })
+  /** Any state -> dying. It must have been taken out of that state. @param last  if an attempt has just ended */
+  #giveUp(offset: number, cause: Cause, last?: Wait): void {
+    const failures = last?.failures ?? this.attempts.failuresOf(offset)
+    if (this.jobs.rules.ownsMessages && (last === undefined || isInterruption(last.reason))) this.#notes.abandon(offset)
+    this.#noteWait(offset, { reason: 'dying', failures, dueMs: FIXED_DUE_MS.dying, ...NO_CRASHES })
     this.dying.add(offset, cause)
     // Nothing else may happen in the group that would write the dead letter.
     this.#port.wake()
@@ -1069,9 +1095,4 @@ export class MessageStates {
     const last = this.#group.failed.lastOf(offset, this.attempts.failuresOf(offset))
     return last === undefined || last.isWithheld ? undefined : { cause: last.error, details: last.details }
   }
-}
-
-/** Whether the member itself has reported the outcome, so that the message has not ended its process. */
-function isSurvived({ reason }: Failure): boolean {
-  return reason === 'retry' || reason === 'postponed'
 }

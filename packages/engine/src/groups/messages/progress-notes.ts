@@ -23,6 +23,7 @@ export class ProgressNotes {
   readonly #done = new OffsetRanges()
   readonly #retries = new Map<number, Wait>()
   readonly #cancelled = new OffsetRanges()
+  readonly #abandoned: number[] = []
   readonly #dead = new Map<number, number>()
   #failed: FailedDelivery[] = []
   #errorLength = 0
@@ -88,6 +89,11 @@ export class ProgressNotes {
     this.#failed.push(isDetailed ? delivery : plain)
   }
 
+  /** Notes that the message is dying, and that no member knows. */
+  abandon(offset: number): void {
+    this.#abandoned.push(offset)
+  }
+
   /** Notes that the message is dead, and that its dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
     this.finish(offset, offset + 1)
@@ -120,6 +126,7 @@ export class ProgressNotes {
       ...(reasons.length > 0 && { reasons }),
       ...(failed.length > 0 && { failed }),
       ...(cancelled.length > 0 && { cancelled }),
+      ...(this.#abandoned.length > 0 && { abandoned: this.#abandoned.splice(0) }),
     }
   }
 }

@@ -7,6 +7,7 @@ import { BatchSlice } from './batch-slice.js'
 /** What the group knows of the earlier deliveries of a message. */
 export interface EarlierDeliveries {
   failuresOf(offset: number): number
+  interruptionsOf(offset: number): number
   crashHintOf(offset: number): CrashHint | undefined
 }
 
@@ -82,9 +83,14 @@ export class Redeliveries {
     for (let start = from; start < to; ) {
       const failures = earlier.failuresOf(base + start)
       const hint = earlier.crashHintOf(base + start)
+      const interruptions = earlier.interruptionsOf(base + start)
+      const isAlike = (at: number) =>
+        earlier.failuresOf(at) === failures &&
+        earlier.crashHintOf(at) === hint &&
+        earlier.interruptionsOf(at) === interruptions
       let end = start + 1
-      while (end < to && earlier.failuresOf(base + end) === failures && earlier.crashHintOf(base + end) === hint) end++
-      this.slices.push(new BatchSlice(batch, topic, [start, end], failures + 1, hint))
+      while (end < to && isAlike(base + end)) end++
+      this.slices.push(new BatchSlice(batch, topic, [start, end], failures + 1, hint, interruptions))
       this.count += end - start
       start = end
     }

@@ -307,13 +307,18 @@ export class TenantQueues {
 
   /** Whether the first message of a queue can be in one packet with that of the turn, after the message at `last`. */
   #follows({ slices: [slice], isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
-    const { batch, attempt, afterCrash } = slice
+    const { batch, attempt, afterCrash, interruptions } = slice
     const offset = firstOf(queue)
     if (offset === undefined || offset <= last || offset >= nextOffsetOf(batch)) return false
     const index = offset - baseOffsetOf(batch)
     if (isNew !== (queue.again === undefined) || (hasHoles(batch) && isHole(batch, index))) return false
     if (recordsBytesOf(batch, index, index + 1) > bytesLeft) return false
-    return isNew || (this.#port.failuresOf(offset) + 1 === attempt && this.#port.crashHintOf(offset) === afterCrash)
+    return (
+      isNew ||
+      (this.#port.failuresOf(offset) + 1 === attempt &&
+        this.#port.crashHintOf(offset) === afterCrash &&
+        this.#port.interruptionsOf(offset) === interruptions)
+    )
   }
 
   #isOpen(queue: TenantQueue): boolean {
@@ -357,7 +362,14 @@ export class TenantQueues {
     const index = offset - baseOffsetOf(batch)
     if (again === undefined) return new BatchSlice(batch, topic, [index, index + 1], 1)
     const port = this.#port
-    return new BatchSlice(batch, topic, [index, index + 1], port.failuresOf(offset) + 1, port.crashHintOf(offset))
+    return new BatchSlice(
+      batch,
+      topic,
+      [index, index + 1],
+      port.failuresOf(offset) + 1,
+      port.crashHintOf(offset),
+      port.interruptionsOf(offset),
+    )
   }
 
   /** Removes a redelivery, or the first new message. */

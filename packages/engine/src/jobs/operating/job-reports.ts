@@ -25,6 +25,8 @@ export interface JobDetails extends DescribedJob {
   /** Null: nobody has asked for it, or the user may not know who. */
   readonly cancelledBy: string | null
   readonly mayChange: boolean
+  /** Whether it is cancelled, and its handler has not ended. */
+  readonly isStopping: boolean
 }
 
 const NOTHING = { atMs: null, progress: null, error: null, code: null }
@@ -150,7 +152,7 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { key, offset, name, kind, cancelledBy }: Job) {
+  #knownOf(principal: Principal, { key, offset, name, kind, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
     const member = this.#groups.workOf(kind.group)?.holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
@@ -164,6 +166,7 @@ export class JobReports {
       begunMs: run === undefined ? null : Math.floor(run.begunMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       cancelledBy: (seesClients && cancelledBy) || null,
+      isStopping: stage === 'cancelled' && member?.hasBegun(offset) === true,
       mayChange: mayChangeJob(principal, kind),
       progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
     }

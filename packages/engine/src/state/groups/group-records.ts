@@ -66,6 +66,8 @@ export interface GroupProgress {
   readonly failed?: readonly FailedDelivery[]
   /** Messages that an operator has cancelled or discarded, as half-open ranges. Earlier versions ignore this field. */
   readonly cancelled?: readonly number[]
+  /** Offsets of a queue's jobs that begin to die without a worker. Earlier versions ignore this field. */
+  readonly abandoned?: readonly number[]
 }
 
 /** The on-disk format of each {@link GroupRecord}. */
@@ -94,16 +96,23 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   groupProgress: {
     type: 16,
     level: GROUPS_LEVEL,
-    toBody: ({ name, positions, opened, done, retries, dead, failed, reasons, cancelled }) => {
+    toBody: ({ name, positions, opened, done, retries, dead, failed, reasons, cancelled, abandoned }) => {
       const body = [name, positions, opened, done, retries, dead]
       // Earlier versions read no nil in the place of the failed deliveries.
-      if (reasons === undefined && cancelled === undefined) return failed ? [...body, storedDeliveries(failed)] : body
-      return [...body, storedDeliveries(failed ?? []), reasons ?? [], cancelled ?? []]
+      if ((reasons ?? cancelled ?? abandoned) === undefined) return failed ? [...body, storedDeliveries(failed)] : body
+      return [
+        ...body,
+        storedDeliveries(failed ?? []),
+        reasons ?? [],
+        cancelled ?? [],
+        ...(abandoned ? [abandoned] : []),
+      ]
     },
-    fromBody: ([name, positions, opened, done, retries, dead, failed, reasons, cancelled]) => ({
+    fromBody: ([name, positions, opened, done, retries, dead, failed, reasons, cancelled, ...later]) => ({
       kind: 'groupProgress',
       ...{ name, positions, opened, done, retries, dead },
       ...optionalListsIn(failed, reasons, cancelled),
+      ...(later.length > 0 && { abandoned: later.at(0)! }),
     }),
   },
   forgetGroup: {

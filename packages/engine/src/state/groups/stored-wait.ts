@@ -1,7 +1,7 @@
 import { GROUP_AWAY_MS, GROUP_ERRORS_MAX, leaseMsFor } from '../../limits.js'
 import type { Group } from './groups.js'
 import type { TakenMessages } from './taken-messages.js'
-import { FIXED_DUE_MS, unpackedWait, type Wait, type WaitReason, waitFrom } from './waits.js'
+import { FIXED_DUE_MS, NO_CRASHES, unpackedWait, type Wait, type WaitReason, waitFrom } from './waits.js'
 
 /** The beginnings of the errors that releases before 0.5.0 record for a lost member. */
 const LOSS_ERRORS = ['the connection to the consumer was lost', 'the consumer gave no sign of life for']
@@ -25,7 +25,7 @@ export function storedWaitOf(
   if (code !== undefined) return waitFrom(packed, code)
   const numbers = unpackedWait(packed)
   const reason = taken.of(group.name)?.leases.has(offset) ? 'running' : guessedReason(group, offset, numbers, sinceMs)
-  return { ...numbers, reason, followsCrash: false }
+  return { ...numbers, reason, ...NO_CRASHES }
 }
 
 /** Releases before 0.5.0 store no reason. Only for their entries is it guessed from times and recorded errors. */

@@ -1,3 +1,4 @@
+import type { AttemptLimits } from '@gomq/protocol/internal'
 import { OffsetNumbers } from '../offset-numbers.js'
 
 /**
@@ -33,8 +34,10 @@ export type WaitReason = (typeof REASONS)[number]
 /** The stored state of an unfinished message. */
 export interface Wait {
   readonly reason: WaitReason
-  /** Number of attempts that count as failed. */
+  /** Number of attempts that have ended without success. */
   readonly failures: number
+  /** How many of these count against `maxInterruptions`, and not against `maxAttempts`. */
+  readonly interruptions: number
   /** When it is handed out again, ms since 1970, or one of {@link FIXED_DUE_MS}. */
   readonly dueMs: number
   /** Whether the member of an earlier attempt was lost with the message, and no member has survived it since. */
@@ -51,6 +54,9 @@ export const FIXED_DUE_MS: Readonly<Record<'dying' | 'redriven' | 'returned', nu
 /** Count and due time share one number: 10 bits for the count, and 43 for milliseconds up to the year 2248. */
 const FAILURES_MAX = 1024
 
+/** The codes of reasons are below this number. Only a log of feature level 6 has interruptions, which add it. */
+const CODES = 64
+
 /** Up to this number of offsets, removing each one is faster than removing a range. */
 const FEW_OFFSETS = 1000
 
@@ -64,6 +70,27 @@ export function hasCrashed({ reason, followsCrash }: Wait): boolean {
   return followsCrash || reason === 'lost'
 }
 
+/** The part of a wait that a message has before its first attempt. */
+export const NO_CRASHES = { followsCrash: false, interruptions: 0 } as const
+
+/** Whether the last attempt has ended without a report of its member. */
+export function isInterruption(reason: WaitReason): boolean {
+  return reason === 'lost' || reason === 'lapsed'
+}
+
+/** Counts the attempt that has just ended as an interruption, if it is one and the group counts these apart. */
+export function withInterruption(wait: Wait, { maxAttempts, maxInterruptions }: AttemptLimits): Wait {
+  if (maxInterruptions === undefined || !isInterruption(wait.reason)) return wait
+  // The record of an earlier interruption may be lost with its leader. The attempt's number then proves it.
+  return { ...wait, interruptions: Math.max(wait.interruptions, wait.failures - maxAttempts) + 1 }
+}
+
+/** Whether a message that waits has no attempt left. */
+export function isSpent({ reason, failures, interruptions }: Wait, limits: AttemptLimits): boolean {
+  if (isInterruption(reason) && interruptions > (limits.maxInterruptions ?? interruptions)) return true
+  return failures - interruptions >= limits.maxAttempts
+}
+
 /** Packs the numbers of a {@link Wait}. */
 export function packedWait(failures: number, dueMs: number): number {
   return dueMs * FAILURES_MAX + Math.min(failures, FAILURES_MAX - 1)
@@ -74,15 +101,21 @@ export function unpackedWait(packed: number): Pick<Wait, 'failures' | 'dueMs'> {
   return { failures: packed % FAILURES_MAX, dueMs: Math.floor(packed / FAILURES_MAX) }
 }
 
-/** The reason of a wait as the log has it: twice its index, plus 1 if it follows a crash. */
-export function reasonCodeOf({ reason, followsCrash }: Pick<Wait, 'reason' | 'followsCrash'>): number {
-  return 2 * REASONS.indexOf(reason) + Number(followsCrash)
+/** The reason of a wait as the log has it: twice its index, plus 1 after a crash and 64 for each interruption. */
+export function reasonCodeOf({ reason, followsCrash, interruptions }: Omit<Wait, 'failures' | 'dueMs'>): number {
+  return 2 * REASONS.indexOf(reason) + Number(followsCrash) + CODES * interruptions
 }
 
 /** The wait with these packed numbers and this {@link reasonCodeOf code}. */
 export function waitFrom(packed: number, code: number): Wait {
   const { failures, dueMs } = unpackedWait(packed)
-  return { reason: REASONS[code >> 1]!, failures, dueMs, followsCrash: (code & 1) === 1 }
+  return {
+    reason: REASONS[(code % CODES) >> 1]!,
+    failures,
+    dueMs,
+    followsCrash: (code & 1) === 1,
+    interruptions: Math.floor(code / CODES),
+  }
 }
 
 /** The {@link reasonCodeOf codes} of a group's waiting messages. A message without one is from an older broker. */
@@ -105,7 +138,7 @@ export class WaitReasons {
 
   /** Ignores the code of a reason that this version does not know. */
   add(offset: number, code: number): void {
-    const reason = REASONS[code >> 1]
+    const reason = REASONS[(code % CODES) >> 1]
     if (reason === undefined) return
     const [own, other] = isLease(reason) ? [this.#leases, this.#others] : [this.#others, this.#leases]
     other.delete(offset)

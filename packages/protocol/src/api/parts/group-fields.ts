@@ -19,7 +19,7 @@ import type { Shapes } from '../shape.js'
 import { parseDuration } from '../units.js'
 import { DURATION_PATTERN } from './amount.js'
 
-/** Some settings of a group. `false` removes `rate`, `tenants`, `keep` or `owner`. */
+/** Some settings of a group. `false` removes `rate`, `tenants`, `keep`, `owner` or `maxInterruptions`. */
 export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<GroupSettingsPart[K], null> }
 
 /** Shapes of the settings of a group. */
@@ -48,7 +48,7 @@ export const GROUP_SETTINGS_FIELDS: Fields<SomeGroupSettings> = mapGroupSettings
 export const RATE_FIELD: Field<Rate | false> = GROUP_SETTINGS_FIELDS.rate as Field<Rate | false>
 
 function isRemovable({ kind }: GroupSetting): boolean {
-  return kind === 'rate' || kind === 'tenants' || kind === 'keep' || kind === 'owner'
+  return kind === 'rate' || kind === 'tenants' || kind === 'keep' || kind === 'owner' || kind === 'allowance'
 }
 
 function orFalse({ description, ...schema }: JsonSchema): JsonSchema {
@@ -90,6 +90,7 @@ function rateSchema(time: JsonSchema): JsonSchema {
 function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' }): JsonSchema {
   const description = `${setting.text[0]!.toUpperCase()}${setting.text.slice(1)}.`
   switch (setting.kind) {
+    case 'allowance':
     case 'count':
       return { type: 'integer', minimum: setting.min, maximum: setting.max, description }
     case 'duration': {

@@ -53,6 +53,8 @@ export interface JobInfo {
   readonly durationMs?: number | null
   /** Who has cancelled it; null if nobody has, or you may not administer the job. */
   readonly cancelledBy?: string | null
+  /** Set while the handler of a cancelled job still runs. */
+  readonly isStopping?: boolean
   /** Whether you may retry, run, cancel and remove it. */
   readonly mayChange?: boolean
   /** The oldest first, as far as the broker remembers them. Missing in a list. */
@@ -100,6 +102,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
       string('The user or client that has cancelled it; null if nobody has, or you may not administer the job.'),
     ),
   ),
+  isStopping: optional(boolean('Set while the handler of a cancelled job still runs.')),
   mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
   failures: FAILURES,
 })

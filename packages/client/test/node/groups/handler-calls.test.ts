@@ -1,0 +1,56 @@
+import { replaceTimers } from '@gomq/protocol/node/internal'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { HandlerCalls } from '../../../src/node/groups/handler-calls.js'
+import { memberWith } from '../../harness/group-member.js'
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  replaceTimers(globalThis)
+  vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+})
+afterEach(() => {
+  replaceTimers()
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+})
+
+/** A call with the messages at the offsets 0 and 1, whose handler takes this long and ignores its signal. */
+function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY) {
+  const { subscription, membership } = memberWith(['a', 'b'])
+  const messages = [subscription.takeNext()!, subscription.takeNext()!]
+  const calls = new HandlerCalls(
+    () => new Promise((resolve) => setTimeout(resolve, handlerMs, 'returned')),
+    () => 30_000,
+  )
+  let end: unknown = 'runs'
+  Promise.resolve(calls.run(messages, timeoutMs)).then(
+    (result) => (end = result),
+    ({ code }) => (end = code),
+  )
+  const after = (ms: number) => vi.advanceTimersByTimeAsync(ms).then(() => end)
+  return { membership, message: messages[0]!, after }
+}
+
+test('a call beyond its time limit lasts until the handler ends, and cannot succeed any more', async () => {
+  const { message, after } = callOf(3_000, 1_000)
+  expect(await after(2_999)).toBe('runs')
+  await expect(message.ack()).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
+  expect([message.signal.aborted, message.transacted().reserve(), message.isSettled]).toEqual([true, false, false])
+  expect(await after(1)).toBe('TIMEOUT')
+})
+
+test.each([
+  [100, 1_100],
+  [60_000, 65_000],
+])('with a limit of %i ms a handler is given up after %i ms', async (limitMs, endMs) => {
+  const { after } = callOf(1e9, limitMs)
+  expect([await after(endMs - 1), await after(1)]).toEqual(['runs', 'TIMEOUT'])
+})
+
+test('a handler is given up when all its messages have been cancelled for ackTimeoutMs', async () => {
+  const { membership, after } = callOf(1e9)
+  membership.handleCancelled([0, 1], [])
+  expect(await after(100_000)).toBe('runs')
+  membership.handleCancelled([1, 2], [])
+  expect([await after(30_000), await after(1_000)]).toEqual(['runs', 'JOB_CANCELLED'])
+})

@@ -1,0 +1,66 @@
+import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+function queueWith(settings: GroupSettingsPart, ...jobs: number[]) {
+  const bench = new QueueBench()
+  bench.add(...jobs.map((number) => queueJob(number)))
+  bench.work(8, { settings: { ackTimeoutMs: 1_000, ...settings }, messages: 0 }, QUEUE)
+  const begin = (id: number) => {
+    bench.work(id, { settings: {}, messages: jobs.length }, QUEUE)
+    const handed = bench.takeHanded(id)
+    bench.sendBegin(id, handed, 'stored')
+    bench.commitAll()
+    return handed
+  }
+  const wait = () => {
+    for (let step = 0; step < 10; step++) {
+      bench.pass(500)
+      bench.commitAll()
+    }
+  }
+  return { bench, begin, wait }
+}
+
+test('a worker that returns late takes its interruption back', () => {
+  const { bench, begin, wait } = queueWith({ maxAttempts: 1, maxInterruptions: 1 }, 1)
+  const claims = begin(1)
+  bench.lose(1)
+  wait()
+  expect(bench.get(1).job.state).toBe('retrying')
+  bench.work(2, { settings: {}, member: 1, claims }, QUEUE)
+  expect(bench.get(1).job).toMatchObject({ state: 'inWork', attempt: 1 })
+  bench.lose(2)
+  wait()
+  expect(bench.get(1).job.state).toBe('retrying')
+})
+
+test('a worker that does not return to the next leader has interrupted its job', () => {
+  const { bench, begin, wait } = queueWith({ maxAttempts: 5, maxInterruptions: 1 }, 1)
+  for (const state of ['retrying', 'dead']) {
+    begin(1)
+    bench.crash()
+    wait()
+    expect(bench.get(1).job.state).toBe(state)
+  }
+})
+
+test('a handout says how many attempts were interrupted', () => {
+  const { bench, begin, wait } = queueWith({ maxInterruptions: 1 }, 1)
+  begin(1)
+  bench.lose(1)
+  wait()
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(bench.take(2).at(-1)).toMatchObject({ type: PacketType.HANDOUT, attempt: 2, interruptions: 1 })
+})
+
+test('the failure of a last attempt is answered when the job is dead', () => {
+  const { bench, begin } = queueWith({ maxAttempts: 1 }, 1)
+  const handed = begin(1)
+  bench.take(1)
+  bench.sendSettle(1, handed, 'retry')
+  bench.commit(bench.log.length)
+  expect(bench.takeSettled(1)).toEqual([])
+  bench.commitAll()
+  expect(bench.takeSettled(1)).toHaveLength(1)
+})

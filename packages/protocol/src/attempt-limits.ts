@@ -1,0 +1,29 @@
+/** The limits of a message: those of its group, or of its job. */
+export interface AttemptLimits {
+  readonly maxAttempts: number
+  readonly maxInterruptions?: number | undefined
+}
+
+/** One attempt of a message. */
+export interface Attempt {
+  /** Counts every start, from 1. */
+  readonly attempt: number
+  /** How many of the earlier attempts count as interruptions, and not as failures. */
+  readonly interruptions: number
+}
+
+/** Whether the message is dead if this attempt fails. */
+export function diesOfFailure({ attempt, interruptions }: Attempt, { maxAttempts }: AttemptLimits): boolean {
+  return attempt - interruptions >= maxAttempts
+}
+
+/** Whether the message is dead if its consumer is lost in this attempt. */
+export function diesOfInterruption(attempt: Attempt, limits: AttemptLimits): boolean {
+  const { maxInterruptions } = limits
+  return maxInterruptions === undefined ? diesOfFailure(attempt, limits) : attempt.interruptions >= maxInterruptions
+}
+
+/** Whether a message that has begun must not begin again, even if its consumer is closed in good order. */
+export function bearsNoInterruption(limits: AttemptLimits): boolean {
+  return diesOfInterruption({ attempt: 1, interruptions: 0 }, limits)
+}
