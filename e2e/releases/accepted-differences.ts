@@ -522,6 +522,17 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
     ],
   ),
+  ...withoutCalls(
+    ['0.5.0'],
+    [
+      ['wrong', 'Two jobs of one key ran at once, against the guide.', 'Put the tenant into the key'],
+      [
+        'inner',
+        'The client forms other batches; the jobs run in the same order.',
+        'Overlapping calls of `add` with different priorities',
+      ],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -4,7 +4,7 @@ import { FEATURE_LEVEL_MAX } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { isLong } from '../support/campaign.js'
 import { type Surviving, survive } from '../support/loads/survival.js'
-import { BROKER_MAIN } from '../support/processes/broker-process.js'
+import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { levelOf, RELEASED, Release } from '../support/released/release.js'
@@ -175,3 +175,59 @@ test.each(RELEASED.filter((version) => levelOf(version) >= 4).slice(-1))(
     expect(await Promise.all(sums.map((job) => job.result()))).toEqual(sums.map((_, n) => 2 * n + 2))
   },
 )
+
+test('producers and workers of 0.5.0 and of this version share a queue during and after an upgrade', async () => {
+  using release = new Release('0.5.0')
+  await using cluster = await ClusterProcesses.start({ main: release.broker, args: ['--mqtt', 'off'] })
+  const level = async () => (await statusOf(await cluster.leader()))?.featureLevel
+  const queueOf = (mq: GomqClient) => mq.queue('q', { tenants: true })
+  const add = (mq: GomqClient) =>
+    queueOf(mq).addAll(
+      [0, 1, 2, 3].map((i) => ({ value: i, kind: `k${i}`, tenant: `t${i % 2}`, key: 'k', delayMs: i < 2 ? 0 : i })),
+    )
+  const work = async (mq: GomqClient, jobs: Job[]) => {
+    await using _ = queueOf(mq).work(({ topic }) => topic, { concurrency: 4 })
+    expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(
+      jobs.map((_, i) => `$queues/q/$0/t${i % 2}/k${i % 4}`),
+    )
+  }
+  await using old = await (await release.client()).connect(cluster.urls, PATIENT)
+  const workTogether = async (hasLevel6: boolean) => {
+    await using today = await connect(cluster.urls, PATIENT)
+    for (const worker of [old, today]) await work(worker, [...(await add(today)), ...(await add(old))])
+    const other = today.queue('other')
+    const calls = [
+      other.add(1),
+      other.add(2, { attemptTimeoutMs: 5 }),
+      other.schedule('s', { everyMs: 60_000 }, 3, { attemptTimeoutMs: 5 }),
+    ]
+    const ofLimits = hasLevel6 ? 'ok' : 'UNSUPPORTED_FEATURE'
+    expect(
+      await Promise.all(
+        calls.map((call) =>
+          call.then(
+            () => 'ok',
+            ({ code }) => code,
+          ),
+        ),
+      ),
+    ).toEqual(['ok', ofLimits, ofLimits])
+    expect(await level()).toBe(hasLevel6 ? 6 : 5)
+  }
+  const restart = async (broker: BrokerProcess, main: string) => {
+    await broker.stop()
+    await broker.restart({ main })
+    await cluster.settled()
+  }
+  await workTogether(false)
+  const last = await cluster.leader()
+  for (const member of cluster.others(last)) await restart(member, BROKER_MAIN)
+  const stored = await add(old)
+  await restart(last, release.broker)
+  expect(await cluster.leader()).not.toBe(last)
+  await workTogether(false)
+  await restart(last, BROKER_MAIN)
+  await work(old, [...stored, ...(await add(old))])
+  expect(await level(), 'clients of 0.5.0 do not raise it').toBe(5)
+  await workTogether(true)
+})

@@ -4,6 +4,7 @@ import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { statusOf } from '../support/processes/cluster-processes.js'
 import { type Database, startDatabase } from '../support/processes/database.js'
 import { soonAfter } from '../support/released/one-of-everything.js'
 import {
@@ -111,6 +112,7 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
     await drained(outbox)
     await relay.close()
     expect(await states()).toEqual(['queued', 'queued', 'queued', 'delayed', 'blocked', 'cancelled'])
+    expect((await statusOf(broker))?.featureLevel).toBe(levelOf(version))
 
     await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
     for (const queue of queues) mq.queue(queue).work(echo)

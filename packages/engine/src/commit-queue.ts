@@ -18,6 +18,7 @@ import {
   releaseOfLevel,
   stampLeader,
 } from '@gomq/protocol'
+import { BULK_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Outbox } from './outbox.js'
 import { type CommittedState, isClearing } from './state/committed-state.js'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from './state/control-record.js'
@@ -157,8 +158,8 @@ export class CommitQueue {
    * @param records      may be empty if there are batches
    * @param onCommitted  called once, when everything has committed; not called if this broker stops leading first
    * @returns base offset of each data batch
-   * @throws GomqError LIMIT_EXCEEDED  several data batches have more than {@link ATOMIC_UNIT_BYTES_MAX} bytes together;
-   *   nothing was appended or changed
+   * @throws GomqError LIMIT_EXCEEDED  several data batches have more than {@link ATOMIC_UNIT_BYTES_MAX} bytes together,
+   *   or {@link BULK_BYTES_MAX} with jobs; nothing was appended or changed
    */
   appendAtomic(
     batches: readonly { readonly batch: Uint8Array; readonly topic: string }[],
@@ -178,7 +179,8 @@ export class CommitQueue {
     // Control records do not count towards the size limit. The caller has already changed its state for them, so they
     // must not be refused now.
     const data = batches.map(({ batch }) => batch).filter((batch) => !isControl(batch))
-    if (data.length > 1) checkUnitBytes(data)
+    if (data.length > 1)
+      checkUnitBytes(data, records.some(({ kind }) => kind === 'jobsAdded') ? BULK_BYTES_MAX : undefined)
     const offsets = batches.map(({ batch, topic }, i) => {
       const isLast = i === count - 1
       if (!isLast) markUnitContinues(batch, this.#crc32)
@@ -344,11 +346,14 @@ function dueTimesOf(batches: readonly { readonly batch: Uint8Array }[], offset: 
 }
 
 /** @throws GomqError LIMIT_EXCEEDED  the data batches are too large for one atomic unit */
-export function checkUnitBytes(batches: readonly { readonly byteLength: number }[]): void {
+export function checkUnitBytes(
+  batches: readonly { readonly byteLength: number }[],
+  bytesMax: number = ATOMIC_UNIT_BYTES_MAX,
+): void {
   const bytes = batches.reduce((sum, { byteLength }) => sum + byteLength, 0)
-  if (bytes > ATOMIC_UNIT_BYTES_MAX)
+  if (bytes > bytesMax)
     throw new GomqError(
       'LIMIT_EXCEEDED',
-      `the transaction has ${bytes} bytes, and ${ATOMIC_UNIT_BYTES_MAX} is the limit; put fewer or smaller messages into one transaction`,
+      `the transaction has ${bytes} bytes, and ${bytesMax} is the limit; put fewer or smaller messages into one transaction`,
     )
 }

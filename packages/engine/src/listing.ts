@@ -305,6 +305,11 @@ export class Listing {
     return this.#context.state.groups.get(group)?.settings.filters
   }
 
+  /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. @internal */
+  topicAt(offset: number, ofBatch: string): string {
+    return this.#context.state.jobs.kindAt(offset)?.topic ?? ofBatch
+  }
+
   /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no rights. @internal */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state

@@ -7,7 +7,8 @@ export {
   diesOfFailure,
   diesOfInterruption,
 } from './attempt-limits.js'
-export { batchOfRanges } from './batch/batch-part.js'
+export { batchOfRanges, partsByTopic } from './batch/batch-part.js'
+export { endOfDelay } from './batch/delay.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
 export { publishedTopicOf } from './batch/published-topic.js'
@@ -26,10 +27,19 @@ export {
   mapGroupSettings,
 } from './group-setting-table.js'
 export { storedGroupSettings, unappliedSettings, validateRetry } from './group-settings.js'
-export { JOB_KIND_BYTES_MAX, type JobTraits, jobTopicOf, jobTraitsOf, validateJobTopic } from './job-topics.js'
+export {
+  hasTimeLimit,
+  JOB_KIND_BYTES_MAX,
+  type JobTraits,
+  jobTopicOf,
+  jobTraitsOf,
+  shortTopicOf,
+  validateJobTopic,
+} from './job-topics.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
+export { type Column, columnOf, valueAt } from './packets/column.js'
 export * from './packets/credit-reset.js'
 export {
   FENCE_RANGES_MAX,
@@ -43,7 +53,9 @@ export {
 export type { UnappliedSettings } from './packets/group-settings-field.js'
 export {
   type BatchJobs,
+  BULK_BYTES_MAX,
   EARLY_CHILD_KEEP_MS,
+  isBulk,
   isJobEnd,
   JOB_AFTER_MAX,
   JOB_HEADER,
@@ -56,6 +68,7 @@ export {
   JOB_STATES,
   JOB_WAIT_MS_MAX,
   JOBS_FEATURE,
+  type JobColumns,
   type JobResult,
   type JobreqPacket,
   type JobrespPacket,
@@ -65,6 +78,7 @@ export {
   type ProgressPacket,
   RESULTS_PREFIX,
   SETTLE_RESULTS_MAX,
+  TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
 export type { DeathreqPacket, DeathsPacket } from './packets/queue.js'

@@ -1,9 +1,10 @@
+import { DELAYED_PREFIX, topicOfDelayed } from './batch/delay.js'
 import { BoundedMap } from './bounded-map.js'
 import { GomqError } from './errors.js'
 import type { RetryDelays } from './group-setting-table.js'
 import { validateRetry } from './group-settings.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from './limits.js'
-import { isOfQueue } from './queue-names.js'
+import { isOfQueue, QUEUES_PREFIX } from './queue-names.js'
 import { checkWhole } from './setting-checks.js'
 import { shown } from './shown-value.js'
 import { TENANT_BYTES_MAX } from './tenants.js'
@@ -11,6 +12,9 @@ import { isUnicode, utf8Bytes } from './utf8.js'
 
 /** Longest `kind` of a job, in bytes of UTF-8. */
 export const JOB_KIND_BYTES_MAX = 128
+
+/** Longest `attemptTimeoutMs` of a job: a day. */
+export const JOB_TIMEOUT_MS_MAX = 86_400_000
 
 /** How a job differs from its queue. */
 export interface JobTraits {
@@ -24,34 +28,50 @@ export interface JobTraits {
   readonly maxAttempts?: number | undefined
   /** Replaces the `retry` of the queue for this job. */
   readonly retry?: RetryDelays | undefined
+  /**
+   * Milliseconds after which an attempt of this job fails: up to a day. Replaces the `timeoutMs` of its worker. Needs
+   * broker and workers of 0.6.0.
+   */
+  readonly attemptTimeoutMs?: number | undefined
 }
 
 const NO_TRAITS: JobTraits = {}
 const KNOWN = new BoundedMap<string, JobTraits>(4_096)
+/** The group of each topic that was found valid. */
+const VALID = new BoundedMap<string, string>(4_096)
 
 /**
- * The topic of a queue's job. It holds the job's traits, so that the broker knows them without opening a batch, and
- * they pass through delays, schedules and outboxes. Empty levels at the end are left out.
+ * The long topic of a queue's job: its traits as one text. Rows, packets, schedules and outboxes have the traits in
+ * this form, and only this file reads it. Empty levels at the end are left out.
  *
  *     $queues/emails/$0                                no traits
  *     $queues/emails/$9/acme/welcome/3/1000..60000     priority, tenant, kind, maxAttempts, retry
  *     $queues/emails/$0////500,5000                    retry: { delaysMs: [500, 5000] }
+ *     $queues/emails/$0/////30000                      attemptTimeoutMs
  *
  * @throws GomqError INVALID_ARGUMENT
  */
-export function jobTopicOf(group: string, { kind, priority, tenant, maxAttempts, retry }: JobTraits): string {
-  if ((kind ?? priority ?? tenant ?? maxAttempts ?? retry) == null) return `${group}/$0`
+export function jobTopicOf(group: string, traits: JobTraits): string {
+  const { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs } = traits
+  if ((kind ?? priority ?? tenant ?? maxAttempts ?? retry ?? attemptTimeoutMs) == null) return `${group}/$0`
   if (priority != null) checkWhole("the job's priority", priority, 0, GROUP_PRIORITY_MAX, '; a higher one goes first')
   if (maxAttempts != null) checkWhole("the job's maxAttempts", maxAttempts, 1, GROUP_ATTEMPTS_MAX)
   if (retry != null) validateRetry(retry)
+  if (attemptTimeoutMs != null) checkWhole("the job's attemptTimeoutMs", attemptTimeoutMs, 1, JOB_TIMEOUT_MS_MAX)
   if (kind != null) checkText('kind', kind, JOB_KIND_BYTES_MAX)
   if (tenant != null) checkText('tenant', tenant, TENANT_BYTES_MAX)
   if (/[/+#]/.test(tenant ?? ''))
     refuse('tenant', tenant, "text without '/', '+' and '#'; pass it through encodeURIComponent")
   const delays = retry && ('delaysMs' in retry ? retry.delaysMs.join() : `${retry.firstMs}..${retry.maxMs}`)
-  const levels = [`$${priority ?? 0}`, tenant, kind?.replace(/[%/+#]/g, encodeURIComponent), maxAttempts, delays]
+  const escaped = kind?.replace(/[%/+#]/g, encodeURIComponent)
+  const levels = [`$${priority ?? 0}`, tenant, escaped, maxAttempts, delays, attemptTimeoutMs]
   while (levels.at(-1) == null) levels.pop()
   return `${group}/${levels.join('/')}`
+}
+
+/** A long topic up to its priority, also below `$delayed/`. Jobs that have it in common can share a batch. */
+export function shortTopicOf(topic: string): string {
+  return topic.slice(0, topic.indexOf('/$', topic.indexOf(QUEUES_PREFIX)) + '/$0'.length)
 }
 
 /** The traits in a topic that {@link jobTopicOf} has made; none for any other topic. */
@@ -62,9 +82,15 @@ export function jobTraitsOf(topic: string): JobTraits {
   return traits
 }
 
+/** Whether the jobs of a topic, also below `$delayed/`, have an `attemptTimeoutMs`. That needs feature level 6. */
+export function hasTimeLimit(topic: string): boolean {
+  return jobTraitsOf(topic.startsWith(DELAYED_PREFIX) ? topicOfDelayed(topic) : topic).attemptTimeoutMs !== undefined
+}
+
 /** @throws GomqError INVALID_ARGUMENT  {@link jobTopicOf} does not make this topic for the group */
 export function validateJobTopic(group: string, topic: string): void {
-  if (isOfQueue(group) && jobTopicOf(group, jobTraitsOf(topic)) === topic) return
+  if (VALID.get(topic) === group) return
+  if (isOfQueue(group) && jobTopicOf(group, jobTraitsOf(topic)) === topic) return void VALID.set(topic, group)
   throw new GomqError(
     'INVALID_ARGUMENT',
     `${shown(topic)} is no topic for a job of ${shown(group)}; add the job to its queue, which chooses the topic`,
@@ -72,13 +98,14 @@ export function validateJobTopic(group: string, topic: string): void {
 }
 
 function parse(topic: string): JobTraits {
-  const [priority, tenant, kind, maxAttempts, retry] = topic.slice(topic.indexOf('/$') + 2).split('/')
+  const [priority, tenant, kind, maxAttempts, retry, timeoutMs] = topic.slice(topic.indexOf('/$') + 2).split('/')
   return {
     priority: Number(priority),
     tenant: tenant || undefined,
     kind: kind ? kind.replace(/%(25|2F|2B|23)/g, (escaped) => decodeURIComponent(escaped)) : undefined,
     maxAttempts: maxAttempts ? Number(maxAttempts) : undefined,
     retry: retry ? retryOf(retry) : undefined,
+    attemptTimeoutMs: timeoutMs ? Number(timeoutMs) : undefined,
   }
 }
 

@@ -62,6 +62,7 @@ const connack: ConnackPacket = {
   sessionExpirySec: 3600,
   logRuns: null,
   filtersMax: null,
+  bulkBytesMax: null,
 }
 const rejoin: JoinPacket = {
   type: PacketType.JOIN,
@@ -310,6 +311,23 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ...part,
       afterCrash: null,
       interruptions: null,
+      topics: null,
+    },
+  ],
+  [
+    'handout-topics',
+    {
+      type: PacketType.HANDOUT,
+      subscriptionId: 4,
+      handout: 17,
+      attempt: 2,
+      ...part,
+      afterCrash: null,
+      interruptions: null,
+      topics: [
+        ['$queues/q/$0/a', '$queues/q/$0/b'],
+        [0, 1],
+      ],
     },
   ],
   [
@@ -322,6 +340,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ...part,
       afterCrash: 'begun',
       interruptions: null,
+      topics: null,
     },
   ],
   ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],

@@ -1,5 +1,6 @@
 import { delayedTopicOf, GomqError, PacketType } from '@gomq/protocol'
 import {
+  columnOf,
   isOfQueue,
   type JobreqPacket,
   type JobrespPacket,
@@ -30,13 +31,33 @@ export class JobClient {
     this.#plan = plan
   }
 
-  /** Adds jobs in one transaction. @param batches  the jobs of each differ only in their keys */
-  add(batches: readonly (readonly Job[])[]): Promise<Outcome> {
+  /**
+   * Adds jobs in one transaction.
+   * @param batches     the jobs of each differ only in their keys
+   * @param hasColumns  whether batches in a row are joined if they can be; otherwise they go as from a client of 0.5.0
+   */
+  add(batches: readonly (readonly Job[])[], hasColumns: boolean): Promise<Outcome> {
+    const long = this.#formOf(batches, false)
+    const form = hasColumns ? { ...this.#formOf(joined(batches), true), withLongTopics: () => long } : long
+    return new Promise((settle) => {
+      const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
+      this.process.session.transact(
+        form.batches,
+        [],
+        { resolve: () => settle('ok'), reject },
+        this.process.nowMs(),
+        form,
+      )
+      this.process.flush()
+    })
+  }
+
+  #formOf(batches: readonly (readonly Job[])[], hasColumns: boolean) {
     const { group, settings } = this.#plan
     const nowMs = this.process.nowMs()
     const messages = batches.map((jobs) => {
       const { traits, dueMs, key } = jobs[0]!
-      const topic = isOfQueue(group) ? jobTopicOf(group, traits) : group
+      const topic = isOfQueue(group) ? jobTopicOf(group, hasColumns ? { priority: traits.priority } : traits) : group
       const options = { delayMs: dueMs && dueMs - nowMs, ...(key && { keys: jobs.map((job) => job.key!) }) }
       const values = jobs.map(({ id }) => jobValue(id))
       return messageBatch(this.#world, dueMs > 0 ? delayedTopicOf(topic) : topic, values, options)
@@ -45,12 +66,15 @@ export class JobClient {
     const described = batches.map((jobs) => ({
       ...{ group, ids: idsOf(jobs), names: null, after: jobs[0]!.after.length > 0 ? idsOf(jobs[0]!.after) : null },
       ...(isOfQueue(group) ? { keepMs: 0, settings } : { keepMs: FOR_EVER_MS }),
+      columns: hasColumns
+        ? {
+            topics: columnOf(jobs.map(({ traits }) => jobTopicOf(group, traits))),
+            keepMs: columnOf([0]),
+            delays: columnOf(jobs.map(({ dueMs }) => dueMs && dueMs - nowMs)),
+          }
+        : null,
     }))
-    return new Promise((settle) => {
-      const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
-      this.process.session.transact(messages, [], { resolve: () => settle('ok'), reject }, nowMs, undefined, described)
-      this.process.flush()
-    })
+    return { batches: messages, ids: undefined, jobs: described }
   }
 
   askJob(action: JobreqPacket['action'], id: string, waitMs = 0): Promise<JobrespPacket | GomqError> {
@@ -91,4 +115,13 @@ export class JobClient {
       this.process.schedule(0, () => this.process.flush())
     })
   }
+}
+
+function joined(batches: readonly (readonly Job[])[]): Job[][] {
+  const shapeOf = ([job]: readonly Job[]) => `${job!.traits.priority ?? 0} ${!job!.dueMs} ${!job!.key}`
+  const all: Job[][] = []
+  for (const jobs of batches)
+    if (all.length > 0 && shapeOf(all.at(-1)!) === shapeOf(jobs)) all.at(-1)!.push(...jobs)
+    else all.push([...jobs])
+  return all
 }

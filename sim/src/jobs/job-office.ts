@@ -146,7 +146,7 @@ export class JobOffice implements Employer {
       const [traits, isKeyed] = [isQueue ? randomTraits(random) : {}, isQueue && random.chance(0.4)]
       return some(() => this.history.add({ traits, after, dueMs, key: isKeyed ? random.pick(KEYS) : undefined }))
     })
-    const added = await this.client.add(batches)
+    const added = await this.client.add(batches, isQueue && this.history.jobs.size % 3 > 0)
     for (const job of batches.flat()) {
       job.added = added
       const { id, traits, key, dueMs } = job

@@ -48,12 +48,11 @@ function* checkKey(history: JobHistory, job: Job, run: JobRun): Generator<Findin
   if (job.key === undefined) return
   for (const other of history.jobs.values()) {
     if (other === job || other.key !== job.key) continue
-    const areApart = history.plan.settings.tenants != null && other.traits.tenant !== job.traits.tenant
+
     for (const beside of other.runs) {
       if (!runsAt(beside, run.begunMs) || !isOwed(history, beside, run.begunMs)) continue
-      const fault = areApart
-        ? 'key-shared-by-tenants'
-        : (ifLostInFailover(history, other, beside, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs))
+      const fault =
+        ifLostInFailover(history, other, beside, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs)
       yield ['no key runs twice at a time', `began beside ${nameOf(other, beside)}`, fault]
     }
   }

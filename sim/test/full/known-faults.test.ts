@@ -12,7 +12,6 @@ const run = (options: Options) => simulate({ steps: 500, crc32, settle, hasQueue
 /** With only the faults that reveal it, fewer seeds are needed. A search begins at the seed that has last found it. */
 const SEARCHES: Partial<Record<KnownFault, Options>> = {
   'new-leader-repeats-jobs': { seed: 1, faults: ['worker-blocks', 'worker-blocks-and-broker-dies'] },
-  'key-shared-by-tenants': { seed: 2, steps: 200, faults: [] },
 }
 
 it.each(Object.entries(SEARCHES))('random steps find the known fault %s', async (fault, options) => {

@@ -46,7 +46,7 @@ it('two running jobs of a key are known only if their tenants differ', () => {
     { key: 'k', runs: [runAt(20)] },
   ]
   expect(findings(first, second)).toEqual(['no key runs twice at a time'])
-  expect(findings(first, { ...second, traits: { tenant: 'acme' } })).toEqual(['key-shared-by-tenants'])
+  expect(findings(first, { ...second, traits: { tenant: 'acme' } })).toEqual(['no key runs twice at a time'])
 })
 
 it('a cancellation may meet a job that a worker has, and a removal may not', () => {

@@ -4,7 +4,6 @@
  */
 export const KNOWN_FAULTS = {
   'errors-pushed-out': 'The errors of a job are in a bounded list of its group, from which other jobs push them out.',
-  'key-shared-by-tenants': 'Jobs with the same key run at the same time if their tenants differ.',
   'new-leader-repeats-jobs':
     'A new leader does not know who holds a job: it frees one without a lease after 2 s, believes the first claim, and prefers a stored HTTP lease to the worker that got the job after it.',
 } as const

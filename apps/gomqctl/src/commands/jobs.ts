@@ -15,6 +15,7 @@ import {
   type GlobalOptions,
   parseAgeMs,
   parseCount,
+  parseDurationMs,
   parseEach,
   parseHeader,
   parseMaxAgeMs,
@@ -43,6 +44,7 @@ interface ListOptions extends QueryOptions {
 }
 
 interface AddOptions extends JobTraits {
+  readonly attemptTimeout?: number
   readonly queue?: string
   readonly uniqueWhile?: NewJob['uniqueWhile']
   readonly jsonValue?: boolean
@@ -82,7 +84,7 @@ Without --queue the first two words are the group that works on the job, and the
       const content = await contentOf(words, options, notes)
       const added = await call({
         ...{ ...target, ...content, key, unique, uniqueWhile, keepMs, ttlMs, delayMs, deliverAt, after },
-        ...{ kind, priority, tenant, maxAttempts, retry },
+        ...{ kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs: options.attemptTimeout },
       })
       await print(`${globals.json ? JSON.stringify(added) : added.id}\n`)
     },
@@ -94,6 +96,7 @@ Without --queue the first two words are the group that works on the job, and the
     .option('--priority <n>', 'with --queue: 0 to 9; a higher one goes first', parseLimit)
     .option('--tenant <tenant>', 'with --queue: whose job it is')
     .option('--max-attempts <n>', "with --queue: in place of the queue's setting", parseCount)
+    .option('--attempt-timeout <time>', 'with --queue: an attempt fails after this time: 10s, 2m', parseDurationMs)
     .option('--retry <delays>', "with --queue: in place of the queue's setting: 1s..10m, or 1s,1m,1h", parseRetry)
     .option('--json-value', 'parse the value as JSON: an object, a number, ...')
     .option('-k, --key <key>', 'the key of its message')

@@ -1,6 +1,6 @@
 import type { OutgoingMessage } from '@gomq/client'
 import { Attribute, appendTimeMsOf, attributesOf, DELAYED_PREFIX, decodeUtf8, qosOf, ttlMsOf } from '@gomq/protocol'
-import { JOB_ID_PATTERN, publishedTopicOf } from '@gomq/protocol/internal'
+import { groupOfQueue, JOB_ID_PATTERN, jobTopicOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { usageError } from '../output/exit.js'
 import type { ExportedJob } from './exported-job.js'
 import type { StoredRecord } from './stored-records.js'
@@ -44,7 +44,7 @@ export function exportedMessage(
   const { offset, timestamp, key, value, isText, headers } = record
   const ttlMs = ttlMsOf(batch)
   return {
-    topic: publishedTopicOf(batch),
+    topic: job ? jobTopicOf(groupOfQueue(job.queue), job) : publishedTopicOf(batch),
     ...(job && { job }),
     offset,
     timestamp,

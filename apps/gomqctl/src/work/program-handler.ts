@@ -1,6 +1,7 @@
 import { constants } from 'node:os'
 import type { GroupMessage } from '@gomq/client'
 import { durationText } from '@gomq/protocol/api/internal'
+import { hasTimeLimit } from '@gomq/protocol/internal'
 import { plainValueOf } from '../messages/plain-value.js'
 import type { Notes } from '../output/notes.js'
 import { OrphanWatcher } from './orphan-watcher.js'
@@ -54,7 +55,8 @@ export class ProgramHandler implements Disposable {
 
   /** Runs the program. @returns the result of a job @throws Error  the program has failed */
   async handle(message: GroupMessage): Promise<unknown> {
-    const { timeout } = this.#options
+    // The worker enforces a job's own limit, which replaces this one.
+    const timeout = hasTimeLimit(message.topic) ? undefined : this.#options.timeout
     const run = new ProgramRun(inputOf(message, this.#words))
     this.#runs.add(run)
     this.#watcher.watch(this.#runs)

@@ -29,6 +29,7 @@ export interface ClusterOptions {
 
 /** The answer of `GET /v1/cluster?local=true`, with the fields that tests use. */
 export interface ClusterAnswer {
+  readonly featureLevel?: number | null
   readonly role: string
   readonly epoch: number
   readonly leaderId: string | null

@@ -8,7 +8,6 @@ import {
   MESSAGE_BYTES_LIMIT,
   NO_OFFSET,
   randomIdentity,
-  type TransactedPacket,
   topicOf,
 } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
@@ -26,6 +25,7 @@ import {
 import type { PublishAck } from '../session/publishing/publish-batch.js'
 import type { PublishRequest } from '../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../session/publishing/transacted-message.js'
+import type { Transacted } from '../session/publishing/transactions.js'
 import { ClientSession } from '../session/session.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import type { Waiter } from '../session/waiter.js'
@@ -623,7 +623,7 @@ export class GomqClient {
   }
 
   #transaction(
-    send: (content: TransactionContent, done: readonly TransactedMessage[]) => Promise<TransactedPacket>,
+    send: (content: TransactionContent, done: readonly TransactedMessage[]) => Promise<Transacted>,
   ): Transaction {
     const calls: HookedPublish[] = []
     return new Transaction({
@@ -864,20 +864,20 @@ export class GomqClient {
   }
 
   /** Commits a transaction of the program, after the jobs that it added before. */
-  async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<TransactedPacket> {
+  async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<Transacted> {
     for (const batch of content.batches) this.#adder.sendBefore(topicOf(batch))
     return this.#transact(content, done)
   }
 
   #transact(
-    { batches, ids, jobs, fence }: TransactionContent,
+    { batches, ...options }: TransactionContent,
     done: readonly TransactedMessage[],
     timeoutMs?: number,
-  ): Promise<TransactedPacket> {
+  ): Promise<Transacted> {
     return new Promise((answer, reject) => {
       this.#assertOpen()
-      const resolve = (packet: TransactedPacket) => answer(this.#settingWarnings.handleAnswer(packet))
-      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), ids, jobs, timeoutMs, fence)
+      const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
+      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), { ...options, timeoutMs })
     })
   }
 

@@ -23,6 +23,8 @@ import {
   type FencereqPacket,
   type FencerespPacket,
   hasBurst,
+  hasTimeLimit,
+  JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   type JobreqPacket,
   type JobrespPacket,
@@ -58,6 +60,10 @@ export const NO_QUEUES =
 /** The refusal of a broker that would ignore `maxInterruptions`. */
 export const NO_INTERRUPTIONS =
   'the broker has no setting maxInterruptions; it came with @gomq/broker 0.6.0; upgrade it'
+
+/** The refusal of a broker without time limits of jobs. */
+export const NO_TIME_LIMITS =
+  'the broker has no attemptTimeoutMs; that came with @gomq/broker 0.6.0; upgrade it, or give timeoutMs to the worker'
 
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
@@ -232,10 +238,7 @@ export class Inquiries {
     const { isEstablished, hasFeature, nextRequestId, send } = this.#port
     const requestId = nextRequestId()
     const { inquiry } = asked
-    const [feature, refusal] =
-      NEEDS[
-        inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {}) ? PacketType.QUEUEREQ : inquiry.type
-      ]
+    const [feature, refusal] = needOf(inquiry)
     if (isEstablished && !hasFeature(feature)) return fail(asked, new GomqError('UNSUPPORTED_FEATURE', refusal))
     if (!isEstablished) return void this.#asked.set(requestId, asked)
     asked.isResent = asked.sentMs !== undefined
@@ -304,4 +307,12 @@ function fail({ waiters, call }: Asked, error: GomqError): void {
 function replacedBy(inquiry: Inquiry): string | undefined {
   if (inquiry.type !== PacketType.PUBID || !inquiry.isReplacing) return undefined
   return `${topicOf(inquiry.batch)}\0${inquiry.dedupeId}`
+}
+
+/** Like {@link NEEDS}, also for the fields that came later than their packet. */
+function needOf(inquiry: Inquiry): readonly [feature: string, refusal: string] {
+  if (inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {})) return [QUEUES_FEATURE, NO_QUEUES]
+  if (inquiry.type === PacketType.SCHEDULE && hasTimeLimit(topicOf(inquiry.message)))
+    return [JOB_ROWS_FEATURE, NO_TIME_LIMITS]
+  return NEEDS[inquiry.type]
 }

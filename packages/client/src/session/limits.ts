@@ -227,3 +227,12 @@ export const JOB_PROGRESS_MS = 100
  * the smallest frame.
  */
 export const SETTLE_RESULTS_BYTES_MAX: number = 64 * 1024
+
+/** Bytes of a batch whose jobs are due at different times. The broker reads the batch at each of these times. */
+export const SPREAD_BATCH_BYTES_MAX: number = 8 * 1024
+
+/** Number of batches from which separate calls of `queue.add` are sorted by priority, so that they need no more. */
+export const UNSORTED_BATCHES_MAX = 8
+
+/** Milliseconds for which jobs are sent under their long topics after a broker has refused their columns. */
+export const LONG_TOPICS_MS = 60_000

@@ -14,7 +14,6 @@ import {
   PUBLISH_HEAD_BYTES_MAX,
   partingOffset,
   randomIdentity,
-  type TransactedPacket,
 } from '@gomq/protocol'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
 import { Membership, type MembershipListener, type MembershipRequest } from './groups/membership.js'
@@ -29,10 +28,10 @@ import type { PublishRequest } from './publishing/publish-request.js'
 import { SingleMessages } from './publishing/single-messages.js'
 import type { TransactedMessage } from './publishing/transacted-message.js'
 import {
-  type TransactionIds,
-  type TransactionJobs,
+  type Transacted,
   Transactions,
   type TransactionsPort,
+  type TransactOptions,
 } from './publishing/transactions.js'
 import type { SessionOutbox } from './session-outbox.js'
 import type { SubscriptionListener, SubscriptionRequest, SubscriptionState } from './subscribing/subscription-state.js'
@@ -128,6 +127,9 @@ export class ClientSession {
       },
       get frameBytesMax() {
         return frameBytesMaxFor(connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT)
+      },
+      get bulkBytesMax() {
+        return connackOf()?.bulkBytesMax ?? undefined
       },
       get messageBytesMax() {
         return connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT
@@ -276,15 +278,12 @@ export class ClientSession {
   transact(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
-    waiter: Waiter<TransactedPacket>,
+    waiter: Waiter<Transacted>,
     nowMs: number,
-    ids?: TransactionIds,
-    jobs?: TransactionJobs,
-    timeoutMs?: number,
-    fence?: number,
+    options?: TransactOptions,
   ): void {
     this.#nowMs = nowMs
-    this.#transactions.transact(batches, done, waiter, nowMs, ids, jobs, timeoutMs, fence)
+    this.#transactions.transact(batches, done, waiter, nowMs, options)
   }
 
   /** See {@link Inquiries.ask}. */

@@ -12,7 +12,7 @@ import {
   REQUEST_IDS_TEXT_MAX,
   recordCountOf,
 } from '@gomq/protocol'
-import { batchOfRanges, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
+import { batchOfRanges, type Column, endOfDelay, laneOf, publishedTopicOf, valueAt } from '@gomq/protocol/internal'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -28,6 +28,13 @@ export interface IdentifiedBatch {
   /** The topic in which the batch is stored. */
   readonly topic: string
   readonly ids: BatchIds | null
+  /** Set for jobs with columns: the delay of each. Among these, an empty id stands for none. */
+  readonly delays?: Column<number> | undefined
+}
+
+/** When the message at `index` of a delayed batch is due, ms since 1970. */
+export function dueMsAt({ batch, delays }: IdentifiedBatch, index: number, nowMs: number): number {
+  return delays === undefined ? dueMsOf(batch, nowMs) : endOfDelay(valueAt(delays, index), nowMs)
 }
 
 /** What is stored of some batches. The caller must append `batches` and `records` at once, as one atomic unit. */
@@ -83,19 +90,21 @@ export class IdFilter {
 
   /**
    * Checks the ids of the batches of one request, and raises the feature level for them.
+   * @param isBulk  whether all messages are jobs of queues, whose own limits bound the ids
    * @throws GomqError INVALID_ARGUMENT, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
-  check(batches: readonly IdentifiedBatch[], user: string | null, nowMs: number): void {
+  check(batches: readonly IdentifiedBatch[], user: string | null, nowMs: number, isBulk = false): void {
     let count = 0
     let textLength = 0
-    for (const { batch, topic, ids } of batches) {
+    for (const each of batches) {
+      const { topic, ids } = each
       if (ids === null) continue
-      checkIds(batch, ids)
+      checkIds(each, ids)
       count += ids.ids.length
       for (const id of ids.ids) textLength += topic.length + id.length
     }
     if (count === 0) return
-    if (count > REQUEST_IDS_MAX || textLength > REQUEST_IDS_TEXT_MAX)
+    if (!isBulk && (count > REQUEST_IDS_MAX || textLength > REQUEST_IDS_TEXT_MAX))
       throw new GomqError(
         'LIMIT_EXCEEDED',
         `the request has ${count} ids, of ${textLength} characters with their topics; the limits are ${REQUEST_IDS_MAX} and ${REQUEST_IDS_TEXT_MAX}; send fewer messages at once`,
@@ -171,10 +180,15 @@ export class IdFilter {
     const { ids, dedupeMs, isReplacing, callId } = batchIds
     const { dedupeIds } = this.#context.state
     const topic = laneOf(publishedTopicOf(given.batch, given.topic))
-    const dueMs = isDelayed(given.batch) ? dueMsOf(given.batch, nowMs) : undefined
+    const isLater = isDelayed(given.batch)
     const duplicates: number[] = []
     let run: IdRunRecord | undefined
     for (let i = 0; i < ids.length; i++) {
+      if (ids[i] === '') {
+        unit.nextOffset++
+        run = undefined
+        continue
+      }
       const id = isReplacing ? this.#idToReplace(topic, ids[i]!, unit, nowMs) : ids[i]!
       const known = this.get(topic, id)
       if (known !== undefined && !isReplacing && this.#holds(known, sentMs)) {
@@ -183,7 +197,7 @@ export class IdFilter {
         continue
       }
       const offset = unit.nextOffset++
-      if (dueMs === undefined) {
+      if (!isLater) {
         if (run === undefined) {
           run = { kind: 'idRun', topic, ids: [], offset, atMs: nowMs, untilMs: nowMs + dedupeMs, callId: callId + i }
           unit.runs.push(run)
@@ -192,7 +206,9 @@ export class IdFilter {
         dedupeIds.put(topic, id, { offset, untilMs: run.untilMs, callId: callId + i, isReplacing }, nowMs)
         continue
       }
-      const untilMs = isReplacing ? this.#replace(known, offset, dueMs, dedupeMs, unit, nowMs) : nowMs + dedupeMs
+      const untilMs = isReplacing
+        ? this.#replace(known, offset, dueMsAt(given, i, nowMs), dedupeMs, unit, nowMs)
+        : nowMs + dedupeMs
       const record = {
         kind: 'dedupe',
         topic,
@@ -264,7 +280,8 @@ export class IdFilter {
     const keys = new Set<string>()
     for (const each of batches) {
       const topic = laneOf(publishedTopicOf(each.batch, each.topic))
-      for (const id of each.ids?.ids ?? []) if (this.get(topic, id) === undefined) keys.add(keyOf(topic, id))
+      for (const id of each.ids?.ids ?? [])
+        if (id !== '' && this.get(topic, id) === undefined) keys.add(keyOf(topic, id))
     }
     return keys.size
   }
@@ -300,8 +317,8 @@ function keyOf(topic: string, id: string): string {
 }
 
 /** @throws GomqError INVALID_ARGUMENT */
-function checkIds(batch: Uint8Array, { ids, isReplacing }: BatchIds): void {
-  if (recordCountOf(batch) !== ids.length || ids.includes(''))
+function checkIds({ batch, delays }: IdentifiedBatch, { ids, isReplacing }: BatchIds): void {
+  if (recordCountOf(batch) !== ids.length || (delays === undefined && ids.includes('')))
     throw new GomqError('INVALID_ARGUMENT', 'a dedupeId is text of 1 to 256 characters, and each message has its own')
   if (isReplacing && !isDelayed(batch))
     throw new GomqError(

@@ -16,7 +16,7 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { laneOf } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, shortTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
@@ -238,20 +238,26 @@ export class DelayedMessages implements Timed {
     const goOn = (at: number): void => {
       const end = state.delays.count === 0 ? at : this.#context.delivery.highWatermark
       if (at >= end || messages.length === countMax) return then(messages)
-      this.#reads.read(at, READ_BYTES_MAX, [delayedTopicOf(topic)], (result) => {
-        if ('error' in result)
-          return (result.logStartOffset ?? 0) > at ? goOn(result.logStartOffset!) : then(GomqError.from(result.error))
-        for (const batch of result.batches)
-          for (let offset = Math.max(at, baseOffsetOf(batch)); offset < nextOffsetOf(batch); offset++) {
-            const atMs = state.delays.dueMsOf(offset)
-            if (atMs === undefined || messages.length === countMax) continue
-            const kind = state.jobs.get(offset)?.kind
-            if (kind !== undefined && !maySeeJob(principal, kind)) continue
-            const nobody = { clientId: null, remote: null, error: null }
-            messages.push({ offset: offset as Offset, attempts: 0, atMs, ...nobody })
-          }
-        goOn(result.nextOffset)
-      })
+      this.#reads.read(
+        at,
+        READ_BYTES_MAX,
+        [...new Set([topic, isOfQueue(topic) ? shortTopicOf(topic) : topic])].map(delayedTopicOf),
+        (result) => {
+          if ('error' in result)
+            return (result.logStartOffset ?? 0) > at ? goOn(result.logStartOffset!) : then(GomqError.from(result.error))
+          for (const batch of result.batches)
+            for (let offset = Math.max(at, baseOffsetOf(batch)); offset < nextOffsetOf(batch); offset++) {
+              const atMs = state.delays.dueMsOf(offset)
+              if (atMs === undefined || messages.length === countMax || !this.#isFor(topic, offset, topicOf(batch)))
+                continue
+              const kind = state.jobs.get(offset)?.kind
+              if (kind !== undefined && !maySeeJob(principal, kind)) continue
+              const nobody = { clientId: null, remote: null, error: null }
+              messages.push({ offset: offset as Offset, attempts: 0, atMs, ...nobody })
+            }
+          goOn(result.nextOffset)
+        },
+      )
     }
     goOn(Math.max(from, state.delays.firstOffset ?? 0))
   }
@@ -316,7 +322,9 @@ export class DelayedMessages implements Timed {
         delays.dueMsOf(offset) !== undefined &&
         !this.deletedTopics.has(topic, offset) &&
         (isCancelled || !this.#context.jobs.isWithdrawn(offset))
-      const own = waiting.filter((offset) => kept.get(offset) === delayedTopicOf(topic) && isWaiting(offset))
+      const own = waiting.filter(
+        (offset) => kept.has(offset) && this.#isFor(topic, offset, kept.get(offset)!) && isWaiting(offset),
+      )
       if (error !== undefined || own.length === 0) {
         release()
         return answer(error ?? 0)
@@ -335,6 +343,11 @@ export class DelayedMessages implements Timed {
         answer(own.length)
       })
     })
+  }
+
+  /** Whether a message waits for this topic. The row of a job knows better than its batch. */
+  #isFor(topic: string, offset: number, topicOfBatch: string): boolean {
+    return (this.#context.jobs.at(offset)?.kind.topic ?? topicOfDelayed(topicOfBatch)) === topic
   }
 
   /** Ends the reservation of messages. Those that still wait can be released, cancelled or rescheduled again. */

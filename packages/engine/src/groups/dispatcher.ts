@@ -8,11 +8,13 @@ import {
   recordCountOf,
   recordsBytesOf,
 } from '@gomq/protocol'
+import { columnOf, partsByTopic } from '@gomq/protocol/internal'
 import { hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
-import { countOf, pairsOf } from '../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import type { Outbox } from '../outbox.js'
+import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
@@ -76,11 +78,17 @@ export class Dispatcher {
     for (const [from, to] of pairsOf(ranges)) member.creditBytes -= recordsBytesOf(batch, from, to)
     const offsets = ranges.map((position) => base + position)
     if (isSeparate) member.handleSuspect(offsets[0]!, isLastAttempt)
-    const handout = this.#memberSet.hold(member, offsets)
     if (!member.reportsStarts) messages.reportHeld({ begun: offsets, unbegun: [] })
-    const part = isWhole ? { header: null, ranges: null, payload: batch } : partOfBatch(batch, ranges)
     const afterCrash = member.reportsStarts ? slice.afterCrash : undefined
-    this.#send(member, { handout, attempt, ...part, afterCrash, interruptions: slice.interruptions || undefined })
+    const interruptions = slice.interruptions || undefined
+    const own = longTopicsOf(messages.jobs, offsets, slice.topic)
+    const topics = own && member.connection.knowsLevel6 ? columnOf(own) : undefined
+    const whole = { header: null, ranges: null, payload: batch }
+    const parts = own && !topics ? partsByTopic(batch, ranges, own) : [isWhole ? whole : partOfBatch(batch, ranges)]
+    for (const part of parts) {
+      const handout = this.#memberSet.hold(member, part.ranges?.map((position) => base + position) ?? offsets)
+      this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics })
+    }
     return count
   }
 
@@ -99,4 +107,11 @@ export class Dispatcher {
     if (member instanceof Taker) member.receive(handout)
     else this.#outbox.send(member.connection.id, { type: PacketType.HANDOUT, subscriptionId: member.id, ...handout })
   }
+}
+
+/** The topic of each message in these ranges; undefined if all have that of their batch. */
+function longTopicsOf(jobs: JobsOfGroup, offsets: readonly number[], ofBatch: string): string[] | undefined {
+  if (!jobs.rules.ownsMessages) return undefined
+  const topics = Array.from(offsetsOf(offsets), (offset) => jobs.topicAt(offset, ofBatch))
+  return topics.some((topic) => topic !== ofBatch) ? topics : undefined
 }

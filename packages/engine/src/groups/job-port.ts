@@ -49,6 +49,8 @@ export interface JobsOfGroup {
   hasLevel(level: number): boolean
   /** Undefined: the message is no job of a queue. */
   traitsAt(offset: number): JobTraits | undefined
+  /** The topic of a message: the long one in the row of a queue's job, or else that of its batch. */
+  topicAt(offset: number, ofBatch: string): string
   /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** @param handleFree  gets a parked message that may pass now */

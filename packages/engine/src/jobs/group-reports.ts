@@ -1,5 +1,5 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
-import { type JobResult, type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
+import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
@@ -35,8 +35,12 @@ export class GroupReports implements JobsOfGroup {
   }
 
   traitsAt(offset: number): JobTraits | undefined {
-    const job = this.rules.ownsMessages ? this.#table.stored.ofMessage(this.#name, offset) : undefined
-    return job && jobTraitsOf(job.kind.topic)
+    const kind = this.rules.ownsMessages ? this.#table.stored.kindAt(offset) : undefined
+    return kind && this.#table.stored.kinds.traitsOf(kind)
+  }
+
+  topicAt(offset: number, ofBatch: string): string {
+    return (this.rules.ownsMessages && this.#table.stored.kindAt(offset)?.topic) || ofBatch
   }
 
   isDone(offset: number, by?: Parameters<JobsOfGroup['isDone']>[1]): boolean | undefined {

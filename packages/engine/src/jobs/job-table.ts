@@ -6,7 +6,7 @@ import type { Outbox } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { afterStep, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
-import type { JobChange, JobsAddedRecord } from '../state/jobs/job-records.js'
+import { type JobChange, type JobsAddedRecord, kindsOf } from '../state/jobs/job-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
 import { NO_ROW } from '../state/producers/row-index.js'
@@ -143,13 +143,15 @@ export class JobTable {
   }
 
   /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
-  expect({ jobKind: kind, offset: first, stage, atMs, ids, names, wait }: JobsAddedRecord): () => void {
-    this.#outbox.jobsMeasured?.(kind.group, 'added', ids.length)
+  expect(record: JobsAddedRecord): () => void {
+    const { jobKind, offset: first, stage, atMs, ids, names, wait } = record
+    const kinds = kindsOf(record)
+    this.#outbox.jobsMeasured?.(jobKind.group, 'added', ids.length)
     const added = ids.map((id, i) => {
       const key = first + i
       const step = { stage, offset: key, atMs, attempt: 0, detail: NO_DETAIL }
       this.#comingIds.set(id, key)
-      return this.#expect(key, afterStep({ key, kind, name: names?.[i] ?? undefined, wait }, step), id)
+      return this.#expect(key, afterStep({ key, kind: kinds[i]!, name: names?.[i] ?? undefined, wait }, step), id)
     })
     return () => {
       for (const coming of added) {

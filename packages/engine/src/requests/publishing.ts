@@ -258,11 +258,12 @@ export class Publishing {
     const { queue } = this.#context
     for (const batch of batches)
       invariant(producerIdOf(batch) === 0, 'a batch of an atomic unit has a producer, whose window does not know it')
+    checkUnitBytes(batches)
     return queue.appendAtomic(this.checkTogether(undefined, batches, nowMs), [], nowMs)
   }
 
   /**
-   * Checks batches that will be stored as one atomic unit.
+   * Checks batches that will be stored as one atomic unit, except for its size.
    * @param connection  the publisher; undefined: the broker itself
    * @throws GomqError  the batches must not be stored
    */
@@ -275,7 +276,7 @@ export class Publishing {
   ): { readonly batch: Uint8Array; readonly topic: string }[] {
     const unit: CheckedUnit = { user, retained: new Set(), delayedCount: 0 }
     const checked = batches.map((batch, i) => ({ batch, topic: this.check(connection, batch, unit, isJob(i)) }))
-    checkUnitBytes(batches)
+
     this.#context.needFeatureLevel(ATOMIC_UNIT_LEVEL, 'storing messages atomically', nowMs)
     return checked
   }

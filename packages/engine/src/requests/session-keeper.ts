@@ -55,6 +55,7 @@ import { ClientInstances } from './client-instances.js'
 import { Openings } from './openings.js'
 import type { Publishing } from './publishing.js'
 import type { SessionExpiry } from './session-expiry.js'
+import { bulkBytesMaxOf } from './transaction-limits.js'
 
 /** Features that every client gets if it asks for them. */
 const OWN_FEATURES: readonly string[] = [
@@ -409,6 +410,7 @@ export class SessionKeeper {
       sessionExpirySec: connection.sessionExpirySec,
       ...(options.logRuns !== undefined && { logRuns: options.logRuns }),
       filtersMax: FILTERS_PER_SUBSCRIBE_MAX,
+      ...(connection.knowsLevel6 && { bulkBytesMax: bulkBytesMaxOf(options.limits) }),
     })
   }
 

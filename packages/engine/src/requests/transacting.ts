@@ -3,13 +3,14 @@ import {
   NO_OFFSET,
   type Offset,
   PacketType,
+  TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
+import { isBulk, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
-import { checkUnitBytes } from '../commit-queue.js'
 import type { Connection } from '../connection.js'
 import type { IdFilter } from '../dedupe/id-filter.js'
 import type { Subscription } from '../delivery/subscription.js'
@@ -19,13 +20,13 @@ import { countOf } from '../flat-ranges.js'
 import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
 import type { GroupWork } from '../groups/group-work.js'
 import type { CheckedJobs, JobAdding } from '../jobs/adding/job-adding.js'
-import type { JobBatch } from '../jobs/adding/job-duplicates.js'
-import { bytesOfResult } from '../jobs/job-results.js'
+import type { JobBatch } from '../jobs/adding/job-batch.js'
 import { answerErrors } from '../late-errors.js'
 import { unappliedIn } from '../state/groups/setting-authors.js'
 import type { Acknowledging } from './acknowledging.js'
 import type { NamingPublishers } from './naming-publishers.js'
 import type { Publishing } from './publishing.js'
+import { checkTransactionSize } from './transaction-limits.js'
 
 /** Where the messages of a transaction are stored. */
 export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'knownJobs'>
@@ -113,7 +114,7 @@ export class Transacting {
   #check(
     principal: Principal,
     connection: Connection | undefined,
-    { acks, batches, ids, jobs, results, call }: Omit<TransactPacket, 'type' | 'requestId'>,
+    { acks, batches, ids, jobs, results, call, fence }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
   ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
@@ -122,12 +123,23 @@ export class Transacting {
           'INVALID_ARGUMENT',
           `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
         )
+    // The rows of an outbox may be from an earlier release, so a relay does not raise the level.
+    if (fence != null && this.#context.queue.featureLevel < JOB_ROWS_LEVEL && jobs?.some((each) => each?.columns))
+      throw new GomqError(
+        'UNSUPPORTED_FEATURE',
+        `a relay sends long topics until the log has feature level ${JOB_ROWS_LEVEL}`,
+      )
     const given = this.#publishing
       .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
-      .map(({ batch, topic }, i) => ({ batch, topic, ids: ids?.[i] ?? null, jobs: jobs?.[i] ?? null }))
-    if (results != null && batches.length + results.length > 1)
-      checkUnitBytes([...batches, ...results.map((result) => ({ byteLength: bytesOfResult(result) }))])
-    this.#filter.check(given, principal.user ?? null, nowMs)
+      .map(({ batch, topic }, i) => ({
+        batch,
+        topic,
+        ids: ids?.[i] ?? null,
+        jobs: jobs?.[i] ?? null,
+        delays: jobs?.[i]?.columns?.delays,
+      }))
+    checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
+    this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
     const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0 }
     return { given, checked: this.#adding.check(principal, given, request, nowMs) }
   }
@@ -148,7 +160,8 @@ export class Transacting {
     for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
     for (const { batch } of given) this.#naming.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
-    if (done.length > 0) records.flush(nowMs)
+    // The records of a large bulk leave no room for others in their control batch.
+    if (done.length > 0 || given.length > TRANSACTION_BATCHES_MAX) records.flush(nowMs)
     else records.makeRoomFor(packet.batches, nowMs)
     // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
     const holds = done

@@ -8,7 +8,14 @@ import {
   topicOf,
   validateScheduleName,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf, QUEUES_LEVEL, validateJobTopic } from '@gomq/protocol/internal'
+import {
+  hasTimeLimit,
+  isOfQueue,
+  JOB_ROWS_LEVEL,
+  laneOf,
+  QUEUES_LEVEL,
+  validateJobTopic,
+} from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
@@ -153,6 +160,7 @@ export class Scheduling {
     if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
       return this.#whenSettled(name, onCommitted)
     reserve.bookSchedule(message.byteLength)
+    if (hasTimeLimit(topic)) needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
     const level = levelOfSchedule(settings)
     needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)

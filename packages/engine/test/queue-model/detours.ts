@@ -13,11 +13,4 @@ export interface Detour {
 /** The known faults that the model finds. For those with an empty entry, `comparison.ts` asks by their names. */
 export const DETOURS: Partial<Record<KnownFault, Detour>> = {
   'errors-pushed-out': {},
-  'key-shared-by-tenants': {
-    skips: ([name, given], { rows, settings }) => {
-      const jobs = [...rows, ...(name === 'add' ? given : [])].filter(({ key }) => key)
-      const { tenants } = name === 'configure' ? given : settings
-      return tenants && jobs.some((a) => jobs.some((b) => a.key === b.key && a.tenant !== b.tenant))
-    },
-  },
 }

@@ -13,6 +13,7 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  columnOf,
   type DescribedJob,
   JOB_STATES,
   type JobreqPacket,
@@ -76,23 +77,38 @@ export class EngineQueue implements QueueCalls {
 
   add(jobs: readonly NewJob[], group: string = QUEUE): (number | null)[] {
     for (const job of jobs) this.#added.set(job.id, job)
-    const batches = inBatches(jobs)
+    // Clients of this release and of 0.5.0 take turns.
+    const hasColumns = group === QUEUE && jobs[0]!.id % 3 > 0
+    const batches = inBatches(jobs, hasColumns)
     const { knownJobs } = this.#request(PacketType.TRANSACTED, true, () => ({
       ...{ type: PacketType.TRANSACT, acks: [] },
-      batches: batches.map((alike) => this.#batchOf(group, alike)),
+      batches: batches.map((alike) => this.#batchOf(group, alike, hasColumns)),
       ids: batches.map((alike) => {
-        const { id, dedupeId, dedupeMs, maxWaitMs = DEDUPE_MS_MAX, replace = false } = alike[0]!
-        const ids = alike.map((job) => job.dedupeId!)
+        const {
+          id,
+          dedupeId,
+          dedupeMs,
+          maxWaitMs = DEDUPE_MS_MAX,
+          replace = false,
+        } = alike.find((job) => job.dedupeId) ?? alike[0]!
+        const ids = alike.map((job) => job.dedupeId ?? '')
         return dedupeId === undefined
           ? null
           : { ids, dedupeMs: dedupeMs ?? maxWaitMs, isReplacing: replace, callId: id }
       }),
       jobs: batches.map((alike) => {
-        const { keepMs = 0, after, uniqueWhile, unique } = alike[0]!
+        const { keepMs = 0, after, uniqueWhile, unique } = alike.find((job) => job.unique) ?? alike[0]!
         return {
           ...{ group, keepMs, ids: alike.map(({ id }) => idOf(id)), after: after?.map(idOf) ?? null },
-          names: unique === undefined ? null : alike.map((job) => job.unique!),
+          names: unique === undefined ? null : alike.map((job) => job.unique ?? null),
           isUniqueWhileWaiting: uniqueWhile === 'waiting',
+          columns: hasColumns
+            ? {
+                topics: columnOf(alike.map((job) => jobTopicOf(group, job))),
+                keepMs: columnOf(alike.map((job) => job.keepMs ?? 0)),
+                delays: columnOf(alike.map((job) => this.#delayOf(job))),
+              }
+            : null,
         }
       }),
     }))
@@ -102,13 +118,22 @@ export class EngineQueue implements QueueCalls {
     })
   }
 
-  #batchOf(group: string, alike: readonly NewJob[]): Uint8Array {
-    const { key, delayMs, isAtTime, after, ttlMs = 0 } = alike[0]!
-    // A parent travels as a delayed message, whose time has passed.
-    const delay = delayMs === undefined ? (after ? START_MS : 0) : delayMs + (isAtTime ? this.bench.nowMs : 0)
+  /** A parent travels as a delayed message, whose time has passed. */
+  #delayOf({ delayMs, isAtTime, after }: NewJob): number {
+    return delayMs === undefined ? (after ? START_MS : 0) : delayMs + (isAtTime ? this.bench.nowMs : 0)
+  }
+
+  #batchOf(group: string, alike: readonly NewJob[], hasColumns: boolean): Uint8Array {
+    const { key, priority, ttlMs = 0 } = alike[0]!
+    const delay = this.#delayOf(alike[0]!)
     const keys = key === undefined ? {} : { keys: alike.map((job) => job.key!) }
     const values = alike.map(({ id }) => `job ${id}`)
-    return batchOf(jobTopicOf(group, alike[0]!), values, { delay, ttlMs, ...keys, headers: HEADERS })
+    return batchOf(jobTopicOf(group, hasColumns ? { priority } : alike[0]!), values, {
+      delay,
+      ttlMs,
+      ...keys,
+      headers: HEADERS,
+    })
   }
 
   cancel(id: number): boolean {
@@ -176,6 +201,7 @@ export class EngineQueue implements QueueCalls {
   startWorker(): void {
     if (this.#idle !== undefined) return
     this.#idle = this.#nextConnection++
+    this.bench.features = this.#idle % 3 > 0 ? [...FEATURES, 'job-rows'] : FEATURES
     this.bench.join(this.#idle, QUEUE, { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 })
   }
 
@@ -425,9 +451,21 @@ function groupSettingsOf({ tenants, ...settings }: Settings) {
 }
 
 /** As in the client, jobs in a row that are alike share a batch. */
-function inBatches(jobs: readonly NewJob[]): NewJob[][] {
+function inBatches(jobs: readonly NewJob[], hasColumns: boolean): NewJob[][] {
   const shapeOf = ({ id, key, unique, dedupeId, ...job }: NewJob) =>
-    JSON.stringify([job, !key, !unique, !dedupeId, (job.after || job.replace) && id])
+    hasColumns
+      ? JSON.stringify([
+          job.priority,
+          job.ttlMs,
+          job.dedupeMs,
+          job.replace,
+          job.maxWaitMs,
+          job.uniqueWhile,
+          !job.delayMs,
+          !key,
+          job.after && id,
+        ])
+      : JSON.stringify([job, !key, !unique, !dedupeId, (job.after || job.replace) && id])
   const batches: NewJob[][] = []
   for (const [i, job] of jobs.entries())
     if (i > 0 && shapeOf(jobs[i - 1]!) === shapeOf(job)) batches.at(-1)!.push(job)

@@ -76,10 +76,10 @@ export class ModelQueue implements QueueCalls {
    * @param chosen  the one that it has got
    */
   next(chosen: number | undefined): Row[] {
-    // The broker chooses the order of a key's jobs that differ in priority. And while it stores a step of a job, the
-    // jobs in line may pass the others.
+    // The broker chooses the order of a key's jobs that differ in priority or tenant. And while it stores a step of a
+    // job, the jobs in line may pass the others.
     const isStoring = chosen !== undefined && this.#lastStep.turn === this.now.turn - 1
-    const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && a.priority !== b.priority
+    const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && !this.#shareLine(a, b)
     const mayWait = (row: Row) =>
       (isStoring && !isInLine(row)) || this.rows.some((other) => isWaiting(other) && isRival(row, other))
     const ready = this.rows.filter((row) => this.#mayStart(row) && (row.id === chosen || !mayWait(row)))
@@ -102,7 +102,11 @@ export class ModelQueue implements QueueCalls {
   #holdsUp(other: Row, row: Row): boolean {
     const hasKey = row.key !== undefined && other.key === row.key
     if (other.isRunning) return hasKey || (row.unique !== undefined && other.unique === row.unique)
-    return hasKey && isWaiting(other) && other.priority === row.priority && this.#isBefore(other, row)
+    return hasKey && isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
+  }
+
+  #shareLine(a: Row, b: Row): boolean {
+    return a.priority === b.priority && this.#shareTenant(a, b)
   }
 
   /** A worker begins one of {@link next}. @returns the number of the attempt */

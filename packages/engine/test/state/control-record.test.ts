@@ -1,7 +1,7 @@
 import { Attribute, BatchBuilder, completeGroupSettings, encodeMsgpack, offset, producerId } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
-import { type ControlRecord, decodeControlBatch, encodeControlBatch } from '../../src/state/control-record.js'
+import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from '../../src/state/control-record.js'
 import { Features, featuresOf } from '../../src/state/features.js'
 import { golden } from '../golden/golden-files.js'
 import { RECORDS } from '../support/sample-records.js'
@@ -28,6 +28,20 @@ describe('control records', () => {
   test('are read from the released bytes', () => {
     for (const record of RECORDS)
       expect(decodeControlBatch(new Uint8Array(golden.readBytes(`control-${record.kind}`)))).toEqual([record])
+  })
+
+  test('keep the columns of jobs, which need feature level 6', () => {
+    const columns = {
+      topics: [
+        ['$queues/q/$0/a', '$queues/q/$0/b'],
+        [0, 1],
+      ],
+      keepMs: [[0], []],
+    } as const
+    const record = { ...RECORDS.find((each) => each.kind === 'jobsAdded')!, columns }
+    golden.expectBytes('control-jobsAdded-columns', encodeControlBatch([record], 1_700_000_000_000, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsAdded-columns')))).toEqual([record])
+    expect(levelOf(record)).toBe(6)
   })
 
   test('keep who has cancelled a job', () => {

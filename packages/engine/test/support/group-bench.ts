@@ -232,7 +232,7 @@ function handedIn(packet: Packet): Handed[] {
       subscriptionId,
       handout,
       attempt,
-      topic: records.topic,
+      topic: records.topicAt(i),
       offset: records.offsetAt(i),
       text,
       headers,

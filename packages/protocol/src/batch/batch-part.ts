@@ -2,7 +2,7 @@ import { readU32, writeU32 } from '../bytes.js'
 import type { Crc32 } from '../crc32.js'
 import { invariant } from '../errors.js'
 import { Compression, compressionOf } from './compression.js'
-import { clearSparse, recordCountOf, recordsStartOf, rewriteCount, tableStartOf } from './header.js'
+import { clearSparse, headerWithTopic, recordCountOf, recordsStartOf, rewriteCount, tableStartOf } from './header.js'
 
 /**
  * Some records of a batch. DELIVER carries a part if a subscription gets only some records of the batch.
@@ -62,6 +62,22 @@ export function partOfBatch(batch: Uint8Array, ranges: number[]): BatchPart {
   const header = new Uint8Array(batch.subarray(0, table))
   clearSparse(header)
   return { header, ranges, payload }
+}
+
+/** Like {@link partOfBatch}: a part for each run of records with one topic. @param topics  one for each record */
+export function partsByTopic(batch: Uint8Array, ranges: readonly number[], topics: readonly string[]): BatchPart[] {
+  const runs: { readonly topic: string; readonly ranges: number[] }[] = []
+  for (let i = 0, at = 0; i < ranges.length; i += 2)
+    for (let index = ranges[i]!; index < ranges[i + 1]!; index++, at++) {
+      const last = runs.at(-1)
+      if (last?.topic !== topics[at]!) runs.push({ topic: topics[at]!, ranges: [index, index + 1] })
+      else if (last!.ranges.at(-1) === index) last!.ranges[last!.ranges.length - 1] = index + 1
+      else last!.ranges.push(index, index + 1)
+    }
+  return runs.map((run) => {
+    const part = partOfBatch(batch, run.ranges)
+    return { ...part, header: headerWithTopic(part.header, run.topic) }
+  })
 }
 
 /**

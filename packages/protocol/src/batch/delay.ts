@@ -38,7 +38,11 @@ export function topicOfDelayed(delayedTopic: string): string {
  * @param nowMs  when the leader accepts the batch
  */
 export function dueMsOf(batch: Uint8Array, nowMs: number): number {
-  const delay = delayOf(batch)
+  return endOfDelay(delayOf(batch), nowMs)
+}
+
+/** Like {@link dueMsOf}, for the `delay` itself. */
+export function endOfDelay(delay: number, nowMs: number): number {
   return delay < DELIVER_AT_MIN ? nowMs + delay : delay
 }
 

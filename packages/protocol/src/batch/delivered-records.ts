@@ -2,7 +2,8 @@ import { readU32 } from '../bytes.js'
 import type { Crc32 } from '../crc32.js'
 import { GomqError, invariant } from '../errors.js'
 import { type Epoch, NO_OFFSET, type Offset } from '../numbers.js'
-import type { DeliverPacket } from '../packets/deliver.js'
+import { type Column, valueAt } from '../packets/column.js'
+import type { HandoutPacket } from '../packets/group.js'
 import { checkShape } from './check.js'
 import { Compression, compressionOf, type Inflate, inflatedRecords, whyNotInflated } from './compression.js'
 import {
@@ -88,6 +89,7 @@ export class DeliveredRecords {
   #records: Uint8Array | null
   #recordsStart: number
   #failure: GomqError | null = null
+  #topics: Column<string> | null | undefined
 
   private constructor(place: Place) {
     const { header, ranges, count, bytes, tableStart, tableCount, inflate } = place
@@ -116,13 +118,16 @@ export class DeliveredRecords {
    * @throws GomqError MALFORMED_BATCH or UNSUPPORTED_FEATURE
    */
   static ofPacket(
-    { header, ranges, payload }: Pick<DeliverPacket, 'header' | 'ranges' | 'payload'>,
+    { header, ranges, payload, topics }: Pick<HandoutPacket, 'header' | 'ranges' | 'payload' | 'topics'>,
     crc32: Crc32,
     inflate?: Inflate,
   ): DeliveredRecords {
-    return header === null
-      ? DeliveredRecords.ofBatch(payload, crc32, { ranges, inflate })
-      : DeliveredRecords.ofPart(header, ranges ?? [], payload)
+    const records =
+      header === null
+        ? DeliveredRecords.ofBatch(payload, crc32, { ranges, inflate })
+        : DeliveredRecords.ofPart(header, ranges ?? [], payload)
+    records.#topics = topics
+    return records
   }
 
   /**
@@ -180,6 +185,11 @@ export class DeliveredRecords {
     invariant(index >= 0 && index < this.count, `record ${index} is outside the ${this.count} that were delivered`)
     if (this.#baseOffset === NO_OFFSET) return NO_OFFSET
     return (this.#baseOffset + this.#positionInBatch(index)) as Offset
+  }
+
+  /** The topic of the record at `index`. Only jobs of a queue can have another one than their batch. */
+  topicAt(index: number): string {
+    return this.#topics == null ? this.topic : valueAt(this.#topics, index)
   }
 
   /** Uncompressed size of the record at `index`, as counted against credit. */

@@ -1,7 +1,7 @@
 import { readU16, readU32, readU64, writeU32, writeU64 } from '../bytes.js'
 import type { Crc32 } from '../crc32.js'
 import { type Epoch, NO_OFFSET, type Offset, type ProducerId } from '../numbers.js'
-import { decodeUtf8 } from '../utf8.js'
+import { decodeUtf8, encodeUtf8 } from '../utf8.js'
 
 /**
  * The fixed header of a record batch, version 1, little-endian. The leader and the log write the fields before byte 48;
@@ -258,6 +258,17 @@ export function rewriteCount(batch: Uint8Array, recordCount: number, crc32: Crc3
   writeU32(batch, LAST_OFFSET_DELTA_AT, recordCount - 1)
   writeU32(batch, RECORD_COUNT_AT, recordCount)
   rewriteBody(batch, attributesOf(batch), crc32)
+}
+
+/** A copy of the header of a part of a batch, with another topic behind it. */
+export function headerWithTopic(header: Uint8Array, topic: string): Uint8Array {
+  const name = encodeUtf8(topic)
+  const renamed = new Uint8Array(HEADER_BYTES + name.byteLength)
+  renamed.set(header.subarray(0, HEADER_BYTES))
+  renamed.set(name, HEADER_BYTES)
+  renamed[TOPIC_BYTES_AT] = name.byteLength
+  renamed[TOPIC_BYTES_AT + 1] = name.byteLength >>> 8
+  return renamed
 }
 
 /** Clears the retain attribute. */

@@ -117,6 +117,8 @@ export interface ConnackPacket {
   readonly logRuns?: readonly LogRun[] | null | undefined
   /** Maximum number of topic filters in one SUBSCRIBE; missing: 64. */
   readonly filtersMax?: number | null | undefined
+  /** With the feature `job-rows`: the largest TRANSACT whose messages are all jobs of queues, in bytes. */
+  readonly bulkBytesMax?: number | null | undefined
 }
 
 const logRun: Field<LogRun> = {
@@ -175,5 +177,6 @@ export const CONNACK: PacketTable<ConnackPacket> = {
     sessionExpirySec: u32,
     logRuns: addedLater(list(logRun, LOG_RUNS_MAX)),
     filtersMax: addedLater(u32),
+    bulkBytesMax: addedLater(u32),
   },
 }

@@ -13,6 +13,7 @@ import {
 import type { Epoch, Offset } from '../numbers.js'
 import { type BatchIds, batchIdsField, duplicatesField } from './batch-ids.js'
 import { type Call, callField } from './call.js'
+import { type Column, topicsField } from './column.js'
 import { tokenField } from './fence.js'
 import {
   addedLater,
@@ -43,6 +44,7 @@ import {
   jobResultField,
   knownJobsField,
   SETTLE_RESULTS_MAX,
+  TRANSACTION_JOBS_MAX,
 } from './job.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
@@ -195,6 +197,8 @@ export interface HandoutPacket {
   readonly afterCrash?: CrashHint | null | undefined
   /** How many of the earlier attempts count against `maxInterruptions`, and not as failed. Missing or null: none. */
   readonly interruptions?: number | null | undefined
+  /** With the feature `job-rows`: the long topics of these jobs. Missing or null: all have the topic of the batch. */
+  readonly topics?: Column<string> | null | undefined
 }
 
 /**
@@ -426,6 +430,7 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     payload: bytes,
     afterCrash: addedLater(oneOf('unknown', 'begun')),
     interruptions: addedLater(u32),
+    topics: addedLater(topicsField),
   },
 }
 
@@ -470,11 +475,11 @@ export const TRANSACT: PacketTable<TransactPacket> = {
   fields: {
     requestId: u32,
     acks: list(ack, TRANSACTION_BATCHES_MAX),
-    batches: list(bytes, TRANSACTION_BATCHES_MAX),
+    batches: list(bytes, TRANSACTION_JOBS_MAX),
     isRepeated: addedLater(bool),
     call: addedLater(callField),
-    ids: addedLater(list(nullable(batchIdsField), TRANSACTION_BATCHES_MAX)),
-    jobs: addedLater(list(nullable(batchJobsField), TRANSACTION_BATCHES_MAX)),
+    ids: addedLater(list(nullable(batchIdsField), TRANSACTION_JOBS_MAX)),
+    jobs: addedLater(list(nullable(batchJobsField), TRANSACTION_JOBS_MAX)),
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
     fence: addedLater(tokenField),
   },
@@ -485,10 +490,10 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
   name: 'TRANSACTED',
   fields: {
     requestId: u32,
-    baseOffsets: list(offsetField<Offset>(), TRANSACTION_BATCHES_MAX),
+    baseOffsets: list(offsetField<Offset>(), TRANSACTION_JOBS_MAX),
     epoch: integer<Epoch>(0, 0xffff_ffff),
     durability,
-    duplicates: addedLater(list(duplicatesField, TRANSACTION_BATCHES_MAX)),
+    duplicates: addedLater(list(duplicatesField, TRANSACTION_JOBS_MAX)),
     knownJobs: addedLater(knownJobsField),
     unapplied: addedLater(unappliedField),
   },

@@ -1,6 +1,8 @@
 import type { GroupSettingsPart } from '../group-settings.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
+import { isOfQueue } from '../queue-names.js'
 import { type Call, callField } from './call.js'
+import { type Column, columnField, topicsField } from './column.js'
 import { tokenField } from './fence.js'
 import { addedLater, bool, bytes, type Field, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
 import { groupSettingsField } from './group-settings-field.js'
@@ -43,6 +45,18 @@ export const EARLY_CHILD_KEEP_MS = 86_400_001
 
 /** The most jobs that one transaction adds. The broker handles it in one turn of its event loop. */
 export const TRANSACTION_JOBS_MAX = 20_000
+
+/**
+ * The most bytes of a _bulk_, a transaction whose messages are all jobs of queues: 32 MiB of values, and 800 bytes for
+ * the options of each job. With its control records it must fit into a frame between brokers.
+ */
+export const BULK_BYTES_MAX: number = 48 * 1024 * 1024
+
+/** The most ids in the lists `after` of one transaction together. */
+export const TRANSACTION_CHILDREN_MAX = 200_000
+
+/** The most msgpack elements in TRANSACT and its answer. A job with a batch of its own takes up to 32. */
+export const TRANSACTION_ELEMENTS_MAX = 1_000_000
 
 /** The largest value of a job's progress, in bytes. The broker has it in memory. */
 export const JOB_PROGRESS_BYTES_MAX = 1_024
@@ -92,6 +106,23 @@ export interface BatchJobs {
   readonly settings?: GroupSettingsPart | null | undefined
   /** Whether a job is stored also while its name is taken, because an earlier log had it. Both jobs then hold it. */
   readonly sharesName?: boolean | null | undefined
+  /** Only for a queue, with the feature `job-rows`. In such a batch an empty `dedupeId` stands for none. */
+  readonly columns?: JobColumns | null | undefined
+}
+
+/** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
+export interface JobColumns {
+  /** The long topics, which hold the traits. */
+  readonly topics: Column<string>
+  /** In place of {@link BatchJobs.keepMs}. */
+  readonly keepMs: Column<number>
+  /** In place of the `delay` of a delayed batch; 0 in any other. */
+  readonly delays: Column<number>
+}
+
+/** Whether a transaction with these jobs for its batches is a bulk. Each of its jobs may have a batch and an id. */
+export function isBulk(jobs: readonly (BatchJobs | null)[] | null | undefined): boolean {
+  return jobs?.every((each) => each !== null && isOfQueue(each.group)) ?? false
 }
 
 /** What the handler of a job has returned. */
@@ -198,6 +229,13 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   isUniqueWhileWaiting: addedLater(bool),
   settings: addedLater(groupSettingsField),
   sharesName: addedLater(bool),
+  columns: addedLater(
+    tuple<JobColumns>({
+      topics: topicsField,
+      keepMs: columnField(integer(0, JOB_KEEP_MS_MAX)),
+      delays: columnField(counter),
+    }),
+  ),
 })
 
 /** Pairs of ids in TRANSACTED. */

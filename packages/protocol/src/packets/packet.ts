@@ -64,7 +64,15 @@ import {
   type RetryreqPacket,
   type RetryrespPacket,
 } from './group-messages.js'
-import { JOBREQ, JOBRESP, type JobreqPacket, type JobrespPacket, PROGRESS, type ProgressPacket } from './job.js'
+import {
+  JOBREQ,
+  JOBRESP,
+  type JobreqPacket,
+  type JobrespPacket,
+  PROGRESS,
+  type ProgressPacket,
+  TRANSACTION_ELEMENTS_MAX,
+} from './job.js'
 import type { PacketTable } from './packet-table.js'
 import { PacketType } from './packet-type.js'
 import { PUBACK, PUBLISH, type PubackPacket, type PublishPacket } from './publish.js'
@@ -243,7 +251,7 @@ export function encodeFrame(packet: Packet): Uint8Array {
 /**
  * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, HANDOUT), without these bytes. The caller
  * must send them directly after the result, so that they need not be copied. A HANDOUT must have no
- * `afterCrash` or `interruptions`, which follow the bytes.
+ * `afterCrash`, `interruptions` or `topics`, which follow the bytes.
  */
 export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload
@@ -271,7 +279,9 @@ export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutP
  * @throws GomqError MALFORMED_FRAME  the message says which field is wrong, and what was expected
  */
 export function decodePacket(frame: Uint8Array): Packet {
-  const values = decodeMsgpack(frame)
+  // The type follows the tag of a short array.
+  const isOfTransaction = frame[1] === PacketType.TRANSACT || frame[1] === PacketType.TRANSACTED
+  const values = decodeMsgpack(frame, isOfTransaction ? TRANSACTION_ELEMENTS_MAX : undefined)
   if (!Array.isArray(values))
     throw new GomqError('MALFORMED_FRAME', 'a frame holds no array; expected [type, fields...]')
   const type: unknown = values[0]

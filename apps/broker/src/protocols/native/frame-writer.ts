@@ -17,7 +17,7 @@ export class FrameWriter {
   add(packet: Packet): void {
     const endsInPayload =
       packet.type === PacketType.DELIVER ||
-      (packet.type === PacketType.HANDOUT && (packet.afterCrash ?? packet.interruptions) == null)
+      (packet.type === PacketType.HANDOUT && (packet.afterCrash ?? packet.interruptions ?? packet.topics) == null)
     if (!endsInPayload) {
       this.#small.push(encodeFrame(packet))
       return

@@ -21,6 +21,8 @@ export class NativeTranslator implements Translator {
   readonly #splitter: FrameSplitter
   readonly #frames = new FrameWriter()
   #isEstablished = false
+  /** For all packets but TRANSACT, whose size the engine checks. */
+  #frameBytesMax = CONNECT_FRAME_BYTES_MAX
   /** The foreign protocol that the newest bytes look like; only checked before CONNACK. */
   #spoken: ReturnType<typeof foreignProtocol>
   /** Whether the client speaks another protocol, and must be answered with bytes that are not a frame. */
@@ -43,7 +45,13 @@ export class NativeTranslator implements Translator {
   next(): Packet | undefined {
     try {
       const frame = this.#splitter.next()
-      return frame === undefined ? undefined : decode(frame)
+      if (frame === undefined) return undefined
+      const packet = decode(frame)
+      if (frame.byteLength <= this.#frameBytesMax || packet.type === PacketType.TRANSACT) return packet
+      throw new GomqError(
+        'FRAME_TOO_LARGE',
+        `a frame has ${frame.byteLength} bytes; the limit is ${this.#frameBytesMax}; send less or raise the message size limit`,
+      )
     } catch (error) {
       if (this.#isEstablished || this.#spoken === undefined || !(error instanceof GomqError)) throw error
       this.#isForeign = true
@@ -61,7 +69,8 @@ export class NativeTranslator implements Translator {
   add(packet: Packet): void {
     if (packet.type === PacketType.CONNACK) {
       this.#isEstablished = true
-      this.#splitter.frameBytesMax = frameBytesMaxFor(packet.messageBytesMax)
+      this.#frameBytesMax = frameBytesMaxFor(packet.messageBytesMax)
+      this.#splitter.frameBytesMax = packet.bulkBytesMax ?? this.#frameBytesMax
     }
     this.#frames.add(packet)
   }

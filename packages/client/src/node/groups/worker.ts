@@ -1,5 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
+import { jobTraitsOf } from '@gomq/protocol/internal'
 import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
@@ -499,9 +500,15 @@ export class Worker<T = unknown> {
     this.#tell(message, { error })
   }
 
+  /** A job's own limit replaces the worker's. A batch has the shortest. */
+  #timeoutMsOf(work: Work<T>): number {
+    if ('topic' in work) return jobTraitsOf(work.topic).attemptTimeoutMs ?? this.#timeoutMs
+    return work.reduce((least, each) => Math.min(least, this.#timeoutMsOf(each)), Number.POSITIVE_INFINITY)
+  }
+
   #handle(work: Work<T>): unknown {
     try {
-      return this.#calls.run(work, this.#timeoutMs)
+      return this.#calls.run(work, this.#timeoutMsOf(work))
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That
       // happens once per `COMPUTED_MS`, and costs less than timing each handler with two readings of the clock.

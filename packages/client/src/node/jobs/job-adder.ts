@@ -8,9 +8,15 @@ import {
   recordBytesBound,
   TRANSACTION_BATCHES_MAX,
 } from '@gomq/protocol'
-import { isOfQueue, laneOf } from '@gomq/protocol/internal'
+import { hasTimeLimit, isOfQueue, laneOf } from '@gomq/protocol/internal'
 import { queueMicrotask } from '@gomq/protocol/node/internal'
-import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, PARKED_BYTES_MAX, PARKED_PUBLISHES_MAX } from '../../session/limits.js'
+import {
+  BATCH_BYTES_MAX,
+  BATCH_OPEN_SHARE,
+  PARKED_BYTES_MAX,
+  PARKED_PUBLISHES_MAX,
+  UNSORTED_BATCHES_MAX,
+} from '../../session/limits.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { TransactionBatches, type TransactionContent } from '../publishing/transaction-batches.js'
 import { Job, type JobPort } from './job.js'
@@ -32,6 +38,8 @@ interface Gathering {
   readonly topic: string
   readonly group: string
   readonly timeoutMs: number
+  /** An older broker refuses jobs with a time limit, and must not refuse others with them. */
+  readonly hasTimeLimits: boolean
   readonly openedMs: number
   readonly batches: TransactionBatches
   readonly jobs: Job[]
@@ -54,6 +62,8 @@ export class JobAdder {
   /** Number and bytes of the jobs without an outcome. */
   #count = 0
   #bytes = 0
+  /** Whether a job with a time limit was stored. The feature level never falls, so later ones may go with others. */
+  #takesTimeLimits = false
 
   constructor(port: JobAdderPort) {
     this.#port = port
@@ -100,12 +110,24 @@ export class JobAdder {
     const isAlike = (other: Gathering | undefined): other is Gathering =>
       other?.group === group && other.timeoutMs === timeoutMs
     const open = this.#open.get(topic)
-    if (isAlike(open) && hasRoom(open, bytes, nowMs)) return open
+    const hasTimeLimits = !this.#takesTimeLimits && hasTimeLimit(request.topic)
+    if (isAlike(open) && open.hasTimeLimits === hasTimeLimits && hasRoom(open, bytes, nowMs)) return open
     this.sendBefore(topic)
     let settle!: Gathering['settle']
     const stored = new Promise<void>((resolve) => (settle = resolve))
-    const batches = new TransactionBatches(this.#port, true)
-    const gathering = { topic, group, timeoutMs, openedMs: nowMs, batches, jobs: [], bytes: 0, stored, settle }
+    const batches = new TransactionBatches(this.#port, isOfQueue(group) ? UNSORTED_BATCHES_MAX : undefined)
+    const gathering = {
+      topic,
+      group,
+      timeoutMs,
+      hasTimeLimits,
+      openedMs: nowMs,
+      batches,
+      jobs: [],
+      bytes: 0,
+      stored,
+      settle,
+    }
     this.#open.set(topic, gathering)
     // Behind a transaction with a longer timeout, these jobs could miss their own.
     if (!isAlike(this.#sent.get(topic))) queueMicrotask(() => this.#send(gathering))
@@ -126,6 +148,7 @@ export class JobAdder {
     try {
       const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
       Job.handleStored(jobs, await this.#port.commit(batches.finish(), leftMs))
+      this.#takesTimeLimits ||= gathering.hasTimeLimits
     } finally {
       this.#count -= jobs.length
       this.#bytes -= gathering.bytes

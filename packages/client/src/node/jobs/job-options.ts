@@ -86,8 +86,8 @@ const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
 /** The names of {@link JobOptions}. */
 export const JOB_OPTION_NAMES: readonly string[] = Object.keys(JOB_RULES).filter((name) => name !== 'retain')
 
-/** The names of the options that only the job of a queue has. Its topic holds them. */
-export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry']
+/** The names of the options that only the job of a queue has. Its long topic holds them. */
+export const TRAIT_NAMES: readonly string[] = ['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'attemptTimeoutMs']
 
 const QUEUE_JOB_RULES = optionRules({}, undefined, TRAIT_NAMES)
 Object.assign(QUEUE_JOB_RULES, JOB_RULES)

@@ -5,13 +5,12 @@ import {
   GomqError,
   type Offset,
   type Random,
-  type TransactedPacket,
   validateGroupName,
 } from '@gomq/protocol'
 import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
-import type { TransactionIds } from '../../session/publishing/transactions.js'
+import type { Transacted } from '../../session/publishing/transactions.js'
 import type { Group } from '../groups/group.js'
 import { type AckOptions, GroupMessage, resultIn } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
@@ -58,7 +57,7 @@ export interface TransactionOwner {
     content: TransactionContent,
     done: readonly TransactedMessage[],
     checking: Promise<unknown> | undefined,
-  ): Promise<TransactedPacket>
+  ): Promise<Transacted>
 }
 
 /**
@@ -218,7 +217,7 @@ export class Transaction {
     const committing = this.#owner.commit(content, this.#done, checking)
     if (this.#jobs.length > 0)
       await (this.#jobCommit.answer = committing.then((packet) => Job.handleStored(this.#jobs, packet)))
-    return ackOf(await committing, content.ids)
+    return ackOf(await committing)
   }
 
   #forQueue(target: QueueTarget, value?: unknown, given: unknown = {}) {
@@ -238,13 +237,13 @@ export class Transaction {
   }
 }
 
-function ackOf({ baseOffsets, epoch, duplicates }: TransactedPacket, ids: TransactionIds): TransactionAck {
+function ackOf({ baseOffsets, epoch, duplicates, ids }: Transacted): TransactionAck {
   if (ids === undefined) return { baseOffsets, epoch }
   const duplicateIds: string[] = []
   const firstOffsets = baseOffsets.map((baseOffset, i) => {
     const next = outcomesOf(baseOffset, duplicates?.[i] ?? [])
     const outcomes = ids[i]?.ids.map((id) => ({ id, ...next() })) ?? []
-    for (const { id, isDuplicate } of outcomes) if (isDuplicate) duplicateIds.push(id)
+    for (const { id, isDuplicate } of outcomes) if (isDuplicate && id !== '') duplicateIds.push(id)
     return outcomes[0]?.offset ?? baseOffset
   })
   return { baseOffsets: firstOffsets, epoch, duplicateIds }

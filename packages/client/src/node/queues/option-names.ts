@@ -17,6 +17,9 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['deduplication', 'give unique or dedupeId to add'],
   ['removeOnComplete', 'give keep: { done: { count, ms } } to mq.queue'],
   ['removeOnFail', 'give keep: { dead: { count, ms } } to mq.queue'],
+  ...['timeout', 'expireInSeconds'].map(
+    (name) => [name, 'to limit the time of a handler, give attemptTimeoutMs to add, or timeoutMs to work'] as const,
+  ),
   ['delay', 'give delayMs to add'],
   ['startAfter', 'give delayMs or deliverAt to add'],
   ['name', 'give kind to add'],
@@ -40,7 +43,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
     (name) => [name, SETTING] as const,
   ),
   ...['concurrency', 'batch', 'prefetch'].map((name) => [name, WORKER] as const),
-  ...['priority', 'unique', 'delayMs', 'keepMs'].map((name) => [name, TRAIT] as const),
+  ...['priority', 'unique', 'delayMs', 'keepMs', 'attemptTimeoutMs'].map((name) => [name, TRAIT] as const),
 ])
 
 /**

@@ -81,7 +81,8 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   }
 
   /**
-   * Adds all these jobs, or none: up to 20,000.
+   * Adds all these jobs, or none: up to 20,000, each with its own options, and 48 MiB with these. A broker with less
+   * than 512 MiB of memory takes fewer bytes.
    *
    *     await emails.addAll([{ value: { to: 'bob@example.com' }, delayMs: 60_000 }])
    *
@@ -144,8 +145,12 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     options: JobTraits & Omit<ScheduledMessageOptions, 'qos'> = {},
   ): Promise<Schedule> {
     const { group, settings, schema } = this.target
-    const { kind, priority, tenant, maxAttempts, retry, ...rest } = checkNames('schedule', options, SCHEDULED_NAMES)
-    const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry })
+    const { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs, ...rest } = checkNames(
+      'schedule',
+      options,
+      SCHEDULED_NAMES,
+    )
+    const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
     const { skipWhileOpen, ...times } = when ?? refuse('the second argument', when, 'an object with cron or everyMs')
     if (typeof (skipWhileOpen ?? false) !== 'boolean') refuse('skipWhileOpen', skipWhileOpen, 'true or false')
     if (schema !== undefined) await checkValue(this.name, schema, value)

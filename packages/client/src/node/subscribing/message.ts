@@ -91,7 +91,7 @@ export class Message<T = unknown> {
 
   /** The topic that the message was published to. */
   get topic(): string {
-    return this.#records.topic
+    return this.#records.topicAt(this.#index)
   }
 
   /**
@@ -230,8 +230,8 @@ export class Message<T = unknown> {
    * @internal
    */
   toBatch(crc32: Crc32): Uint8Array {
-    const { topic, baseTimestampMs, epoch, appendTimeMs } = this.#records
-    const builder = new BatchBuilder(topic, this.qos)
+    const { baseTimestampMs, epoch, appendTimeMs } = this.#records
+    const builder = new BatchBuilder(this.topic, this.qos)
     builder.append(this.#decoded())
     const producer = { baseTimestampMs, ...NO_PRODUCER }
     const batch = builder.finish(producer, crc32)

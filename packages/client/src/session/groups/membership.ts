@@ -105,7 +105,7 @@ export interface Handout extends NumberedHandout {
   readonly afterCrash: CrashHint | undefined
   readonly interruptions: number
   readonly arrivedMs: number
-  /** Set if its messages are jobs with a `maxAttempts` of their own. */
+  /** Set in the copy for a job with a `maxAttempts` of its own. */
   readonly maxAttempts?: number | undefined
   /** For a worker of a group with tenants: the tenant of each message. */
   readonly tenants?: readonly string[] | undefined
@@ -364,7 +364,7 @@ export class Membership {
       afterCrash: afterCrash ?? undefined,
       interruptions: interruptions ?? 0,
       arrivedMs: nowMs,
-      maxAttempts: jobTraitsOf(records.topic).maxAttempts,
+
       tenants: tenants ? this.#shares.handleArrived(tenants, records) : undefined,
     })
     this.#queue.push(records, 0)
@@ -427,8 +427,11 @@ export class Membership {
   /** Whether {@link begin} would have to ask the broker about the next message. */
   mustAskForNext(nowMs: number): boolean {
     if (!this.#reportsStarts) return false
-    const [next] = this.#handouts.values()
-    return next !== undefined && this.#starts.mustAsk(next, false, this.#settings!, nowMs)
+    const [next] = this.#handouts
+    if (next === undefined) return false
+    const [records, handout] = next
+    const index = handout === this.#handout ? this.#queue.index + 1 : 0
+    return this.#starts.mustAsk(handoutAt(handout, records, index), false, this.#settings!, nowMs)
   }
 
   /**
@@ -452,7 +455,7 @@ export class Membership {
     this.#waitingSinceMs = this.#queue.messages > 0 ? nowMs : undefined
     this.#speed.measure(nowMs)
     const message: HeldMessage = {
-      handout: this.#handout!,
+      handout: handoutAt(this.#handout!, records, index),
       offset: records.offsetAt(index),
       tenant,
       deadlineMs: Number.POSITIVE_INFINITY,
@@ -842,4 +845,10 @@ export function reassigned(why: string): GomqError {
     'MESSAGE_REASSIGNED',
     `the message is not with this consumer any more: ${why}; it may be delivered to another one`,
   )
+}
+
+/** A handout as one of its messages sees it. */
+function handoutAt(handout: Handout, records: DeliveredRecords, index: number): Handout {
+  const { maxAttempts } = jobTraitsOf(records.topicAt(index))
+  return maxAttempts === undefined ? handout : { ...handout, maxAttempts }
 }

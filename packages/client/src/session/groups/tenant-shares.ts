@@ -24,8 +24,9 @@ export class TenantShares {
 
   /** Counts messages that have arrived. @returns the tenant of each */
   handleArrived({ by }: TenantSettings, records: DeliveredRecords): string[] {
-    const common = by === 'key' ? undefined : tenantOf(by, records.topic, null)
-    const tenants = Array.from({ length: records.count }, (_, i) => common ?? tenantOf(by, '', keyOf(records, i)))
+    const tenants = Array.from({ length: records.count }, (_, i) =>
+      tenantOf(by, records.topicAt(i), by === 'key' ? keyOf(records, i) : null),
+    )
     for (const tenant of tenants) count(this.#waiting, tenant, 1)
     return tenants
   }

@@ -21,7 +21,7 @@ export function newBatchIds({ dedupeMs, isReplacing }: MessageId, random: Random
 }
 
 /** Whether a message can share a batch with these ids. Either all messages of a batch have an id, or none. */
-export function fitsIds(ids: BatchIds | undefined, dedupe: MessageId | undefined): boolean {
+export function fitsIds(ids: Omit<MessageId, 'dedupeId'> | undefined, dedupe: MessageId | undefined): boolean {
   if (ids === undefined || dedupe === undefined) return ids === dedupe
   return ids.dedupeMs === dedupe.dedupeMs && ids.isReplacing === dedupe.isReplacing
 }

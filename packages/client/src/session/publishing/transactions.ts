@@ -1,43 +1,29 @@
 import {
   ACK_RANGES_MAX,
   BATCH_IDS_FEATURE,
-  type BatchIds,
   CALLS_FEATURE,
   GomqError,
   type Packet,
   PacketType,
-  REQUEST_IDS_MAX,
-  TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
   type TransactionAck,
   topicOf,
-  utf8Bytes,
 } from '@gomq/protocol'
 import {
-  type BatchJobs,
+  hasTimeLimit,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   laneOf,
   QUEUES_FEATURE,
-  SETTLE_RESULTS_MAX,
-  TRANSACTION_JOBS_MAX,
 } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
-import { resultBytes } from '../groups/settlements.js'
-import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES } from '../inquiries.js'
+import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_TIME_LIMITS } from '../inquiries.js'
+import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import type { TransactedMessage } from './transacted-message.js'
-
-/** The most bytes that one acknowledged message takes in the packet. */
-const NAME_BYTES_MAX = 27
-
-/** The most bytes that an id takes in the packet besides its text. */
-const ID_BYTES_MAX = 24
-
-/** The most bytes that the id of a job takes in the packet. */
-const JOB_ID_BYTES_MAX = 26
+import { refusalOfSize, type TransactionForm } from './transaction-form.js'
 
 const NO_IDS =
   'the broker takes no dedupeId in a transaction; that came with @gomq/broker 0.4.0; upgrade it, or publish the message by itself'
@@ -59,6 +45,8 @@ export interface TransactionsPort {
   readonly hasGroups: boolean
   /** Largest frame that the broker accepts on this connection, in bytes. */
   readonly frameBytesMax: number
+  /** The same for a transaction with only jobs of queues; undefined: the broker makes no difference. */
+  readonly bulkBytesMax?: number | undefined
   /** Whether this membership or subscription belongs to the session. */
   isReceiver(receiver: object): boolean
   /** True for a membership that has not joined its group on this connection yet. */
@@ -72,20 +60,27 @@ export interface TransactionsPort {
   holdInOrder(topics: ReadonlySet<string>, onDue: (release: () => void) => void): void
 }
 
-/** For each batch, the ids of its messages or null. Undefined if no message has an id. */
-export type TransactionIds = (BatchIds | null)[] | undefined
+/** The broker's answer, with the ids of the batches in the form in which they were sent. */
+export type Transacted = TransactedPacket & Partial<Pick<TransactionForm, 'ids'>>
 
-/** For each batch, the jobs that its messages are, or null. Undefined if no message is a job. */
-export type TransactionJobs = (BatchJobs | null)[] | undefined
+/** Options of {@link Transactions.transact}. */
+export interface TransactOptions extends Partial<Omit<TransactionForm, 'batches'>> {
+  /** Only without acknowledgements: how long to wait for the answer, reconnecting included. */
+  readonly timeoutMs?: number | undefined
+  /** The token of a FENCEREQ. */
+  readonly fence?: number | undefined
+  /** Set if batches have columns: the same messages for a broker that takes none. */
+  readonly withLongTopics?: (() => TransactionForm) | undefined
+}
 
 /** A transaction without an answer. */
 interface Pending {
-  readonly batches: readonly Uint8Array[]
-  readonly ids: TransactionIds
-  readonly jobs: TransactionJobs
+  form: TransactionForm
+  /** Undefined once the form has no columns. It never changes back, so a remembered answer fits its batches. */
+  withLongTopics: TransactOptions['withLongTopics']
   readonly done: readonly TransactedMessage[]
   readonly fence: number | undefined
-  readonly waiter: Waiter<TransactedPacket>
+  readonly waiter: Waiter<Transacted>
   readonly topics: ReadonlySet<string>
   /**
    * Lets later publishes to its topics go, which wait for the answer. Undefined until all earlier publishes to these
@@ -118,6 +113,8 @@ export class Transactions {
   readonly #pending = new Set<Pending>()
   /** Those that were not sent on this connection, in the order of the calls. */
   #unsent = new Set<Pending>()
+  /** Until then new transactions are sent without columns. */
+  #longUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(port: TransactionsPort) {
     this.#port = port
@@ -127,21 +124,13 @@ export class Transactions {
     return this.#pending.size === 0
   }
 
-  /**
-   * Sends a transaction. If it fails, the program can settle the messages as before.
-   *
-   * @param timeoutMs  only without `done`: how long to wait for the answer, reconnecting included
-   * @param fence      the token of a FENCEREQ
-   */
+  /** Sends a transaction. If it fails, the program can settle the messages as before. */
   transact(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
-    waiter: Waiter<TransactedPacket>,
+    waiter: Waiter<Transacted>,
     nowMs: number,
-    ids?: TransactionIds,
-    jobs?: TransactionJobs,
-    timeoutMs?: number,
-    fence?: number,
+    { ids, jobs, timeoutMs, fence, withLongTopics }: TransactOptions = {},
   ): void {
     const { isEstablished } = this.#port
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
@@ -153,13 +142,13 @@ export class Transactions {
       for (const message of done) if (message.reserve()) message.lose()
       return waiter.reject(new GomqError('CONNECTION_LOST', NO_CONNECTION))
     }
-    const refusal = isEstablished ? this.#whyNotSent({ batches, ids, jobs, done }) : undefined
+    const form = { batches, ids, jobs }
+    const refusal = isEstablished && withLongTopics === undefined ? this.#whyNotSent({ form, done }) : undefined
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
-      batches,
-      ids,
-      jobs,
+      form,
+      withLongTopics,
       done,
       fence,
       waiter,
@@ -202,7 +191,8 @@ export class Transactions {
     if (transaction === undefined) return
     this.#remove(transaction)
     for (const message of transaction.done) message.finish()
-    transaction.waiter.resolve(packet)
+    const { ids } = transaction.form
+    transaction.waiter.resolve(ids === undefined ? packet : { ...packet, ids })
   }
 
   /**
@@ -213,7 +203,14 @@ export class Transactions {
   handleRefused(requestId: number, error: GomqError): boolean {
     const transaction = this.#find(requestId)
     if (transaction === undefined) return false
-    this.#reject(transaction, error)
+    if (error.code === 'UNSUPPORTED_FEATURE' && transaction.withLongTopics !== undefined) {
+      // The log cannot have the feature level yet. Later transactions of these queues still wait for this one.
+      this.#longUntilMs = this.#port.nowMs() + LONG_TOPICS_MS
+      dropColumns(transaction)
+      transaction.requestId = undefined
+      this.#unsent = new Set([transaction, ...this.#unsent])
+      this.#trySend(transaction)
+    } else this.#reject(transaction, error)
     return true
   }
 
@@ -261,7 +258,7 @@ export class Transactions {
   }
 
   #trySend(transaction: Pending): void {
-    const { batches, ids, jobs, done, fence, endHold, isDoubted } = transaction
+    const { done, fence, endHold, isDoubted } = transaction
     if (!this.#port.isEstablished || endHold === undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     if (!this.#port.hasFeature(CALLS_FEATURE)) {
@@ -269,6 +266,9 @@ export class Transactions {
       transaction.call = undefined
     } else if (!isDoubted) transaction.call ??= this.#port.openCall()
     if (isUnrecognisable(transaction)) return this.#giveUp(transaction)
+    if (!this.#port.hasFeature(JOB_ROWS_FEATURE) || (!isDoubted && this.#port.nowMs() < this.#longUntilMs))
+      dropColumns(transaction)
+    const { batches, ids, jobs } = transaction.form
     const refusal = this.#whyNotSent(transaction)
     if (refusal !== undefined) return this.#reject(transaction, refusal)
     if (!transaction.isReserved && !reserveAll(done)) return this.#reject(transaction, reassigned(NOT_HERE))
@@ -284,8 +284,9 @@ export class Transactions {
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
   }
 
-  #whyNotSent({ batches, ids, jobs, done }: Pick<Pending, 'batches' | 'ids' | 'jobs' | 'done'>): GomqError | undefined {
-    const { hasGroups, frameBytesMax } = this.#port
+  #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {
+    const { batches, ids, jobs } = form
+    const { hasGroups } = this.#port
     if (jobs !== undefined && !this.#port.hasFeature(JOBS_FEATURE)) return new GomqError('UNSUPPORTED_FEATURE', NO_JOBS)
     if (
       !this.#port.hasFeature(QUEUES_FEATURE) &&
@@ -300,22 +301,9 @@ export class Transactions {
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)
-    const allIds = ids?.flatMap((each) => each?.ids ?? []) ?? []
-    const results = done.flatMap(({ result }) => result ?? [])
-    const jobCount = jobs?.reduce((sum, each) => sum + (each?.ids.length ?? 0), 0) ?? 0
-    if (allIds.length > REQUEST_IDS_MAX) return tooMany(allIds.length, 'messages with a dedupeId', REQUEST_IDS_MAX)
-    if (jobCount > TRANSACTION_JOBS_MAX) return tooMany(jobCount, 'jobs', TRANSACTION_JOBS_MAX)
-    if (results.length > SETTLE_RESULTS_MAX) return tooMany(results.length, 'results', SETTLE_RESULTS_MAX)
-    if (batches.length > TRANSACTION_BATCHES_MAX)
-      return new GomqError(
-        'LIMIT_EXCEEDED',
-        `the transaction has ${batches.length} batches; the broker takes at most ${TRANSACTION_BATCHES_MAX}; messages in a row to one topic share one`,
-      )
-    const idsBytes = allIds.reduce((sum, id) => sum + utf8Bytes(id) + ID_BYTES_MAX, 0)
-    const jobsBytes = jobs?.reduce((sum, each) => sum + (each === null ? 0 : bytesOfJobs(each)), 0) ?? 0
-    const acksBytes = results.reduce((sum, result) => sum + resultBytes(result), done.length * NAME_BYTES_MAX)
-    const bytes = batches.reduce((sum, batch) => sum + batch.byteLength, acksBytes + idsBytes + jobsBytes)
-    return bytes <= frameBytesMax ? undefined : tooMany(bytes, 'bytes', frameBytesMax)
+    if (jobs !== undefined && !this.#port.hasFeature(JOB_ROWS_FEATURE) && batches.map(topicOf).some(hasTimeLimit))
+      return new GomqError('UNSUPPORTED_FEATURE', NO_TIME_LIMITS)
+    return refusalOfSize(form, done, this.#port)
   }
 
   #find(requestId: number): Pending | undefined {
@@ -352,21 +340,9 @@ export class Transactions {
   }
 }
 
-function tooMany(count: number, what: string, countMax: number): GomqError {
-  return new GomqError('LIMIT_EXCEEDED', `the transaction has ${count} ${what}; the broker takes at most ${countMax}`)
-}
-
-/** The most bytes that the jobs of a batch take in the packet. */
-function bytesOfJobs({ group, ids, names, after, settings }: BatchJobs): number {
-  const settingsBytes = settings == null ? 0 : utf8Bytes(JSON.stringify(settings)) + ID_BYTES_MAX
-  const namesBytes = names?.reduce((sum, name) => sum + utf8Bytes(name ?? '') + 3, 0) ?? 0
-  return (
-    utf8Bytes(group) +
-    ID_BYTES_MAX +
-    settingsBytes +
-    namesBytes +
-    (ids.length + (after?.length ?? 0)) * JOB_ID_BYTES_MAX
-  )
+function dropColumns(transaction: Pending): void {
+  transaction.form = transaction.withLongTopics?.() ?? transaction.form
+  transaction.withLongTopics = undefined
 }
 
 /**

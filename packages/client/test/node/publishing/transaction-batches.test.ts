@@ -1,66 +1,110 @@
-import { DeliveredRecords, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import { DeliveredRecords, encodeFrame, PacketType, TRANSACTION_BATCHES_MAX, topicOf } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { PublishEncoder } from '../../../src/node/publishing/publish-encoder.js'
 import { TransactionBatches } from '../../../src/node/publishing/transaction-batches.js'
 import { type QueueJobOptions, queueJobRequest, queueTarget } from '../../../src/node/queues/queue-options.js'
+import { refusalOfSize, type TransactionForm } from '../../../src/session/publishing/transaction-form.js'
 
-/**
- * The numbers of the jobs in each batch, and whether the batch has the settings of the queue.
- * @param isFair  whether the program has named `tenants` for the queue, for all jobs or for each
- */
-function batchesOf(isFair: boolean | readonly boolean[], jobs: readonly QueueJobOptions[], areSeparate = true) {
-  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1), keepsOrder: false }, areSeparate)
+const QUEUE = queueTarget('q', { maxAttempts: 3 })
+const URGENT = { priority: 9 }
+
+/** The value of each job is its index. */
+function contentOf(jobs: readonly QueueJobOptions[], unsortedMax?: number, keepsOrder = false) {
+  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1), keepsOrder }, unsortedMax)
   for (const [number, given] of jobs.entries()) {
-    const queue = queueTarget(
-      'mail',
-      (typeof isFair === 'boolean' ? isFair : isFair[number]) ? { tenants: {} } : { maxAttempts: 3 },
-    )
-    const { topic, options, job } = queueJobRequest(queue, given)
+    const { topic, options, job } = queueJobRequest(QUEUE, given)
     batches.add(new PublishEncoder(1000).encode(topic, String(number), options, 0, true, null, job), job)
   }
-  const content = batches.finish()
-  const numbers = content.batches.map((batch) => {
+  return batches.finish()
+}
+
+function numbersIn({ batches }: TransactionForm): number[][] {
+  return batches.map((batch) => {
     const records = DeliveredRecords.ofBatch(batch, crc32)
     return Array.from({ length: records.count }, (_, i) => Number(Buffer.from(records.record(i).value).toString()))
   })
-  return { numbers, haveSettings: content.jobs!.map((each) => each!.settings != null) }
 }
 
-const [a, b] = [{ tenant: 'a' }, { tenant: 'b' }]
+const many = (count: number, optionsOf: (i: number) => QueueJobOptions) =>
+  Array.from({ length: count }, (_, i) => optionsOf(i))
 
-test('jobs of one tenant share a batch, and only the first batch has the settings of the queue', () => {
-  expect(batchesOf(true, [a, b, a, b, a])).toEqual({
-    numbers: [
-      [0, 2, 4],
-      [1, 3],
-    ],
-    haveSettings: [true, false],
+test('jobs that differ share a batch, whose topic has only the priority', () => {
+  const content = contentOf([
+    { kind: 'a', key: 'k' },
+    { tenant: 't', dedupeId: 'd' },
+    { kind: 'a', unique: 'u', uniqueWhile: 'waiting', keepMs: 5000 },
+  ])
+  expect(content.batches.map(topicOf)).toEqual(['$queues/q/$0'])
+  expect(content.ids).toMatchObject([{ ids: ['', 'd', ''] }])
+  expect(content.jobs).toMatchObject([{ names: [null, null, 'u'], isUniqueWhileWaiting: true }])
+  expect(content.withLongTopics!().batches.map(topicOf)).toEqual([
+    '$queues/q/$0//a',
+    '$queues/q/$0/t',
+    '$queues/q/$0//a',
+  ])
+})
+
+test.each([{ delayMs: 2 }, { keepMs: 5000 }, { dedupeId: 'd' }])(
+  'a job that differs only in %o needs columns',
+  (own) => {
+    const content = contentOf([{ delayMs: 1 }, { delayMs: 1, ...own }])
+    expect([content, content.withLongTopics!()].map(numbersIn)).toEqual([[[0, 1]], [[0], [1]]])
+  },
+)
+
+test('jobs without traits need no columns', () => {
+  expect(contentOf([{}, { key: 'k' }, { unique: 'u' }, URGENT]).withLongTopics).toBeUndefined()
+})
+
+test.each<QueueJobOptions[]>([
+  [{}, URGENT],
+  [{}, { delayMs: 1 }],
+  [{ ttlMs: 1 }, { ttlMs: 2 }],
+  [{ dedupeId: 'a' }, { dedupeId: 'b', dedupeMs: 5000 }],
+  [{ unique: 'a' }, { unique: 'b', uniqueWhile: 'waiting' }],
+  [{ delayMs: 1 }, { after: ['0'.repeat(24)] }],
+])('jobs with %o and %o share no batch', (...jobs) => {
+  expect(numbersIn(contentOf(jobs))).toEqual([[0], [1]])
+})
+
+test('a batch stays small if its jobs are due at different times', () => {
+  expect(contentOf(many(500, () => ({ delayMs: 1 }))).batches).toHaveLength(1)
+  expect(contentOf(many(500, (i) => ({ delayMs: 1 + i }))).batches.length).toBeGreaterThan(2)
+})
+
+test('jobs are sorted by priority only when there are many batches, and never with `keepOrder`', () => {
+  const jobs = many(6, (i) => (i % 2 === 0 ? { kind: `k${i}` } : URGENT))
+  expect(numbersIn(contentOf(jobs, 2))).toEqual([[0], [1], [2, 4], [3, 5]])
+  expect(contentOf(jobs).batches).toHaveLength(6)
+  expect(contentOf(jobs, 2, true).batches).toHaveLength(6)
+})
+
+test.each([{ key: 'k' }, { unique: 'u' }, { dedupeId: 'd' }])('no job with %o passes another', (own) => {
+  for (const other of [URGENT, { delayMs: 1 }])
+    expect(numbersIn(contentOf([{}, { ...other, ...own }, own], 0))).toEqual([[0], [1], [2]])
+})
+
+test('too many batches with long topics are sorted by topic, and the first has the settings of the queue', () => {
+  const { jobs } = contentOf(many(TRANSACTION_BATCHES_MAX + 1, (i) => ({ kind: `k${i % 2}` }))).withLongTopics!()
+  expect(jobs!.map((each) => each!.settings != null)).toEqual([true, false])
+})
+
+test.each([0, 1])('a bulk whose frame would be too large is refused, with a step of %i in ttlMs', (step) => {
+  const { batches, ids, jobs } = contentOf(
+    many(300, (i) => ({ tenant: `ü${i}`, delayMs: 2e11 + i, keepMs: 2e9 + i, ttlMs: 1 + step * i, unique: `u${i}` })),
+  )
+  const { byteLength } = encodeFrame({
+    type: PacketType.TRANSACT,
+    requestId: 1,
+    acks: [],
+    batches: [...batches],
+    ids,
+    jobs,
   })
-})
-
-test('no job passes another of its tenant', () => {
-  expect(batchesOf(true, [a, { ...a, kind: 'other' }, b, a]).numbers).toEqual([[0], [1], [2], [3]])
-})
-
-test.each([{ key: 'k' }, { unique: 'u' }, { dedupeId: 'd' }])('a job with %o passes none', (more) => {
-  expect(batchesOf(true, [{ ...a, ...more }, b, { ...a, ...more }]).numbers).toEqual([[0], [1], [2]])
-})
-
-test('a queue whose tenants take no turns keeps the order of all jobs', () => {
-  expect(batchesOf(false, [a, b, a]).numbers).toEqual([[0], [1], [2]])
-})
-
-test('no job passes one that was added without the setting `tenants`', () => {
-  expect(batchesOf([true, true, false, true], [a, b, a, a]).numbers).toEqual([[0], [1], [2, 3]])
-})
-
-test('the first batch has the settings of the queue also when the jobs were sorted by topic', () => {
-  const jobs = Array.from({ length: TRANSACTION_BATCHES_MAX + 1 }, (_, i) => (i % 2 === 0 ? a : b))
-  expect(batchesOf(false, jobs).haveSettings).toEqual([true, false])
-})
-
-test('a transaction keeps the order of all jobs', () => {
-  expect(batchesOf(true, [a, b, a], false).numbers).toEqual([[0], [1], [2]])
+  const refusalAt = (bulkBytesMax: number) =>
+    refusalOfSize({ batches, ids, jobs }, [], { frameBytesMax: 1, bulkBytesMax })
+  expect(refusalAt(byteLength - 1)?.message).toMatch(/300 jobs of \d+ bytes/)
+  expect(refusalAt(1.5 * byteLength)).toBeUndefined()
 })

@@ -94,7 +94,7 @@ test('a transaction cannot acknowledge a message of an earlier connection until 
 test('a transaction that was sent and has no answer within its time has an unknown outcome', () => {
   const { transactions } = working()
   const outcome = new Outcome<unknown>()
-  transactions.transact([], [], outcome, 0, undefined, undefined, 100)
+  transactions.transact([], [], outcome, 0, { timeoutMs: 100 })
   transactions.handleTick(100)
   expect(outcome.error?.code).toBe('OUTCOME_UNKNOWN')
 })

@@ -6,6 +6,7 @@ import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { FormerBacklogs } from '../../state/groups/group-backlogs.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
+import type { JobsOfGroup } from '../job-port.js'
 import { keyAt, orderNameOf } from '../messages/message-key.js'
 import type { Backlog, Backlogs } from './backlogs.js'
 import { formerlyHandedOutTo } from './first-new.js'
@@ -13,6 +14,7 @@ import { formerlyHandedOutTo } from './first-new.js'
 /** What a {@link BacklogReader} needs from its group. */
 export interface BacklogReaderPort {
   readonly reads: GroupReads
+  readonly jobs: JobsOfGroup
   settings(): GroupSettings
   topics(): GroupTopics
   former(): readonly FormerBacklogs[]
@@ -93,7 +95,11 @@ export class BacklogReader {
     const readable = this.#port.open(batch)
     const left = new OffsetRanges()
     for (const index of offsetsOf(ranges))
-      if (base + index >= formerlyHandedOutTo(former, topic, keyAt(readable, index))) left.add(index, index + 1)
+      if (
+        base + index >=
+        formerlyHandedOutTo(former, this.#port.jobs.topicAt(base + index, topic), keyAt(readable, index))
+      )
+        left.add(index, index + 1)
     return left.toArray()
   }
 
@@ -151,13 +157,17 @@ export class BacklogReader {
   }
 
   /** The backlogs of a message's tenant and key. */
-  #backlogsOf(batch: Uint8Array, topic: string, index: number): [Backlog | undefined, Backlog | undefined] {
+  #backlogsOf(batch: Uint8Array, ofBatch: string, index: number): [Backlog | undefined, Backlog | undefined] {
+    const [{ jobs }, offset] = [this.#port, baseOffsetOf(batch) + index]
+    // A forgotten job has no tenant, and never runs.
+    if (jobs.rules.ownsMessages && jobs.traitsAt(offset) === undefined) return [undefined, undefined]
+    const topic = jobs.topicAt(offset, ofBatch)
     const { table } = this.#backlogs
     const settings = this.#port.settings()
     const { tenants } = settings
     const hasKeys = table.sizeOf('key') > 0
     const key = hasKeys || tenants?.by === 'key' ? keyAt(this.#port.open(batch), index) : null
-    const level = this.#port.topics().levelOf(topic)
+    const level = this.#port.topics().levelOf(ofBatch)
     const orderName = hasKeys ? orderNameOf(settings, topic, key) : undefined
     return [
       tenants && table.get(level, 'tenant', tenantOf(tenants.by, topic, key)),

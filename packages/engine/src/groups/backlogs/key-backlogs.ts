@@ -3,15 +3,17 @@ import { offsetsOf } from '../../flat-ranges.js'
 import { GROUP_BACKLOGS_MAX, KEY_BACKLOG_NAME_LENGTH_MAX } from '../../limits.js'
 import type { KeyOrder } from '../messages/key-order.js'
 import type { BacklogReader } from './backlog-reader.js'
-import type { Backlogs } from './backlogs.js'
+import type { Backlog, Backlogs } from './backlogs.js'
 
 /** What {@link KeyBacklogs} needs from the group. */
 export interface KeyBacklogsPort {
   readonly backlogs: Backlogs
   readonly reader: BacklogReader
   readonly order: KeyOrder
-  /** Number of priority levels. */
-  readonly levels: number
+  /** The name of a message's backlog; undefined: it has no key. */
+  nameAt(batch: Uint8Array, index: number): string | undefined
+  /** The key in `order` for which a backlog waits. */
+  keyOf(name: string): string
   /** Whether so many messages are unfinished that no more should be parked, and the log can hold backlogs. */
   isCrowded(): boolean
   /** Called for a message that has left its backlog, because its turn has come. */
@@ -26,10 +28,12 @@ export class KeyBacklogs {
   readonly #port: KeyBacklogsPort
   /** Keys whose next message may have its turn. */
   readonly #free = new Set<string>()
+  /** The backlogs of each key: one for each level, and in a queue for each tenant. Some may have ended. */
+  readonly #byKey = new Map<string, Backlog[]>()
 
   constructor(port: KeyBacklogsPort) {
     this.#port = port
-    for (const { kind, name } of port.backlogs.table.values()) if (kind === 'key') this.#free.add(name)
+    for (const backlog of port.backlogs.table.values()) if (backlog.kind === 'key') this.#list(backlog)
   }
 
   /**
@@ -45,12 +49,11 @@ export class KeyBacklogs {
     const base = baseOffsetOf(batch)
     const left = new OffsetRanges()
     for (const index of offsetsOf(ranges)) {
-      const name = order.nameAt(batch, index)
-      const isDiverted =
-        name !== undefined &&
-        (table.get(level, 'key', name) !== undefined ||
-          (takesKeys && order.has(name) && name.length <= KEY_BACKLOG_NAME_LENGTH_MAX))
-      if (isDiverted) backlogs.add(level, 'key', name, base + index, base + index + 1)
+      const name = this.#port.nameAt(batch, index)
+      const add = () => backlogs.add(level, 'key', name!, base + index, base + index + 1)
+      if (name && table.get(level, 'key', name) !== undefined) add()
+      else if (name && takesKeys && order.has(this.#port.keyOf(name)) && name.length <= KEY_BACKLOG_NAME_LENGTH_MAX)
+        this.#list(add())
       else left.add(index, index + 1)
     }
     return left.toArray()
@@ -58,7 +61,7 @@ export class KeyBacklogs {
 
   /** Called when a key has no unfinished message any more, or a read has changed its backlog. */
   handleFree(name: string): void {
-    if (this.#port.backlogs.table.sizeOf('key') > 0) this.#free.add(name)
+    if (this.#byKey.has(name)) this.#free.add(name)
   }
 
   /**
@@ -72,16 +75,22 @@ export class KeyBacklogs {
     return true
   }
 
-  #releaseNext(name: string): void {
-    const { backlogs, reader, order, levels } = this.#port
-    for (let level = 0; level < levels; level++) {
-      const backlog = backlogs.table.get(level, 'key', name)
-      if (backlog === undefined) continue
-      const offset = backlog.queue.min
-      if (offset === undefined) return reader.want(backlog)
-      backlogs.removeBelow(backlog, offset + 1)
-      order.addFirst(name, offset)
-      return this.#port.handleReleased(offset)
-    }
+  #list(backlog: Backlog): void {
+    const key = this.#port.keyOf(backlog.name)
+    if (!this.#byKey.get(key)?.push(backlog)) this.#byKey.set(key, [backlog])
+    this.#free.add(key)
+  }
+
+  #releaseNext(key: string): void {
+    const { backlogs, reader, order } = this.#port
+    const left = this.#byKey.get(key)!.filter(({ count }) => count > 0)
+    if (left.length === 0) return void this.#byKey.delete(key)
+    this.#byKey.set(key, left)
+    const backlog = left.reduce((a, b) => ((a.level - b.level || a.from - b.from) <= 0 ? a : b))
+    const offset = backlog.queue.min
+    if (offset === undefined) return reader.want(backlog)
+    backlogs.removeBelow(backlog, offset + 1)
+    order.addFirst(key, offset)
+    this.#port.handleReleased(offset)
   }
 }

@@ -48,7 +48,10 @@ export class DeadLetterWriter {
         messages.finish([offset, offset + 1])
         return false
       })
-      if (wanted.length > 0) this.#post(messages, wanted)
+      const topicOf = ({ batch, index, topic }: DeadMessage) =>
+        messages.jobs.topicAt(baseOffsetOf(batch) + index, topic)
+      const named = wanted.map((message) => ({ ...message, topic: topicOf(message) }))
+      if (named.length > 0) this.#post(messages, named)
     })
   }
 

@@ -43,10 +43,6 @@ export class KeyOrder {
     this.#port = port
   }
 
-  nameAt(batch: Uint8Array, index: number): string | undefined {
-    return this.#port.nameAt(batch, index)
-  }
-
   /** Whether a message of the key is unfinished. */
   has(key: string): boolean {
     return this.#queues.has(key)
@@ -102,7 +98,7 @@ export class KeyOrder {
     const admitted: number[] = []
     for (const index of offsetsOf(ranges)) {
       const offset = base + index
-      const queue = this.#enqueue(this.nameAt(batch, index), offset)
+      const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
       if (queue !== undefined) {
         if (queue.inWork > 0 || queue.offsets.min !== offset) {
           this.#unparked.delete(offset)
@@ -125,7 +121,7 @@ export class KeyOrder {
    */
   learn(batch: Uint8Array, index: number, park: (offset: number) => boolean): void {
     const offset = baseOffsetOf(batch) + index
-    const queue = this.#enqueue(this.nameAt(batch, index), offset)
+    const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
     if (queue === undefined || this.#unparked.has(offset)) return
     if (this.#inWork.has(offset)) queue.inWork++
     else if (queue.offsets.min !== offset && park(offset)) return

@@ -222,7 +222,7 @@ export class MessageStates {
         caches: port.caches,
         readBytesMax: port.readBytesMax,
         waitsForRecord: () => this.#needsRecord(),
-        handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(name),
+        handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(this.#keyOf(name)),
         handleInherited: (from, to) => {
           this.ready.addGivenBack(from, to)
           this.#notes.open(from, to)
@@ -267,7 +267,7 @@ export class MessageStates {
   /** The earlier message with the same key for which a message waits; undefined: there is none, or it is not known. */
   blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
     const name = this.#keys && orderNameOf(this.#port.settings(), topic, key)
-    const first = name === undefined ? undefined : this.#keys!.order.firstOf(name)
+    const first = name === undefined ? undefined : this.#keys!.order.firstOf(this.#keyOf(name))
     return first !== undefined && first < offset ? first : undefined
   }
 
@@ -332,6 +332,11 @@ export class MessageStates {
     if (this.#keys !== undefined || this.#port.settings().orderBy === 'key') this.#setOrder(held)
   }
 
+  /** The key for an {@link orderNameOf order name}. In a queue it holds over all tenants. */
+  #keyOf(name: string): string {
+    return this.jobs.rules.ownsMessages && this.#port.settings().tenants ? name.slice(name.indexOf('/') + 1) : name
+  }
+
   /** Begins or ends the order of keys. The messages of a topic that has returned get their places back. */
   #setOrder(held: readonly number[]): void {
     const inWork = this.#keys?.order.inWork ?? held
@@ -342,14 +347,20 @@ export class MessageStates {
       const { ready } = this
       const settings = this.#port.settings()
       const needsTopic = typeof settings.tenants?.by === 'object'
+      const nameAt = (batch: Uint8Array, index: number) => {
+        const key = keyAt(batch, index)
+        const topic = needsTopic && key !== null ? this.jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
+        return orderNameOf(settings, topic, key)
+      }
       const order = new KeyOrder({
-        nameAt: (batch, index) => orderNameOf(settings, needsTopic ? topicOf(batch) : '', keyAt(batch, index)),
+        nameAt: this.jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
         handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
         handleUnparked: (offset) => ready.addAgain(offset, offset + 1),
         handleFree: (name) => backlogs.handleFree(name),
       })
       const backlogs: KeyBacklogs = new KeyBacklogs({
-        ...{ backlogs: ready.backlogs, reader: ready.reader, order, levels: ready.reach.length },
+        ...{ backlogs: ready.backlogs, reader: ready.reader, order, nameAt },
+        keyOf: (name) => this.#keyOf(name),
         isCrowded: this.#port.isCrowded,
         handleReleased: (offset) => {
           this.#notes.open(offset, offset + 1)

@@ -1,4 +1,4 @@
-import { appendTimeMsOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
+import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
 import { hasBurst, QUEUES_LEVEL, shortTenant, tenantOf, validateTenantChange } from '@gomq/protocol/internal'
 import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
@@ -120,7 +120,11 @@ export class TenantCommands {
     const mayChange = principal.mayManage(filters)
     const isKnown = (view: TenantView) => isNamed || (mayChange && (view.hasOwnLimits || view.isPaused))
     const nameAt = (batch: Uint8Array, index: number) =>
-      tenantOf(tenants!.by, topicOf(batch), this.#groups.keyAt(batch, index))
+      tenantOf(
+        tenants!.by,
+        work.messages.jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)),
+        this.#groups.keyAt(batch, index),
+      )
     readVisible(this.#reads, principal, sampleOffsets(work, views), nameAt, (names) =>
       then(views.flatMap((view) => (names.has(view.name) ? view : isKnown(view) ? withoutMessages(view) : []))),
     )

@@ -41,7 +41,7 @@ export function* tenantViews(
   if (settings === undefined || tenants === undefined) return
   const own = tenantLimits.ownOf(work.name)
   const behindKeys = new Map<string, Queued>()
-  for (const [orderName, count, first] of work.messages.behindKeys()) {
+  for (const [orderName, count, first] of jobs ? [] : work.messages.behindKeys()) {
     const name = tenantOfOrderName(settings, orderName)
     behindKeys.set(name, add(behindKeys.get(name), count, first))
   }
@@ -53,8 +53,8 @@ export function* tenantViews(
   const paused = [...tenantLimits.pausesOf(work.name)].flatMap(([name, untilMs]) =>
     untilMs > nowMs ? (name ?? []) : [],
   )
-  const names =
-    only === undefined ? new Set([...tenants.names(), ...behindKeys.keys(), ...own.keys(), ...paused]) : [only]
+  const waiting = (jobs ? queuedJobs : behindKeys).keys()
+  const names = only === undefined ? new Set([...tenants.names(), ...waiting, ...own.keys(), ...paused]) : [only]
   for (const name of names) {
     const tenant = tenants.get(name)
     let free: Queued | undefined
@@ -63,7 +63,7 @@ export function* tenantViews(
       if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }
     let all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
-    if (jobs !== undefined && (queuedJobs.get(name)?.count ?? 0) < (all?.count ?? 0)) {
+    if (jobs !== undefined) {
       all = queuedJobs.get(name)
       if (all === undefined && only === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name))
         continue

@@ -62,7 +62,9 @@ export class UnbegunCancelling {
           // The group cannot take out a message that is new or waits in a client.
           const needsMark = (offset: number) => {
             const stored = kept.get(offset)
-            const isNew = stored?.keys.has(offset) === true && offset >= firstNew(stored.topic, stored.keys.get(offset))
+            const isNew =
+              stored?.keys.has(offset) === true &&
+              offset >= firstNew(work.messages.jobs.topicAt(offset, stored.topic), stored.keys.get(offset))
             return isNew || unbegun.has(offset)
           }
           const refusal = levelRefusal(this.#context, CANCELLATIONS_LEVEL, FEATURE)

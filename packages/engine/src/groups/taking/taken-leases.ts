@@ -123,6 +123,8 @@ export class TakenLeases {
   #find({ offset, delivery }: Receipt, { user, remote }: Holder): Lease | undefined {
     const lease = this.#leases.get(offset)
     if (lease !== undefined) return lease.delivery.number === delivery ? lease : undefined
+    // A lapsed lease does not tell when its attempt began.
+    if (this.#limitMsOf(offset) < Number.POSITIVE_INFINITY) return undefined
     const end = this.#endOf(delivery, offset)
     if (end?.outcome !== 'lapsed' || this.#port.messages().attempts.waitOf(offset)?.dueMs !== end.dueMs)
       return undefined
@@ -224,6 +226,17 @@ export class TakenLeases {
         this.#endRevoked(lease)
         continue
       }
+      const limitMs = this.#limitMsOf(offset)
+      if (atMs >= lease.delivery.sinceMs + limitMs) {
+        const verdict = {
+          outcome: 'retry',
+          delayMs: null,
+          reason: `the worker did not end within ${limitMs} ms`,
+        } as const
+        this.#port.settling.settle(taker, { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }, nowMs)
+        this.#end(lease, 'lapsed', nowMs)
+        continue
+      }
       const { clientId } = partsOfSessionKey(taker.connection.clientId)
       const failure = {
         cause: CAUSES.notSettled,
@@ -305,8 +318,12 @@ export class TakenLeases {
 
   /** A lease lapses after its last millisecond. So any later due time of its message is another one. */
   #schedule(lease: Lease, untilMs: number): void {
-    lease.untilMs = untilMs
-    this.#deadlines.set(lease, untilMs + 1)
+    lease.untilMs = Math.min(untilMs, lease.delivery.sinceMs + this.#limitMsOf(lease.offset))
+    this.#deadlines.set(lease, lease.untilMs + 1)
+  }
+
+  #limitMsOf(offset: number): number {
+    return this.#port.messages().jobs.traitsAt(offset)?.attemptTimeoutMs ?? Number.POSITIVE_INFINITY
   }
 
   /** Ends a message that was cancelled or erased. */

@@ -13,6 +13,7 @@ import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
+import type { JobsOfGroup } from '../job-port.js'
 import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
@@ -26,6 +27,7 @@ const BYTES_PER_OFFSET = 256
 /** What {@link TenantQueues} needs from the group. */
 export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
   readonly reads: GroupReads
+  readonly jobs: JobsOfGroup
   readonly caches: BatchCaches
   /** Most bytes of one read. */
   readBytesMax(): number
@@ -337,7 +339,7 @@ export class TenantQueues {
     this.#passed.add([found])
     for (const [from, to] of pairsOf(offsets)) {
       let [start, name] = [from, this.#tenantAt(found, from - base)]
-      for (let offset = from + 1; isByKey && offset < to; offset++) {
+      for (let offset = from + 1; (isByKey || this.#port.jobs.rules.ownsMessages) && offset < to; offset++) {
         const next = this.#tenantAt(found, offset - base)
         if (next === name) continue
         add(name, start, offset)
@@ -349,6 +351,8 @@ export class TenantQueues {
   }
 
   #tenantAt({ batch, topic }: TopicBatch, index: number): string {
+    const traits = this.#port.jobs.traitsAt(baseOffsetOf(batch) + index)
+    if (traits !== undefined) return traits.tenant ?? ''
     const { by } = this.#port.settings().tenants!
     return tenantOf(by, topic, by === 'key' ? keyAt(this.#port.open(batch), index) : null)
   }

@@ -1,39 +1,34 @@
 import {
   Attribute,
   attributesOf,
-  Compression,
-  compressionOf,
-  dueMsOf,
   GomqError,
   isDelayed,
   NO_OFFSET,
   type Offset,
   OffsetRanges,
   readableBatch,
-  recordCountOf,
   topicOf,
   ttlMsOf,
-  utf8Bytes,
-  validateGroupName,
 } from '@gomq/protocol'
 import {
   type BatchJobs,
   BLOCKED_DUE_MS,
   batchOfRanges,
+  type Column,
+  columnOf,
+  hasTimeLimit,
   isJobEnd,
   isOfQueue,
-  JOB_ID_PATTERN,
-  JOB_KEEP_MS_MIN,
-  JOB_NAME_BYTES_MAX,
+  JOB_ROWS_LEVEL,
   laneOf,
   publishedTopicOf,
   QUEUES_LEVEL,
   shown,
   TRANSACTION_JOBS_MAX,
-  validateJobTopic,
+  valueAt,
 } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
-import type { Filtered, IdentifiedBatch, IdFilter } from '../../dedupe/id-filter.js'
+import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
@@ -47,7 +42,8 @@ import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
-import { findDuplicates, type JobBatch, type KnownJobs, type NewJob } from './job-duplicates.js'
+import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
+import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
 export interface FilteredJobs extends Filtered {
@@ -67,6 +63,8 @@ interface Adding {
   /** See {@link Filtered.debounced}. */
   readonly debounced: ReadonlyMap<number, number>
   readonly records: ControlRecord[]
+  /** The due times that the batches do not tell, as in the record `delays`. */
+  readonly due: number[]
   readonly onCommitted: (() => void)[]
 }
 
@@ -108,10 +106,10 @@ export class JobAdding {
     const earlier = new Set<string>()
     for (const each of given) {
       if (each.jobs === null) continue
-      checkForm(each, each.jobs)
+      checkForm(each, nowMs)
       const { group } = each.jobs
       const topic = publishedTopicOf(each.batch, each.topic)
-      this.#checkGroup(group, topic, nowMs)
+      if (!isOfQueue(group)) this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
       for (const id of each.jobs.ids) {
@@ -134,6 +132,10 @@ export class JobAdding {
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
     this.#checkRoom(principal.user ?? null, stored, extraBytesOf(given))
+    if (given.some((each) => topicsIn(each).some(hasTimeLimit)))
+      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    if (given.some((each) => each.jobs?.columns))
+      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)
       if (each !== null && isOfQueue(each.group))
         this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
@@ -204,6 +206,7 @@ export class JobAdding {
       knownJobs: [],
       debounced: filtered.debounced,
       records: [],
+      due: [],
       onCommitted: [],
     }
     const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
@@ -218,6 +221,7 @@ export class JobAdding {
       if (replaced && allows(replaced.state, 'cancel'))
         this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
     }
+    if (adding.due.length > 0) adding.records.push({ kind: 'delays', due: adding.due })
     return {
       ...filtered,
       baseOffsets,
@@ -233,13 +237,19 @@ export class JobAdding {
 
   /** The batch without these jobs; undefined if nothing is left. */
   #without(given: JobBatch, isLeftOut: (id: string) => boolean): IdentifiedBatch | undefined {
-    const { batch, topic, ids, jobs } = given
+    const { batch, topic, ids, jobs, delays } = given
     if (!jobs?.ids.some(isLeftOut)) return given
     const kept = new OffsetRanges()
     for (const [i, id] of jobs.ids.entries()) if (!isLeftOut(id)) kept.add(i, i + 1)
     if (kept.isEmpty) return undefined
     const shorter = batchOfRanges(batch, kept.toArray(), this.#context.options.crc32)
-    return { topic, batch: shorter, ids: ids && { ...ids, ids: ids.ids.filter((_, i) => kept.has(i)) } }
+    const isKept = (_: unknown, i: number) => kept.has(i)
+    return {
+      topic,
+      batch: shorter,
+      ids: ids && { ...ids, ids: ids.ids.filter(isKept) },
+      delays: delays && [delays[0], delays[1].filter(isKept)],
+    }
   }
 
   /**
@@ -248,12 +258,13 @@ export class JobAdding {
    * @returns all duplicates of the batch, as in PUBACK
    */
   #add(
-    { batch, topic }: JobBatch,
-    { group, ids, keepMs, names, after }: BatchJobs,
+    given: JobBatch,
+    { group, ids, keepMs, names, after, columns }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
   ): number[] {
+    const { batch, topic } = given
     const changes = this.#context.jobs
     const keyOf = (id: string) => adding.keys[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.key ?? -1
     const earlierOffsets = new Map<number, number>()
@@ -271,11 +282,13 @@ export class JobAdding {
     }
     if (stored.length > 0) {
       const dueMs = adding.debounced.get(baseOffset)
-      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsOf(batch, nowMs) } : undefined
+      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsAt(given, 0, nowMs) } : undefined
       // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
       const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
       const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
       const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
+      const ofStored = <T>(all: Column<T>) =>
+        stored.length === ids.length ? all : columnOf(stored.map((i) => valueAt(all, i)))
       const record: JobsAddedRecord = {
         kind: 'jobsAdded',
         jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
@@ -286,14 +299,18 @@ export class JobAdding {
         ids: stored.map((i) => ids[i]!),
         names: names && stored.map((i) => names[i] ?? null),
         isKeyless: hasKeys || isOfQueue(group) ? undefined : true,
+        columns: columns ? { topics: ofStored(columns.topics), keepMs: ofStored(columns.keepMs) } : undefined,
       }
       adding.records.push(record)
       if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
-        if (dueMs !== 0) adding.records.push({ kind: 'delays', due: [baseOffset, baseOffset + 1, BLOCKED_DUE_MS] })
+        if (dueMs !== 0) adding.due.push(baseOffset, baseOffset + 1, BLOCKED_DUE_MS)
         this.#parents.hold(baseOffset, wait.after)
-      }
+      } else if (columns && isDelayed(batch))
+        for (const [n, i] of stored.entries())
+          if (!adding.debounced.has(baseOffset + n))
+            adding.due.push(baseOffset + n, baseOffset + n + 1, dueMsAt(given, i, nowMs))
     }
     for (const [i, key] of repeated)
       adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
@@ -312,7 +329,6 @@ export class JobAdding {
 
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */
   #checkGroup(name: string, topic: string, nowMs: number): void {
-    if (isOfQueue(name) || isOfQueue(topic)) return validateJobTopic(name, topic)
     const topics = this.#topicsOf(name)
     if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
@@ -391,32 +407,18 @@ export class JobAdding {
 /** The memory for the names, children and kinds of these jobs, as if none were a duplicate or shared its kind. */
 function extraBytesOf(given: readonly JobBatch[]): number {
   let bytes = 0
-  for (const { topic, jobs } of given) {
+  for (const each of given) {
+    const { jobs } = each
     if (jobs === null) continue
-    bytes += bytesOfKind({ group: jobs.group, topic }) + extraBytesOfJob(null, jobs.after?.length ?? 0)
+    const { group, ids, columns } = jobs
+    // Each pair of a topic and a `keepMs` is a kind.
+    const topics = topicsIn(each)
+    const kindsPerTopic = Math.min(columns?.keepMs[0].length ?? 1, Math.ceil(ids.length / topics.length))
+    for (const topic of topics) bytes += kindsPerTopic * bytesOfKind({ group, topic })
+    bytes += extraBytesOfJob(null, jobs.after?.length ?? 0)
     for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
   }
   return bytes
-}
-
-function checkForm({ batch, ids: dedupeIds }: JobBatch, { group, ids, names, after, keepMs }: BatchJobs): void {
-  validateGroupName(group)
-  if (keepMs < JOB_KEEP_MS_MIN && !(keepMs === 0 && isOfQueue(group)))
-    refuse(`a job is kept for at least ${JOB_KEEP_MS_MIN} ms`)
-  if (ids.length !== recordCountOf(batch) || (names ?? ids).length !== ids.length || !ids.every(isId))
-    refuse('each job of a batch needs an id of 24 hexadecimal digits, and a name or nil if any has a name')
-  if (names?.some((name) => name !== null && (name === '' || utf8Bytes(name) > JOB_NAME_BYTES_MAX)))
-    refuse(`the unique name of a job is text of 1 to ${JOB_NAME_BYTES_MAX} bytes`)
-  if (names !== null && dedupeIds !== null) refuse('a job has a unique name or a dedupeId, not both')
-  if (attributesOf(batch) & Attribute.RETAIN) refuse('a job cannot be retained')
-  if (ids.length > 1 && compressionOf(batch) !== Compression.NONE)
-    refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
-  if (after?.length && (ids.length > 1 || !isDelayed(batch)))
-    refuse('a job with after needs a delayed batch of its own')
-}
-
-function isId(text: string): boolean {
-  return JOB_ID_PATTERN.test(text)
 }
 
 function refuse(message: string): never {

@@ -1,14 +1,10 @@
-import { type BatchJobs, laneOf, publishedTopicOf } from '@gomq/protocol/internal'
-import type { IdentifiedBatch, IdFilter } from '../../dedupe/id-filter.js'
+import { laneOf, publishedTopicOf, valueAt } from '@gomq/protocol/internal'
+import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { Job } from '../../state/jobs/job.js'
 import { type JobTable, nameIn } from '../job-table.js'
+import type { JobBatch } from './job-batch.js'
 
 const NO_CHILDREN: readonly string[] = []
-
-/** A batch of a transaction, with the jobs that its messages are. */
-export interface JobBatch extends IdentifiedBatch {
-  readonly jobs: BatchJobs | null
-}
 
 /** A job of a transaction. */
 export interface NewJob {
@@ -88,14 +84,14 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       for (const dedupeId of ids?.ids ?? []) holderOf(dedupeId, -1)
       continue
     }
-    const { group, names, after, isUniqueWhileWaiting, sharesName } = jobs
+    const { group, names, after, isUniqueWhileWaiting, sharesName, columns } = jobs
     for (let i = 0; i < jobs.ids.length; i++) {
       const id = jobs.ids[i]!
       const job: NewJob = {
         id,
         index: all.size,
         group,
-        topic,
+        topic: columns ? valueAt(columns.topics, i) : topic,
         after: after ?? NO_CHILDREN,
         earlier: known.jobs.withId(id)?.key,
         isLeftOut: false,
@@ -109,7 +105,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined
-      if (!job.isLeftOut && ids !== null) job.earlier = holderOf(ids.ids[i]!, job)
+      if (!job.isLeftOut && ids?.ids[i]) job.earlier = holderOf(ids.ids[i]!, job)
       all.set(id, job)
     }
   }

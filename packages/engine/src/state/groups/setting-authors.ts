@@ -1,4 +1,4 @@
-import type { GroupSettingsPart } from '@gomq/protocol'
+import { type GroupSettingsPart, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
 import { GROUP_SETTING_NAMES, isOfQueue, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
 import type { Groups } from './groups.js'
@@ -43,7 +43,7 @@ export function unappliedIn(
     if (known) byGroup.set(each.group, unappliedSettings(known.settings, each.settings))
   }
   const unapplied = [...byGroup].flatMap(([group, names]) => (names.length > 0 ? { group, names } : []))
-  return unapplied.length > 0 ? unapplied : undefined
+  return unapplied.length > 0 ? unapplied.slice(0, TRANSACTION_BATCHES_MAX) : undefined
 }
 
 /** Where an older broker has not noted the authors, an operator may have given any setting. */

@@ -1,4 +1,4 @@
-import { isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import { isOfQueue, JOB_ROWS_LEVEL, type JobColumns, QUEUES_LEVEL, valueAt } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
@@ -19,6 +19,26 @@ export interface JobsAddedRecord {
   readonly wait: JobWait | undefined
   /** Only outside queues: none of the messages has a key. Release 0.4.0 ignores this, and never sets it. */
   readonly isKeyless?: true | undefined
+  /** In place of the topic and the `keepMs` of `jobKind`. */
+  readonly columns?: Pick<JobColumns, 'topics' | 'keepMs'> | undefined
+}
+
+/** The kind of each job of a record. @param share  gets each, and may return an equal one */
+export function kindsOf(
+  { jobKind, ids, columns }: JobsAddedRecord,
+  share: (kind: JobKind) => JobKind = (kind) => kind,
+): JobKind[] {
+  const { group, user, ttlMs } = jobKind
+  const lastByTopic = [jobKind]
+  return ids.map((_, i) => {
+    const place = columns?.topics[1][i] ?? 0
+    const topic = columns ? valueAt(columns.topics, i) : jobKind.topic
+    const keepMs = columns ? valueAt(columns.keepMs, i) : jobKind.keepMs
+    const last = lastByTopic[place]
+    return (lastByTopic[place] = share(
+      last?.topic === topic && last.keepMs === keepMs ? last : { group, topic, user, keepMs, ttlMs },
+    ))
+  })
 }
 
 /** The next step of the job with this key. */
@@ -61,17 +81,20 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsAdded: {
     type: 62,
     level: JOBS_LEVEL,
-    levelOf: ({ jobKind }) => (isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL),
-    toBody: ({ jobKind: { group, topic, user, keepMs, ttlMs }, offset, stage, atMs, ids, names, wait, isKeyless }) => [
-      [group, topic, user, keepMs, ttlMs],
+    levelOf: ({ jobKind, columns }) =>
+      columns ? JOB_ROWS_LEVEL : isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL,
+    toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns }) => [
+      [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
-      ...(isKeyless ? [true] : []),
+      // Only jobs of queues have columns, and only others are marked as keyless.
+      ...(columns ? [[columns.topics, columns.keepMs]] : isKeyless ? [true] : []),
     ],
-    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, isKeyless]) => {
+    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, last]) => {
       const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
       const wait = after === null ? undefined : { after, dueMs }
       const jobKind = { group, topic, user, keepMs, ttlMs }
-      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, isKeyless }
+      const rest = Array.isArray(last) ? { columns: { topics: last[0], keepMs: last[1] } } : { isKeyless: last }
+      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, ...rest }
     },
   },
   jobsChanged: {

@@ -41,9 +41,10 @@ export const NO_DETAIL = -1
 /** The {@link Job.finisher} for a member without a key, such as a worker over HTTP. Keys are positive. */
 export const KEYLESS_FINISHER = -1
 
-/** What the jobs of one batch have in common. Jobs share this object, so that each needs little memory. */
+/** What many jobs have in common. Jobs share this object, so that each needs little memory. */
 export interface JobKind {
   readonly group: string
+  /** For a queue the long topic, which holds the traits. */
   readonly topic: string
   /** Who added the job; null: no particular user. */
   readonly user: string | null

@@ -1,5 +1,5 @@
 import { invariant, type Offset } from '@gomq/protocol'
-import { isJobEnd, jobTraitsOf } from '@gomq/protocol/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { Inheritance } from '../inheritance.js'
 import { OffsetNumbers } from '../offset-numbers.js'
@@ -7,16 +7,14 @@ import { NO_ROW } from '../producers/row-index.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
+import { JobKinds } from './job-kinds.js'
 import { JobNames } from './job-names.js'
-import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord } from './job-records.js'
+import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord, kindsOf } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { type JobRules, jobRulesOf } from './job-rules.js'
 import { JobRuns } from './job-runs.js'
 import { KEYLESS_HASH, MessageKeys } from './message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
-
-/** Number of recent kinds that later jobs can share. */
-const KINDS_MAX = 1_024
 
 /** Longest batch that is searched for names and children. It is asked about again for each part that is handed out. */
 const SEARCHED_MAX = 64
@@ -81,7 +79,8 @@ export class Jobs implements Feature {
   readonly #moved = new OffsetNumbers()
   /** The offsets of the results. The values are not used. */
   readonly #results = new OffsetNumbers()
-  readonly #kinds = new Map<string, JobKind>()
+  /** @internal */
+  readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
   readonly #inheritance: Inheritance
   #openCount = 0
@@ -143,6 +142,12 @@ export class Jobs implements Feature {
   /** The key that the message at `offset` has if it is a job. */
   keyAt(offset: number): number {
     return this.#moved.get(offset) ?? offset
+  }
+
+  /** The kind of the job whose message is, or was, at this offset. @internal */
+  kindAt(offset: number): JobKind | undefined {
+    const row = this.rows.rowOfKey(this.keyAt(offset))
+    return row === NO_ROW ? undefined : this.rows.kindAt(row)
   }
 
   /** The job of the group whose message is at this offset. */
@@ -227,11 +232,12 @@ export class Jobs implements Feature {
     if (!this.isInherited(key)) this.kept.change(kind, this.#extraBytesOf(key), by)
   }
 
-  #addAll({ jobKind, offset: first, stage, atMs, ids, names, wait, isKeyless }: JobsAddedRecord): void {
-    const kind = this.#shared(jobKind)
+  #addAll(record: JobsAddedRecord): void {
+    const { offset: first, stage, atMs, ids, names, wait, isKeyless } = record
+    const kinds = kindsOf(record, (kind) => this.kinds.add(kind))
     for (let i = 0; i < ids.length; i++) {
       const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
-      this.#add(ids[i]!, first + i, kind, step, names?.[i] ?? null, wait)
+      this.#add(ids[i]!, first + i, kinds[i]!, step, names?.[i] ?? null, wait)
       if (isKeyless) this.messageKeys.set(first + i, KEYLESS_HASH)
     }
   }
@@ -281,6 +287,7 @@ export class Jobs implements Feature {
     this.#waits.delete(key)
     this.runs.forget(key)
     this.messageKeys.forget(key)
+    this.kinds.remove(this.rows.kindAt(row))
     this.rows.remove(row)
     if (--group.count === 0) this.#groups.delete(groupName)
   }
@@ -333,17 +340,8 @@ export class Jobs implements Feature {
     if (queuedCounts === undefined) return
     this.#pinnedByQueues += stage === 'dead' ? 2 * change : change
     if (stage !== 'queued') return
-    const { priority = 0 } = jobTraitsOf(this.rows.kindAt(row).topic)
+    const { priority = 0 } = this.kinds.traitsOf(this.rows.kindAt(row))
     queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change
-  }
-
-  #shared(kind: JobKind): JobKind {
-    const text = `${kind.keepMs} ${kind.ttlMs} ${kind.group}\0${kind.topic}\0${kind.user}`
-    const known = this.#kinds.get(text)
-    if (known?.user === kind.user) return known
-    if (this.#kinds.size === KINDS_MAX) this.#kinds.clear()
-    this.#kinds.set(text, kind)
-    return kind
   }
 
   *#jobRows(): Generator<Row> {
@@ -352,7 +350,7 @@ export class Jobs implements Feature {
 
   #restoreJob(rows: StateRows): void {
     const [id, job] = readJobRow(rows)
-    this.#add(id, job.key, this.#shared(job.kind), job, job.name ?? null, job.wait)
+    this.#add(id, job.key, this.kinds.add(job.kind), job, job.name ?? null, job.wait)
   }
 
   *#doneRows(): Generator<Row> {

@@ -1,4 +1,4 @@
-import { JOB_KIND_BYTES_MAX, type JobTraits } from '../../job-topics.js'
+import { JOB_KIND_BYTES_MAX, JOB_TIMEOUT_MS_MAX, type JobTraits } from '../../job-topics.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX } from '../../limits.js'
 import {
   JOB_AFTER_MAX,
@@ -63,6 +63,11 @@ const TRAIT_FIELDS: Fields<JobTraits> = {
   priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: a job with a higher one goes first; 0 by default.'),
   tenant: text(TENANT_BYTES_MAX, 'With `queue`: whose job it is; without `/`, `+` and `#`.'),
   maxAttempts: wholeNumber(1, GROUP_ATTEMPTS_MAX, "With `queue`: replaces the queue's `maxAttempts` for this job."),
+  attemptTimeoutMs: wholeNumber(
+    1,
+    JOB_TIMEOUT_MS_MAX,
+    'With `queue`: the time after which an attempt of this job fails.',
+  ),
   retry: {
     ...GROUP_SETTINGS_FIELDS.retry,
     schema: { ...retrySchema, description: "With `queue`: replaces the queue's `retry` for this job." },

@@ -50,6 +50,8 @@ export interface TakenItem extends MessageJson {
   readonly id?: string
   /** Present if it is the job of a queue, and has a kind. */
   readonly kind?: string
+  /** Present if the job has a time limit. So many ms after this answer its lease ends, even if it is extended. */
+  readonly attemptTimeoutMs?: number
   /** Present if the group has tenants, or if the job of a queue has one. */
   readonly tenant?: string
   /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
@@ -194,6 +196,9 @@ export const takeMessages: Operation<
           topic: string(),
           id: optional(string('The id of the job. Missing: the message is no job.')),
           kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
+          attemptTimeoutMs: optional(
+            count('The time limit of the job, beyond which no lease lasts. Missing: it has none.'),
+          ),
           tenant: optional(
             string(
               'Present if the job of a queue has one. With the setting `tenants` it is empty for a message without one.',

@@ -49,7 +49,12 @@ export class DeadLetters {
   #letterOf(offset: Offset, letterOffset: Offset, batch: Uint8Array): Omit<DeadLetterInfo, 'offset' | 'letterOffset'> {
     // If the message is itself the dead letter of another group, its cause, attempts and time of death belong to that
     // group. So they are left out.
-    if (letterOffset === offset) return { ...NO_LETTER, topic: topicOf(batch), key: letterIn(batch, offset).key }
+    if (letterOffset === offset)
+      return {
+        ...NO_LETTER,
+        topic: this.#broker.listing.topicAt(offset, topicOf(batch)),
+        key: letterIn(batch, offset).key,
+      }
     return this.#broker.listing.isDeleted(topicOf(batch), batch) ? NO_LETTER : letterIn(batch, letterOffset)
   }
 }

@@ -61,9 +61,10 @@ export function messageListHandlers(
   }
 }
 
-/** Adds the id of a job to the entry, unless the requester may not see its topic. */
+/** Adds the id and the long topic of a job to the entry, unless the requester may not see its topic. */
 export function withJobId<Entry extends MessagePlace>(broker: Broker, group: string, entry: Entry): Entry {
-  return entry.topic === null ? entry : { ...entry, ...jobIdAt(broker, entry.offset, group) }
+  if (entry.topic === null) return entry
+  return { ...entry, topic: broker.listing.topicAt(entry.offset, entry.topic), ...jobIdAt(broker, entry.offset, group) }
 }
 
 /** Describes the messages one by one, so that a batch shared by neighbouring messages is read only once. */

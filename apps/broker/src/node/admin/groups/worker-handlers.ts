@@ -89,10 +89,19 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
       if (taken === undefined) continue
       const { receipt, attempt } = taken
       const message = messageJson(header ?? payload, records, index)
-      const { kind, tenant: own } = jobTraitsOf(records.topic)
+      const { kind, tenant: own, attemptTimeoutMs } = jobTraitsOf(records.topic)
       const tenant = tenants ? tenantOf(tenants.by, records.topic, keyAt(records, index)) : own
       // JSON leaves out the fields that are undefined.
-      const item = { receipt, attempt, leaseMs, topic: records.topic, id: message.headers?.[JOB_HEADER], kind, tenant }
+      const item = {
+        receipt,
+        attempt,
+        leaseMs: Math.min(leaseMs, attemptTimeoutMs ?? leaseMs),
+        attemptTimeoutMs,
+        topic: records.topic,
+        id: message.headers?.[JOB_HEADER],
+        kind,
+        tenant,
+      }
       items.push(Object.assign(item, message) as TakenItem)
     }
   }

@@ -27,7 +27,10 @@ export async function parseCopy(given: unknown, broker: Broker, requester: Reque
   requester.reads(fromTopic)
   const offset = fromOffset as Offset
   const batch = await new StoredBatches(broker).at(offset)
-  const isVisible = batch !== undefined && topicOf(batch) === fromTopic && !broker.listing.isDead(fromTopic, batch)
+  const isVisible =
+    batch !== undefined &&
+    broker.listing.topicAt(offset, topicOf(batch)) === fromTopic &&
+    !broker.listing.isDead(fromTopic, batch)
   const record =
     isVisible && !requester.isDeniedLetter(batch, offset) ? recordAt(batch, storedRecords(batch), offset) : undefined
   if (record === undefined)

@@ -34,9 +34,12 @@ export function jobHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'addJob' | 'getJob' | 'cancelJob' | 'getJobChildren'> {
   return {
-    addJob: async ({ kind, priority, tenant, maxAttempts, retry, ...fields }, { requester, traced, memory }) => {
+    addJob: async (
+      { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs, ...fields },
+      { requester, traced, memory },
+    ) => {
       const group = groupNamedBy(fields)
-      const topic = topicFor(group, fields.topic, { kind, priority, tenant, maxAttempts, retry })
+      const topic = topicFor(group, fields.topic, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
       const { unique, uniqueWhile, keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT, after } = fields
       if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
       const id = randomBytes(12).toString('hex')

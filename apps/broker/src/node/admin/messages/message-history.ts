@@ -4,7 +4,6 @@ import {
   Attribute,
   appendTimeMsOf,
   attributesOf,
-  delayedTopicOf,
   GomqError,
   isExpired,
   type Offset,
@@ -12,7 +11,7 @@ import {
   ttlMsOf,
 } from '@gomq/protocol'
 import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
-import { tenantOf } from '@gomq/protocol/internal'
+import { isOfQueue, publishedTopicOf, shortTopicOf, tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ownKeys } from '../clients/client-handlers.js'
 import { DeadLetters } from '../groups/dead-messages.js'
@@ -75,8 +74,12 @@ async function storedPart(broker: Broker, requester: Requester, topic: string, o
   const batch = await new StoredBatches(broker).storedAt(offset)
   if (batch === undefined) return { gone: broker.isErased(offset) ? 'erased' : 'unknown', ...NOTHING }
   const found = topicOf(batch)
-  const isDelayed = found === delayedTopicOf(topic)
-  if (found !== topic && !isDelayed) {
+  const published = publishedTopicOf(batch)
+  const isDelayed = found !== topic && found !== published
+  // The row of a job has its long topic, and may be forgotten.
+  const own =
+    broker.listing.jobAt(offset)?.topic ?? (isOfQueue(topic) && shortTopicOf(topic) === published ? topic : published)
+  if (found !== topic && own !== topic) {
     const hint = requester.maySee(found) ? `, but one of ${JSON.stringify(found)}` : ''
     throw new GomqError('INVALID_ARGUMENT', `no message of ${JSON.stringify(topic)} has offset ${offset}${hint}`)
   }
@@ -143,7 +146,8 @@ async function groupsOf(
     const details = detailsOf(standing!, letter, isShown, seesErrors)
     const by = view.settings.tenants?.by
     const isQueued = isStored && (standing!.state === 'ahead' || standing!.state === 'returned')
-    const tenant = by && isQueued && (await tenantNamed(broker, name, tenantOf(by, topic, key)))
+    const tenant =
+      by && isQueued && (await tenantNamed(broker, name, tenantOf(by, listing.topicAt(offset, topic), key)))
     const waits = {
       ...(tenant && { tenant }),
       ...(view.pausedUntilMs !== undefined && { pausedUntil: view.pausedUntilMs }),

@@ -234,7 +234,7 @@ class LogPart {
       const bytes = record!.value.byteLength
       const copyOf = jobOfLetter(this.#broker, this.#request, record!, offset)
       found.push({
-        topic,
+        topic: listing.topicAt(offset, topic),
         offset,
         storedAt: appendTimeMsOf(batch),
         deliverAt,

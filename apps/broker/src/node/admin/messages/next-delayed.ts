@@ -17,7 +17,7 @@ export function nextDelayed(broker: Broker): Handlers['getNextDelayed'] {
       const batch = await batches.storedAt(offset)
       const deliverAt = listing.delayedUntil(offset)
       if (batch === undefined || deliverAt === undefined) continue
-      const topic = topicOfDelayed(topicOf(batch))
+      const topic = listing.topicAt(offset, topicOfDelayed(topicOf(batch)))
       if (requester.mayRead(topic) && !listing.isDeleted(topic, batch))
         items.push({ topic, offset, deliverAt, ...jobIdAt(broker, offset) })
     }

@@ -1,0 +1,36 @@
+import { type JobTraits, jobTraitsOf } from '@gomq/protocol/internal'
+import type { JobKind } from './job.js'
+
+/** The kinds that rows share. Each stays as long as a row has it. */
+export class JobKinds {
+  readonly #byText = new Map<string, JobKind>()
+  readonly #uses = new Map<JobKind, { count: number; readonly traits: JobTraits }>()
+
+  /** Counts a row. @returns the equal kind that the row must have */
+  add(kind: JobKind): JobKind {
+    const shared = this.#uses.has(kind) ? kind : (this.#byText.get(textOf(kind)) ?? kind)
+    const use = this.#uses.get(shared)
+    if (use !== undefined) use.count++
+    else {
+      this.#byText.set(textOf(kind), kind)
+      this.#uses.set(kind, { count: 1, traits: jobTraitsOf(kind.topic) })
+    }
+    return shared
+  }
+
+  /** @param kind  of a row that is removed */
+  remove(kind: JobKind): void {
+    if (--this.#uses.get(kind)!.count > 0) return
+    this.#uses.delete(kind)
+    this.#byText.delete(textOf(kind))
+  }
+
+  /** @param kind  of a row */
+  traitsOf(kind: JobKind): JobTraits {
+    return this.#uses.get(kind)!.traits
+  }
+}
+
+function textOf({ keepMs, ttlMs, group, topic, user }: JobKind): string {
+  return `${keepMs} ${ttlMs} ${group}\0${topic}${user === null ? '' : `\0${user}`}`
+}

@@ -1,0 +1,103 @@
+import { PacketType } from '@gomq/protocol'
+import { columnOf, type JobColumns, type JobTraits, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
+import { expect, test } from 'vitest'
+import { batchOf } from '../../support/client-batch.js'
+import { CALLER, idOf, numberOf, textOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
+
+/** Adds the jobs 0, 1, ... in one batch. */
+function addMixed(bench: QueueBench, traits: readonly JobTraits[], more: Partial<JobColumns> = {}) {
+  const requestId = bench.requestId()
+  const topics = columnOf(traits.map((each) => jobTopicOf(QUEUE, each)))
+  const columns = { topics, keepMs: columnOf([0]), delays: columnOf([0]), ...more }
+  bench.packet(CALLER, {
+    ...{ type: PacketType.TRANSACT, requestId, acks: [] },
+    batches: [
+      batchOf(
+        jobTopicOf(QUEUE, {}),
+        traits.map((_, i) => `job ${i}`),
+      ),
+    ],
+    jobs: [{ group: QUEUE, keepMs: 0, ids: traits.map((_, i) => idOf(i)), names: null, after: null, columns }],
+  })
+  return bench.answerTo(requestId)
+}
+
+test.each([
+  ['in one handout', ['jobs', 'job-rows'], 1],
+  ['in a handout for each run, if it is older', ['jobs'], 3],
+])('a worker gets jobs that differ %s', (_, features, handouts) => {
+  const bench = new QueueBench()
+  bench.features = features
+  bench.work(1, { settings: {} }, QUEUE)
+  const traits = [{ kind: 'a' }, { kind: 'a' }, {}, { kind: 'a' }]
+  addMixed(bench, traits)
+  const handed = bench.takeHanded(1)
+  expect(handed.map(({ topic }) => topic)).toEqual(traits.map((each) => jobTopicOf(QUEUE, each)))
+  expect(new Set(handed.map(({ handout }) => handout)).size).toBe(handouts)
+  bench.settle(1, handed)
+  expect(bench.state.jobs.openCount).toBe(0)
+})
+
+test.each<Partial<JobColumns>>([
+  { topics: columnOf(['$queues/q/$0', '$queues/other/$0']) },
+  { topics: columnOf(['$queues/q/$0', '$queues/q/$1']) },
+  { topics: columnOf(['$queues/q/$0', '$queues/q/$0///0']) },
+  { keepMs: columnOf([0, 1]) },
+  { delays: columnOf([1, 9e11]) },
+])('the column %j is refused, and the feature level stays', (columns) => {
+  const bench = new QueueBench()
+  expect(textOf(addMixed(bench, [{}, {}], columns))).toBe('INVALID_ARGUMENT')
+  expect(bench.state.featureLevel).toBeLessThan(6)
+})
+
+test('rows share their kind, however many kinds there are', () => {
+  const bench = new QueueBench()
+  addMixed(
+    bench,
+    Array.from({ length: 1100 }, (_, i) => ({ tenant: `t${i}` })),
+  )
+  bench.add(queueJob(5000, {}, { tenant: 't0' }))
+  expect(new Set(Array.from(bench.state.jobs.values(), ({ kind }) => kind)).size).toBe(1100)
+})
+
+test("a forgotten job does not come back in another tenant's backlog", () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings }, QUEUE)
+  const pause = (isPaused: boolean) =>
+    bench.command(({ groups }, nowMs) => groups.tenants.set(QUEUE, '', { isPaused }, nowMs, () => {}))
+  pause(true)
+  addMixed(bench, [{}, { tenant: 'a' }, {}])
+  bench.settle(1, bench.takeHanded(1))
+  bench.change('remove', 1)
+  expect(bench.status(1)).toBe('NO_SUCH_JOB')
+  bench.leave(1)
+  bench.crash()
+  bench.work(2, { settings }, QUEUE)
+  pause(false)
+  bench.pass(5000)
+  expect(bench.takeHanded(2).map(numberOf)).toEqual([0, 2])
+})
+
+test.each([false, true])('a key holds over the backlogs of all tenants, with a new leader: %s', (crashes) => {
+  const bench = new QueueBench({ backlogLimits: { groupCrowdedRanges: 1 } })
+  bench.work(1, { settings }, QUEUE)
+  for (const [i, tenant] of [...'aabab'].entries()) bench.add(queueJob(i, { keys: ['k/1'] }, { tenant }))
+  bench.pass(1000)
+  const names = Array.from(bench.state.backlogs.of(QUEUE)!.table.values(), ({ name }) => name)
+  expect(names, 'as 0.5.0 names them').toEqual(['a/tk/1', 'b/tk/1'])
+  let handed = bench.takeHanded(1)
+  if (crashes) {
+    bench.crash()
+    bench.work(1, { settings, claims: handed }, QUEUE)
+    bench.pass(3000)
+  }
+  for (let number = 0; number < 5; number++) {
+    handed.push(...bench.takeHanded(1))
+    expect(handed.map(numberOf)).toEqual([number])
+    bench.settle(1, handed)
+    handed = []
+  }
+})
