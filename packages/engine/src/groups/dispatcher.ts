@@ -12,7 +12,7 @@ import { columnOf, partsByTopic } from '@gomq/protocol/internal'
 import { hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
-import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
+import { countOf, pairsOf } from '../flat-ranges.js'
 import type { Outbox } from '../outbox.js'
 import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
@@ -112,6 +112,8 @@ export class Dispatcher {
 /** The topic of each message in these ranges; undefined if all have that of their batch. */
 function longTopicsOf(jobs: JobsOfGroup, offsets: readonly number[], ofBatch: string): string[] | undefined {
   if (!jobs.rules.ownsMessages) return undefined
-  const topics = Array.from(offsetsOf(offsets), (offset) => jobs.topicAt(offset, ofBatch))
+  const topics: string[] = []
+  for (let i = 0; i < offsets.length; i += 2)
+    for (let offset = offsets[i]!; offset < offsets[i + 1]!; offset++) topics.push(jobs.topicAt(offset, ofBatch))
   return topics.some((topic) => topic !== ofBatch) ? topics : undefined
 }

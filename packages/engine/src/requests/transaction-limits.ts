@@ -37,6 +37,8 @@ export function checkTransactionSize(
     if (given.length > 0 || parts.length > 1) checkUnitBytes(parts)
     return
   }
+  // If all jobs are duplicates, the results are an ordinary unit.
+  checkUnitBytes(parts.slice(given.length))
   // The record of a batch's jobs repeats its topic.
   const topicsBytes = given.reduce((sum, { topic }) => sum + topic.length, 0)
   const bytes = parts.reduce((sum, { byteLength }) => sum + byteLength, topicsBytes)

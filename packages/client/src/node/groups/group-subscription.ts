@@ -1,5 +1,5 @@
 import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
-import type { DescribedJob } from '@gomq/protocol/internal'
+import { columnOf, type DescribedJob } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import {
   type HeldMessage,
@@ -295,7 +295,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   #deadMessage({ attempt, topic }: DescribedJob['job'], batch: Uint8Array): GroupMessage<T> {
     const handout = { membership: this.#membership, attempt }
     const held = { handout, isSettled: true, lostBy: undefined, cancelledBy: undefined, onLost: undefined }
-    const records = DeliveredRecords.ofBatch(batch, crc32)
+    const records = DeliveredRecords.ofPacket(
+      { header: null, ranges: null, payload: batch, topics: columnOf([topic]) },
+      crc32,
+    )
     return new (messageClassOf(topic))(records, 0, this.#messageOwner, this.#groupOwner, held)
   }
 
