@@ -51,7 +51,10 @@ export interface Commands {
   /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt'> & { readonly add: Transacting['addJobs'] }
   /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */
-  readonly jobQueries?: Pick<JobQueries, 'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed'>
+  readonly jobQueries?: Pick<
+    JobQueries,
+    'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf'
+  >
   /** @internal Changes of jobs. Each method checks the rights of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */

@@ -269,7 +269,13 @@ export class Listing {
     return job && resultOffsetOf(job)
   }
 
-  /** Whether a kept job has its result at this offset. @internal */
+  /** Like {@link resultOf}, with the offsets of the job's failed attempts. @internal */
+  outcomesOf(offset: number): (number | undefined)[] {
+    const { jobs } = this.#context.state
+    return [this.resultOf(offset), ...jobs.failuresOf(jobs.keyAt(offset))]
+  }
+
+  /** Whether a kept job has its result or a failed attempt at this offset. @internal */
   keepsResult(offset: number): boolean {
     return this.#context.state.jobs.resultsIn(offset, offset + 1) > 0
   }

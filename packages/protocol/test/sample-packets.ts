@@ -476,6 +476,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       ...{
         type: PacketType.QUEUEREQ,
         requestId: 37,
+        before: null,
         action: 'list',
         group: '$queues/emails',
         id: null,
@@ -488,7 +489,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
   [
     'queueresp',
     {
-      ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null },
+      ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null, before: null },
       jobs: [
         {
           job: {

@@ -3,7 +3,6 @@
  * others. For each one a test shows that random steps still find it, so a mended fault must leave this list.
  */
 export const KNOWN_FAULTS = {
-  'errors-pushed-out': 'The errors of a job are in a bounded list of its group, from which other jobs push them out.',
   'new-leader-repeats-jobs':
     'A new leader does not know who holds a job: it frees one without a lease after 2 s, believes the first claim, and prefers a stored HTTP lease to the worker that got the job after it.',
 } as const

@@ -12,6 +12,13 @@ describe('the repository keeps the house style', () => {
     expect(rule(tree).map(format)).toEqual([])
   })
 
+  test('groups know jobs only through their port', () => {
+    const groups = [...tree.values()].filter(({ path }) => /engine\/src\/groups\/(?!job-port)/.test(path))
+    const past = /\/jobs\/|(state|context)\.jobs\b|\bjobs\b.*\} = \S*(state|context)$/m
+    expect(groups.length).toBeGreaterThan(0)
+    expect(groups.filter(({ text }) => past.test(text)).map(({ path }) => path)).toEqual([])
+  })
+
   test('every folder of sources was read', () => {
     for (const home of [
       'packages/protocol',

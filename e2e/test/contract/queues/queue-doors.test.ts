@@ -167,3 +167,13 @@ test.each(['kind', 'tenant'])('a %s that is null or empty does not select all jo
   expect(await jobs.removeAll({ queue: 'q', states, [name]: '' })).toEqual({ removed: 0, before: expect.any(Number) })
   expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 2 })
 })
+
+test.for(['client', 'HTTP'])('a list ends with the jobs that existed when it began: %s', async (door) => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q')
+  const add = () => queue.addAll(Array.from({ length: 1_001 }, (_, value) => ({ value })))
+  const [added, listed] = [await add(), [] as string[]]
+  for await (const { id } of door === 'client' ? queue.jobs() : admin(broker.url).jobs.list({ queue: 'q' }))
+    if (listed.push(id) === 1) await add()
+  expect(listed).toEqual(added.map(({ id }) => id))
+})

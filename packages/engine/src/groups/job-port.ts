@@ -1,5 +1,6 @@
 import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { ControlRecord } from '../state/control-record.js'
+import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import type { JobRules } from '../state/jobs/job-rules.js'
 
 /** All that groups know of jobs. Groups deliver messages, and report here what becomes of them. */
@@ -62,6 +63,7 @@ export interface JobsOfGroup {
   handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>): void
   /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
   handleLeft(ranges: readonly number[], run?: WorkerRun): void
+  handleFailed(failed: FailedDelivery): void
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
   /** In place of {@link handleLeft}. @param key  that of the member */
   handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void

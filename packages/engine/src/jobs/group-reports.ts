@@ -2,6 +2,7 @@ import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
+import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import { type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
@@ -73,6 +74,11 @@ export class GroupReports implements JobsOfGroup {
   handleLeft(ranges: readonly number[], run?: WorkerRun): void {
     const { runs } = this.#table
     this.#forEach(ranges, (job) => (run ? runs.handleEnded(job, runOf(job, run)) : runs.keepProgress(job.key)))
+  }
+
+  handleFailed(failed: FailedDelivery): void {
+    const job = this.rules.keepsFailures && this.#table.ofMessage(this.#name, failed.offset)
+    if (job) this.#table.results.addFailure(job, failed)
   }
 
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs = 0): void {

@@ -1,7 +1,14 @@
-import { BatchBuilder, type Crc32 } from '@gomq/protocol'
+import { BatchBuilder, type Crc32, type DecodedRecord, decodeMsgpack, encodeMsgpack } from '@gomq/protocol'
 import { type JobResult, NO_PRODUCER, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
 import { decodeControlBatch } from '../state/control-record.js'
+import {
+  type FailedAttempt,
+  type FailedDelivery,
+  fromStoredDeliveries,
+  type StoredDeliveries,
+  storedDeliveries,
+} from '../state/groups/failed-attempts.js'
 import { type Job, resultOffsetOf } from '../state/jobs/job.js'
 
 /** Bytes that a result needs in its batch besides its value and its error. */
@@ -10,25 +17,38 @@ const RESULT_OVERHEAD_BYTES = 1_024
 /** Results expire at once, so that no reader gets them and the cleaner keeps only those that are pinned. */
 const RESULT_TTL_MS = 1
 
-/** The results that are in no batch yet. */
+interface Noted {
+  readonly key: number
+  readonly result: JobResult
+  readonly isFailure: boolean
+}
+
+/** The results and failed attempts that are in no batch yet. */
 export class JobResults {
   /** Upper bound for their size in the log. */
   bytes = 0
-  readonly #byGroup = new Map<string, { readonly key: number; readonly result: JobResult }[]>()
+  readonly #byGroup = new Map<string, Noted[]>()
 
-  add({ key, kind }: Job, result: JobResult): void {
-    if (!this.#byGroup.get(kind.group)?.push({ key, result })) this.#byGroup.set(kind.group, [{ key, result }])
+  add({ key, kind }: Job, result: JobResult, isFailure = false): void {
+    const noted = { key, result, isFailure }
+    if (!this.#byGroup.get(kind.group)?.push(noted)) this.#byGroup.set(kind.group, [noted])
     this.bytes += bytesOfResult(result)
   }
 
-  /** Takes one batch for each group. @param place  gets the job of each record, in their order */
-  take(nowMs: number, crc32: Crc32, place: (key: number) => void): TakenChanges['batches'] {
+  addFailure(job: Job, failed: FailedDelivery): void {
+    const value = encodeMsgpack(storedDeliveries([failed])).slice()
+    this.add(job, { offset: job.offset, value, code: null, error: null }, true)
+  }
+
+  /** Takes one batch for each group. @param place  gets each record, in their order */
+  take(nowMs: number, crc32: Crc32, place: (noted: Noted) => void): TakenChanges['batches'] {
     const batches = [...this.#byGroup].map(([group, noted]) => {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
-      for (const { key, result } of noted) {
+      for (const each of noted) {
+        const { result } = each
         const headers = result.value === null ? { code: result.code ?? '', error: result.error ?? '' } : null
         builder.append({ timestampDeltaMs: 0, key: null, value: result.value ?? '', headers })
-        place(key)
+        place(each)
       }
       return { topic: builder.topic, batch: builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32) }
     })
@@ -39,13 +59,23 @@ export class JobResults {
 }
 
 /**
- * The offsets of the results that a control batch records for some jobs.
+ * The offsets of the results and failed attempts that a control batch records for some jobs.
  * @param isMeant  gets the offset at which a job was added, and the one at which it ran
  */
 export function resultsIn(batch: Uint8Array, isMeant: (offset: number) => boolean): number[] {
-  return decodeControlBatch(batch)
-    .flatMap((record) => (record.kind === 'jobsChanged' ? record.changes : []))
-    .flatMap((change) => (isMeant(change.key) || isMeant(change.offset) ? (resultOffsetOf(change) ?? []) : []))
+  return decodeControlBatch(batch).flatMap((record) => {
+    const ends = record.kind === 'jobsChanged' ? record.changes : []
+    const places =
+      record.kind === 'jobsFailed'
+        ? record.failures
+        : ends.map((end) => [end.key, end.offset, resultOffsetOf(end)] as const)
+    return places.flatMap(([key, offset, at]) => (isMeant(key) || isMeant(offset) ? (at ?? []) : []))
+  })
+}
+
+/** The failed attempt in a record of {@link JobResults.addFailure}. */
+export function failureIn({ value }: DecodedRecord): FailedAttempt {
+  return fromStoredDeliveries(decodeMsgpack(value) as StoredDeliveries)[0]!
 }
 
 /** Upper bound for the bytes that a result needs in the log. */

@@ -189,10 +189,10 @@ export class JobTable {
   }
 
   /** Gives a job whose adding has just committed its first state. @param dueMs  of its delay */
-  handleAdded(job: Job, dueMs: number): JobRow {
-    const row = rowOf(job, job.stage, 0, job.stage === 'delayed' ? dueMs : 0)
+  handleAdded(job: Job, dueMs = 0): void {
+    const row = rowOf(job, job.stage, 0, dueMs)
     this.states.set(row)
-    return row
+    this.file(row)
   }
 
   /** Puts a {@link committed} job into the list of its state. @returns false if it is being forgotten */
@@ -219,7 +219,7 @@ export class JobTable {
   // The notes of `JobPort`.
 
   get hasNotes(): boolean {
-    return this.#noted.size > 0 || this.runs.isFull
+    return this.#noted.size + this.results.bytes > 0 || this.runs.isFull
   }
 
   get hasUrgentNotes(): boolean {
@@ -241,8 +241,12 @@ export class JobTable {
   take(first: number): TakenChanges | undefined {
     if (!this.hasNotes && !this.runs.hasNotes) return undefined
     const noted = this.#noted
+    const failures: [number, number, number][] = []
     let next = first
-    const batches = this.results.take(this.#nowMs(), this.#crc32, (key) => (noted.get(key)!.resultOffset = next++))
+    const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, isFailure }) => {
+      if (isFailure) failures.push([key, result.offset, next++])
+      else noted.get(key)!.resultOffset = next++
+    })
     this.#isUrgent = false
     this.#noted = new Map()
     const changes: JobChange[] = []
@@ -255,6 +259,7 @@ export class JobTable {
     })
     const runs = this.runs.hasNotes ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
+    if (failures.length > 0) records.push({ kind: 'jobsFailed', failures })
     if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
     if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
     const handleCommitted = () => {

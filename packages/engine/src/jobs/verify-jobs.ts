@@ -36,9 +36,10 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
 }
 
 /** The row has its state from reports. A new leader would have it from delays and groups. */
-function whyMisfiled({ sweep }: JobQueryParts, job: JobRow, nowMs: number): string | undefined {
+function whyMisfiled({ groups, sweep }: JobQueryParts, job: JobRow, nowMs: number): string | undefined {
   // The next tick finds that it is due.
   if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
+  if (groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset)) return undefined
   const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
   const [told, found] = [job, isPassing(job) ? transition(job, sweep.restore(job), nowMs) : job].map(textOf)
   return told === found ? undefined : `its row says ${told}, and its message ${found}`

@@ -64,7 +64,7 @@ class Comparison {
       engine.crashesAfter = step.crashesAfter
       this.calls.push(['crashesAfter', step.crashesAfter])
     }
-    if (!this.#avoided.includes('errors-pushed-out')) engine.limitErrors(3)
+    engine.limitErrors(3)
     this.#run(step)
     engine.crashesAfter = undefined
     if (step.ending === 'hurry' && this.#mayHurry()) return void this.calls.push(['hurry'])

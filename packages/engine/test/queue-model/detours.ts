@@ -11,6 +11,4 @@ export interface Detour {
 }
 
 /** The known faults that the model finds. For those with an empty entry, `comparison.ts` asks by their names. */
-export const DETOURS: Partial<Record<KnownFault, Detour>> = {
-  'errors-pushed-out': {},
-}
+export const DETOURS: Partial<Record<KnownFault, Detour>> = {}

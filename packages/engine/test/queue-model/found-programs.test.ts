@@ -81,3 +81,6 @@ test('an interruption uses up no attempt and no delay', () =>
 
 test('no worker is told of a job that was retried and has then died in a worker', () =>
   run({ maxAttempts: 1 }, add({}), start, kill, retry, giveUp))
+
+test('the engine comes to rest when its last job is removed', () =>
+  run({}, add({}), { does: 'change', action: 'remove', job: 0 }))

@@ -210,6 +210,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsForgotten', keys: [812, 5_000_000_000] },
   { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
   { kind: 'jobsDroppedBy', scope: 'group', name: 'billing', by: 'ann over HTTP from 10.0.0.7' },
+  { kind: 'jobsFailed', failures: [[812, 812, 940]] },
   {
     kind: 'jobRuns',
     runs: [{ begunMs: 1_767_225_600_000, attempt: 2, worker: 'mailer-1', keys: [812, 813] }],

@@ -55,6 +55,8 @@ export interface QueuereqPacket {
   readonly settings: GroupSettingsPart | null
   /** Makes a change safe to send again. */
   readonly call?: Call | null | undefined
+  /** For `list`: that of the page before. */
+  readonly before?: number | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -82,6 +84,8 @@ export interface QueuerespPacket {
   readonly next: number | null
   /** The queue, if it has other settings than the request names. */
   readonly unapplied?: UnappliedSettings[] | null | undefined
+  /** For `list`: the end of the log when its first page was asked for. Jobs that were added later are left out. */
+  readonly before?: number | null | undefined
 }
 
 /**
@@ -124,6 +128,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     ),
     settings: nullable(groupSettingsField),
     call: addedLater(callField),
+    before: addedLater(counter),
   },
 }
 
@@ -144,6 +149,7 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
     jobs: list(describedJob, LISTED_JOBS_MAX),
     next: nullable(counter),
     unapplied: addedLater(unappliedField),
+    before: addedLater(counter),
   },
 }
 

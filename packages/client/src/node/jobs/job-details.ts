@@ -63,7 +63,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
 export function askAboutQueue(
   port: { ask(inquiry: Inquiry): Promise<InquiryAnswer> },
   group: string,
-  question: Pick<QueuereqPacket, 'action'> & Partial<Pick<QueuereqPacket, 'id' | 'selection' | 'settings'>>,
+  question: Pick<QueuereqPacket, 'action'> & Partial<Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before'>>,
 ): Promise<QueuerespPacket> {
   const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
   return port.ask(inquiry) as Promise<QueuerespPacket>

@@ -60,9 +60,11 @@ export async function* listJobs<Value, Result>(
   if (limit != null && !LIMIT.accepts(limit)) refuse('limit', limit, LIMIT.expected)
   let selection = { ...selectionOf(options), isNewestFirst: order === 'newest' }
   if (options.states != null && selection.states.length === 0) return
+  let before: number | null | undefined
   for (let left = limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
     selection = { ...selection, limit: Math.min(left, PAGE_JOBS) }
-    const { jobs, next } = await askAboutQueue(port, group, { action: 'list', selection })
+    const { jobs, next, ...page } = await askAboutQueue(port, group, { action: 'list', selection, before })
+    before = page.before
     for (const job of jobs) yield detailsOf(job)
     if (next === null) return
     left -= jobs.length

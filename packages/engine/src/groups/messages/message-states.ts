@@ -558,7 +558,7 @@ export class MessageStates {
 
   /** Whether the next record has so many entries that it should be written before more are added. */
   get areNotesFull(): boolean {
-    return this.#notes.retryCount >= this.#port.perTurn
+    return this.#notes.retryCount >= this.#port.perTurn || this.#port.context.jobPort.notes.isFullWith()
   }
 
   /**
@@ -1027,7 +1027,9 @@ export class MessageStates {
     if (!isPostponed) {
       const isWithheld = letterCause !== undefined
       const error = cause.slice(0, ERROR_LENGTH_MAX)
-      this.#notes.fail({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
+      const failed = { offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) }
+      this.#notes.fail(failed)
+      if (this.#port.context.reserve.noRoom === undefined) this.jobs.handleFailed(failed)
     }
     const [limits, interruptions] = [this.limitsOf(offset), this.attempts.interruptionsOf(offset)]
     const wait = withInterruption({ reason, failures: count, dueMs: atMs, followsCrash, interruptions }, limits)
@@ -1044,7 +1046,9 @@ export class MessageStates {
   #noteWait(offset: number, wait: Wait): void {
     this.attempts.set(offset, wait)
     this.#notes.wait(offset, wait)
-    this.jobs.handleWaiting([offset, offset + 1], () => wait.failures, wait.reason === 'dying' ? 0 : wait.dueMs)
+    // A job stays as it is until its dead letter is stored, unless that must wait for room.
+    if (wait.reason !== 'dying' || this.#port.context.reserve.letterBytes <= 0)
+      this.jobs.handleWaiting([offset, offset + 1], () => wait.failures, wait.dueMs)
     if (wait.reason === 'returned' || wait.reason === 'redriven') this.#givenBack.set(offset, 0)
     else this.#givenBack.delete(offset)
   }

@@ -83,7 +83,8 @@ export class ProgressNotes {
     // If there are very many failures, the record leaves out the errors of the last ones.
     if (this.#errorLength > ERRORS_LENGTH_MAX) return
     // Details are left out first.
-    const { details, ...plain } = delivery
+    const { details, ...rest } = delivery
+    const plain = details?.code ? { ...rest, details: { code: details.code, causes: null, stack: null } } : rest
     const isDetailed = details !== undefined && this.#errorLength < ERRORS_LENGTH_MAX / 2
     this.#errorLength += delivery.error.length + (isDetailed ? Object.values(details).join('').length : 0)
     this.#failed.push(isDetailed ? delivery : plain)

@@ -3,6 +3,8 @@ import type { JobKind } from '../../state/jobs/job.js'
 
 /** A selection of jobs, with the conditions that only the admin API has. A job must meet all. */
 export interface JobFilter extends JobSelection {
+  /** Only the jobs with a lower key. */
+  readonly before?: number | null | undefined
   readonly ids?: readonly string[] | undefined
   /** Whether a job with this error is wanted. One without an error is not. */
   readonly hasError?: ((error: string) => boolean) | undefined

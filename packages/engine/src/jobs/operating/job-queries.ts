@@ -29,6 +29,8 @@ export interface SelectedJobs {
 /** Some jobs of a selection. */
 export interface JobPage {
   readonly jobs: JobDetails[]
+  /** The `before` of the next page, with which a list ends at the jobs that existed when it began. */
+  readonly before?: number
   /** The `after` of the next page; null after the last. */
   readonly next: number | null
 }
@@ -68,8 +70,10 @@ export class JobQueries {
   list(principal: Principal, group: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
     this.checkMayAsk(principal, group)
     const maySee = (kind: JobKind) => maySeeJob(principal, kind)
-    const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, then)
-    this.#parts.sweep.whenSwept(() => this.select(group, filter, maySee, describe))
+    const before = filter.before ?? this.#context.queue.logEndOffset
+    const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
+    const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, answer)
+    this.#parts.sweep.whenSwept(() => this.select(group, { ...filter, before }, maySee, describe))
   }
 
   /** Like {@link counts}, for those children of a job that the user may see. @throws GomqError  as {@link get} */
@@ -102,6 +106,11 @@ export class JobQueries {
     this.#withCommitted(principal, address, then, (job) =>
       this.#parts.reports.describe(principal, [job], (found) => then(found instanceof GomqError ? found : found[0]!)),
     )
+  }
+
+  /** See {@link JobReports.failuresOf}. It checks no rights. */
+  failuresOf(...given: Parameters<JobReports['failuresOf']>): void {
+    this.#parts.reports.failuresOf(...given)
   }
 
   /** The ids of the jobs that the user may see, and that have this text as their id or their `unique` name. */
@@ -172,9 +181,10 @@ export class JobQueries {
       return isAhead && kind.group === group && isWanted(kind) && states.includes(state)
     }
     const chosen = ids && [...new Set(ids)].flatMap((id) => jobs.keyOfId(id) ?? []).filter(isChosen)
-    const keys =
+    const all =
       chosen?.sort((a, b) => step * (a - b)).slice(0, limit) ??
       lists.find(group, { states, isNewestFirst, after, limit }, isWanted)
+    const keys = isNewestFirst ? all : all.filter((key) => key < (filter.before ?? Number.POSITIVE_INFINITY))
     this.#withError(keys, filter, (found) => then({ keys: found, next: keys.length === limit ? keys.at(-1)! : null }))
   }
 

@@ -1,16 +1,19 @@
 import { baseOffsetOf, type DecodedRecord, GomqError, isHole } from '@gomq/protocol'
-import { batchOfRanges, type DescribedJob, isJobEnd, type JobState, type ListedJob } from '@gomq/protocol/internal'
+import { batchOfRanges, type DescribedJob, isJobEnd, type ListedJob } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { CAUSES } from '../../groups/failures/causes.js'
 import { DEAD_LETTER_HEADERS } from '../../groups/failures/dead-letter.js'
 import { consumerOf } from '../../groups/operating/message-views.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
+import type { FailedAttempt } from '../../state/groups/failed-attempts.js'
 import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
+import { failureIn } from '../job-results.js'
 import { mayChangeJob } from './job-access.js'
 
 /** A job whose report needs a record from the log. */
@@ -18,6 +21,8 @@ export interface Report {
   readonly listed: ListedJob
   /** The offset of its result or its dead letter; {@link NO_DETAIL}: nothing must be read. */
   readonly detail: number
+  /** The offset of its last failed attempt, if that must be read. */
+  readonly failure?: number | undefined
 }
 
 /** A described job, with what only the admin API shows. */
@@ -70,6 +75,14 @@ export class JobReports {
     const told = this.#context.jobs.runs.progressOf(key)
     const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
+    const failures = state === 'inWork' ? attempt - 1 : state === 'dead' || state === 'retrying' ? attempt : 0
+    // The group has its latest errors in memory, which spares a read.
+    const last = failures > 0 ? this.#recentOf(kind.group, offset).at(-1) : undefined
+    const failure =
+      failures > 0 && (last?.attempt !== failures || last.isRedriven)
+        ? this.#context.state.jobs.failuresOf(key).at(-1)
+        : undefined
+    const error = state === 'cancelled' ? CANCEL_REASONS[cancelReasonOf(job)] : (last?.error ?? null)
     const listed = {
       ...{
         id: this.#context.state.jobs.idOf(key)!,
@@ -80,11 +93,11 @@ export class JobReports {
         attempt,
         atMs,
       },
-      ...{ progress: progress?.value ?? null, result: null, ...this.#errorOf(job, state, attempt) },
+      ...{ progress: progress?.value ?? null, result: null, error, code: last?.details?.code ?? null },
       children: job.wait?.after.length ?? 0,
       version: `${state} ${attempt} ${step}`,
     }
-    return { listed, detail: stage === 'dead' || (stage === 'done' && wantsResult) ? detail : NO_DETAIL }
+    return { listed, failure, detail: stage === 'dead' || (stage === 'done' && wantsResult) ? detail : NO_DETAIL }
   }
 
   /**
@@ -92,8 +105,13 @@ export class JobReports {
    * @param then  gets for each report the job, the error of its read, or undefined if it was not read
    */
   complete(reports: readonly Report[], then: (jobs: (ListedJob | GomqError | undefined)[]) => void): void {
-    const offsets = reports.map(({ detail }) => detail)
-    this.#read(offsets, READ_BYTES_MAX, (find) => then(reports.map((report) => completed(report, find))))
+    const offsets = reports.flatMap(({ detail, failure = NO_DETAIL }) => [detail, failure])
+    this.#read(offsets, reports.length > 1 ? READ_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
+      const jobs = reports.map((report) => completed(report, find))
+      // A job may need two records that are far apart.
+      if (jobs.length < 2 || jobs.some(Boolean)) then(jobs)
+      else this.complete(reports.slice(0, jobs.length >> 1), (some) => then(jobs.map((_, i) => some[i])))
+    })
   }
 
   /** @param then  gets by key the error of each of these jobs that has one, unless it is done */
@@ -122,7 +140,7 @@ export class JobReports {
     const reports = jobs.map((job) => ({ ...this.report(job, true), known: this.#knownOf(principal, job) }))
     const readFirst = (count: number) => {
       const some = reports.slice(0, count)
-      const offsets = some.flatMap(({ listed, detail }) => [listed.offset, detail])
+      const offsets = some.flatMap(({ listed, detail, failure = NO_DETAIL }) => [listed.offset, detail, failure])
       this.#read(offsets, count > 1 ? JOB_PAGE_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
         const page: JobDetails[] = []
         for (const report of some) {
@@ -143,12 +161,19 @@ export class JobReports {
     readFirst(reports.length)
   }
 
-  #errorOf(job: Job, state: JobState, attempt: number): Pick<ListedJob, 'error' | 'code'> {
-    if (state === 'cancelled') return { error: CANCEL_REASONS[cancelReasonOf(job)], code: null }
-    const hasFailed = state === 'dead' || state === 'retrying' || (state === 'inWork' && attempt > 1)
-    const failed = hasFailed ? this.#context.state.groups.get(job.kind.group)?.failed.of(job.offset) : undefined
-    const last = failed?.findLast(({ isCancelled }) => !isCancelled)
-    return { error: last?.error ?? null, code: last?.details?.code ?? null }
+  /** The failed attempts of a group's message, the oldest first. A job keeps those that the group has forgotten. */
+  failuresOf(group: string, offset: number, then: (failed: FailedAttempt[]) => void): void {
+    const { jobs } = this.#context.state
+    const offsets = jobs.failuresOf(jobs.ofMessage(group, offset)?.key ?? -1)
+    this.#read(offsets, Number.POSITIVE_INFINITY, (find) => {
+      const all = [...this.#recentOf(group, offset), ...offsets.flatMap((at) => failureAt(at, find) ?? [])]
+      const distinct = new Map(all.map((each) => [`${each.atMs} ${each.attempt}`, each]))
+      then([...distinct.values()].sort((a, b) => a.atMs - b.atMs || a.attempt - b.attempt))
+    })
+  }
+
+  #recentOf(group: string, offset: number): FailedAttempt[] {
+    return (this.#context.state.groups.get(group)?.failed.of(offset) ?? []).filter(({ isCancelled }) => !isCancelled)
   }
 
   /** What {@link describe} knows without the log. */
@@ -197,7 +222,16 @@ export class JobReports {
 /** Finds a record that was to be read. Null: it is no longer in the log. Undefined: it was not read. */
 type Find = (offset: number) => { readonly batch: Uint8Array; readonly index: number } | null | GomqError | undefined
 
-function completed({ listed, detail }: Report, find: Find): ListedJob | GomqError | undefined {
+/** Undefined if it cannot be read. */
+function failureAt(offset: number, find: Find): FailedAttempt | undefined {
+  const stored = find(offset)
+  return stored && !(stored instanceof GomqError) ? failureIn(storedRecord(stored.batch, stored.index)) : undefined
+}
+
+function completed({ listed: known, detail, failure }: Report, find: Find): ListedJob | GomqError | undefined {
+  if (failure !== undefined && find(failure) === undefined) return undefined
+  const failed = failure === undefined ? undefined : failureAt(failure, find)
+  const listed = failed === undefined ? known : { ...known, error: failed.error, code: failed.details?.code ?? null }
   if (detail === NO_DETAIL) return listed
   const stored = find(detail)
   if (stored === undefined || stored instanceof GomqError) return stored
@@ -213,6 +247,7 @@ function withRecord(job: ListedJob, record: DecodedRecord | undefined): ListedJo
   if (job.state === 'dead') {
     // A message that is a dead letter itself gets no new one, and its headers tell of another group.
     if (header(DEAD_LETTER_HEADERS.group) !== job.group) return job
+    if (header(DEAD_LETTER_HEADERS.cause) === CAUSES.forgotten && job.error !== null) return job
     return { ...job, error: header(DEAD_LETTER_HEADERS.cause), code: header(DEAD_LETTER_HEADERS.code) }
   }
   if (record === undefined) return { ...job, code: 'OFFSET_OUT_OF_RANGE', error: 'its result is no longer in the log' }

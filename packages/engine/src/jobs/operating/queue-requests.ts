@@ -9,7 +9,7 @@ import { unappliedIn } from '../../state/groups/setting-authors.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobQueries } from './job-queries.js'
 
-type Outcome = Partial<Pick<QueuerespPacket, 'counts' | 'jobs' | 'next'>> & { readonly count?: number }
+type Outcome = Partial<Pick<QueuerespPacket, 'counts' | 'jobs' | 'next' | 'before'>> & { readonly count?: number }
 
 /** The parts with which {@link QueueRequests} works. */
 export interface QueueRequestParts {
@@ -38,9 +38,9 @@ export class QueueRequests {
     const answerOf = (outcome: Outcome | GomqError) => {
       if (outcome instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
-      const { count, counts = count === undefined ? [] : [count], jobs = [], next = null } = outcome
+      const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, before } = outcome
       const unapplied = unappliedIn(this.#context.state.groups, [packet])
-      return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied }
+      return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied, before }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
     const once = (run: (reply: ChangeReply) => void) =>
@@ -50,7 +50,12 @@ export class QueueRequests {
       case 'counts':
         return queries.counts(principal, group, (counts) => answer({ counts }))
       case 'list':
-        return queries.list(principal, group, selection ?? refuseWithoutSelection(), answer)
+        return queries.list(
+          principal,
+          group,
+          { ...(selection ?? refuseWithoutSelection()), before: packet.before },
+          answer,
+        )
       case 'get':
         return queries.get(principal, address, (job) => answer(job instanceof GomqError ? job : { jobs: [job] }))
       case 'retry':

@@ -107,7 +107,8 @@ export class JobSweep implements Timed, TableWatcher {
   /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
   handleTick(nowMs: number): void {
     const { state, options, turns, queue } = this.#context
-    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size === 0) return
+    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
+      return
     const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     const records: ControlRecord[] = []
     let left = perTurn
@@ -138,11 +139,10 @@ export class JobSweep implements Timed, TableWatcher {
       case 'jobsAdded':
         // Children that have ended no longer count for `keep`.
         this.#lookSoon(record.wait?.after ?? [])
-        for (let key = record.offset; key < record.offset + record.ids.length; key++)
-          this.#handleStored(jobs.handleAdded(state.jobs.get(key)!, state.delays.dueMsOf(key) ?? 0))
+        for (let key = record.offset; key < record.offset + record.ids.length; key++) this.#handleAdded(key)
         return
       case 'jobsChanged':
-        for (const { key } of record.changes) this.#handleStored(jobs.committed(key))
+        for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
         return
       case 'jobsForgotten':
         return this.#kept.handleForgotten(record.keys)
@@ -201,12 +201,18 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   /** A job that only waits for its time or for a worker needs no look. */
-  #handleStored(job: JobRow | undefined): void {
-    const { state, jobs, delivery } = this.#context
-    if (job === undefined || !jobs.file(job)) return
-    if (isJobEnd(job.state)) this.#handleEnded(job, delivery.nowMs)
-    else if (job.stage !== 'queued' || job.offset !== job.key || job.kind.ttlMs > 0 || !isAhead(state, job))
-      this.#lookSoon([job.key])
+  #handleAdded(key: number): void {
+    const { state, jobs } = this.#context
+    const job = state.jobs.get(key)!
+    jobs.handleAdded(job, job.stage === 'delayed' ? state.delays.dueMsOf(key) : 0)
+    if (job.stage === 'queued' ? job.kind.ttlMs > 0 || !isAhead(state, job) : job.wait || !state.delays.has(key))
+      this.lookAt(key, 0)
+  }
+
+  #handleChanged(job: JobRow | undefined): void {
+    if (job === undefined || !this.#context.jobs.file(job)) return
+    if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
+    else this.lookAt(job.key, 0)
   }
 
   /** @param offsets  of messages, or keys */
@@ -265,7 +271,8 @@ export class JobSweep implements Timed, TableWatcher {
       const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.NaN
       if (Number.isFinite(nextMs)) this.#looks.set(key, nextMs)
       // Its time may have come, or a seek may have taken its retries and its worker.
-      if (job.state !== 'queued') jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
+      if (job.state !== 'queued' && !this.#parts.groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset))
+        jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
     } else if (!(fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs))) {
       this.#looks.set(key, nowMs + JOB_LOOK_MS)
       if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
@@ -287,7 +294,8 @@ export class JobSweep implements Timed, TableWatcher {
     if (parents.isHeld(key)) return
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
     const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
-    if (work && (work.messages.isLoading || work.isInWork(offset))) this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    if (work && (work.messages.isLoading ? work.messages.isNoted(offset) : work.isInWork(offset)))
+      this.#looks.set(key, nowMs + JOB_LOOK_MS)
     else this.#kept.add(job, row)
   }
 

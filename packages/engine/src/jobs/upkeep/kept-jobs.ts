@@ -4,7 +4,6 @@ import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { Room } from '../../memory/room.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
-import { extraBytesOfJob } from '../../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { DueRows } from './due-rows.js'
 
@@ -103,10 +102,10 @@ export class KeptJobs {
   }
 
   /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
-  handleLeaving({ key, kind, name, wait }: Job): void {
+  handleLeaving({ key, kind }: Job): void {
     if (this.#leaving.has(key)) return
     this.#trim(kind.group)
-    const extraBytes = extraBytesOfJob(name, wait?.after.length ?? 0)
+    const extraBytes = this.#state.jobs.extraBytesOf(key)
     const user = this.#holderOf(key, kind)
     this.#leaving.set(key, { user, extraBytes })
     if (user !== INHERITED) this.#room.expect(user, -1, -extraBytes)

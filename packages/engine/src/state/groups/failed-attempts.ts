@@ -7,7 +7,7 @@ import { Inheritance } from '../inheritance.js'
 import { MemoryPart, SharedMemory } from '../shared-memory.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
-const ATTEMPTS_MAX = 20
+export const ATTEMPTS_MAX = 20
 
 /** A failed delivery of a message, or the note that an operator has cancelled the message. Shown to people. */
 export interface FailedAttempt {

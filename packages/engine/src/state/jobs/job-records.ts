@@ -6,6 +6,9 @@ import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
 /** Feature level of a log that may hold jobs. */
 export const JOBS_LEVEL = 4
 
+/** The number of the record `jobsFailed`, and of its part of a snapshot. */
+export const JOB_FAILURES_TYPE = 215
+
 /** The messages from `offset` on are jobs, one for each id. */
 export interface JobsAddedRecord {
   readonly kind: 'jobsAdded'
@@ -59,6 +62,8 @@ export type JobRecord =
   | JobRunsRecord
   | MessageKeysRecord
   | { readonly kind: 'jobsChanged'; readonly changes: readonly JobChange[] }
+  /** Where failed attempts are stored, among the results. Earlier versions skip it. */
+  | { readonly kind: 'jobsFailed'; readonly failures: readonly (readonly [key: number, offset: number, at: number])[] }
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
    * An operator has moved the group to `before`, or has deleted it when the log ended there. The leader then cancels
@@ -146,6 +151,11 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     type: MESSAGE_KEYS_TYPE,
     toBody: ({ offset, hashes }) => [offset, hashes],
     fromBody: ([offset, hashes]) => ({ kind: 'messageKeys', offset, hashes }),
+  },
+  jobsFailed: {
+    type: JOB_FAILURES_TYPE,
+    toBody: ({ failures }) => [failures],
+    fromBody: ([failures]) => ({ kind: 'jobsFailed', failures }),
   },
   jobsForgotten: {
     type: 64,

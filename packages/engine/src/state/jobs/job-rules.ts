@@ -10,6 +10,8 @@ export interface JobRules {
   readonly ownsMessages: boolean
   /** Whether dead jobs stay although the table is full. */
   readonly keepsDead: boolean
+  /** Whether each job keeps its failed attempts. Otherwise only the group's latest errors are known. */
+  readonly keepsFailures: boolean
   /** Milliseconds for which an ended job is kept; a dead one once it is discarded. @param ownMs  the job's `keepMs` */
   keepMsOf(isDead: boolean, ownMs: number, keep: GroupSettings['keep']): number
 }
@@ -17,12 +19,14 @@ export interface JobRules {
 const OF_QUEUE: JobRules = {
   ownsMessages: true,
   keepsDead: true,
+  keepsFailures: true,
   keepMsOf: (isDead, ownMs, keep) => (isDead ? 0 : ownMs || (keep?.done?.ms ?? 0)),
 }
 
 const OF_GROUP: JobRules = {
   ownsMessages: false,
   keepsDead: false,
+  keepsFailures: false,
   keepMsOf: (isDead, ownMs, keep) => (isDead ? (keep?.dead ? 0 : ownMs) : (keep?.done?.ms ?? ownMs)),
 }
 

@@ -1,6 +1,7 @@
 import { invariant, type Offset } from '@gomq/protocol'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import { ATTEMPTS_MAX } from '../groups/failed-attempts.js'
 import { Inheritance } from '../inheritance.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
@@ -9,7 +10,14 @@ import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAI
 import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JobKinds } from './job-kinds.js'
 import { JobNames } from './job-names.js'
-import { JOB_RECORDS, JOBS_LEVEL, type JobRecord, type JobsAddedRecord, kindsOf } from './job-records.js'
+import {
+  JOB_FAILURES_TYPE,
+  JOB_RECORDS,
+  JOBS_LEVEL,
+  type JobRecord,
+  type JobsAddedRecord,
+  kindsOf,
+} from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { type JobRules, jobRulesOf } from './job-rules.js'
 import { JobRuns } from './job-runs.js'
@@ -18,6 +26,10 @@ import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
 
 /** Longest batch that is searched for names and children. It is asked about again for each part that is handed out. */
 const SEARCHED_MAX = 64
+
+/** Memory for the place of a failed attempt, with its pin. */
+const FAILURE_BYTES = 130
+const NO_FAILURES: readonly number[] = []
 
 /** The jobs that name one group, which need not exist. */
 export interface GroupJobs extends Pick<JobNames, 'byName' | 'namesakes' | 'outlasted'> {
@@ -64,6 +76,12 @@ export class Jobs implements Feature {
     this.runs.snapshot,
     this.messageKeys.snapshot,
     {
+      kind: JOB_FAILURES_TYPE,
+      isSkippable: true,
+      entries: (): Iterable<Row> => this.#failures.entries(),
+      restore: (rows) => this.#addFailures(rows.number(), rows.numbers()),
+    },
+    {
       kind: 159,
       isSkippable: true,
       entries: () => this.#cancelledRows(),
@@ -77,7 +95,8 @@ export class Jobs implements Feature {
   readonly #waits = new Map<number, JobWait>()
   /** The keys of jobs that were delayed or blocked, by the offset at which they were published. */
   readonly #moved = new OffsetNumbers()
-  /** The offsets of the results. The values are not used. */
+  readonly #failures = new Map<number, readonly number[]>()
+  /** The offsets of the results and the failed attempts. The values are not used. */
   readonly #results = new OffsetNumbers()
   /** @internal */
   readonly kinds: JobKinds = new JobKinds()
@@ -206,6 +225,7 @@ export class Jobs implements Feature {
     else if (record.kind === 'jobRuns') this.runs.apply(record)
     else if (record.kind === 'messageKeys') this.messageKeys.apply(record)
     else if (record.kind === 'jobsChanged') for (const change of record.changes) this.#change(change.key, change)
+    else if (record.kind === 'jobsFailed') for (const [key, , at] of record.failures) this.#addFailures(key, [at])
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
       const group = this.#groups.get(record.group)
@@ -229,7 +249,7 @@ export class Jobs implements Feature {
   }
 
   #countKept(kind: JobKind, key: number, by: 1 | -1): void {
-    if (!this.isInherited(key)) this.kept.change(kind, this.#extraBytesOf(key), by)
+    if (!this.isInherited(key)) this.kept.change(kind, this.extraBytesOf(key), by)
   }
 
   #addAll(record: JobsAddedRecord): void {
@@ -285,6 +305,8 @@ export class Jobs implements Feature {
     this.#countKept(this.rows.kindAt(row), key, -1)
     this.#names.delete(key)
     this.#waits.delete(key)
+    for (const offset of this.failuresOf(key)) this.#results.delete(offset)
+    this.#failures.delete(key)
     this.runs.forget(key)
     this.messageKeys.forget(key)
     this.kinds.remove(this.rows.kindAt(row))
@@ -329,14 +351,34 @@ export class Jobs implements Feature {
     return this.#names.size === 0 ? undefined : this.#names.get(key)
   }
 
-  #extraBytesOf(key: number): number {
-    if (this.#names.size + this.#waits.size === 0) return 0
-    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0)
+  /** @internal The memory that a job takes besides its row. */
+  extraBytesOf(key: number): number {
+    if (this.#names.size + this.#waits.size + this.#failures.size === 0) return 0
+    const failures = this.failuresOf(key).length
+    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + FAILURE_BYTES * failures
+  }
+
+  /** @internal Where the log has the newest failed attempts of a job, ascending. */
+  failuresOf(key: number): readonly number[] {
+    return this.#failures.get(key) ?? NO_FAILURES
+  }
+
+  #addFailures(key: number, offsets: readonly number[]): void {
+    const [row, known] = [this.rows.rowOfKey(key), this.failuresOf(key)]
+    if (row === NO_ROW || offsets[0]! <= known.at(-1)!) return
+    const all = known.concat(offsets)
+    this.#leave(row, key)
+    this.#countKept(this.rows.kindAt(row), key, -1)
+    for (const offset of offsets) this.#results.set(offset, 0)
+    for (const offset of all.slice(0, -ATTEMPTS_MAX)) this.#results.delete(offset)
+    this.#failures.set(key, all.slice(-ATTEMPTS_MAX))
+    this.#countKept(this.rows.kindAt(row), key, 1)
+    this.#enter(row, key, this.rows.stepAt(row))
   }
 
   #count({ queuedCounts, rules }: GroupJobs, row: number, stage: JobStep['stage'], change: 1 | -1): void {
     if (!isJobEnd(stage) || (stage === 'dead' && rules.keepsDead))
-      this.lasting.change(this.rows.kindAt(row), this.#extraBytesOf(this.rows.keyAt(row)), change)
+      this.lasting.change(this.rows.kindAt(row), this.extraBytesOf(this.rows.keyAt(row)), change)
     if (queuedCounts === undefined) return
     this.#pinnedByQueues += stage === 'dead' ? 2 * change : change
     if (stage !== 'queued') return

@@ -1,6 +1,6 @@
 import { isJobEnd, jobTraitsOf } from '@gomq/protocol/internal'
 import { type Job, resultOffsetOf } from './job.js'
-import { extraBytesOfJob, JobHoldings } from './job-holdings.js'
+import { JobHoldings } from './job-holdings.js'
 import { jobRulesOf } from './job-rules.js'
 import type { Jobs } from './jobs.js'
 
@@ -26,19 +26,20 @@ function* verifyRow(jobs: Jobs, job: Job, pinned: ReadonlySet<number>): Generato
   if (jobs.keyOfId(jobs.idOf(key)!) !== key) yield 'its id does not find it'
   if (jobs.keyAt(offset) !== key) yield 'its offset does not find it'
   if ((group?.open.get(offset) === key) !== isOpen(job)) yield 'the index of open jobs says otherwise'
-  for (const needed of neededBy(job)) if (!pinned.has(needed)) yield `its value or result at ${needed} is not pinned`
+  for (const needed of neededBy(jobs, job))
+    if (!pinned.has(needed)) yield `its value or result at ${needed} is not pinned`
   if (name !== undefined && ![...group!.names.keysOf(name)].includes(key)) yield 'its name does not find it'
 }
 
 function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, counted: number, found: number]> {
   yield ['open jobs', jobs.openCount, all.filter(isOpen).length]
-  const needed = new Set(all.flatMap((job) => neededBy(job)))
+  const needed = new Set(all.flatMap((job) => neededBy(jobs, job)))
   yield ['pins', new Set(jobs.pinnedOffsets()).size, needed.size]
   const lasting = all.filter((job) => isOpen(job) || (job.stage === 'dead' && jobRulesOf(job.kind.group).keepsDead))
   for (const what of ['kept', 'lasting'] as const) {
     const found = new JobHoldings()
-    for (const { kind, name, wait } of what === 'kept' ? all.filter(({ key }) => !jobs.isInherited(key)) : lasting)
-      found.change(kind, extraBytesOfJob(name, wait?.after.length ?? 0), 1)
+    for (const { kind, key } of what === 'kept' ? all.filter(({ key }) => !jobs.isInherited(key)) : lasting)
+      found.change(kind, jobs.extraBytesOf(key), 1)
     yield [`${what} jobs`, jobs[what].count, found.count]
     yield [`bytes of ${what} jobs`, jobs[what].extraBytes, found.extraBytes]
   }
@@ -57,10 +58,11 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
 }
 
 /** The offsets that must stay in the log. A queue shows the values of ended jobs, too. */
-function neededBy(job: Job): number[] {
-  if (job.stage === 'dead' && jobRulesOf(job.kind.group).ownsMessages) return [job.offset, job.detail]
+function neededBy(jobs: Jobs, job: Job): number[] {
+  if (job.stage === 'dead' && jobRulesOf(job.kind.group).ownsMessages)
+    return [job.offset, job.detail, ...jobs.failuresOf(job.key)]
   const value = isOpen(job) || jobRulesOf(job.kind.group).ownsMessages ? job.offset : undefined
-  return [value, resultOffsetOf(job)].filter((offset) => offset !== undefined)
+  return [value, resultOffsetOf(job), ...jobs.failuresOf(job.key)].filter((offset) => offset !== undefined)
 }
 
 function isOpen({ stage }: Job): boolean {

@@ -131,7 +131,7 @@ export interface JobListing extends JobQuery, JobParent {
   readonly valueLength?: number | undefined
 }
 
-export const listJobs: Listing<JobListing, JobInfo, number> = {
+export const listJobs: Listing<JobListing, JobInfo, number | string> = {
   method: 'GET',
   path: '/v1/jobs/list',
   right: 'user',
@@ -146,6 +146,17 @@ export const listJobs: Listing<JobListing, JobInfo, number> = {
     ),
     valueLength: VALUE_LENGTH,
     ...PAGE_BY_OFFSET,
+    after: {
+      schema: {
+        type: 'integer',
+        minimum: 0,
+        description: '`next` of the page before. Jobs that were added after the first page are left out.',
+      },
+      parse: (text, name) =>
+        typeof text === 'string' && /^\d{1,35}$/.test(text)
+          ? text
+          : refuse(`the query parameter ${name} is not the next of a page`),
+    },
   },
   answer: { description: 'A page of jobs. It may be short or empty although more follow.', shape: page(JOB_SHAPE) },
   problems: [403, 404],

@@ -200,7 +200,7 @@ export class ErasureSearch {
   async #findCopies(): Promise<void> {
     await this.#search(this.#first)
     await this.#findJobs()
-    for (const { offset } of [...this.#found]) this.#addResult(this.#broker.listing.resultOf(offset))
+    for (const { offset } of [...this.#found]) this.#addResult(...this.#broker.listing.outcomesOf(offset))
   }
 
   /** Finds the jobs with the key whose message is gone. They still have a name, errors and a result. */
@@ -333,15 +333,15 @@ export class ErasureSearch {
     for (const jobs of jobsInSnapshot(entries, jobHashes)) {
       if (this.#work.isPauseDue) await this.#work.pause()
       for (const job of jobs) {
-        const { key, offset, topic, resultOffset, hasKey } = job
+        const { key, offset, topic, resultOffset, failureOffsets, hasKey } = job
         this.#unknown?.handleJob(job)
-        strays.claim(resultOffset)
+        for (const each of [resultOffset, ...failureOffsets]) strays.claim(each)
         const isNamed = (hasKey && key < this.#progress.end) || this.#asked.has(key) || this.#asked.has(offset)
         const isKnown = [key, offset].some((each) => this.#seen.has(each) || this.#broker.isErased(each as Offset))
         if (!isKnown && !(isNamed && covers(filter, topic))) continue
         this.#add(undefined, offset as Offset, isKnown)
         this.#add(undefined, key as Offset, true)
-        this.#addResult(resultOffset)
+        this.#addResult(resultOffset, ...failureOffsets)
       }
     }
   }
@@ -382,8 +382,9 @@ export class ErasureSearch {
     for (const offset of resultsIn(control, isMeant)) this.#addResult(offset)
   }
 
-  #addResult(offset: number | undefined): void {
-    if (offset !== undefined && !this.#broker.isErased(offset as Offset)) this.#add(undefined, offset as Offset, true)
+  #addResult(...offsets: (number | undefined)[]): void {
+    for (const offset of offsets)
+      if (offset !== undefined && !this.#broker.isErased(offset as Offset)) this.#add(undefined, offset as Offset, true)
   }
 
   #hasKey({ key }: DecodedRecord): boolean {
@@ -413,7 +414,7 @@ export class ErasureSearch {
       const job = listing.jobAt(offset)
       if (job === undefined || !covers(this.#query.filter, job.topic)) continue
       this.#add(undefined, offset as Offset, false)
-      this.#addResult(listing.resultOf(offset))
+      this.#addResult(...listing.outcomesOf(offset))
     }
     if (this.#unknown === undefined) return
     const isSettled = (offset: number) =>

@@ -19,7 +19,7 @@ import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
-import { failureJson } from './failure-json.js'
+import { failureJson, readFailures } from './failure-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
 import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
 import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
@@ -91,7 +91,7 @@ export function jobHandlers(
       hold((job!.result?.byteLength ?? 0) + (described?.message?.byteLength ?? 0))
       const whole = described && {
         ...wholeJobJson(described, broker.nowMs()),
-        failures: failuresOf(broker, requester, job!),
+        failures: await failuresOf(broker, requester, job!),
       }
       return withShortValues(whole ?? jobJson(job!), valueLength)
     },
@@ -157,9 +157,15 @@ export async function describeJob(broker: Broker, requester: Requester, id: stri
 }
 
 /** A user who has only added the job sees its errors, but not the workers and their stacks. */
-function failuresOf({ listing }: Broker, requester: Requester, { group, topic, offset }: ListedJob): FailedAttempt[] {
+async function failuresOf(
+  broker: Broker,
+  requester: Requester,
+  { group, topic, offset }: ListedJob,
+): Promise<FailedAttempt[]> {
   const seesClients = requester.isMonitor || requester.mayManage([topic])
-  return listing.failedOf(group, offset).map((failed) => failureJson(failed, seesClients, requester.maySee(topic)))
+  return (await readFailures(broker, group, offset)).map((failed) =>
+    failureJson(failed, seesClients, requester.maySee(topic)),
+  )
 }
 
 /** The topic of a new job. @throws GomqError INVALID_ARGUMENT */

@@ -21,7 +21,7 @@ import { smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { delayOutcomeOf } from './delay-outcome.js'
-import { failureJson } from './failure-json.js'
+import { failureJson, readFailures } from './failure-json.js'
 import { jobAt } from './job-handlers.js'
 import { textOrBase64 } from './message-json.js'
 import { StoredBatches } from './stored-batches.js'
@@ -142,7 +142,9 @@ async function groupsOf(
     const [dead] = standing!.state === 'dead' && !('isDiscarded' in standing!) ? listing.deadOf(name, offset, 1) : []
     const letter = dead && (await letters.describe(dead))
     const seesErrors = maySeeMessage(requester, isStored ? topic : (letter?.topic ?? undefined))
-    const failures = (seesErrors ? listing.failedOf(name, offset) : []).map((each) => failureJson(each, isShown, true))
+    const failures = (seesErrors ? await readFailures(broker, name, offset) : []).map((each) =>
+      failureJson(each, isShown, true),
+    )
     const details = detailsOf(standing!, letter, isShown, seesErrors)
     const by = view.settings.tenants?.by
     const isQueued = isStored && (standing!.state === 'ahead' || standing!.state === 'returned')

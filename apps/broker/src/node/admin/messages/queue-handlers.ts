@@ -69,13 +69,19 @@ export function queueHandlers(
 
     countJobs: (owner, { requester }) => countsOf(broker, requester, ownerOf(owner)),
 
-    listJobs: async ({ order, valueLength, after = null, limit, ...query }, { requester, hold }) => {
+    listJobs: async ({ order, valueLength, after, limit, ...query }, { requester, hold }) => {
       const [owner, work] = [ownerOf(query), new LongWork()]
       const wanted = Math.min(limit, LISTED_JOBS_MAX)
       const items: JobInfo[] = []
-      for (let [from, steps] = [after, 1]; ; steps++) {
-        const filter = { ...filterOf(query, from), isNewestFirst: order === 'newest', limit: wanted - items.length }
-        const { jobs, next } = await broker.whileServing(
+      let [from, before] = placeIn(after)
+      for (let steps = 1; ; steps++) {
+        const filter = {
+          ...filterOf(query, from),
+          before,
+          isNewestFirst: order === 'newest',
+          limit: wanted - items.length,
+        }
+        const { jobs, next, ...page } = await broker.whileServing(
           commandAnswer<JobPage>(broker, ({ jobQueries }, _, then) =>
             'parent' in owner
               ? jobQueries!.listChildren(requester, owner.parent, filter, then)
@@ -85,8 +91,9 @@ export function queueHandlers(
         hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
         items.push(...jobs.map((job) => withShortValues(wholeJobJson(job, broker.nowMs()), valueLength)))
         if (next === null) return { items }
+        if (order !== 'newest') before = page.before
         if (filter.hasError === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
-          return { items, next: String(next) }
+          return { items, next: cursorOf(next, before) }
         from = next
         await work.pause()
       }
@@ -185,4 +192,23 @@ function filterOf({ states = [], kind, tenant, error, errorKind }: JobQuery, aft
     ...{ isNewestFirst: false, after, limit: LISTED_JOBS_MAX },
     ...((error ?? errorKind) !== undefined && { hasError }),
   }
+}
+
+/**
+ * Where a list of jobs goes on and where it ends, as one integer that no offset reaches.
+ *
+ *     after 812, before 1500     8 03 812 0000000688     a mark, the length of `after`, `after`, the distance
+ */
+function cursorOf(after: number, before: number | undefined): string {
+  if (before === undefined) return String(after)
+  const head = `${800 + String(after).length}${after}`
+  return head + String(before - after).padStart(16 - head.length, '0')
+}
+
+/** The reverse of {@link cursorOf}. */
+function placeIn(cursor: string | number | undefined): [after: number | null, before?: number] {
+  const [, length, rest] = /^8(\d\d)(\d{13,})$/.exec(String(cursor)) ?? []
+  if (rest === undefined) return [cursor === undefined ? null : Number(cursor)]
+  const after = Number(rest.slice(0, Number(length)))
+  return [after, after + Number(rest.slice(Number(length)))]
 }
