@@ -127,7 +127,7 @@ export class Engine extends DeprecatedEngineMethods {
     const turns = new Turns(outbox)
     this.#reads = new LogReads(outbox)
     const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
-    const jobs = new JobTable(state.jobs, crc32, () => this.#context.delivery.nowMs, outbox)
+    const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox)
     this.#context = {
       options,
       authorizer,

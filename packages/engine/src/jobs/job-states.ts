@@ -1,4 +1,5 @@
 import { JOB_STATES, type JobSelection, type JobState } from '@gomq/protocol/internal'
+import type { Delays } from '../state/delays/delays.js'
 import type { Job, JobKind } from '../state/jobs/job.js'
 import type { JobRows } from '../state/jobs/job-rows.js'
 import { type JobRow, rowOf } from '../state/jobs/transition.js'
@@ -18,10 +19,12 @@ export class JobStates {
    * the log, and its attempt then. The two states differ while a record is pending. 0: none.
    */
   #packed = new Int32Array(1024)
-  /** By key. */
+  readonly #delays: Delays
+  /** By key, for published jobs. */
   readonly #dueMs = new OffsetNumbers()
 
-  constructor(rows: JobRows) {
+  constructor(rows: JobRows, delays: Delays) {
+    this.#delays = delays
     this.#rows = rows
   }
 
@@ -31,7 +34,9 @@ export class JobStates {
     const packed = this.#packed[this.#rows.rowOfKey(job.key)]! >> STATE_BITS
     if (packed === 0) return undefined
     const state = JOB_STATES[(packed & STATE_MASK) - 1]!
-    return rowOf(job, state, packed >> STATE_BITS, state === 'queued' ? 0 : this.#dueMs.get(job.key))
+    const dueMs =
+      state === 'queued' ? 0 : job.stage === 'delayed' ? this.#delays.dueMsOf(job.key) : this.#dueMs.get(job.key)
+    return rowOf(job, state, packed >> STATE_BITS, dueMs)
   }
 
   /** Keeps the state of a job, if its stage does not tell it. */
@@ -40,7 +45,7 @@ export class JobStates {
     const row = this.#placeOf(job.key)
     const packed = (job.attempt << STATE_BITS) | (JOB_STATES.indexOf(job.state) + 1)
     this.#packed[row] = (packed << STATE_BITS) | (this.#packed[row]! & STATE_MASK)
-    if (job.dueMs > 0) this.#dueMs.set(job.key, job.dueMs)
+    if (job.dueMs > 0 && job.stage === 'queued') this.#dueMs.set(job.key, job.dueMs)
     else if (this.#dueMs.size > 0) this.#dueMs.delete(job.key)
   }
 

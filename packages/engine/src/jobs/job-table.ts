@@ -3,6 +3,7 @@ import { isJobEnd, type JobResult } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
 import { NOTED_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
+import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { afterStep, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
@@ -64,9 +65,14 @@ export class JobTable {
   /** By the key of an open job, the functions to call at its end. */
   readonly #endListeners = new Map<number, (() => void)[]>()
 
-  constructor(stored: Jobs, crc32: Crc32, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
+  constructor(
+    { jobs: stored, delays }: CommittedState,
+    crc32: Crc32,
+    nowMs: () => number,
+    outbox: Pick<Outbox, 'jobsMeasured'>,
+  ) {
     this.stored = stored
-    this.states = new JobStates(stored.rows)
+    this.states = new JobStates(stored.rows, delays)
     this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
     this.#outbox = outbox
     this.#crc32 = crc32
@@ -188,9 +194,9 @@ export class JobTable {
     if (job?.state === 'delayed') this.step(job, { type: 'wait', failures: 0, dueMs: 0 })
   }
 
-  /** Gives a job whose adding has just committed its first state. @param dueMs  of its delay */
-  handleAdded(job: Job, dueMs = 0): void {
-    const row = rowOf(job, job.stage, 0, dueMs)
+  /** Gives a job whose adding has just committed its first state. */
+  handleAdded(job: Job): void {
+    const row = rowOf(job)
     this.states.set(row)
     this.file(row)
   }

@@ -204,7 +204,7 @@ export class JobSweep implements Timed, TableWatcher {
   #handleAdded(key: number): void {
     const { state, jobs } = this.#context
     const job = state.jobs.get(key)!
-    jobs.handleAdded(job, job.stage === 'delayed' ? state.delays.dueMsOf(key) : 0)
+    jobs.handleAdded(job)
     if (job.stage === 'queued' ? job.kind.ttlMs > 0 || !isAhead(state, job) : job.wait || !state.delays.has(key))
       this.lookAt(key, 0)
   }
