@@ -2,7 +2,17 @@ export * from './batch/batch-builder.js'
 export { type BatchPart, partOfBatch, recordBytesOf, recordsBytesOf, recordsWithin } from './batch/batch-part.js'
 export * from './batch/check.js'
 export * from './batch/compression.js'
-export * from './batch/delay.js'
+export {
+  checkDelayedTopic,
+  DELAY_FEATURE,
+  DELAY_MS_MAX,
+  DELAYED_PREFIX,
+  DELIVER_AT_MIN,
+  delayedTopicOf,
+  dueMsOf,
+  isDelayed,
+  topicOfDelayed,
+} from './batch/delay.js'
 export * from './batch/delay-options.js'
 export * from './batch/delivered-records.js'
 export {
@@ -67,7 +77,13 @@ export * from './bytes.js'
 export * from './crc32.js'
 export * from './dedupe-options.js'
 export * from './errors.js'
-export * from './feature-level.js'
+export {
+  ATOMIC_UNIT_LEVEL,
+  FEATURE_LEVEL_MAX,
+  FEATURE_LEVEL_MIN,
+  type ReadableLevel,
+  releaseOfLevel,
+} from './feature-level.js'
 export * from './file-text.js'
 export * from './foreign-protocol.js'
 export * from './frame.js'

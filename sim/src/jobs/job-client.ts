@@ -38,16 +38,12 @@ export class JobClient {
    */
   add(batches: readonly (readonly Job[])[], hasColumns: boolean): Promise<Outcome> {
     const long = this.#formOf(batches, false)
-    const form = hasColumns ? { ...this.#formOf(joined(batches), true), withLongTopics: () => long } : long
+    const form = hasColumns ? this.#formOf(joined(batches), true) : long
     return new Promise((settle) => {
       const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
-      this.process.session.transact(
-        form.batches,
-        [],
-        { resolve: () => settle('ok'), reject },
-        this.process.nowMs(),
-        form,
-      )
+      const waiter = { resolve: () => settle('ok'), reject }
+      const rest = [form.ids, form.jobs, undefined, undefined, hasColumns ? () => long : undefined] as const
+      this.process.session.transact(form.batches, [], waiter, this.process.nowMs(), ...rest)
       this.process.flush()
     })
   }

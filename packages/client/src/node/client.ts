@@ -870,14 +870,15 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ...options }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics }: TransactionContent,
     done: readonly TransactedMessage[],
     timeoutMs?: number,
   ): Promise<Transacted> {
     return new Promise((answer, reject) => {
       this.#assertOpen()
       const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
-      this.#session.transact(batches, done, { resolve, reject }, this.#clock.nowMs(), { ...options, timeoutMs })
+      const nowMs = this.#clock.nowMs()
+      this.#session.transact(batches, done, { resolve, reject }, nowMs, ids, jobs, timeoutMs, fence, withLongTopics)
     })
   }
 

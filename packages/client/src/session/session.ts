@@ -280,10 +280,14 @@ export class ClientSession {
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    options?: TransactOptions,
+    ids?: TransactOptions['ids'],
+    jobs?: TransactOptions['jobs'],
+    timeoutMs?: number,
+    fence?: number,
+    withLongTopics?: TransactOptions['withLongTopics'],
   ): void {
     this.#nowMs = nowMs
-    this.#transactions.transact(batches, done, waiter, nowMs, options)
+    this.#transactions.transact(batches, done, waiter, nowMs, { ids, jobs, timeoutMs, fence, withLongTopics })
   }
 
   /** See {@link Inquiries.ask}. */

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { JobKinds } from '../../../src/state/jobs/job-kinds.js'
+
+test('a kind is shared until its last row is removed, and never between users', () => {
+  const kinds = new JobKinds()
+  const add = (user: string | null = null) => kinds.add({ group: 'g', topic: 't', user, keepMs: 0, ttlMs: 0 })
+  const first = add()
+  kinds.remove(add())
+  expect(add()).toBe(first)
+  expect(add('null')).not.toBe(first)
+  kinds.remove(first)
+  kinds.remove(first)
+  expect(add()).not.toBe(first)
+})
