@@ -538,9 +538,6 @@ importers:
       '@gomq/storage':
         specifier: ^0.4.1
         version: link:../packages/storage
-      '@gomq/test-support':
-        specifier: ^0.0.0
-        version: link:../tools/test-support
       commander:
         specifier: ^14.0.3
         version: 14.0.3

@@ -17,8 +17,6 @@ export interface RunOptions {
   readonly isRestored: boolean
   readonly isArchived: boolean
   readonly hasQueue: boolean
-  /** Whether known faults of the product fail a run. */
-  readonly isStrict: boolean
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -44,7 +42,6 @@ interface Values {
   readonly restore?: boolean
   readonly archive?: boolean
   readonly queue?: boolean
-  readonly strict?: boolean
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -111,7 +108,6 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         'archive',
       ]),
     )
-    .addOption(new Option('--strict', 'Fail also on the known faults of queues.'))
     .addOption(new Option('--plant <bug>', 'Plant a bug.').choices([...PLANTS, ...CLUSTER_PLANTS, ...RESTORE_PLANTS]))
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
     .addOption(new Option('--trace', 'Print every event.'))
@@ -139,7 +135,6 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isRestored: restore,
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
-    isStrict: command.opts<Values>().strict ?? false,
     faults,
     plant: plant ?? null,
     printsPlants: plants,

@@ -2,7 +2,6 @@ import { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32, Offset } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { MemoryStore } from '@gomq/storage/internal'
-import type { KnownFault } from '@gomq/test-support/faults'
 import { ArchiveWatch } from './archive/archive-watch.js'
 import { BrokerMachine, SOLO_ADDRESS } from './broker-machine.js'
 import { check, type Violation, willValue } from './checker.js'
@@ -89,8 +88,6 @@ export interface SimulationOptions {
   readonly isArchived?: boolean
   /** Whether a queue and its workers take the place of all other clients; false by default. */
   readonly hasQueue?: boolean
-  /** Whether known faults of the product fail the run. By default they are only counted. */
-  readonly isStrict?: boolean
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -122,7 +119,7 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   const { seed, steps, crc32, settle } = options
   const { brokers = 1, plant = null, isUpgraded = false, isRestored = false } = options
   const { isGoverned = !isRestored } = options
-  const { hasQueue = false, isStrict = false, stopsWhenCaught = false, traceLinesMax = 60 } = options
+  const { hasQueue = false, stopsWhenCaught = false, traceLinesMax = 60 } = options
   const random = new SeededRandom(seed)
   const clock = new VirtualClock(START_MS)
   const trace = new Trace(() => clock.nowMs() - START_MS, traceLinesMax)
@@ -132,12 +129,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
   let faultsFromMs = START_MS
   let caught: SimulationResult['caught']
   const network = new Network(clock, random)
-  const tolerated = new Tally()
-  const report = (invariant: string, detail: string, fault?: KnownFault) => {
-    if (fault !== undefined && !isStrict) return tolerated.add(fault)
+  const report = (invariant: string, detail: string) => {
     const step = Math.max(0, Math.ceil((clock.nowMs() - faultsFromMs) / STEP_MS))
     caught ??= { invariant, step, events: clock.events }
-    violations.push({ invariant, detail: fault === undefined ? detail : `${detail} [${fault}]` })
+    violations.push({ invariant, detail })
   }
   const witness = brokers > 1 ? new Witness(report, crc32, Math.floor(brokers / 2) + 1, () => clock.nowMs()) : null
   const addresses = brokers > 1 ? clusterAddresses(brokers) : [SOLO_ADDRESS]
@@ -182,7 +177,6 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
       ...work,
       ...(restores !== undefined && { restores }),
       ...office?.counts,
-      ...tolerated.counts,
       events,
       inspections,
       reigns,

@@ -2,7 +2,6 @@ import type { VirtualClock } from '@gomq/cluster/testing'
 import type { Crc32 } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
 import type { MemoryStore } from '@gomq/storage/internal'
-import type { KnownFault } from '@gomq/test-support/faults'
 import type { Witness } from './cluster/witness.js'
 import type { Network } from './faults/network.js'
 import type { History } from './history.js'
@@ -46,6 +45,6 @@ export interface World {
   readonly isUpgraded: boolean
   /** Whether faults still happen. */
   isFaulty: boolean
-  /** Reports a broken promise. @param fault  the known fault that explains it */
-  report(invariant: string, detail: string, fault?: KnownFault): void
+  /** Reports a broken promise. */
+  report(invariant: string, detail: string): void
 }

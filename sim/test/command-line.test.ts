@@ -41,7 +41,6 @@ test('the options name one seed, or several consecutive ones', () => {
     isRestored: false,
     isArchived: false,
     hasQueue: false,
-    isStrict: false,
     faults: undefined,
     plant: null,
     printsPlants: false,

@@ -321,7 +321,8 @@ export class Engine extends DeprecatedEngineMethods {
   /** Starts to lead. Clients are accepted when the first record has committed. */
   start(nowMs: number): void {
     const { epoch, brokerId, outbox } = this.#context.options
-    this.#uptime.start({ kind: 'epochStart', epoch, brokerId, limitsVersion: LIMITS_VERSION }, nowMs, () => {
+    const first = { kind: 'epochStart', epoch, brokerId, limitsVersion: LIMITS_VERSION, keepsRosters: true } as const
+    this.#uptime.start(first, nowMs, () => {
       this.#role = 'leading'
       this.#consumerGroups.start(this.#context.delivery.nowMs)
       this.#scheduling.start(this.#context.delivery.nowMs)

@@ -412,10 +412,16 @@ export function leaseMsFor(ackTimeoutMs: number): number {
 }
 
 /**
- * Milliseconds after a start in which the members of a group may return, before the group hands out messages. Clients
- * that hold messages try to reconnect twice a second.
+ * Milliseconds after a start for which a group hands out nothing, unless all its members have returned. Their
+ * clients try to reconnect twice a second.
  */
 export const GROUP_RETURN_MS = 2_000
+
+/**
+ * A leader may always hand out this many new messages of a group beyond those that its log lists. The next leader holds
+ * back as many for a member that does not return.
+ */
+export const GROUP_AHEAD_MIN = 64
 
 /**
  * Milliseconds that a member keeps its messages after its connection has ended. Long enough for a proxy to restart.

@@ -24,7 +24,7 @@ export interface Rate {
   readonly perMs: number
   /**
    * How many deliveries may follow each other at once, up to `count`. What is not used is saved up for the next burst.
-   * A restart or a new leader begins with none saved, but does not count the burst before it.
+   * A restart or a new leader begins with none saved, and still counts the deliveries before it.
    */
   readonly burst?: number | undefined
 }

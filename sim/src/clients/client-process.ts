@@ -96,10 +96,6 @@ export class ClientProcess {
     return this.#state === 'killed'
   }
 
-  get connection(): Connection | undefined {
-    return this.#connection
-  }
-
   get isPaused(): boolean {
     return this.#clock.isPaused
   }

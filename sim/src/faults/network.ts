@@ -103,8 +103,6 @@ export class Connection implements Wire, ClientEnd {
   readonly remote: string
   /** Address of the broker's machine. */
   readonly address: string
-  /** When the broker noticed the end of the connection. */
-  brokerClosedMs: number = Number.POSITIVE_INFINITY
   readonly #toBroker: Pipe
   readonly #toClient: Pipe
   readonly #client: ClientEndHandler
@@ -217,7 +215,6 @@ export class Connection implements Wire, ClientEnd {
   #closeBroker(): void {
     if (!this.#isBrokerOpen) return
     this.#isBrokerOpen = false
-    this.brokerClosedMs = this.#clock.nowMs()
     this.#broker?.handleClosed()
     if (!this.#isClientOpen) this.#onOver()
   }

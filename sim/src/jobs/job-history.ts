@@ -19,13 +19,7 @@ export interface WorkerLife {
   readonly name: string
   diedMs: number
   /** Its requests as a member that a leader has answered, with the times at which both were sent. */
-  readonly contacts: { readonly atMs: number; readonly answeredMs: number; readonly epoch: number }[]
-}
-
-/** When a leader was first seen, and when it was last seen with all its changes committed. */
-export interface Reign {
-  readonly seenMs: number
-  restedMs: number
+  readonly contacts: { readonly atMs: number; readonly answeredMs: number }[]
 }
 
 /** One call of a handler. */
@@ -34,8 +28,6 @@ export interface JobRun {
   readonly attempt: number
   /** Of the leader that has handed the job out. */
   readonly epoch: number
-  /** On which the job came. Undefined: over HTTP, whose leases are stored before the answer. */
-  readonly connection?: { readonly brokerClosedMs: number } | undefined
   /** When that leader sent the job. */
   readonly handedMs: number
   readonly begunMs: number
@@ -45,7 +37,7 @@ export interface JobRun {
 }
 
 /** A delivery of a job, which its worker may never begin. */
-export type Fetch = Pick<JobRun, 'worker' | 'epoch' | 'connection' | 'handedMs'>
+export type Fetch = Pick<JobRun, 'worker' | 'epoch' | 'handedMs'>
 
 /** A job, and what is known about it. */
 export interface Job {
@@ -74,11 +66,8 @@ export class JobHistory {
   readonly jobs: Map<string, Job> = new Map()
   /** The sweeps that may have met any job of their kind. */
   readonly sweeps: Change[] = []
-  /** By epoch. */
-  readonly reigns: ReadonlyMap<number, Reign>
 
-  constructor(plan: JobPlan, reigns: ReadonlyMap<number, Reign>) {
-    this.reigns = reigns
+  constructor(plan: JobPlan) {
     this.plan = plan
   }
 

@@ -41,7 +41,7 @@ export class JobOffice implements Employer {
     this.#workers = Array.from({ length: WORKERS }, (_, i) => this.#hire(i))
     this.#taker = new JobTaker(world, site, random, this)
     this.#inspector = new JobInspector(world, site, random)
-    this.history = new JobHistory(plan, this.#inspector.reigns)
+    this.history = new JobHistory(plan)
     this.#actLater()
   }
 

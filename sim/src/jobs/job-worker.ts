@@ -85,9 +85,9 @@ export class JobWorker implements WorkerLife {
     const epoch = this.#epoch
     const requestId = ('requestId' in packet && packet.requestId) || 0
     const atMs = packet.type === PacketType.PINGRESP ? this.#pingsMs.shift() : this.#askedMs.get(requestId)
-    if (this.#isJoined && atMs !== undefined) this.contacts.push({ atMs, answeredMs: sentMs, epoch })
+    if (this.#isJoined && atMs !== undefined) this.contacts.push({ atMs, answeredMs: sentMs })
     if (packet.type !== PacketType.HANDOUT) return
-    const handed = { worker: this, epoch, handedMs: sentMs, connection: this.process.connection }
+    const handed = { worker: this, epoch, handedMs: sentMs }
     const records = DeliveredRecords.ofPacket(packet, this.#world.crc32)
     for (let i = 0; i < records.count; i++) {
       const id = jobIdIn(decodeUtf8(records.record(i).value))!

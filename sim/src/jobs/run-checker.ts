@@ -1,5 +1,4 @@
 import type { World } from '../world.js'
-import { ifLostInFailover } from './fault-signs.js'
 import { type Job, type JobHistory, type JobRun, NEVER } from './job-history.js'
 
 /** By so much a worker's silence may look longer to the broker than to the worker. */
@@ -10,7 +9,7 @@ const FETCHED_WAIT_MS = 9_000
 
 const WITHDRAWN = 'a removed or cancelled job does not start'
 
-/** A broken promise, and the known fault that explains it. */
+/** A broken promise. */
 type Finding = Parameters<World['report']>
 
 /** Checks when and where the jobs of a queue have run. It needs brokers whose clocks neither stop nor jump. */
@@ -18,8 +17,7 @@ export function checkRuns(history: JobHistory, report: World['report']): void {
   for (const job of history.jobs.values())
     for (const run of job.runs)
       for (const check of [checkStart, checkRepeat, checkKey, checkWithdrawn, checkSwept])
-        for (const [invariant, detail, fault] of check(history, job, run))
-          report(invariant, `${nameOf(job, run)} ${detail}`, fault)
+        for (const [invariant, detail] of check(history, job, run)) report(invariant, `${nameOf(job, run)} ${detail}`)
 }
 
 function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
@@ -36,11 +34,7 @@ function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Fin
     const detail = `repeats ${nameOf(job, earlier)}`
     if (confirmedMs < run.handedMs) yield ['done is final', detail]
     else if (!isGivenUp && isOwed(history, earlier, run.begunMs))
-      yield [
-        'no job runs twice while its worker lives',
-        detail,
-        ifLostInFailover(history, job, earlier, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs),
-      ]
+      yield ['no job runs twice while its worker lives', detail]
   }
 }
 
@@ -51,9 +45,7 @@ function* checkKey(history: JobHistory, job: Job, run: JobRun): Generator<Findin
 
     for (const beside of other.runs) {
       if (!runsAt(beside, run.begunMs) || !isOwed(history, beside, run.begunMs)) continue
-      const fault =
-        ifLostInFailover(history, other, beside, run.begunMs) ?? ifLostInFailover(history, job, run, run.begunMs)
-      yield ['no key runs twice at a time', `began beside ${nameOf(other, beside)}`, fault]
+      yield ['no key runs twice at a time', `began beside ${nameOf(other, beside)}`]
     }
   }
 }
@@ -68,10 +60,9 @@ function* checkWithdrawn(history: JobHistory, job: Job, run: JobRun): Generator<
     .changesOf(job, 'remove', 'sweep')
     .some(({ outcome, askedMs }) => outcome !== 'ok' && askedMs + FETCHED_WAIT_MS <= withdrawnMs)
   if (history.changesOf(job, 'cancel').length === 0 && !isUnsure && withdrawnMs !== NEVER) {
-    const fault = ifLostInFailover(history, job, run, withdrawnMs)
-    if (run.begunMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal', fault]
+    if (run.begunMs > withdrawnMs) return yield [WITHDRAWN, 'began after its removal']
     if (runsAt(run, withdrawnMs) && isOwed(history, run, withdrawnMs))
-      yield ['a running job is not removed', 'was still running', fault]
+      yield ['a running job is not removed', 'was still running']
   }
 }
 

@@ -6,20 +6,19 @@ import { checkRuns } from '../../src/jobs/run-checker.js'
 const TWICE = 'no job runs twice while its worker lives'
 const WITHDRAWN = 'a removed or cancelled job does not start'
 
-/** Checks a queue with tenants. Its first leader has stored all until 1,000 ms, and the next leads from 2,000. */
+/** Checks a queue with tenants. */
 function findings(...jobs: readonly Partial<Job>[]): string[] {
-  const reigns = new Map().set(1, { seenMs: 0, restedMs: 1_000 }).set(2, { seenMs: 2_000, restedMs: 60_000 })
-  const history = new JobHistory(queuePlan(2), reigns)
+  const history = new JobHistory(queuePlan(2))
   for (const job of jobs) Object.assign(history.add({ traits: {}, key: undefined, after: [], dueMs: 0 }), job)
   const found: string[] = []
-  checkRuns(history, (invariant, _, fault) => found.push(fault ?? invariant))
+  checkRuns(history, (invariant) => found.push(invariant))
   return found
 }
 
 /** A run that never ends, in a worker of its own that stays silent. */
 function runAt(begunMs: number, fields: Partial<JobRun> = {}, diedMs = NEVER): JobRun {
-  const [worker, connection] = [{ name: 'w', diedMs, contacts: [] }, { brokerClosedMs: NEVER }]
-  return { worker, connection, attempt: 1, epoch: begunMs < 2_000 ? 1 : 2, handedMs: begunMs, begunMs, ...fields }
+  const worker = { name: 'w', diedMs, contacts: [] }
+  return { worker, attempt: 1, epoch: 1, handedMs: begunMs, begunMs, ...fields }
 }
 
 const confirmed = (action: Change['action']): Change[] => [{ action, askedMs: 40, answeredMs: 50, outcome: 'ok' }]
@@ -34,13 +33,7 @@ it('a job may run again only if its worker has given it up, has died, or was sil
   expect(findings({ runs: [runAt(10), runAt(8_010)] })).toEqual([])
 })
 
-it('a repeat under a new leader is known only without a stored lease, and after the wait for workers', () => {
-  expect(findings({ runs: [runAt(990), runAt(4_000)] })).toEqual(['new-leader-repeats-jobs'])
-  expect(findings({ runs: [runAt(10), runAt(4_000)] })).toEqual([TWICE])
-  expect(findings({ runs: [runAt(990), runAt(3_000)] })).toEqual([TWICE])
-})
-
-it('two running jobs of a key are known only if their tenants differ', () => {
+it('two jobs of a key must not run at once, whatever their tenants', () => {
   const [first, second] = [
     { key: 'k', runs: [runAt(10)] },
     { key: 'k', runs: [runAt(20)] },

@@ -221,7 +221,7 @@ export class GomqClient {
         handleClosed: () => this.#session.handleClosed(),
         handleLost: (error) => this.#listeners.tell('disconnected', error),
         handleReconnecting: (attempt, delayMs) => this.#listeners.tell('reconnecting', { attempt, delayMs }),
-        isInHurry: () => this.#session.isWorking,
+        isInHurry: () => this.#session.isMember,
       },
     )
   }

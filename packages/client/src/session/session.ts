@@ -348,9 +348,9 @@ export class ClientSession {
     this.#keepAlive.handleStoodStill(ms)
   }
 
-  /** Whether the program works on messages that the broker keeps for this client during a reconnect. */
-  get isWorking(): boolean {
-    return this.#memberships.isWorking
+  /** Whether the client is in a group. During a reconnect the broker keeps messages for it, and a new leader waits. */
+  get isMember(): boolean {
+    return !this.#memberships.isEmpty
   }
 
   /** Rejects calls that have timed out, sends a ping if one is due, and drops a dead connection. */

@@ -34,6 +34,7 @@ import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
 import { Idling } from './idling.js'
+import type { Takeover } from './members/absent-members.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
 import { RetentionLosses } from './retention-losses.js'
@@ -78,13 +79,11 @@ export class ConsumerGroups {
   readonly #trie = new TopicTrie<GroupWork>()
   readonly #matches = new TopicCache<readonly GroupWork[]>(MATCHES_MAX)
   readonly #deadlines = new Deadlines<GroupWork>()
-  /**
-   * Groups that existed under an earlier leader. Their members may return and claim their messages until
-   * {@link #returnUntilMs}.
-   */
+  /** Groups that existed under an earlier leader. */
   readonly #inherited = new Set<string>()
-  #returnUntilMs = 0
-  #started = { atMs: 0, offset: 0 }
+  /** Includes all groups that do not know yet what their absent members may hold. */
+  readonly #unsure = new Set<GroupWork>()
+  #takeover: Takeover = { atMs: 0, offset: 0, openMs: 0, returnUntilMs: 0 }
   /** Pending reads and searches by token. Their tokens are negative, unlike those of subscriptions. */
   readonly #reads = new Map<number, (result: EngineReadResult) => void>()
   readonly #searches = new Map<number, (result: SearchResult) => void>()
@@ -149,8 +148,8 @@ export class ConsumerGroups {
 
   /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
-    const inherited = { ...this.#started, returnUntilMs: this.#returnUntilMs }
-    const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? inherited : undefined)
+    const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#takeover : undefined)
+    if (work.absent.isUnsure(nowMs)) this.#unsure.add(work)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
     work.noteMemory()
@@ -222,8 +221,8 @@ export class ConsumerGroups {
 
   /** Called when this broker becomes the leader. */
   start(nowMs: number): void {
-    this.#started = { atMs: nowMs, offset: this.#context.delivery.highWatermark }
-    this.#awaitMembers(nowMs)
+    this.#takeover = { ...this.#takeover, atMs: nowMs, offset: this.#context.delivery.highWatermark }
+    this.handleListening(nowMs)
     for (const group of this.#context.state.groups.values()) {
       this.#inherited.add(group.name)
       this.#watch(group, nowMs)
@@ -235,13 +234,17 @@ export class ConsumerGroups {
    * so their time to return starts again.
    */
   handleListening(nowMs: number): void {
-    this.#awaitMembers(nowMs)
-    for (const work of this.#works.values()) work.away.extendReturn(this.#returnUntilMs)
+    this.#takeover.openMs = nowMs
+    this.#takeover.returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
   }
 
   /** Whether members of an earlier leader may still return, perhaps with messages that no record lists. */
   awaitsMembers(nowMs: number): boolean {
-    return this.#inherited.size > 0 && nowMs < this.#returnUntilMs
+    for (const work of this.#unsure) {
+      if (work.absent.isUnsure(nowMs)) return true
+      this.#unsure.delete(work)
+    }
+    return this.#inherited.size > 0 && nowMs < this.#takeover.returnUntilMs
   }
 
   /** Handles BEGIN and SETTLE. @throws GomqError NO_SUCH_SUBSCRIPTION, INVALID_ARGUMENT */
@@ -348,6 +351,7 @@ export class ConsumerGroups {
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
+    work.roster.handleWritten()
     work.noteMemory()
     if (work.isWindowFull) this.#filled.add(work)
   }
@@ -371,6 +375,7 @@ export class ConsumerGroups {
       this.#works.delete(name)
       work.memory.release()
       this.#inherited.delete(name)
+      this.#unsure.delete(work)
       this.#deadlines.delete(work)
       this.records.dirty.delete(work)
       // Clients that wait to rejoin get an error, or create the group again.
@@ -449,7 +454,10 @@ export class ConsumerGroups {
 
   /** Records all progress, because the broker stops. */
   shutdown(nowMs: number): void {
-    for (const { messages } of this.#works.values()) messages.endAllLeases(nowMs)
+    for (const { messages, roster } of this.#works.values()) {
+      messages.endAllLeases(nowMs)
+      roster.handleStopping()
+    }
     this.records.flush(nowMs)
   }
 
@@ -511,7 +519,7 @@ export class ConsumerGroups {
     this.whenReady(group.name, (work) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
-      const left = offsets.filter((offset) => messages?.has(offset) && !work?.messages.inherited.has(offset))
+      const left = offsets.filter((offset) => messages?.has(offset) && !work?.messages.isWithAbsent(offset))
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (work === undefined) onCommitted?.(0)
       else this.#changeMessages(work, change, left, atMs, onCommitted)
@@ -571,19 +579,15 @@ export class ConsumerGroups {
     }
   }
 
-  /** Starts the period in which members of an earlier leader may return. */
-  #awaitMembers(nowMs: number): void {
-    this.#returnUntilMs = nowMs + (this.#context.options.limits.groupReturnMs ?? GROUP_RETURN_MS)
-  }
-
   /**
-   * Creates the {@link GroupWork} of a group that has work without members: it can expire, or has leases or tenants.
+   * Creates the {@link GroupWork} of a group that can expire, or has leases, absent members or tenants.
    */
   #watch(group: Group, nowMs: number): void {
     // The messages without a reason are from an older broker, and may have leases.
     const hasLeases = group.reasons.leaseCount > 0 || group.reasons.size < group.waiting.size
     const { idleExpirySec, tenants } = group.settings
-    if (idleExpirySec > 0 || hasLeases || tenants !== undefined)
+    const hasMembers = Boolean(this.#context.state.rosters.of(group.name)?.members.size)
+    if (idleExpirySec > 0 || hasLeases || hasMembers || tenants !== undefined)
       (this.#works.get(group.name) ?? this.begin(group, nowMs)).handOut(nowMs)
   }
 

@@ -139,12 +139,15 @@ export class GroupRecords {
     const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
     const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
     const beside: ControlRecord[] = []
+    /** These come last, because a version that skips a record miscounts the offsets of those after it. */
+    const skippable: ControlRecord[] = []
     for (const work of this.dirty) {
       if (this.changing.has(work.name)) continue
       this.dirty.delete(work)
       answers.push(...work.settling.takeAnswers())
       written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.takeNotes() } })
       beside.push(...work.messages.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
+      skippable.push(...work.roster.takeRecords(), ...work.bursts.takeRecords())
       const noted = work.taken.takeNotes()
       if (noted !== undefined) leases.push(noted)
     }
@@ -166,7 +169,7 @@ export class GroupRecords {
       onCommitted?.()
     }
     const progress = [...written, ...leases].flatMap(({ record }) => record ?? [])
-    const records = [...more, ...progress, ...beside, ...(jobs?.records ?? [])]
+    const records = [...more, ...progress, ...beside, ...(jobs?.records ?? []), ...skippable]
     return queue.appendAtomic(jobs === undefined ? batches : [...batches, ...jobs.batches], records, nowMs, answer)
   }
 

@@ -39,11 +39,6 @@ export class GroupTopics {
     this.#deadLetterTopic = settings.deadLetterTopic
   }
 
-  /** Whether the topics of the group have changed since it was created. */
-  get haveChanged(): boolean {
-    return this.#periods.length > 0
-  }
-
   /** Whether some topics have left the group. */
   get hasFormer(): boolean {
     return this.#former.size > 0

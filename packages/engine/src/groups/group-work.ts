@@ -18,6 +18,7 @@ import {
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { type Group, unfinished } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { BurstNotes } from './burst-notes.js'
 import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
@@ -25,12 +26,14 @@ import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupMemory } from './group-memory.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import { GroupTopics } from './group-topics.js'
+import { AbsentMembers, type Takeover } from './members/absent-members.js'
 import { AwayMembers } from './members/away-members.js'
 import { LeaseWatch } from './members/lease-watch.js'
 import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { Notices } from './members/notices.js'
+import { Roster } from './members/roster.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { RateLimiter, restMsOf } from './rate-limiter.js'
 import { Settling } from './settling.js'
@@ -75,15 +78,6 @@ export interface GroupPort {
   post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
 }
 
-/** The start of a leader, for the groups that existed before. */
-export interface Takeover {
-  readonly atMs: number
-  /** The high watermark at that time. */
-  readonly offset: number
-  /** Until then members of an earlier leader may return. */
-  readonly returnUntilMs: number
-}
-
 /** Counts of a group since this broker became the leader, or since the group was created. */
 export interface GroupCounts {
   /** Deliveries to members. */
@@ -122,6 +116,9 @@ export class GroupWork {
   /** When the last member left, moved forward by the time in which no broker has led since. */
   emptySinceMs: number
   readonly away: AwayMembers
+  readonly absent: AbsentMembers
+  readonly roster: Roster
+  readonly bursts: BurstNotes
   readonly notices: Notices
   readonly settling: Settling
   readonly pauses: Pauses
@@ -171,9 +168,32 @@ export class GroupWork {
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
     this.inheritedMs = inherited?.atMs ?? Number.NEGATIVE_INFINITY
+    const needRecord = () => {
+      port.handleProgress(this)
+      port.wake(this)
+    }
+    const stored = context.state.rosters.of(group.name)
+    this.absent = new AbsentMembers(inherited, stored, group.settings.ackTimeoutMs)
+    const rosterPort = {
+      ...{ name: group.name, needRecord },
+      nowMs: () => context.delivery.nowMs,
+      hasAbsent: () => this.absent.entries.size > 0,
+      handleStored: (members: readonly Member[]) => {
+        for (const member of members) this.#memberSet.update(member)
+        port.handOutLater(this)
+      },
+    }
+    this.roster = new Roster(rosterPort, this.absent.entries, stored)
+    this.bursts = new BurstNotes(context.state.spentRates, group.name, needRecord)
     const [count, perMs, burst] = rateOf(group.settings)
-    this.#rate = new RateLimiter(count, perMs, burst === undefined ? 0 : this.inheritedMs, burst)
-    this.#tenantRates = new TenantRates(this.inheritedMs)
+    this.#rate = new RateLimiter(
+      count,
+      perMs,
+      burst === undefined ? 0 : this.inheritedMs,
+      burst,
+      this.bursts.storedOf(null),
+    )
+    this.#tenantRates = new TenantRates(this.inheritedMs, this.bursts)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -212,6 +232,13 @@ export class GroupWork {
       perTurn,
       rates: this.#tenantRates,
       pauses: this.pauses,
+      roster: this.roster,
+      absent: this.absent,
+      handleUnrecorded: () => {
+        if (this.#settings.rate?.burst === undefined) return
+        this.#rate.takeInherited(context.delivery.nowMs)
+        this.bursts.note(null, this.#rate)
+      },
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => this.#isHeld || port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
@@ -231,7 +258,7 @@ export class GroupWork {
     }
     this.#messages = new MessageStates(this.#messagesPort, group)
     const messages = () => this.#messages
-    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, inherited?.returnUntilMs ?? 0)
+    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, this.absent, this.roster)
     this.settling = new Settling({
       name: group.name,
       ...shared,
@@ -254,7 +281,8 @@ export class GroupWork {
         this.#messages.ready.isReadingAhead ||
         this.#messages.isLoading ||
         port.isChanging(this) ||
-        atMs < this.away.returnUntilMs,
+        this.absent.isUnsure(atMs),
+      recordFirst: (offset) => this.roster.recordFirst([offset, offset + 1]),
       handleProgress: () => port.handleProgress(this),
       handleLeft: (atMs) => {
         this.emptySinceMs = atMs
@@ -312,16 +340,23 @@ export class GroupWork {
     return this.#memberSet.inWork === 0 ? undefined : this.holders.find((member) => member.has(offset))
   }
 
-  /** Whether the message is one of those that are {@link inWork}. */
+  /** Whether the message is one of those that are {@link held}. */
   isInWork(offset: number): boolean {
-    return this.#messages.inherited.has(offset) || this.holderOf(offset) !== undefined
+    return this.#messages.isWithAbsent(offset) || this.holderOf(offset) !== undefined
   }
 
-  /** The messages that are {@link inWork}. */
+  /** Whether a member of an earlier leader may be working on a message that no known member holds. */
+  mayBeClaimed(offset: number, nowMs: number): boolean {
+    if (this.#messages.isWithAbsent(offset)) return true
+    return this.absent.isUnsure(nowMs) && (this.#messages.attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs
+  }
+
+  /** The messages that are {@link inWork}, and those that an absent member may have. */
   get held(): OffsetRanges {
     const held = new OffsetRanges()
     for (const member of this.holders) for (const [from, to] of pairsOf(member.held)) held.add(from, to)
-    for (const [from, to] of pairsOf(this.#messages.inherited.within(0))) held.add(from, to)
+    for (const absent of [this.#messages.inherited, this.#messages.heldBack])
+      for (const [from, to] of pairsOf(absent.within(0))) held.add(from, to)
     return held
   }
 
@@ -369,7 +404,7 @@ export class GroupWork {
     by?: string,
   ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
     const { done, marked } = this.#messages.cancel(offsets, nowMs, by, marks, (offset) =>
-      this.away.mayClaim(offset, nowMs),
+      this.mayBeClaimed(offset, nowMs),
     )
     const settle = this.#cancellations.expect(marked)
     const handleCommitted = () => {
@@ -399,9 +434,9 @@ export class GroupWork {
   /** Hands out retries that are due, and takes back the messages of members that have been silent for too long. */
   handleTick(nowMs: number): void {
     const { ackTimeoutMs } = this.#settings
-    // Until this time, members may still claim messages that are due, even after their last attempt.
-    if (nowMs >= this.away.returnUntilMs) this.#messages.takeDue(nowMs)
-    if (nowMs >= this.away.returnUntilMs) this.taken.lapse(nowMs)
+    // Absent members may still claim messages that are due, even after their last attempt.
+    if (!this.absent.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
+    if (nowMs >= this.absent.returnUntilMs) this.taken.lapse(nowMs)
     this.#tenantRates.handleTick(nowMs)
     this.#backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
@@ -427,7 +462,7 @@ export class GroupWork {
   }
 
   handleTurn(nowMs: number): void {
-    this.#messages.handleTurn(nowMs, nowMs >= this.away.returnUntilMs)
+    this.#messages.handleTurn(nowMs, !this.absent.isUnsure(nowMs))
     this.handOut(nowMs)
   }
 
@@ -458,6 +493,7 @@ export class GroupWork {
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#messages.reportHeld(member.heldByStart)
+    this.roster.add(member)
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
@@ -467,6 +503,7 @@ export class GroupWork {
   /** Called when the member can take more messages: it has new credit, or its connection is no longer blocked. */
   handleWritable(member: Member, nowMs: number): void {
     this.#memberSet.update(member)
+    this.roster.expect(member.creditMessages * this.#memberSet.readyCount)
     this.handOut(nowMs)
   }
 
@@ -482,6 +519,7 @@ export class GroupWork {
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
+    this.roster.set(member.key, undefined)
     const { ackTimeoutMs } = this.#settings
     const runsOnce = (offset: number) => bearsNoInterruption(this.#messages.limitsOf(offset))
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
@@ -492,7 +530,7 @@ export class GroupWork {
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
     else if (end === 'stopped' && isKept) {
       this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
-      this.away.keep(member)
+      this.away.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
@@ -612,12 +650,14 @@ export class GroupWork {
   #handOut(nowMs: number): void {
     if (this.#settings.tenants !== undefined) this.#reviewFetched(nowMs)
     const messages = this.#messages
-    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this) || !messages.readKeys()) return
+    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this)) return
+    this.absent.review(messages, this.roster, nowMs)
+    if (messages.isLoading || !messages.readKeys()) return
     this.away.runWaiting()
     // A member that has just joined may have changed the group, or claimed messages.
-    if (this.#port.isChanging(this) || !messages.readKeys()) return
+    if (this.#port.isChanging(this) || messages.isLoading || !messages.readKeys()) return
     messages.readAhead()
-    if (nowMs < this.away.returnUntilMs) return
+    if (this.absent.isUnsure(nowMs)) return
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
     const wantedOf = (topic: string, areSuspects: boolean) => {
@@ -630,10 +670,7 @@ export class GroupWork {
     let turns = 0
     for (;;) {
       const first = this.#memberSet.next
-      const quota = Math.min(
-        this.#rate.leftAt(nowMs),
-        (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.inWork,
-      )
+      const quota = Math.min(this.#rate.leftAt(nowMs), this.#placesLeft)
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
       const source = messages.ready.next({ room: Math.min(quota, first.roomAt(nowMs) + readyCount - 1), takes })
@@ -644,7 +681,9 @@ export class GroupWork {
         if (!messages.readAhead()) return
         continue
       }
-      const { topic, count, afterCrash } = source.slices[0]!
+      const { batch, topic, count, afterCrash } = source.slices[0]!
+      const { room } = this.roster
+      if (room < 1 || this.roster.waitsForRecord(batch)) return
       const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)
       if (member === undefined) {
         messages.setAside(source)
@@ -656,10 +695,11 @@ export class GroupWork {
       const fitting = count <= WHOLE_SHARE_MAX * share ? count : share
       // The number of messages that tenants may get is not known ahead, so several members take turns.
       const wanted = source instanceof TenantTurn ? (readyCount > 1 ? 1 : source.count) : fitting
-      const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted), nowMs)
+      const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
       this.#rate.take(given, nowMs)
+      if (this.#settings.rate?.burst !== undefined) this.bursts.note(null, this.#rate)
     }
   }
 
@@ -669,9 +709,9 @@ export class GroupWork {
    */
   couldHandOut(topic: string, offset: number, nowMs: number): boolean {
     const messages = this.#messages
-    const { inWorkMax, tenants } = this.#settings
-    if (this.#isPaused || nowMs < Math.max(this.#resumesMs, this.away.returnUntilMs)) return false
-    if (this.#window.isFull || this.#rate.leftAt(nowMs) < 1 || (inWorkMax > 0 && this.inWork >= inWorkMax)) return false
+    const { tenants } = this.#settings
+    if (this.#isPaused || nowMs < this.#resumesMs || this.absent.areAwaited(nowMs)) return false
+    if (this.#window.isFull || this.#rate.leftAt(nowMs) < 1 || this.#placesLeft < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
     if (messages.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
@@ -684,8 +724,13 @@ export class GroupWork {
   #hasPlaceFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.
-    if (nowMs < this.away.returnUntilMs) return !inWorkMax && tenants === undefined && !this.#messages.isOrdered
-    return (!inWorkMax || this.inWork < inWorkMax) && (this.inWork === 0 || this.#messages.hasPlaceFor(offset))
+    if (this.absent.areAwaited(nowMs)) return !inWorkMax && tenants === undefined && !this.#messages.isOrdered
+    return this.#placesLeft > 0 && (this.inWork === 0 || this.#messages.hasPlaceFor(offset))
+  }
+
+  /** How many more messages `inWorkMax` allows. */
+  get #placesLeft(): number {
+    return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.inWork - this.#messages.heldBack.count
   }
 
   /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
@@ -769,18 +814,19 @@ export class GroupWork {
 
   #nextDeadlineMs(nowMs: number): number {
     let nextMs = Math.min(
-      Math.max(this.#messages.nextDueMs ?? Number.POSITIVE_INFINITY, this.away.returnUntilMs),
+      (this.absent.isUnsure(nowMs) ? undefined : this.#messages.nextDueMs) ?? Number.POSITIVE_INFINITY,
+      this.absent.nextMs(nowMs),
       this.#watch.nextMs,
       this.#leases.nextMs,
       this.takes.nextMs,
       this.notices.nextMs,
-      Math.max(this.taken.nextMs, this.away.returnUntilMs),
+      Math.max(this.taken.nextMs, this.absent.returnUntilMs),
       this.#keysFreeMs,
       this.#tenantRates.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,
       this.away.nextMs,
-      nowMs < this.away.returnUntilMs ? this.away.returnUntilMs : Number.POSITIVE_INFINITY,
+      nowMs < this.absent.returnUntilMs ? this.absent.returnUntilMs : Number.POSITIVE_INFINITY,
     )
     if (this.members.size > 0 && this.#rate.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#rate.nextMsFrom(nowMs))
     const { idleExpirySec } = this.#settings
@@ -804,6 +850,9 @@ export class GroupWork {
    */
   #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
     const { begun, waiting, all } = this.#memberSet.lose(member)
+    if (this.members.has(member)) this.roster.add(member)
+    else this.roster.set(member.key, undefined)
+    if (member.key !== undefined) this.roster.recordFirst(all)
     const { remote } = member.connection
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const messages = countOf(all)

@@ -33,13 +33,26 @@ export class RateLimiter {
   /** Times and counts of the handouts within the last period, in order. */
   #passed: { readonly firstMs: number; atMs: number; count: number }[] = []
   #passedCount = 0
+  /** How many of the last entries of `#passed` have changed since {@link takeRuns}. */
+  #changedCount = 0
+  #inheritedCount = 0
 
   /**
    * @param count    messages in `perMs`; 0: no limit
    * @param startMs  the quota for a burst grows from this time on
    * @param burst    how many messages may be handed out at once
+   * @param runs     what earlier leaders have handed out, from their {@link takeRuns}
    */
-  constructor(count: number, perMs: number = SECOND_MS, startMs = 0, burst = 0) {
+  constructor(count: number, perMs: number = SECOND_MS, startMs = 0, burst = 0, runs: readonly number[] = []) {
+    // The clock of an earlier leader may have been ahead.
+    for (let i = 0; i < runs.length; i += 3) {
+      this.#passed.push({
+        firstMs: Math.min(runs[i]!, startMs),
+        atMs: Math.min(runs[i + 1]!, startMs),
+        count: runs[i + 2]!,
+      })
+      this.#passedCount += runs[i + 2]!
+    }
     this.#countedMs = startMs
     this.setRate(count, perMs, burst)
   }
@@ -72,10 +85,27 @@ export class RateLimiter {
   take(count: number, nowMs: number): void {
     if (this.#count === 0 || count === 0) return
     this.#left -= count
-    this.#passedCount += count
+    this.#pass(count, nowMs)
+  }
+
+  /** Counts a message that an earlier leader may have handed out without a record; at most one burst in all. */
+  takeInherited(nowMs: number): void {
+    if (++this.#inheritedCount <= this.#burst) this.#pass(1, nowMs)
+  }
+
+  /** The period, and the runs of handouts that have changed since the last call, as in `SpentRate`. */
+  takeRuns(): [perMs: number, runs: number[]] {
+    const changed = this.#passed.slice(Math.max(0, this.#passed.length - this.#changedCount))
+    this.#changedCount = 0
+    return [this.#perMs, changed.flatMap(({ firstMs, atMs, count }) => [firstMs, atMs, count])]
+  }
+
+  #pass(count: number, nowMs: number): void {
     const last = this.#passed.at(-1)
-    if (last === undefined || nowMs - last.firstMs >= this.#perMs / ENTRIES_MAX)
-      return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count })
+    const isNew = last === undefined || nowMs - last.firstMs >= this.#perMs / ENTRIES_MAX
+    this.#passedCount += count
+    if (isNew || this.#changedCount === 0) this.#changedCount++
+    if (isNew) return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count })
     last.count += count
     last.atMs = nowMs
   }

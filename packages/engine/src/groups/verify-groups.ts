@@ -33,9 +33,16 @@ function* verifyStored({ open, waiting, dead, reasons }: Group, pinned: Readonly
 }
 
 function* verifyWork({ holders, messages, inWork }: GroupWork): Generator<string> {
-  const held = [...offsetsOf([...holders.flatMap((member) => member.held), ...messages.inherited.within(0)])]
+  const held = [
+    ...offsetsOf([
+      ...holders.flatMap((member) => member.held),
+      ...messages.inherited.within(0),
+      ...messages.heldBack.within(0),
+    ]),
+  ]
   for (const offset of repeatedIn(held)) yield `message ${offset} has two holders`
-  if (held.length !== inWork) yield `it counts ${inWork} messages in work, and ${held.length} are held`
+  if (held.length !== inWork + messages.heldBack.count)
+    yield `it counts ${inWork} messages in work, and ${held.length} are held`
   for (const member of holders)
     for (const offset of offsetsOf(member.heldByStart.begun))
       if (!member.has(offset)) yield `message ${offset} is begun by a member that does not hold it`

@@ -21,7 +21,14 @@ import { OWN_ELEMENTS_MAX } from './state-rows.js'
 /** Control records of the log itself. */
 type LogRecord =
   /** `limitsVersion` is the `LIMITS_VERSION` of the leader; missing: it has none. */
-  | { readonly kind: 'epochStart'; readonly epoch: number; readonly brokerId: string; readonly limitsVersion?: number }
+  | {
+      readonly kind: 'epochStart'
+      readonly epoch: number
+      readonly brokerId: string
+      readonly limitsVersion?: number
+      /** Whether the leader stores the members of groups. */
+      readonly keepsRosters?: boolean
+    }
   /**
    * From here on the log may contain records of this feature level. A version that cannot read the level stops here.
    * `release` is the first release that can read it, for the error message.
@@ -34,12 +41,17 @@ export type ControlRecord = LogRecord | FeatureRecord
 const LOG_RECORDS: RecordFormats<LogRecord> = {
   epochStart: {
     type: 1,
-    toBody: ({ epoch, brokerId, limitsVersion }) => [epoch, brokerId, ...(limitsVersion ? [limitsVersion] : [])],
-    fromBody: ([epoch, brokerId, limitsVersion]) => ({
+    toBody: ({ epoch, brokerId, limitsVersion = 0, keepsRosters }) => [
+      epoch,
+      brokerId,
+      ...(keepsRosters ? [limitsVersion, true] : limitsVersion ? [limitsVersion] : []),
+    ],
+    fromBody: ([epoch, brokerId, limitsVersion, keepsRosters]) => ({
       kind: 'epochStart',
       epoch,
       brokerId,
       ...(limitsVersion ? { limitsVersion } : {}),
+      ...(keepsRosters ? { keepsRosters } : {}),
     }),
   },
   featureLevel: {

@@ -7,6 +7,8 @@ import { GroupBacklogs } from './groups/group-backlogs.js'
 import { Groups } from './groups/groups.js'
 import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
+import { Rosters } from './groups/rosters.js'
+import { SpentRates } from './groups/spent-rates.js'
 import { TakenMessages } from './groups/taken-messages.js'
 import { TenantLimits } from './groups/tenant-limits.js'
 import { UnheardDeaths } from './groups/unheard-deaths.js'
@@ -68,6 +70,8 @@ export class Features {
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()
   readonly taken: TakenMessages = new TakenMessages()
+  readonly rosters: Rosters = new Rosters()
+  readonly spentRates: SpentRates = new SpentRates()
 
   /** Messages that a feature still needs, regardless of retention policies. */
   get pins(): Pins {

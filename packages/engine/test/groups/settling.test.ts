@@ -73,15 +73,15 @@ describe('when a consumer is lost', () => {
     expect(bench.stored('dead/g')).toHaveLength(5)
   })
 
-  test('together with the broker, the messages that it had begun are suspects, and the others wait only briefly', () => {
+  test('together with the broker, the messages that it had begun are suspects, and the others cost no attempt', () => {
     const { bench, held } = holding()
     bench.sendBegin(1, held.slice(0, 2))
     bench.pass(LEASE_AFTER_MS_MAX)
     bench.crash()
     bench.join(2, 'g', worker(2))
-    bench.pass(2100)
+    bench.pass(29_000)
     expect(bench.takeHanded(2), 'the report of a start may have been lost').toEqual([])
-    bench.pass(GROUP_AWAY_MS)
+    bench.pass(1_200)
     const unbegun = bench.takeHanded(2)
     expect(attempts(unbegun)).toEqual(['c1', 'd1', 'e1'])
     bench.settle(2, unbegun)

@@ -2,10 +2,8 @@ import assert from 'node:assert/strict'
 import { inspect } from 'node:util'
 import { GomqError } from '@gomq/protocol'
 import { groupOfQueue } from '@gomq/protocol/internal'
-import type { KnownFault } from '@gomq/test-support/faults'
 import { GROUP_AWAY_MS } from '../../src/limits.js'
 import type { Call, Filter, NewJob } from './calls.js'
-import { DETOURS } from './detours.js'
 import { EngineQueue, type Limits } from './engine-queue.js'
 import { ModelQueue } from './model-queue.js'
 import { isOpen, isWaiting, type Row } from './row.js'
@@ -23,12 +21,10 @@ const LATE_MS = 350
 
 /**
  * Runs a program on the model and on the engine.
- * @param sought  the known faults around which it does not steer
  * @throws  if the two differ, with all calls until then
  */
-export function compare(program: Program, sought: readonly KnownFault[] = []): void {
-  const avoided = (Object.keys(DETOURS) as KnownFault[]).filter((fault) => !sought.includes(fault))
-  const comparison = new Comparison(program, avoided)
+export function compare(program: Program): void {
+  const comparison = new Comparison(program)
   try {
     for (const step of program.steps) comparison.take(step)
     comparison.finish()
@@ -45,11 +41,9 @@ class Comparison {
   readonly calls: unknown[][] = []
   readonly #model: ModelQueue
   readonly #engine: EngineQueue
-  readonly #avoided: readonly KnownFault[]
   readonly #added: NewJob[] = []
 
-  constructor({ settings, hasTinyLimits }: Program, avoided: readonly KnownFault[]) {
-    this.#avoided = avoided
+  constructor({ settings, hasTinyLimits }: Program) {
     this.#engine = new EngineQueue(settings, hasTinyLimits ? TINY_LIMITS : {})
     this.#model = new ModelQueue(settings, (id) => {
       const job = answerOf(() => this.#engine.listed(id))
@@ -171,11 +165,8 @@ class Comparison {
     }
   }
 
-  /** Makes a call on both sides, unless it would meet a known fault. */
+  /** Makes a call on both sides. */
   #both(...call: Call): void {
-    const detours = this.#avoided.map((fault) => DETOURS[fault]!)
-    if (detours.some(({ delays }) => delays?.(call, this.#model))) this.#rest()
-    if (detours.some(({ skips }) => skips?.(call, this.#model, this.#added))) return
     const [name, ...given] = call
     this.calls.push(call)
     const [actual, expected] = [this.#engine, this.#model].map((queue) =>

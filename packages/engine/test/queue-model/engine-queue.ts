@@ -325,13 +325,19 @@ export class EngineQueue implements QueueCalls {
 
   // The broker
 
-  /** The broker loses what has not committed. The caller and the workers that have jobs come back at once. */
+  /** The broker loses what has not committed. The caller and the workers come back, and idle ones leave. */
   crash(): void {
     const { bench } = this
     this.#idle = undefined
     bench.crash()
     bench.closed.clear()
     bench.connect(CALLER, 'caller', { features: FEATURES })
+    const busy = Array.from(this.#workers.values(), ({ connection }) => connection)
+    for (const member of [...(bench.state.rosters.of(QUEUE)?.members.keys() ?? [])]) {
+      if (member < 0 || busy.includes(member)) continue
+      bench.join(member, QUEUE, { settings: {}, member, messages: 0 })
+      bench.leave(member)
+    }
     for (const [id, { connection: member, job, progress }] of this.#workers) {
       bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0, claims: [job] })
       bench.sendBegin(member, [job])

@@ -145,6 +145,15 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'erasureTask', id: '5f0c9e2b', isOpen: true, keyHash: 'q83v', details: '{}' },
   { kind: 'deathsHeard', name: '$queues/emails', offsets: [812] },
   { kind: 'groupIdle', name: 'billing', idleMs: 86_400_000 },
+  { kind: 'roster', name: 'billing', isWhole: true, aheadMax: 64, members: [7, 0, 3], left: [8] },
+  {
+    kind: 'ratesSpent',
+    name: 'billing',
+    rates: [
+      [null, 60_000, [1_000, 1_050, 10]],
+      ['acme', 1_000, [1_050, 1_050, 1]],
+    ],
+  },
   {
     ...{ kind: 'missed', name: 'billing', count: 12, atMs: 1_700_000_000_000 },
     ...{ spans: [['orders/#', 1, 812, 5_000_000_000]], untold: [812, 900] },

@@ -15,10 +15,7 @@ const STABLE_MS = 1000
 /** Milliseconds before the client asks a cluster without a leader again. An election takes seconds. */
 const LEADERLESS_MS = 200
 
-/**
- * The longest reconnect delay, in ms, while the client works on messages of a group. A restarted broker reserves these
- * messages for the client for two seconds.
- */
+/** The longest reconnect delay, in ms, for a member of a group. A new leader holds messages back until it returns. */
 const HURRY_MS = 500
 
 /**

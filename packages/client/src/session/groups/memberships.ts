@@ -99,11 +99,8 @@ export class Memberships {
     return this.#asked.size === 0
   }
 
-  /** Whether the program works on messages, or outcomes are not sent yet. */
-  get isWorking(): boolean {
-    for (const { membership } of this.#entries.values())
-      if (membership.isWorking || membership.hasSettlements) return true
-    return false
+  get isEmpty(): boolean {
+    return this.#entries.size === 0
   }
 
   /** Whether the membership lasts, and the client has not joined the group on this connection yet. */

@@ -128,6 +128,15 @@ export class BacklogReader {
     return this.#inheriting.size === 0
   }
 
+  /** Lets {@link inherit} also take the first messages of a backlog: those below `to`, and at most `countMax`. */
+  addInherited(backlog: Backlog, to: number, countMax: number = backlog.inheritedLeft): void {
+    if (backlog.from >= to) return
+    backlog.inheritedTo = Math.max(backlog.inheritedTo, to)
+    backlog.inheritedLeft = countMax
+    this.#backlogs.rewind(backlog)
+    this.#inheriting.add(backlog)
+  }
+
   /** Whether {@link inherit} has got this message, so that it is in no backlog. */
   isInherited(offset: number): boolean {
     return this.#claimed.has(offset)
@@ -147,12 +156,8 @@ export class BacklogReader {
     const base = baseOffsetOf(batch)
     for (const offset of offsetsOf(this.#claims.unread.within(base, nextOffsetOf(batch)))) {
       if (presentRanges(batch, offset - base, offset - base + 1).length === 0) continue
-      for (const backlog of this.#backlogsOf(batch, topic, offset - base)) {
-        if (backlog === undefined || backlog.from > offset) continue
-        backlog.inheritedTo = Math.max(backlog.inheritedTo, offset + 1)
-        this.#backlogs.rewind(backlog)
-        this.#inheriting.add(backlog)
-      }
+      for (const backlog of this.#backlogsOf(batch, topic, offset - base))
+        if (backlog !== undefined) this.addInherited(backlog, offset + 1)
     }
   }
 
@@ -205,6 +210,7 @@ export class BacklogReader {
         if (isGone || offset < backlog.inheritedTo) {
           backlogs.handleRemoved(backlog, 1)
           if (isGone) continue
+          if (--backlog.inheritedLeft === 0) backlog.inheritedTo = offset + 1
           if (backlog.kind === 'key') this.#port.handleInherited(offset, offset + 1)
           else this.passInherited(found, index)
         } else if (backlogs.hasRoom(backlog)) backlog.queue.add(offset, offset + 1)

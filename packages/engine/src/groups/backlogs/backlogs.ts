@@ -24,6 +24,8 @@ export class Backlog implements StoredBacklog {
   count = 0
   /** An earlier leader has handed out the messages below this offset, without recording it. They are never queued. */
   inheritedTo = 0
+  /** At most so many more of these. */
+  inheritedLeft: number = Number.POSITIVE_INFINITY
   /** Whether the last read has found no message for the empty queue, so that the next one may be far away. */
   isSparse = false
   /** Whether a record names the backlog. */

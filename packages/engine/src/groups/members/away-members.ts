@@ -4,10 +4,12 @@ import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { MessageStates } from '../messages/message-states.js'
+import type { AbsentMembers } from './absent-members.js'
 import { HeldMessages } from './held-messages.js'
 import type { LeaseWatch } from './lease-watch.js'
 import { type Claim, claimsOf, Member } from './member.js'
 import type { MemberSet } from './member-set.js'
+import type { Roster } from './roster.js'
 
 /** A member whose connection has ended. */
 interface AwayMember {
@@ -24,11 +26,11 @@ type Outcome = 'held' | 'answered' | 'lost'
 
 /**
  * Members whose connection has ended. They keep their messages for a while, because their client may still be alive and
- * connect again. Members that joined under an earlier leader come back, too; this leader knows only the messages that
- * they claim. This state is not stored in the log.
+ * connect again. Members that joined under an earlier leader come back, too, and claim their messages.
  */
 export class AwayMembers {
-  #returnUntilMs: number
+  readonly #absent: AbsentMembers
+  readonly #roster: Roster
   #hasMoved = false
   readonly #context: EngineContext
   readonly #memberSet: MemberSet
@@ -45,29 +47,15 @@ export class AwayMembers {
     memberSet: MemberSet,
     leases: LeaseWatch,
     messages: () => MessageStates,
-    returnUntilMs: number,
+    absent: AbsentMembers,
+    roster: Roster,
   ) {
     this.#context = context
     this.#memberSet = memberSet
     this.#leases = leases
     this.#messages = messages
-    this.#returnUntilMs = returnUntilMs
-  }
-
-  /**
-   * Until when members that joined under an earlier leader may come back, in ms. Nothing is handed out before this
-   * time. 0: there were no such members.
-   */
-  get returnUntilMs(): number {
-    return this.#returnUntilMs
-  }
-
-  /**
-   * Gives members that joined under an earlier leader until `untilMs` to come back. They could not connect while the
-   * broker's ports were closed.
-   */
-  extendReturn(untilMs: number): void {
-    if (this.#returnUntilMs > 0) this.#returnUntilMs = untilMs
+    this.#absent = absent
+    this.#roster = roster
   }
 
   get members(): Iterable<Member> {
@@ -87,13 +75,15 @@ export class AwayMembers {
     const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
     // If the client was silent for long, its process is probably busy, and cannot reconnect until that work ends.
     const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
-    this.#byKey.set(member.key!, { member, untilMs })
-    this.#nextMs = Math.min(this.#nextMs, untilMs)
+    this.keep(member, untilMs, nowMs)
   }
 
-  /** Adds a member of a broker that stops. Commands that still run must see that it holds its messages. */
-  keep(member: Member): void {
-    this.#byKey.set(member.key!, { member, untilMs: Number.POSITIVE_INFINITY })
+  /** Adds a member that keeps its messages until this time, also with the next leader. */
+  keep(member: Member, untilMs: number, nowMs: number): void {
+    const { key, heldCount, firstHandout } = member
+    this.#byKey.set(key!, { member, untilMs })
+    this.#nextMs = Math.min(this.#nextMs, untilMs)
+    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout })
   }
 
   /** An operator has moved the group to another position. */
@@ -134,18 +124,9 @@ export class AwayMembers {
     return false
   }
 
-  /**
-   * Whether a member that joined under an earlier leader may be working on a message that no known member holds: it has
-   * a lease, or that leader may have handed it out in its last moments.
-   */
-  mayClaim(offset: number, nowMs: number): boolean {
-    const { inherited, attempts } = this.#messages()
-    return inherited.has(offset) || (nowMs < this.#returnUntilMs && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs)
-  }
-
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
-    if (nowMs >= this.returnUntilMs) return false
+    if (nowMs >= this.#absent.returnUntilMs && !this.#absent.isUnsure(nowMs)) return false
     this.#waiting.push(again)
     return true
   }
@@ -176,7 +157,9 @@ export class AwayMembers {
       return { member: away, lost }
     }
     const member = new Member(connection, packet)
-    return { member, lost: this.#restore(member, packet, nowMs) }
+    const lost = this.#restore(member, packet, nowMs)
+    this.#absent.handleJoined(member.key)
+    return { member, lost }
   }
 
   /** Takes out the member with this key, unless it was away for too long. */
@@ -202,6 +185,8 @@ export class AwayMembers {
     const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
     const begun: Claim[] = []
+    const firstHandout = this.#absent.firstHandoutOf(member.key)
+    const hasRivals = this.#absent.hasOthersThan(member.key, nowMs)
     const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
       if (to > highWatermark || left < 0) {
@@ -213,7 +198,10 @@ export class AwayMembers {
         // A message that was given up had begun if it has a lease, for which the log counts its attempt.
         if (what !== 'given up' || attempts.failuresOf(offset) === attempt)
           begun.push([handout, attempt, offset, offset + 1])
-        const outcome = own.has(offset) ? 'answered' : this.#decide(what, offset, attempt, member, nowMs)
+        const outcome = own.has(offset)
+          ? 'answered'
+          : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
+        if (outcome === 'held' && what === 'given up') this.#absent.handleGivenUp(offset)
         const isLast = messages.isLastStart(offset, attempt)
         if (outcome === 'held' && messages.isSuspect(offset) && member.separatesSuspects(isLast))
           member.handleSuspect(offset, isLast)
@@ -221,7 +209,9 @@ export class AwayMembers {
         else if (outcome === 'answered') member.handleAnswered(handout, offset)
         else {
           forfeited.add(handout, [offset, offset + 1])
-          if (what !== 'given up') lost.add(offset, offset + 1)
+          if (what === 'given up') continue
+          lost.add(offset, offset + 1)
+          if (handout < firstHandout) member.firstHandout = Math.max(member.firstHandout, handout + 1)
         }
       }
       if (held.isEmpty) return
@@ -242,7 +232,8 @@ export class AwayMembers {
   }
 
   /** Decides one claim of a member that joined under an earlier leader. */
-  #decide(what: Claimed, offset: number, attempt: number, member: Member, nowMs: number): Outcome {
+  #decide(what: Claimed, offset: number, attempt: number, member: Member, isStale: boolean): Outcome {
+    const { nowMs } = this.#context.delivery
     const messages = this.#messages()
     const { attempts } = messages
     if (what === 'given up') {
@@ -251,7 +242,8 @@ export class AwayMembers {
       if ((wait?.reason === 'postponed' && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
         return 'answered'
     }
-    const state = this.#claim(offset, attempt, what === 'done' ? member : undefined, nowMs)
+    const doneBy = what === 'done' ? member : undefined
+    const state = isStale ? messages.claim(offset, attempt, doneBy, true) : this.#claim(offset, attempt, doneBy, nowMs)
     if (state === 'held') return state
     // The member is told of the cancellation instead, and its report is refused.
     if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'

@@ -15,7 +15,7 @@ export interface HeldByStart {
   readonly unbegun: readonly number[]
 }
 
-/** A member of a group. If its client sends a key, it stays the same member on later connections. Not stored. */
+/** A member of a group. If its client sends a key, it stays the same member on later connections. */
 export class Member {
   connection: Connection
   /** Number that the client chose. Identifies the membership on its connection. */
@@ -47,6 +47,10 @@ export class Member {
    * a packet.
    */
   isSilent: boolean = false
+  /** False while the log does not list a member with a key as connected. It gets no messages meanwhile. */
+  isStored: boolean = true
+  /** See `RosterEntry`. */
+  firstHandout: number = 0
   /** The value of {@link heldRanges} that `MemberSet` has counted. */
   countedRanges: number = 0
   /** Orders the members by when they last got messages. `MemberSet` sets it from a counter. */
@@ -136,6 +140,7 @@ export class Member {
 
   /** Whether the member can get messages now. */
   get isReady(): boolean {
+    if (!this.isStored) return false
     if (this.#suspect?.isAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
     return this.isReceptive
   }
@@ -302,6 +307,7 @@ export class Member {
   lose(): { readonly begun: number[]; readonly waiting: number[]; readonly all: number[] } {
     const begun = this.#begun?.ranges ?? this.#guessBegun()
     const all = this.forgetAll()
+    this.firstHandout = this.#nextHandout
     const waiting = new OffsetRanges()
     for (const [from, to] of pairsOf(all)) waiting.add(from, to)
     for (const [from, to] of pairsOf(begun)) waiting.remove(from, to)

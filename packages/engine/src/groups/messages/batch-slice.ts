@@ -73,7 +73,7 @@ export class BatchSlice {
   }
 
   /** Decompresses a compressed batch, so that parts of it can be taken. */
-  open(readable: ReadableBatches): void {
+  open(readable: Pick<ReadableBatches, 'of'>): void {
     if (compressionOf(this.#batch) !== Compression.NONE) this.#batch = readable.of(this.#batch)
   }
 

@@ -1,9 +1,6 @@
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 
-/**
- * The leases that an earlier leader has stored, until their members return or they end. Their messages are in work,
- * although no member of this leader holds them.
- */
+/** Messages that no member of this leader holds, and that wait for a member of an earlier leader. */
 export class InheritedLeases {
   /** Number of messages. */
   count = 0

@@ -183,6 +183,16 @@ export class KeyOrder {
     return queue !== undefined
   }
 
+  /** Like {@link unpark}, for all parked messages. */
+  *unparkAll(): Generator<number> {
+    for (const queue of this.#queues.values())
+      for (const offset of offsetsOf(queue.offsets.toArray())) {
+        if (this.#unparked.has(offset) || !queue.offsets.has(offset)) continue
+        this.#unparked.set(offset, queue)
+        yield offset
+      }
+  }
+
   /** Takes out the parked messages of each key, as half-open ranges. The order cannot be used afterwards. */
   *end(): Generator<readonly number[]> {
     for (const [offset, { offsets }] of this.#unparked) offsets.remove(offset, offset + 1)

@@ -40,7 +40,9 @@ import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
 import type { Admission, JobsOfGroup } from '../job-port.js'
+import type { AbsentMembers } from '../members/absent-members.js'
 import type { HeldByStart } from '../members/member.js'
+import type { Roster } from '../members/roster.js'
 import type { BatchCaches } from '../tenants/batch-cache.js'
 import type { Pauses } from '../tenants/pauses.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
@@ -70,6 +72,8 @@ export interface MessageStatesPort {
   readonly reads: GroupReads
   readonly rates: TenantRates
   readonly pauses: Pauses
+  readonly roster: Roster
+  readonly absent: AbsentMembers
   readonly caches: BatchCaches
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
@@ -81,6 +85,8 @@ export interface MessageStatesPort {
   mayRead(topic: string): boolean
   /** Whether a record, committed or pending, cancels a message in [from, to) for good. */
   hasCancelled(from: number, to: number): boolean
+  /** Called for each message that an earlier leader may have handed out without counting it for the rate. */
+  handleUnrecorded(): void
   /** Whether new messages have to wait. */
   isWindowFull(): boolean
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
@@ -127,6 +133,8 @@ export interface MessageStatesPort {
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
  *   earlier leader is in work, too ({@link inherited}). So is one whose handler may still run after a seek
  *   ({@link revoked}).
+ * - _held back_: an absent member of an earlier leader may have it, so it takes the places of a message in work
+ *   ({@link heldBack}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
@@ -142,10 +150,13 @@ export class MessageStates {
   readonly jobs: JobsOfGroup
   readonly admission: Admission
   readonly inherited: InheritedLeases = new InheritedLeases()
+  readonly heldBack: InheritedLeases = new InheritedLeases()
   readonly revoked: RevokedMessages = new RevokedMessages()
   readonly #port: MessageStatesPort
   readonly #group: Group
   readonly #dueTimes = new DueTimes()
+  /** The inherited leases whose time is over. They last while a member is awaited. */
+  readonly #outlasting = new Set<number>()
   readonly #aside = new SetAside()
   /** Suspects of a crash are set aside apart, because fewer members are fit for them. */
   readonly #suspectsAside = new SetAside()
@@ -223,11 +234,18 @@ export class MessageStates {
         readBytesMax: port.readBytesMax,
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(this.#keyOf(name)),
-        handleInherited: (from, to) => {
-          this.ready.addGivenBack(from, to)
-          this.#notes.open(from, to)
-          this.#keys?.unknown.unread.add(from, to)
+        handleInherited: (...range) => {
+          for (const [from, to] of pairsOf(port.hasCancelled(...range) ? this.#withoutAdopted(0, range) : range)) {
+            this.ready.addGivenBack(from, to)
+            this.#notes.open(from, to)
+            this.#keys?.unknown.unread.add(from, to)
+          }
+          port.roster.recordFirst()
         },
+        unrecorded: () => ({
+          count: port.absent.isUnsure(delivery.nowMs) ? port.absent.aheadMax : 0,
+          end: port.inheritedEnd,
+        }),
         hasUnfinished: (topic) => this.#hasUnfinished(topic),
         failuresOf: (offset) => this.attempts.failuresOf(offset),
         interruptionsOf: (offset) => this.attempts.interruptionsOf(offset),
@@ -363,6 +381,7 @@ export class MessageStates {
         keyOf: (name) => this.#keyOf(name),
         isCrowded: this.#port.isCrowded,
         handleReleased: (offset) => {
+          this.#port.roster.handleTaken(1)
           this.#notes.open(offset, offset + 1)
           ready.addAgain(offset, offset + 1)
         },
@@ -435,6 +454,7 @@ export class MessageStates {
   /** @returns those of the record positions that can go to a member now */
   #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
     const base = baseOffsetOf(batch)
+    if (isNew) this.#port.roster.handleTaken(countOf(given))
     const ranges = isNew && this.#hasCancelled(batch) ? this.#withoutAdopted(base, given) : given
     const backlogs = isNew ? this.#keys?.backlogs : undefined
     const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
@@ -668,15 +688,17 @@ export class MessageStates {
     if (this.ready.isReadingGivenBack) return
     const due = this.#dueTimes.takeDue(nowMs, this.#port.perTurn)
     for (const offset of due)
-      if (this.inherited.has(offset)) this.#endInherited(offset)
-      else this.#handleDue(offset)
+      if (!this.inherited.has(offset)) this.#handleDue(offset)
+      else if (this.#port.absent.areAwaited(nowMs)) this.#outlasting.add(offset)
+      else this.#endInherited(offset)
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
   /** Like {@link takeDue}, but before the due time. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
-      if (this.inherited.has(offset) || !this.#unschedule(offset)) continue
+      if (this.isWithAbsent(offset) || !this.#unschedule(offset)) continue
+      this.#port.roster.recordFirst([offset, offset + 1])
       const wait = this.attempts.waitOf(offset)!
       this.#noteWait(offset, wait.dueMs > nowMs ? { ...wait, dueMs: nowMs } : wait)
       this.#handleDue(offset)
@@ -722,19 +744,26 @@ export class MessageStates {
    * leader, or that was away for so long that the message was taken back.
    * @param attempt  the attempt that the member processes
    * @param doneBy   the member, if it has reported that attempt as done
+   * @param isStale  whether the member had lost the message, and an absent member may have it now
    * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
    *   will get it
    */
-  claim(offset: number, attempt: number, doneBy?: { readonly key: number | undefined }): 'held' | 'done' | 'lost' {
+  claim(
+    offset: number,
+    attempt: number,
+    doneBy?: { readonly key: number | undefined },
+    isStale = false,
+  ): 'held' | 'done' | 'lost' {
     const { attempts } = this
     this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
     if (!attempts.has(offset) && this.#repeated.mustRepeat(offset, (at) => this.#keys?.order.keyOf(at))) return 'lost'
     const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
+    const isCounted = this.isWithAbsent(offset) || !this.#port.absent.isUnsure(this.#port.context.delivery.nowMs)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
-    if (attempt > 0 && attempts.failuresOf(offset) <= attempt && this.#takeOut(offset)) {
-      this.#start(offset)
+    if (!isStale && attempt > 0 && attempts.failuresOf(offset) <= attempt && this.#takeOut(offset)) {
+      this.#start(offset, isCounted)
       if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
       this.#givenBack.delete(offset)
       attempts.handleClaimed(offset, attempt)
@@ -745,7 +774,7 @@ export class MessageStates {
     const { open, dead, cancelled } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
     const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
-    if (isKnown || cancelled.has(offset)) return 'lost'
+    if (isKnown || this.#notes.isOpened(offset) || cancelled.has(offset)) return 'lost'
     return (this.jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !this.ready.mayBeNew(offset))
       ? 'done'
       : 'lost'
@@ -773,6 +802,47 @@ export class MessageStates {
     }
   }
 
+  /** Whether a member that has not joined this leader has the message, or may have it. */
+  isWithAbsent(offset: number): boolean {
+    return this.inherited.has(offset) || this.heldBack.has(offset)
+  }
+
+  /** Waiting or ready -> held back. @returns whether the message was free */
+  holdBack(offset: number): boolean {
+    this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
+    if (this.isWithAbsent(offset) || !this.#takeOut(offset)) return false
+    this.#holdBack(offset)
+    return true
+  }
+
+  /** Ready or parked -> held back, for all messages, and for the waiting ones that are due. Yields after each. */
+  *holdBackDue(): Generator<void> {
+    const { context, inheritedEnd } = this.#port
+    for (const offset of this.#keys?.order.unparkAll() ?? []) yield this.#holdBack(offset)
+    for (const offset of offsetsOf(this.ready.again)) yield void (offset < inheritedEnd && this.holdBack(offset))
+    for (const [offset] of this.#group.waiting)
+      yield void (this.attempts.waitOf(offset)!.dueMs <= context.delivery.nowMs && this.holdBack(offset))
+  }
+
+  /** Held back -> ready, waiting or done, for all messages. No attempt counts. Yields after each. */
+  *freeHeldBack(): Generator<void> {
+    for (const offset of this.#outlasting) {
+      this.#outlasting.delete(offset)
+      yield this.#dueTimes.add(offset, this.attempts.waitOf(offset)!.dueMs)
+    }
+    for (const offset of offsetsOf(this.heldBack.within(0))) {
+      if (!this.#unschedule(offset)) continue
+      const wait = this.attempts.waitOf(offset)
+      this.#stop(offset, offset + 1)
+      this.#keys?.order.stop(offset, offset + 1)
+      if (this.isCancelled(offset)) this.finish([offset, offset + 1])
+      else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.limitsOf(offset))))
+        this.#dueTimes.add(offset, wait.dueMs)
+      else this.ready.addGivenBack(offset, offset + 1)
+      yield
+    }
+  }
+
   /** Whether the log says that the message was handed out and is not done. */
   isNoted(offset: number): boolean {
     return this.#group.open.has(offset) || this.#group.waiting.has(offset)
@@ -792,6 +862,7 @@ export class MessageStates {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
       this.jobs.handleRevived(offset)
+      this.#port.roster.recordFirst([offset, offset + 1])
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
       this.#makeReady(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
@@ -911,8 +982,20 @@ export class MessageStates {
     return true
   }
 
-  /** Gives a message that was not handed out here the places of its key, its tenant and its name. */
-  #start(offset: number): void {
+  #holdBack(offset: number): void {
+    this.heldBack.add(offset, false)
+    this.#start(offset, false)
+  }
+
+  /**
+   * Gives a message that was not handed out here the places of its key, its tenant and its name.
+   * @param isCounted  whether the rates have counted it
+   */
+  #start(offset: number, isCounted = true): void {
+    if (!isCounted) {
+      this.#port.handleUnrecorded()
+      this.ready.tenantQueues?.inWork.unrecorded.add(offset)
+    }
     this.#keys?.order.start(offset, offset + 1)
     this.ready.tenantQueues?.inWork.start(offset, offset + 1)
     this.admission.start(offset)
@@ -987,7 +1070,9 @@ export class MessageStates {
   /** Removes a message from those that wait for a time, such as the end of a lease. @returns whether it was there */
   #unschedule(offset: number): boolean {
     const dueMs = this.attempts.waitOf(offset)?.dueMs
-    if (dueMs === undefined || !this.#dueTimes.delete(offset, dueMs)) return false
+    const isKept = this.heldBack.has(offset) || this.#outlasting.delete(offset)
+    if (!isKept && (dueMs === undefined || !this.#dueTimes.delete(offset, dueMs))) return false
+    this.heldBack.delete(offset)
     this.inherited.delete(offset)
     return true
   }
@@ -1081,7 +1166,9 @@ export class MessageStates {
   /** Whether new messages have expired, or were removed. The group then passes them. */
   #isGone({ batch, topic }: TopicBatch): boolean {
     const { context } = this.#port
-    if (!isExpired(batch, context.delivery.nowMs) && !context.isRemoved(topic, batch)) return false
+    const hasExpired = this.#hasExpired(batch, context.delivery.nowMs)
+    if (!hasExpired && !context.isRemoved(topic, batch)) return false
+    if (hasExpired) this.#port.roster.handleTaken(nextOffsetOf(batch) - baseOffsetOf(batch))
     // A job that the group has passed ends or runs only when a record says so.
     if (this.jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch))) {
       this.#port.handleProgress()
@@ -1091,7 +1178,14 @@ export class MessageStates {
   }
 
   #isEnding({ batch, topic }: TopicBatch, nowMs: number): boolean {
-    return this.#port.context.state.isDeleted(topic, batch) || isExpired(batch, nowMs) || !this.#port.mayRead(topic)
+    return (
+      this.#port.context.state.isDeleted(topic, batch) || this.#hasExpired(batch, nowMs) || !this.#port.mayRead(topic)
+    )
+  }
+
+  /** An absent member may have got the messages before their time to live ended. */
+  #hasExpired(batch: Uint8Array, nowMs: number): boolean {
+    return isExpired(batch, nowMs) && !this.#port.absent.isUnsure(nowMs)
   }
 
   /** Any state -> dying. It must have been taken out of that state. @param last  if an attempt has just ended */

@@ -1,5 +1,5 @@
 import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import {
   GROUP_BACKLOGS_MAX,
   GROUP_CLAIMED_MAX,
@@ -34,6 +34,8 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   waitsForRecord(): boolean
   /** How far the backlogs fill the group's part of the memory. */
   backlogsFill(): number
+  /** Absent members may have the first `count` new messages of each level and backlog, if these are below `end`. */
+  unrecorded(): { readonly count: number; readonly end: number }
   isWindowFull(): boolean
   bufferBytes(): number
   readonly jobs: JobsOfGroup
@@ -55,6 +57,7 @@ export class ReadyQueue {
   #reader!: BacklogReader
   #formerClaims!: FormerTopicClaims
   #tenantQueues: TenantQueues | undefined
+  #unrecorded!: Generator<void>
   /** The messages of {@link addGivenBack} that are not read yet are below this offset; 0: there are none. */
   #givenBackEnd = 0
 
@@ -75,6 +78,15 @@ export class ReadyQueue {
   /** Undefined: the group has no tenants. */
   get tenantQueues(): TenantQueues | undefined {
     return this.#tenantQueues
+  }
+
+  /** All redeliveries, as half-open ranges in no order. */
+  get again(): number[] {
+    const ofLevels = this.#levels.flatMap(({ redeliveries: { slices, unread } }) => [
+      unread.toArray(),
+      ...slices.map(({ offsets }) => offsets),
+    ])
+    return [...ofLevels, this.#tenantQueues?.again ?? []].flat()
   }
 
   get hasRedeliveries(): boolean {
@@ -214,6 +226,11 @@ export class ReadyQueue {
     return this.#backlogs.table.size === 0 || this.#reader.inherit(reached)
   }
 
+  /** Like {@link inherit}, for all that an earlier leader may have handed out without recording it. */
+  inheritUnrecorded(): boolean {
+    return this.#port.unrecorded().count === 0 || (!this.#isPassingOver && this.#unrecorded.next().done === true)
+  }
+
   /** Whether a message that no record names may be new to the group, and is not known to be done. */
   mayBeNew(offset: number): boolean {
     if (this.#formerClaims.has(offset)) return true
@@ -221,29 +238,23 @@ export class ReadyQueue {
   }
 
   /**
-   * Inherits all messages up to `to`. Reads the log if the topics are at different positions. Does nothing if the range
-   * is larger than {@link GROUP_CLAIMED_MAX}.
+   * Inherits all messages up to `to`. If the range is larger than {@link GROUP_CLAIMED_MAX}, only those of
+   * {@link inheritUnrecorded}.
    */
   #passOver(to: number): boolean {
     // Each member that waits calls this again after every read of the group. A new start would drop the pending read,
     // perhaps for ever.
     if (this.#isPassingOver) return false
     const from = Math.min(...this.reach)
-    if (to - from > GROUP_CLAIMED_MAX) return true
+    if (to - from > GROUP_CLAIMED_MAX) return this.inheritUnrecorded()
     // Also updates the `nextOffset` of each level.
     this.forgetRead()
     const levels = this.#levels
     const pass = this.#port.handleInherited
-    const advance = (end: number) => {
-      for (const level of levels) level.nextOffset = Math.max(level.nextOffset, end)
-    }
+
     const topics = this.#port.topics()
     const hasBacklogs = this.#backlogs.table.size > 0 || this.#port.former().length > 0
-    if (!topics.haveChanged && !hasBacklogs && levels.every(({ nextOffset }) => nextOffset === from)) {
-      pass(from, to)
-      advance(to)
-      return true
-    }
+
     const wants = (topic: string) => this.#port.topics().levelOf(topic) >= 0
     this.#port.reads.read(levels, from, READ_BYTES_MAX, wants, (batches, nextOffset) => {
       // The pending change has the positions from before this read.
@@ -256,7 +267,7 @@ export class ReadyQueue {
           for (const index of offsetsOf(this.#reader.newIn({ batch, topic }, start)))
             if (baseOffsetOf(batch) + index < end) this.#reader.passInherited({ batch, topic }, index)
       }
-      advance(Math.min(nextOffset, to))
+      for (const level of levels) level.nextOffset = Math.max(level.nextOffset, Math.min(nextOffset, to))
     })
     return false
   }
@@ -267,8 +278,7 @@ export class ReadyQueue {
    */
   restart(positions: readonly number[], stored: BacklogPlaces | undefined): void {
     this.forgetRead()
-    const again = this.#levels.flatMap(({ redeliveries }) => redeliveries.unread.toArray())
-    const queued = this.#tenantQueues?.again ?? []
+    const { again } = this
     const port = this.#port
     this.#levels = (stored?.reach ?? positions).map(
       (position) => new PriorityLevel(position, port.highWatermark, new Redeliveries(port)),
@@ -276,8 +286,9 @@ export class ReadyQueue {
     for (const [index, level] of this.#levels.entries())
       if (!port.jobs.hasLevel(index)) level.advance(port.highWatermark, port.highWatermark)
     this.#givenBackEnd = 0
-    for (const ranges of [again, queued]) for (const [from, to] of pairsOf(ranges)) this.addGivenBack(from, to)
+    for (const [from, to] of pairsOf(again)) this.addGivenBack(from, to)
     this.#formerClaims = new FormerTopicClaims()
+    this.#unrecorded = this.#passUnrecorded()
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
     this.#reader = new BacklogReader(this.#backlogs, {
       ...port,
@@ -301,6 +312,36 @@ export class ReadyQueue {
   /** Like {@link forgetRead}, but lets {@link inherit} end a read that has dropped the buffers when it began. */
   readAnew(): void {
     if (!this.#isPassingOver) this.forgetRead()
+  }
+
+  /** Yields while it waits for a read. With more messages than a group can hold back, it never ends. */
+  *#passUnrecorded(): Generator<void> {
+    const { count, end } = this.#port.unrecorded()
+    if (this.#tenantQueues === undefined) for (const level of this.#levels) yield* this.#passFirst(level, count, end)
+    else for (this.readAhead(true); Math.min(...this.reach) < end; this.readAhead(true)) yield
+    // Messages go from the backlog of their tenant to that of their key.
+    for (const kind of ['tenant', 'key']) {
+      const backlogs = [...this.#backlogs.table.values()].filter((each) => each.kind === kind && each.from < end)
+      const total = backlogs.reduce((sum, backlog) => sum + Math.min(backlog.count, count), 0)
+      while (total > GROUP_CLAIMED_MAX) yield
+      for (const backlog of backlogs) this.#reader.addInherited(backlog, end, count)
+      while (!this.#reader.inherit([])) yield
+    }
+  }
+
+  *#passFirst(level: PriorityLevel, count: number, end: number): Generator<void> {
+    for (let left = count; left > 0 && level.positionAt(this.#port.highWatermark) < end; ) {
+      const [slice] = level.slices
+      if (slice === undefined) yield this.#readLevel(level)
+      else if (this.#port.isGone(slice)) level.dropFirst()
+      else {
+        slice.open({ of: this.#port.open })
+        const taken = slice.take(left, Number.MAX_SAFE_INTEGER)
+        left -= countOf(taken)
+        level.handleTaken(countOf(taken))
+        for (const index of offsetsOf(taken)) this.#reader.passInherited(slice, index)
+      }
+    }
   }
 
   get #bufferedCount(): number {

@@ -93,7 +93,7 @@ export class UnbegunCancelling {
     const { inherited } = work.messages
     const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, nowMs)
     const isMarked = (offset: number) =>
-      !work.messages.isCancelled(offset) && (needsMark(offset) || inherited.has(offset)) && mayMark()
+      !work.messages.isCancelled(offset) && (needsMark(offset) || work.messages.isWithAbsent(offset)) && mayMark()
     const left = offsets.filter((offset) => !inherited.hasBegun(offset))
     return work.cancel(left, nowMs, isMarked, by)
   }

@@ -346,6 +346,7 @@ export class TakenLeases {
     this.#leases.delete(offset)
     this.#deadlines.delete(lease)
     if (taker.heldCount === 0) this.#takers.delete(delivery.number)
+    if (outcome !== 'done') this.#port.recordFirst(offset)
     const dueMs = outcome === 'lapsed' ? untilMs : 0
     this.#notes.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()

@@ -26,4 +26,6 @@ export interface TakingPort {
   handleLeft(nowMs: number): void
   /** Asks for another turn, in which the group hands out messages, sets its deadline and records its progress. */
   wake(): void
+  /** Keeps the message from other members until the end of its lease is stored. */
+  recordFirst(offset: number): void
 }

@@ -1,16 +1,19 @@
 import type { Rate } from '@gomq/protocol'
 import { Deadlines } from '../../deadlines.js'
+import type { BurstNotes } from '../burst-notes.js'
 import { RateLimiter, restMsOf } from '../rate-limiter.js'
 
 /** The rates of a group's tenants. A tenant is remembered until its last delivery no longer counts. */
 export class TenantRates {
   readonly #inheritedMs: number
+  readonly #bursts: BurstNotes
   readonly #limiters = new Map<string, RateLimiter>()
   readonly #rested = new Deadlines<string>()
   #nameLength = 0
 
   /** @param inheritedMs  until this time an earlier leader may have delivered; minus infinity: there was none */
-  constructor(inheritedMs: number) {
+  constructor(inheritedMs: number, bursts: BurstNotes) {
+    this.#bursts = bursts
     this.#inheritedMs = inheritedMs
   }
 
@@ -30,26 +33,42 @@ export class TenantRates {
 
   /** When the tenant may get its next message. Not after `nowMs`: at once. */
   nextMsOf(tenant: string, rate: Rate, nowMs: number): number {
-    const limiter = this.#limiters.get(tenant)
-    if (limiter === undefined) return this.#inheritedMs + restMsOf(rate)
+    const restedMs = this.#inheritedMs + restMsOf(rate)
+    const isKnown = this.#limiters.has(tenant) || this.#inheritedRunsOf(tenant, rate, nowMs).length > 0
+    if (!isKnown || nowMs < restedMs) return restedMs
+    const limiter = this.#limiterOf(tenant, rate, nowMs)
     limiter.setRate(rate.count, rate.perMs, rate.burst)
     return limiter.leftAt(nowMs) < 1 ? limiter.nextMsFrom(nowMs) : nowMs
   }
 
-  /** Counts a delivery. */
-  take(tenant: string, rate: Rate, nowMs: number): void {
-    let limiter = this.#limiters.get(tenant)
-    const { count, perMs, burst } = rate
-    const startMs = burst === undefined ? nowMs : this.#inheritedMs
-    if (limiter === undefined) this.#nameLength += tenant.length
-    if (limiter === undefined) this.#limiters.set(tenant, (limiter = new RateLimiter(count, perMs, startMs, burst)))
+  /** Counts a delivery. @param isInherited  see {@link RateLimiter.takeInherited} */
+  take(tenant: string, rate: Rate, nowMs: number, isInherited = false): void {
+    const limiter = this.#limiterOf(tenant, rate, nowMs)
     limiter.leftAt(nowMs)
-    limiter.take(1, nowMs)
-    this.#rested.set(tenant, nowMs + (burst === undefined ? restMsOf(rate) : perMs))
+    if (isInherited) limiter.takeInherited(nowMs)
+    else limiter.take(1, nowMs)
+    if (rate.burst !== undefined) this.#bursts.note(tenant, limiter)
+    this.#rested.set(tenant, nowMs + (rate.burst === undefined ? restMsOf(rate) : rate.perMs))
   }
 
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs))
       if (this.#limiters.delete(tenant)) this.#nameLength -= tenant.length
+  }
+
+  #limiterOf(tenant: string, rate: Rate, nowMs: number): RateLimiter {
+    const known = this.#limiters.get(tenant)
+    if (known !== undefined) return known
+    const { count, perMs, burst } = rate
+    const startMs = burst === undefined ? nowMs : this.#inheritedMs
+    const limiter = new RateLimiter(count, perMs, startMs, burst, this.#inheritedRunsOf(tenant, rate, nowMs))
+    this.#limiters.set(tenant, limiter)
+    this.#nameLength += tenant.length
+    this.#rested.set(tenant, nowMs + perMs)
+    return limiter
+  }
+
+  #inheritedRunsOf(tenant: string, { perMs, burst }: Rate, nowMs: number): readonly number[] {
+    return burst !== undefined && nowMs < this.#inheritedMs + perMs ? this.#bursts.storedOf(tenant) : []
   }
 }

@@ -133,6 +133,14 @@ export class Tenants {
     this.count(tenant, 1)
   }
 
+  /** Counts a message for its tenant's burst that an earlier leader may have handed out without a record. */
+  handleUnrecorded(name: string): void {
+    const tenant = this.of(name)
+    const { rate } = this.#limitsOf(tenant)
+    if (rate?.burst !== undefined) this.#port.rates.take(name, rate, this.#port.nowMs(), true)
+    this.review(tenant)
+  }
+
   /** Changes the number of a tenant's messages in work. */
   count(tenant: Tenant, change: 1 | -1): void {
     tenant.inWork += change

@@ -351,7 +351,7 @@ export class JobSweep implements Timed, TableWatcher {
       groups.handOutLater(work!)
       return true
     }
-    const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.away.mayClaim(offset, nowMs))
+    const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.mayBeClaimed(offset, nowMs))
     if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
     // For the other reasons the group has passed the message, or will.
     const isInGroup =

@@ -3,10 +3,12 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import type { Connection } from '../../../src/connection.js'
 import type { EngineContext } from '../../../src/engine-context.js'
+import { AbsentMembers } from '../../../src/groups/members/absent-members.js'
 import { AwayMembers } from '../../../src/groups/members/away-members.js'
 import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
 import { Member } from '../../../src/groups/members/member.js'
 import { MemberSet } from '../../../src/groups/members/member-set.js'
+import type { Roster } from '../../../src/groups/members/roster.js'
 import type { MessageStates } from '../../../src/groups/messages/message-states.js'
 import { GroupBench } from '../../support/group-bench.js'
 
@@ -14,7 +16,8 @@ test('members that are away for too long are found, whichever members came back 
   const context = { delivery: { highWatermark: 0 } } as EngineContext
   const memberSet = new MemberSet()
   const messages = { giveBack: () => {} } as unknown as MessageStates
-  const away = new AwayMembers(context, memberSet, new LeaseWatch(memberSet, 5_000), () => messages, 0)
+  const [absent, roster] = [new AbsentMembers(undefined, undefined, 0), { set: () => {} } as unknown as Roster]
+  const away = new AwayMembers(context, memberSet, new LeaseWatch(memberSet, 5_000), () => messages, absent, roster)
   const connection = { clientId: 'c' } as Connection
   const packet = (key: number) => ({ subscriptionId: 1, creditMessages: 1, creditBytes: 1, settings: {}, member: key })
   const [a, b, c] = [1, 2, 3].map((key) => new Member(connection, packet(key))) as [Member, Member, Member]
@@ -57,6 +60,7 @@ test('members that claim unrecorded messages after a crash all join, in whatever
       expect(reads, `seed ${seed}`).toBeLessThan(200)
       if (random.chance(0.5)) bench.reads.reverse()
       bench.answerRead()
+      while (bench.wakes > 0) bench.wake()
     }
     for (const id of ids)
       expect(

@@ -113,6 +113,7 @@ test('a worker that returns clears its own attempt of suspicion, and no earlier 
   bench.crash()
   bench.work(2, { settings: {}, claims: second, messages: 0 })
   bench.settle(2, second, 'returned')
+  bench.leave(2)
   bench.crash()
   bench.work(3, { settings: {} })
   bench.pass(3_000)

@@ -46,6 +46,7 @@ test.each([0, 5000])('messages that were given back after %i ms are also the fir
   bench.publishFrom('jobs/a', ['1', '2', '3', '4'])
   bench.pass(heldMs)
   bench.settle(FIRST, bench.takeHanded(FIRST), 'returned')
+  bench.leave(FIRST)
   bench.crash()
   bench.work(SECOND, { settings })
   bench.pass(5000)

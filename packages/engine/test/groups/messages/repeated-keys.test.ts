@@ -33,7 +33,7 @@ function finishAll(bench: GroupBench, connectionId: number): string[] {
 test.each([false, true])('once a message is repeated, so are the later ones of its key; finished: %s', (isFinished) => {
   const { bench, done } = afterLostAcks()
   bench.join(2, 'g', { settings: {}, member: 2, messages: 1 })
-  bench.pass(2_100)
+  bench.pass(30_100)
   const first = bench.takeHanded(2)
   expect(texts(first)).toEqual(['a1'])
   if (isFinished) bench.settle(2, first)

@@ -465,3 +465,13 @@ describe("the group's settings", () => {
     expect(bench.view.inWork).toBe(1)
   })
 })
+
+test('a member gets a message only when the end of its lease is stored', () => {
+  const { bench } = withTaken()
+  bench.join(1, 'g', { settings: {}, member: 1 })
+  bench.engine.handleTick((bench.nowMs += 1_100))
+  while (bench.reads.length > 0) bench.answerRead()
+  expect(bench.takeHanded(1)).toEqual([])
+  bench.commitAll()
+  expect(bench.takeHanded(1)).toMatchObject([{ text: 'a', attempt: 2 }])
+})

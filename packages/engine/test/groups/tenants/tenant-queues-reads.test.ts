@@ -22,6 +22,8 @@ function publish(bench: JobBench, rounds: number): void {
 function readsFor(bench: JobBench, rounds: number): number[] {
   const reads: number[] = []
   bench.credit(1, rounds * ROUND_MESSAGES, 100_000_000)
+  bench.wake()
+  bench.commit(bench.log.length)
   for (; bench.reads.length > 0; bench.answerRead()) reads.push(bench.reads[0]!.read.bytesMax)
   expect(bench.takeHanded(1)).toHaveLength(rounds * ROUND_MESSAGES)
   return reads

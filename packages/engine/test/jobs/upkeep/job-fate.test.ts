@@ -46,6 +46,8 @@ test('a job does not expire before its worker had the time to return', () => {
 
 test('a worker that returns after its job has expired is refused', () => {
   const { bench, held } = expiredInWork()
+  bench.pass(29_000)
+  expect(bench.status(1)).toBe('queued')
   bench.pass(2_500)
   expect(bench.status(1)).toBe('cancelled: its time to live ended')
   bench.work(1, { settings: {}, claims: [], done: held })
@@ -62,7 +64,7 @@ test.each(['the same leader', 'the next leader'])(
     const first = bench.takeHanded(1)[0]!
     bench.crash()
     bench.work(2)
-    bench.pass(2_500)
+    bench.pass(30_500)
     const second = bench.takeHanded(2)[0]!
     expect(second.attempt).toBe(first.attempt)
     bench.sendDone(2, second, 'second')

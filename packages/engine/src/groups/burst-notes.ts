@@ -1,0 +1,35 @@
+import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
+import type { RateLimiter } from './rate-limiter.js'
+
+/** Stores what a group and its tenants have used of their rates with a burst, so that no leader grants it again. */
+export class BurstNotes {
+  readonly #spent: SpentRates
+  readonly #group: string
+  readonly #needRecord: () => void
+  readonly #noted = new Map<string | null, RateLimiter>()
+
+  constructor(spent: SpentRates, group: string, needRecord: () => void) {
+    this.#spent = spent
+    this.#group = group
+    this.#needRecord = needRecord
+  }
+
+  /** See {@link SpentRates.of}. */
+  storedOf(tenant: string | null): readonly number[] {
+    return this.#spent.of(this.#group, tenant)
+  }
+
+  /** Must be called when the limiter has counted handouts. @param tenant  null: it is that of the group */
+  note(tenant: string | null, limiter: RateLimiter): void {
+    this.#noted.set(tenant, limiter)
+    this.#needRecord()
+  }
+
+  /** The record of the handouts since the last call, if there are any. */
+  takeRecords(): SpentRecord[] {
+    if (this.#noted.size === 0) return []
+    const all = Array.from(this.#noted, ([tenant, limiter]): SpentRate => [tenant, ...limiter.takeRuns()])
+    this.#noted.clear()
+    return [{ kind: 'ratesSpent', name: this.#group, rates: all.filter(([, , runs]) => runs.length > 0) }]
+  }
+}

@@ -1,0 +1,90 @@
+import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
+import type { Row } from '../state-rows.js'
+import type { GroupRecord } from './group-records.js'
+
+/** What the next leader must know of a member. */
+export interface RosterEntry {
+  /** When the member loses its messages unless it has joined again, ms since 1970; 0: it is connected. */
+  readonly untilMs: number
+  /** The member has lost messages of earlier handouts, and may not know it yet. */
+  readonly firstHandout: number
+}
+
+/** The members of a group that can claim messages, and how far these may be ahead of the log. */
+export interface StoredRoster {
+  /** By the key of the member. */
+  readonly members: Map<number, RosterEntry>
+  /** Most new messages that the leader hands out beyond the group's last progress record. */
+  aheadMax: number
+}
+
+/** A change of a {@link StoredRoster}. It follows a progress record. Earlier versions skip it. */
+export interface RosterRecord {
+  readonly kind: 'roster'
+  readonly name: string
+  /** Whether it replaces the roster. If not, a broker without the earlier records ignores it. */
+  readonly isWhole: boolean
+  readonly aheadMax: number
+  /** Three numbers each: the key, and the fields of a {@link RosterEntry}. */
+  readonly members: readonly number[]
+  /** The keys of the members that are gone. */
+  readonly left: readonly number[]
+}
+
+/** The rosters of all groups. Committed state. */
+export class Rosters implements Feature {
+  readonly records: RecordFormats<RosterRecord> = {
+    roster: {
+      type: 220,
+      toBody: ({ name, isWhole, aheadMax, members, left }) => [name, isWhole, aheadMax, members, left],
+      fromBody: ([name, isWhole, aheadMax, members, left]) => ({
+        kind: 'roster',
+        name,
+        isWhole,
+        aheadMax,
+        members,
+        left,
+      }),
+    },
+  }
+  readonly snapshot: readonly SnapshotPart[] = [
+    {
+      kind: 220,
+      isSkippable: true,
+      entries: () => this.#rows(),
+      restore: (rows) => {
+        const [name, aheadMax, members] = [rows.text(), rows.number(), rows.numbers()]
+        this.apply({ kind: 'roster', name, isWhole: true, aheadMax, members, left: [] })
+      },
+    },
+  ]
+  readonly #byGroup = new Map<string, StoredRoster>()
+
+  /** Undefined: the members of the group are not known. */
+  of(group: string): Readonly<StoredRoster> | undefined {
+    return this.#byGroup.get(group)
+  }
+
+  apply(record: RosterRecord | GroupRecord | { readonly kind: 'epochStart'; readonly keepsRosters?: boolean }): void {
+    if (record.kind === 'epochStart' && !record.keepsRosters) this.#byGroup.clear()
+    if (record.kind === 'forgetGroup') this.#byGroup.delete(record.name)
+    if (record.kind !== 'roster') return
+    const { name, isWhole, aheadMax, members, left } = record
+    if (isWhole) this.#byGroup.set(name, { members: new Map(), aheadMax })
+    const roster = this.#byGroup.get(name)
+    if (roster === undefined) return
+    roster.aheadMax = aheadMax
+    for (const key of left) roster.members.delete(key)
+    for (let i = 0; i < members.length; i += 3)
+      roster.members.set(members[i]!, { untilMs: members[i + 1]!, firstHandout: members[i + 2]! })
+  }
+
+  *#rows(): Generator<Row> {
+    for (const [name, { members, aheadMax }] of this.#byGroup) yield [name, aheadMax, storedMembers(members)]
+  }
+}
+
+/** The list {@link RosterRecord.members}. Leaves out the keys without an entry. */
+export function storedMembers(members: Iterable<[number, RosterEntry | undefined]>): number[] {
+  return [...members].flatMap(([key, entry]) => (entry ? [key, entry.untilMs, entry.firstHandout] : []))
+}
