@@ -37,6 +37,16 @@ test('jobs behind duplicates keep their own traits and times', async () => {
   )
 })
 
+test('`maxWaitMs` bounds the own time of each job of a batch', async () => {
+  const queue = (await queueWorld()).mq.queue('q')
+  const debounced = { replace: true, maxWaitMs: 2 * HOUR_MS }
+  const jobs = await queue.addAll(
+    [1, 9].map((value) => ({ value, dedupeId: `${value}`, delayMs: value * HOUR_MS, ...debounced })),
+  )
+  const [first, second] = await Promise.all(jobs.map(async (job) => Number((await job.get()).dueAt)))
+  expect(second! - first!).toBe(HOUR_MS)
+})
+
 test('operators find a job under its long topic', async () => {
   const { mq } = await queueWorld()
   const [, job] = await mq
@@ -82,7 +92,7 @@ test('no lease over HTTP outlasts the limit of its job', async () => {
     return (await answer.json()) as { items: { receipt: string }[] }
   }
   const api = admin(mq)
-  const { id } = await api.jobs.add({
+  const { id } = await api.jobs.addToQueue({
     queue: 'q',
     body: 'a',
     attemptTimeoutMs: HOUR_MS,

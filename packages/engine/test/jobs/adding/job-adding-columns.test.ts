@@ -63,23 +63,31 @@ test('rows share their kind, however many kinds there are', () => {
   expect(new Set(Array.from(bench.state.jobs.values(), ({ kind }) => kind)).size).toBe(1100)
 })
 
-test("a forgotten job does not come back in another tenant's backlog", () => {
-  const bench = new QueueBench()
-  bench.work(1, { settings }, QUEUE)
-  const pause = (isPaused: boolean) =>
-    bench.command(({ groups }, nowMs) => groups.tenants.set(QUEUE, '', { isPaused }, nowMs, () => {}))
-  pause(true)
-  addMixed(bench, [{}, { tenant: 'a' }, {}])
-  bench.settle(1, bench.takeHanded(1))
-  bench.change('remove', 1)
-  expect(bench.status(1)).toBe('NO_SUCH_JOB')
-  bench.leave(1)
-  bench.crash()
-  bench.work(2, { settings }, QUEUE)
-  pause(false)
-  bench.pass(5000)
-  expect(bench.takeHanded(2).map(numberOf)).toEqual([0, 2])
-})
+test.each(['b', undefined])(
+  'a new leader finds the backlog of tenant %s in a batch with a forgotten job of another',
+  (tenant) => {
+    const bench = new QueueBench()
+    bench.work(1, { settings }, QUEUE)
+    const pause = (isPaused: boolean) =>
+      bench.command(({ groups }, nowMs) => groups.tenants.set(QUEUE, tenant ?? '', { isPaused }, nowMs, () => {}))
+    const backlogs = () => Array.from(bench.state.backlogs.of(QUEUE)!.table.values(), ({ count }) => count)
+    pause(true)
+    addMixed(bench, [{ tenant }, { tenant: 'a' }, { tenant }, { tenant }])
+    const claims = bench.takeHanded(1)
+    expect(claims.map(numberOf)).toEqual([1])
+    bench.settle(1, claims)
+    bench.change('remove', 1)
+    expect(bench.status(1)).toBe('NO_SUCH_JOB')
+    bench.crash()
+    bench.work(1, { settings, claims, messages: 1 }, QUEUE)
+    bench.pass(3000)
+    expect(backlogs()).toEqual([3])
+    pause(false)
+    const handed = bench.takeHanded(1)
+    bench.settle(1, handed)
+    expect([handed.map(numberOf), backlogs()]).toEqual([[0], [2]])
+  },
+)
 
 test.each([false, true])('a key holds over the backlogs of all tenants, with a new leader: %s', (crashes) => {
   const bench = new QueueBench({ backlogLimits: { groupCrowdedRanges: 1 } })
