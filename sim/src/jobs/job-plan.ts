@@ -12,7 +12,8 @@ export const SWEPT_KIND = 'advert'
 /** A queue, or another group with jobs. */
 export interface JobPlan {
   readonly group: string
-  readonly settings: GroupSettingsPart & Pick<GroupSettings, 'maxAttempts' | 'ackTimeoutMs' | 'keep'>
+  readonly settings: GroupSettingsPart &
+    Pick<GroupSettings, 'maxAttempts' | 'ackTimeoutMs' | 'keep' | 'maxInterruptions'>
 }
 
 /** A group that is no queue. */
@@ -32,7 +33,14 @@ export function queuePlan(seed: number): JobPlan {
   const ackTimeoutMs = 8_000
   return {
     group,
-    settings: { maxAttempts: 3, ackTimeoutMs, retry: { delaysMs: [50, 400] }, keep, ...(tenants && { tenants }) },
+    settings: {
+      maxAttempts: 3,
+      ackTimeoutMs,
+      retry: { delaysMs: [50, 400] },
+      keep,
+      ...(tenants && { tenants }),
+      ...(seed % 4 === 3 && { maxInterruptions: 2 }),
+    },
   }
 }
 

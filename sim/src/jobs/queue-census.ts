@@ -69,7 +69,8 @@ function checkListed(
   if (value !== jobValue(id) || topic !== jobTopicOf(group, traits))
     report('a job keeps its value and traits', `${id} is ${state}, with ${value} in ${topic}`)
   if (goneMs < askedMs) report(AGREE, `${id} was gone, and is ${state}`)
-  const isSpent = attempt >= (traits.maxAttempts ?? settings.maxAttempts)
+  const isSpent =
+    attempt >= (traits.maxAttempts ?? settings.maxAttempts) || attempt > (settings.maxInterruptions ?? attempt)
   if (state === 'dead' && !isSpent && !runs.some(({ end }) => end?.outcome === 'dead'))
     report('attempts are right', `${id} is dead after ${attempt} attempts`)
 }

@@ -24,7 +24,8 @@ function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Find
   if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
     yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
   const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
-  if (run.attempt > maxAttempts) yield ['attempts are right', `exceeds ${maxAttempts} attempts`]
+  if (run.attempt > maxAttempts + (history.plan.settings.maxInterruptions ?? 0))
+    yield ['attempts are right', `exceeds ${maxAttempts} attempts`]
 }
 
 function* checkRepeat(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
