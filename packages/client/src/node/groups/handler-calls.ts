@@ -13,8 +13,8 @@ const LOOK_MS = 1_000
 /** What one call of a handler gets. */
 export type Work<T> = GroupMessage<T> | readonly GroupMessage<T>[]
 
-/** A call whose promise is pending. */
-interface Call<T> {
+/** A call that is watched. */
+export interface Call<T> {
   readonly work: Work<T>
   readonly giveUp: (error: GomqError) => void
   /** Its place among the calls; -1 once it has left them. */
@@ -40,11 +40,31 @@ export class HandlerCalls<T> {
   }
 
   /**
+   * A single message without a time limit gets no promise of its own, which would slow a quick handler by a tenth. Its
+   * caller must {@link watch} it.
+   *
    * @returns what the handler returns, perhaps as a promise
    * @throws GomqError TIMEOUT  the handler took longer than `timeoutMs`, whatever it did afterwards
    */
   run(work: Work<T>, timeoutMs: number): unknown {
-    return timeoutMs === Number.POSITIVE_INFINITY ? this.#run(work) : this.#runInTime(work, timeoutMs)
+    const isPlain = timeoutMs === Number.POSITIVE_INFINITY && !Array.isArray(work)
+    return isPlain ? this.#handler(work) : this.#runWatched(work, timeoutMs)
+  }
+
+  /** Calls `giveUp` if the messages are cancelled or lost for too long before {@link end}. */
+  watch(work: Work<T>, giveUp: Call<T>['giveUp']): Call<T> {
+    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
+    const call = { work, giveUp, index: this.#calls.length, unwantedMs: -LOOK_MS }
+    this.#calls.push(call)
+    return call
+  }
+
+  /** Stops watching a call. Safe to call again. */
+  end(call: Call<T>): void {
+    if (call.index < 0) return
+    const last = this.#calls.pop()!
+    if (last !== call) this.#calls[(last.index = call.index)] = last
+    call.index = -1
   }
 
   /** Stops watching the handlers that still run. */
@@ -53,42 +73,26 @@ export class HandlerCalls<T> {
     this.#timer = undefined
   }
 
-  #run(work: Work<T>): unknown {
-    // The handler may change its array.
-    const result = this.#handler(Array.isArray(work) ? [...work] : work) as PromiseLike<unknown> | undefined
-    if (typeof result?.then !== 'function') return result
-    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
-    return new Promise((resolve, reject) => {
-      const giveUp = (error: unknown) => {
-        this.#remove(call)
-        reject(error)
-      }
-      const call = { work, giveUp, index: this.#calls.length, unwantedMs: -LOOK_MS }
-      this.#calls.push(call)
-      Promise.resolve(result).then((value) => {
-        this.#remove(call)
-        resolve(value)
-      }, giveUp)
-    })
-  }
-
-  async #runInTime(work: Work<T>, timeoutMs: number): Promise<unknown> {
+  async #runWatched(work: Work<T>, timeoutMs: number): Promise<unknown> {
+    let call!: Call<T>
+    const givenUp = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
     let lateness: GomqError | undefined
-    let stopTimer = after(timeoutMs, () => {
+    const handleLate = () => {
       const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
       lateness = error
       for (const message of [work].flat()) message.cancel(error, true)
-      stopTimer = after(Math.min(OVERTIME_MS, 10 * timeoutMs), () =>
-        this.#giveUp(this.#calls.find((call) => call.work === work)!, error),
-      )
-    })
+      stopTimer = after(Math.min(OVERTIME_MS, 10 * timeoutMs), () => this.#giveUp(call, error))
+    }
+    let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
     try {
-      const result = await this.#run(work)
+      // The handler may change its array.
+      const result = await Promise.race([this.#handler(Array.isArray(work) ? [...work] : work), givenUp])
       if (lateness === undefined) return result
     } catch (error) {
       if (lateness === undefined) throw error
     } finally {
-      stopTimer()
+      stopTimer?.()
+      this.end(call)
     }
     throw lateness
   }
@@ -109,14 +113,8 @@ export class HandlerCalls<T> {
       `hung handler of ${group}`,
       `a handler of ${JSON.stringify(group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
     )
+    this.end(call)
     call.giveUp(error)
-  }
-
-  #remove(call: Call<T>): void {
-    if (call.index < 0) return
-    const last = this.#calls.pop()!
-    if (last !== call) this.#calls[(last.index = call.index)] = last
-    call.index = -1
   }
 }
 

@@ -1,8 +1,10 @@
 /** The loops of a worker. Each runs one call of the handler at a time, so their number is the worker's concurrency. */
 export class WorkerLoops {
   #wanted: number
-  /** The numbers of the loops that run. */
-  readonly #numbers = new Set<number>()
+  /** The loops that run, by their numbers. Each has a token. */
+  readonly #numbers = new Map<number, object>()
+  /** The tokens of the loops whose end is awaited, also of those that retire. */
+  readonly #awaited = new Set<object>()
   /** Starts a loop; undefined: the loops have not started, or have ended. */
   #start: ((loop: number) => void) | undefined
 
@@ -27,19 +29,26 @@ export class WorkerLoops {
    */
   run(work: (loop: number) => Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
-      let unfinished = 0
-      const finish = () => {
-        if (--unfinished > 0) return
+      const finish = (token: object) => {
+        this.#awaited.delete(token)
+        if (this.#awaited.size > 0) return
         this.#start = undefined
         resolve()
       }
       this.#start = (loop) => {
-        this.#numbers.add(loop)
-        unfinished++
-        work(loop).then(finish, reject)
+        const token = {}
+        this.#numbers.set(loop, token)
+        this.#awaited.add(token)
+        work(loop).then(() => finish(token), reject)
       }
       this.wanted = this.#wanted
     })
+  }
+
+  /** Starts a loop in place of one that hangs. If that one ever continues, it must end at once. */
+  replace(loop: number): void {
+    this.#awaited.delete(this.#numbers.get(loop)!)
+    this.#start?.(loop)
   }
 
   /** Whether there are too many loops. If so, this one no longer counts, and must end without calling the handler. */

@@ -321,6 +321,7 @@ export class Worker<T = unknown> {
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
     if (this.#batch !== undefined) return this.#workOnBatches(subscription, this.#batch, loop)
+    const giveUp = (error: GomqError) => this.#replaceLoop(loop, error)
     while (!this.#loops.retires(loop)) {
       const waiting = subscription.takeNext()
       const message = waiting ?? (await this.#waitForNext(subscription))
@@ -347,17 +348,21 @@ export class Worker<T = unknown> {
         // Keeps the message while the handler runs. A process that stops responding still loses it.
         message.keep()
         if (this.#listeners.has('lost')) this.#watch(message)
+        const call = this.#calls.watch(message, giveUp)
         try {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
             : this.#hooks.handle([message], async () => this.#handle(message)))
           if (message.unheededCall !== undefined) await message.unheededCall
+          if (this.#running[loop] !== message) return
           // The next message need not wait for the broker's answer.
           this.#handleSuccess(message, result)
         } catch (error) {
+          if (this.#running[loop] !== message) return
           if (this.#threads !== undefined && error instanceof UnusableHandler) unusable = error
           else this.#handleFailure(message, error)
         }
+        this.#calls.end(call)
         message.handleEnded()
         this.#running[loop] = undefined
       }
@@ -371,6 +376,17 @@ export class Worker<T = unknown> {
       }
       this.#expectDrained()
     }
+  }
+
+  /** Ends the attempt of a handler that hangs. Its loop still awaits it, so a new loop takes over. */
+  #replaceLoop(loop: number, error: GomqError): void {
+    const message = this.#running[loop]!
+    this.#handleFailure(message, error)
+    message.handleEnded()
+    this.#running[loop] = undefined
+    this.#runningCount--
+    this.#expectDrained()
+    this.#loops.replace(loop)
   }
 
   async #workOnBatches(subscription: GroupSubscription<T>, batch: BatchOptions, loop: number): Promise<void> {

@@ -1,7 +1,8 @@
 import { replaceTimers } from '@gomq/protocol/node/internal'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { HandlerCalls } from '../../../src/node/groups/handler-calls.js'
-import { memberWith } from '../../harness/group-member.js'
+import { Worker } from '../../../src/node/groups/worker.js'
+import { handOut, memberWith } from '../../harness/group-member.js'
 
 beforeEach(() => {
   vi.useFakeTimers()
@@ -53,4 +54,29 @@ test('a handler is given up when all its messages have been cancelled for ackTim
   expect(await after(100_000)).toBe('runs')
   membership.handleCancelled([1, 2], [])
   expect([await after(30_000), await after(1_000)]).toEqual(['runs', 'JOB_CANCELLED'])
+})
+
+test.each([false, true])('a worker goes on beside a cancelled handler that hangs; it ends later: %s', async (ends) => {
+  const { subscription, membership } = memberWith(['hangs'], 'worker')
+  const begun: string[] = []
+  const finish: ((result?: unknown) => void)[] = []
+  const worker = new Worker(
+    async () => subscription,
+    { group: 'g' },
+    ({ text }) => {
+      begun.push(text)
+      return new Promise((resolve) => finish.push(resolve))
+    },
+  )
+  await vi.advanceTimersByTimeAsync(1)
+  membership.handleCancelled([0, 1], [])
+  handOut(membership, 2, ['next', 'third'])
+  await vi.waitUntil(() => vi.advanceTimersByTimeAsync(31_000).then(() => begun.length > 1), 60_000)
+  expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 0, 1] }])
+  if (ends) finish[0]!()
+  await vi.advanceTimersByTimeAsync(1)
+  expect([begun, worker.isWorking]).toEqual([['hangs', 'next'], true])
+  const closing = worker.close()
+  finish[1]!()
+  await closing
 })
