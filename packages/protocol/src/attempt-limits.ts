@@ -8,22 +8,24 @@ export interface AttemptLimits {
 export interface Attempt {
   /** Counts every start, from 1. */
   readonly attempt: number
-  /** How many of the earlier attempts count as interruptions, and not as failures. */
-  readonly interruptions: number
+  /** How many of the earlier attempts count as interruptions, and not as failures; 0 by default. */
+  readonly interruptions?: number
 }
 
 /** Whether the message is dead if this attempt fails. */
-export function diesOfFailure({ attempt, interruptions }: Attempt, { maxAttempts }: AttemptLimits): boolean {
+export function diesOfFailure({ attempt, interruptions = 0 }: Attempt, { maxAttempts }: AttemptLimits): boolean {
   return attempt - interruptions >= maxAttempts
 }
 
 /** Whether the message is dead if its consumer is lost in this attempt. */
 export function diesOfInterruption(attempt: Attempt, limits: AttemptLimits): boolean {
   const { maxInterruptions } = limits
-  return maxInterruptions === undefined ? diesOfFailure(attempt, limits) : attempt.interruptions >= maxInterruptions
+  return maxInterruptions === undefined
+    ? diesOfFailure(attempt, limits)
+    : (attempt.interruptions ?? 0) >= maxInterruptions
 }
 
 /** Whether a message that has begun must not begin again, even if its consumer is closed in good order. */
 export function bearsNoInterruption(limits: AttemptLimits): boolean {
-  return diesOfInterruption({ attempt: 1, interruptions: 0 }, limits)
+  return diesOfInterruption({ attempt: 1 }, limits)
 }

@@ -7,7 +7,6 @@ import {
   GROUP_ATTEMPTS_MAX,
   GROUP_DELAY_MS_MAX,
   GROUP_IN_WORK_MAX,
-  GROUP_INTERRUPTIONS_MAX,
 } from './limits.js'
 import { QUEUES_LEVEL } from './queue-names.js'
 import type { Rate, TenantSettings } from './tenants.js'
@@ -93,6 +92,9 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
   /** What the setting means, as a phrase without a unit. */
   readonly text: string
 }
+
+/** Largest `maxInterruptions` of a group. With its attempts, a message has fewer starts than the log can count. */
+const GROUP_INTERRUPTIONS_MAX = 20
 
 /** The settings that a group need not have. `false` removes them. */
 export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInterruptions'] as const

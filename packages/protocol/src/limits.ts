@@ -146,9 +146,6 @@ export const GROUP_ACK_TIMEOUT_MS_MIN = 100
 /** Longest ack timeout of a group, in ms: a day. */
 export const GROUP_ACK_TIMEOUT_MS_MAX: number = 24 * 60 * 60 * 1000
 
-/** Largest `maxInterruptions` of a group. With its attempts, a message has fewer starts than the log can count. */
-export const GROUP_INTERRUPTIONS_MAX = 20
-
 /** Largest `maxAttempts` of a group: the number of deliveries before a message is given up. */
 export const GROUP_ATTEMPTS_MAX = 1000
 

@@ -10,7 +10,7 @@ export function isLastAttempt(message: GroupMessage<unknown>): boolean {
 
 /** Whether an earlier attempt counts as failed. */
 export function isRetry(message: GroupMessage<unknown>): boolean {
-  return message.attempt - attemptOf(message)[0].interruptions > 1
+  return message.attempt - (attemptOf(message)[0].interruptions ?? 0) > 1
 }
 
 /** Whether the message is dead if this process dies with it. */

@@ -103,7 +103,7 @@ export type StartAnswer = 'now' | 'after a flush' | 'later' | 'never'
 export interface Handout extends NumberedHandout {
   readonly membership: Membership
   readonly afterCrash: CrashHint | undefined
-  readonly interruptions: number
+  readonly interruptions?: number
   readonly arrivedMs: number
   /** Set in the copy for a job with a `maxAttempts` of its own. */
   readonly maxAttempts?: number | undefined
@@ -389,7 +389,11 @@ export class Membership {
    * Called when the broker has answered a BEGIN.
    * @param late  half-open ranges of the messages that the member no longer has; null: none
    */
-  handleBegun({ asked, isStored }: StartReport<HeldMessage>, late: readonly number[] | null, nowMs: number): void {
+  handleBegun(
+    { asked, isStored }: StartReport<HeldMessage>,
+    late: readonly number[] | null,
+    nowMs: number = this.#nowMs,
+  ): void {
     this.#starts.handleAllowed(nowMs)
     if (late !== null) this.#loseAmong(asked, late, reassigned('the group has taken it back'))
     const allowed = asked.filter(({ isSettled }) => !isSettled)

@@ -30,7 +30,7 @@ export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
 export interface Startable {
   readonly handout: NumberedHandout & {
     readonly afterCrash: CrashHint | undefined
-    readonly interruptions: number
+    readonly interruptions?: number
     readonly arrivedMs: number
     readonly maxAttempts?: number | undefined
   }

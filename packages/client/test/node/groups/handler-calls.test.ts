@@ -35,8 +35,8 @@ function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY) {
 test('a call beyond its time limit lasts until the handler ends, and cannot succeed any more', async () => {
   const { message, after } = callOf(3_000, 1_000)
   expect(await after(2_999)).toBe('runs')
-  await expect(message.ack()).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
   expect([message.signal.aborted, message.transacted().reserve(), message.isSettled]).toEqual([true, false, false])
+  await expect(message.ack()).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
   expect(await after(1)).toBe('TIMEOUT')
 })
 

@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Worker } from '../../../src/node/groups/worker.js'
 import { memberWith } from '../../harness/group-member.js'
@@ -72,4 +73,23 @@ test('a cancelled message that was fetched ahead is done without a call of the h
   await worker.done
   expect(begun).toEqual(['a'])
   expect(membership.takeSettlements()).toMatchObject([{ outcome: 'done', messages: [1, 1, 2, 1, 0, 1] }])
+})
+
+test.each([
+  ['failed', null],
+  ['lost', new GomqError('MESSAGE_REASSIGNED', 'too late')],
+  ['cancelled', new GomqError('JOB_CANCELLED', 'just before')],
+])('after a handler has thrown, the answer of the broker causes the event %s', async (event, answer) => {
+  const { subscription, membership } = memberWith(['a'], 'worker')
+  await using worker = new Worker(
+    async () => subscription,
+    { group: 'g' },
+    () => Promise.reject(new Error('no')),
+  )
+  const events: string[] = []
+  for (const name of ['failed', 'lost', 'cancelled'] as const) worker.on(name, () => events.push(name))
+  await expect.poll(() => membership.hasSettlements).toBe(true)
+  expect(events).toEqual([])
+  membership.takeSettlements()[0]!.finish(() => answer)
+  await expect.poll(() => events).toEqual([event])
 })

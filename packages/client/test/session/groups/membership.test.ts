@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { Membership } from '../../../src/session/groups/membership.js'
 import { handOut, joinedMembership } from '../../harness/group-member.js'
 
 test("messages larger than a member's byte limit are delivered one after the other", () => {
@@ -20,4 +21,15 @@ test("messages larger than a member's byte limit are delivered one after the oth
     const message = membership.advance(0)
     membership.settle(message!, 'done')
   }
+})
+
+test('the worker of a queue sends its settings with every join, and insists on them only in the first', () => {
+  const settings = { maxAttempts: 1 }
+  const request = { group: '$queues/q', settings, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000 } as const
+  const membership = new Membership({ id: 1, key: 9 }, request, { handleReadable() {} }, () => {})
+  const sent = [true, false].map((isNew) => membership.joinPacket(1, isNew))
+  expect(sent.map((packet) => [packet.settings, packet.ownSettings])).toEqual([
+    [settings, undefined],
+    [{}, settings],
+  ])
 })
