@@ -13,12 +13,11 @@ const LOOK_MS = 1_000
 /** What one call of a handler gets. */
 export type Work<T> = GroupMessage<T> | readonly GroupMessage<T>[]
 
-/** A call that is watched. */
+/** A call that is watched. A loop uses one for all its messages. */
 export interface Call<T> {
-  readonly work: Work<T>
+  /** Undefined between two messages. */
+  work: Work<T> | undefined
   readonly giveUp: (error: GomqError) => void
-  /** Its place among the calls; -1 once it has left them. */
-  index: number
   /** For how long at least none of its messages has been wanted. */
   unwantedMs: number
 }
@@ -30,8 +29,8 @@ export interface Call<T> {
 export class HandlerCalls<T> {
   readonly #handler: (work: Work<T>) => unknown
   readonly #ackTimeoutMs: () => number
-  /** They share one timer and no `Set`, because each of these would cost more than a quick handler. */
-  readonly #calls: Call<T>[] = []
+  readonly #calls = new Set<Call<T>>()
+  /** All calls share it, because a timer costs more than a quick handler. */
   #timer: NodeJS.Timeout | undefined
 
   constructor(handler: (work: Work<T>) => unknown, ackTimeoutMs: () => number) {
@@ -52,19 +51,23 @@ export class HandlerCalls<T> {
   }
 
   /** Calls `giveUp` if the messages are cancelled or lost for too long before {@link end}. */
-  watch(work: Work<T>, giveUp: Call<T>['giveUp']): Call<T> {
-    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
-    const call = { work, giveUp, index: this.#calls.length, unwantedMs: -LOOK_MS }
-    this.#calls.push(call)
+  watch(work: Work<T> | undefined, giveUp: Call<T>['giveUp']): Call<T> {
+    const call = { work, giveUp, unwantedMs: 0 }
+    this.#calls.add(call)
+    if (work !== undefined) this.renew(call, work)
     return call
+  }
+
+  /** Gives a watched call its next work. */
+  renew(call: Call<T>, work: Work<T>): void {
+    this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref()
+    call.work = work
+    call.unwantedMs = -LOOK_MS
   }
 
   /** Stops watching a call. Safe to call again. */
   end(call: Call<T>): void {
-    if (call.index < 0) return
-    const last = this.#calls.pop()!
-    if (last !== call) this.#calls[(last.index = call.index)] = last
-    call.index = -1
+    this.#calls.delete(call)
   }
 
   /** Stops watching the handlers that still run. */
@@ -98,9 +101,10 @@ export class HandlerCalls<T> {
   }
 
   #look(): void {
-    if (this.#calls.length === 0) this.close()
-    for (const call of [...this.#calls]) {
-      const error = whyUnwanted([call.work].flat())
+    const running = [...this.#calls].filter(({ work }) => work !== undefined)
+    if (running.length === 0) this.close()
+    for (const call of running) {
+      const error = whyUnwanted([call.work!].flat())
       if (error === undefined) continue
       call.unwantedMs += LOOK_MS
       if (call.unwantedMs >= Math.max(OVERTIME_MS, this.#ackTimeoutMs())) this.#giveUp(call, error)
@@ -108,7 +112,7 @@ export class HandlerCalls<T> {
   }
 
   #giveUp(call: Call<T>, error: GomqError): void {
-    const { group } = [call.work].flat()[0]!
+    const { group } = [call.work!].flat()[0]!
     warnOnce(
       `hung handler of ${group}`,
       `a handler of ${JSON.stringify(group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
-import { jobTraitsOf } from '@gomq/protocol/internal'
+import { isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
@@ -24,7 +24,7 @@ import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
-import { HandlerCalls, type Work } from './handler-calls.js'
+import { type Call, HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, isRetry, runsOnce } from './last-attempt.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
@@ -96,6 +96,7 @@ export class Worker<T = unknown> {
    */
   readonly done: Promise<void>
   readonly #group: string
+  readonly #isQueue: boolean
   readonly #timeoutMs: number
   readonly #calls: HandlerCalls<T>
   readonly #batch: BatchOptions | undefined
@@ -141,6 +142,7 @@ export class Worker<T = unknown> {
     const options = batch == null ? rest : { ...rest, prefetch: prefetchFor(batch, concurrency ?? 1, rest.prefetch) }
     this.#batch = batch ?? undefined
     this.#group = given?.group
+    this.#isQueue = typeof this.#group === 'string' && isOfQueue(this.#group)
     this.#timeoutMs = timeoutMs ?? Number.POSITIVE_INFINITY
     let handle = handler as (work: Work<T>) => unknown
     if (handler instanceof CheckedFile || isHandlerFile(handler)) {
@@ -321,7 +323,11 @@ export class Worker<T = unknown> {
   /** @param loop  number of this loop, from 0 */
   async #work(subscription: GroupSubscription<T>, loop: number): Promise<void> {
     if (this.#batch !== undefined) return this.#workOnBatches(subscription, this.#batch, loop)
-    const giveUp = (error: GomqError) => this.#replaceLoop(loop, error)
+    const call = this.#calls.watch(undefined, (error) => this.#replaceLoop(loop, error))
+    await this.#workOnMessages(subscription, loop, call).finally(() => this.#calls.end(call))
+  }
+
+  async #workOnMessages(subscription: GroupSubscription<T>, loop: number, call: Call<T>): Promise<void> {
     while (!this.#loops.retires(loop)) {
       const waiting = subscription.takeNext()
       const message = waiting ?? (await this.#waitForNext(subscription))
@@ -348,7 +354,7 @@ export class Worker<T = unknown> {
         // Keeps the message while the handler runs. A process that stops responding still loses it.
         message.keep()
         if (this.#listeners.has('lost')) this.#watch(message)
-        const call = this.#calls.watch(message, giveUp)
+        this.#calls.renew(call, message)
         try {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
@@ -362,7 +368,7 @@ export class Worker<T = unknown> {
           if (this.#threads !== undefined && error instanceof UnusableHandler) unusable = error
           else this.#handleFailure(message, error)
         }
-        this.#calls.end(call)
+        call.work = undefined
         message.handleEnded()
         this.#running[loop] = undefined
       }
@@ -524,7 +530,7 @@ export class Worker<T = unknown> {
 
   #handle(work: Work<T>): unknown {
     try {
-      return this.#calls.run(work, this.#timeoutMsOf(work))
+      return this.#calls.run(work, this.#isQueue ? this.#timeoutMsOf(work) : this.#timeoutMs)
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That
       // happens once per `COMPUTED_MS`, and costs less than timing each handler with two readings of the clock.
