@@ -87,7 +87,8 @@ export class Roster {
     if (this.#connected.size === 0) return
     const next = this.#next
     next.taken += count
-    this.expect(next.taken - this.#steps[0]!.taken)
+    // A worker speeds up while the record is on its way.
+    this.expect(4 * (next.taken - this.#steps[0]!.taken))
     if (2 * (next.taken - this.#steps.at(-2)!.taken) >= next.aheadMax) this.#port.needRecord()
   }
 
