@@ -40,7 +40,6 @@ import { retryDelayMs } from '../failures/retry-delay.js'
 import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
 import type { Admission, JobsOfGroup } from '../job-port.js'
-import type { AbsentMembers } from '../members/absent-members.js'
 import type { HeldByStart } from '../members/member.js'
 import type { Roster } from '../members/roster.js'
 import type { BatchCaches } from '../tenants/batch-cache.js'
@@ -73,7 +72,8 @@ export interface MessageStatesPort {
   readonly rates: TenantRates
   readonly pauses: Pauses
   readonly roster: Roster
-  readonly absent: AbsentMembers
+  /** See `AbsentMembers`. */
+  readonly absent: { readonly aheadMax: number; isUnsure(nowMs: number): boolean; areAwaited(nowMs: number): boolean }
   readonly caches: BatchCaches
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
