@@ -78,7 +78,7 @@ export class Transacting {
       ...stored,
       epoch,
       durability,
-      unapplied: unapplied(),
+      unapplied: unapplied() ?? null,
     })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
       runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),

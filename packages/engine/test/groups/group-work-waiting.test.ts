@@ -302,9 +302,10 @@ test('a member that reports many messages as failed at once gets the answer when
     bench.commit(Number.POSITIVE_INFINITY)
     bench.wake()
   }
-  expect(bench.takeSettled(1)).toMatchObject([{ requestId, late: null }])
   expect(failuresNoted(bench, from)).toEqual([3, 3, 3, 1])
+  expect(bench.takeSettled(1), 'the dead letters are not stored yet').toEqual([])
   bench.commitAll()
+  expect(bench.takeSettled(1)).toMatchObject([{ requestId, late: null }])
   expect(bench.stored('dead/g')).toHaveLength(10)
 })
 
