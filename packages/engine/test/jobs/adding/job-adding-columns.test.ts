@@ -66,7 +66,7 @@ test('rows share their kind, however many kinds there are', () => {
 test.each(['b', undefined])(
   'a new leader finds the backlog of tenant %s in a batch with a forgotten job of another',
   (tenant) => {
-    const bench = new QueueBench()
+    const bench = new QueueBench({ groupReturnMs: 2_000 })
     bench.work(1, { settings }, QUEUE)
     const pause = (isPaused: boolean) =>
       bench.command(({ groups }, nowMs) => groups.tenants.set(QUEUE, tenant ?? '', { isPaused }, nowMs, () => {}))
