@@ -137,7 +137,7 @@ export {
 } from './schedule-settings.js'
 export type { Rate, TenantChange, TenantInfo, TenantSettings } from './tenants.js'
 export * from './tls-credentials.js'
-export * from './topic-name.js'
+export { commonFilter, sharedParts, topicMatches, validateTopicFilter, validateTopicName } from './topic-name.js'
 export * from './utf8.js'
 export * from './value/json-reader.js'
 export * from './value/value-json.js'
