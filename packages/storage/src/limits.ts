@@ -221,6 +221,9 @@ export const CLEANED_BELOW_SHARE = 0.5
  */
 export const CLEANED_ALWAYS_SHARE = 0.05
 
+/** Replaces both shares on a nearly full disk. Freeing a byte then costs up to nine that are written. */
+export const CLEANED_ON_LOW_DISK_SHARE = 0.9
+
 /**
  * A neighbour is merged only if it is at most this many times as large as the segments that it is merged with. So each
  * byte is merged a few times at most.

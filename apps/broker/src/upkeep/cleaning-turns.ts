@@ -289,10 +289,11 @@ export class CleaningTurns {
       const heldFrom = isHeld ? Math.max(archive.copiedTo, neededTo) : Number.POSITIVE_INFINITY
       const rules = await this.#cleaningRules(Math.min(this.#cleanableTo, heldFrom) as Offset)
       if (rules === undefined) return false
-      const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, isScrub }, this.#budgetBytes)
+      const urgency = { isScrub, isDiskLow: !this.#isFull && isDiskLow?.() === true }
+      const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, ...urgency }, this.#budgetBytes)
       this.#tell(damages)
-      // A scrub does not use the budget, or ordinary cleaning would rest for long after it.
-      if (!isScrub) this.#budgetBytes -= cleaned.rewrittenBytes
+      // Urgent work does not use the budget, or ordinary cleaning would rest for long after it.
+      if (!isScrub && !urgency.isDiskLow) this.#budgetBytes -= cleaned.rewrittenBytes
       this.#removedBytes += cleaned.removedBytes
       this.#rewrittenBytes += cleaned.rewrittenBytes
       if (cleaned.removedBytes > 0) brokerLog.info(cleaned, 'the log was cleaned')

@@ -221,3 +221,18 @@ test('if the disk is full again before the next run, the log is cleaned up to it
   expect(said).toEqual(['seal', 'seal'])
   expect(snapshots.olderBeginOffset).toBe(200)
 })
+
+test('the cleaner is told of a nearly full disk, and that work leaves its budget alone', async () => {
+  const calls: unknown[] = []
+  const clean: Cleaner['clean'] = async (_, { isDiskLow }, budgetBytes) => {
+    calls.push([isDiskLow, budgetBytes > 0])
+    return { ...NOTHING, rewrittenBytes: 1e12 } as never
+  }
+  const log = { ...LOG, logEndOffset: 0, sealSoon() {} } as never
+  const { turns } = makeTurns({ clean }, { log, isDiskLow: () => calls.length === 0 })
+  for (let i = 0; i < 2; i++) await turns.run()
+  expect(calls).toEqual([
+    [true, true],
+    [false, true],
+  ])
+})

@@ -188,7 +188,7 @@ export class LocalCleaningWork implements CleaningWork {
 
   async plan({ segments, budgetBytes, segmentBytes }: Parameters<CleaningWork['plan']>[0]): Promise<CleaningPlan> {
     const weighed: WeighedSegment[] = []
-    for (const segment of segments) weighed.push(await this.#weigh(segment))
+    for (const segment of segments) weighed.push({ ...(await this.#weigh(segment)), isDiskLow: this.#book.isDiskLow })
     return planCleaning(weighed, budgetBytes, segmentBytes)
   }
 

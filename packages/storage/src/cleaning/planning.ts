@@ -2,6 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import {
   CLEANED_ALWAYS_SHARE,
   CLEANED_BELOW_SHARE,
+  CLEANED_ON_LOW_DISK_SHARE,
   MERGED_FACTOR,
   MERGED_SMALL_SHARE,
   SEGMENT_SPAN_MAX,
@@ -19,6 +20,8 @@ export interface WeighedSegment {
   readonly isFresh: boolean
   /** Whether it must be rewritten, because this turn is a scrub and the segment holds removed messages. */
   readonly isScrubbed?: boolean
+  /** Whether its disk is nearly full. */
+  readonly isDiskLow?: boolean
   /** A damaged segment is neither cleaned nor merged, so its neighbours cannot be merged across it. */
   readonly isDamaged?: boolean
 }
@@ -40,6 +43,7 @@ export interface CleaningPlan {
  *
  * - Leading segments without live data are dropped. Nothing is written for this.
  * - A segment that is less than half live is rewritten if the budget allows it. Below 5 %, it is always rewritten.
+ * - On a nearly full disk, a segment below 90 % is always rewritten.
  * - A scrub rewrites every segment that holds a removed message.
  * - A rewritten segment is merged with its neighbours, up to `segmentBytes`. A neighbour is merged if it would be
  *   rewritten anyway, or if it is small compared to the rewritten data. So a log with little live data has few files,
@@ -110,12 +114,12 @@ function fitTogether(group: readonly WeighedSegment[]): boolean {
   return offsets <= SEGMENT_SPAN_MAX && timesMs <= SEGMENT_SPAN_MAX
 }
 
-function isCandidate({ batchBytes, liveBytes, isScrubbed = false }: WeighedSegment): boolean {
-  return isScrubbed || liveBytes < CLEANED_BELOW_SHARE * batchBytes
+function isCandidate(segment: WeighedSegment): boolean {
+  return isAlwaysCleaned(segment) || segment.liveBytes < CLEANED_BELOW_SHARE * segment.batchBytes
 }
 
-function isAlwaysCleaned({ batchBytes, liveBytes, isScrubbed = false }: WeighedSegment): boolean {
-  return isScrubbed || liveBytes < CLEANED_ALWAYS_SHARE * batchBytes
+function isAlwaysCleaned({ batchBytes, liveBytes, isScrubbed = false, isDiskLow }: WeighedSegment): boolean {
+  return isScrubbed || liveBytes < (isDiskLow ? CLEANED_ON_LOW_DISK_SHARE : CLEANED_ALWAYS_SHARE) * batchBytes
 }
 
 function liveBytesOf(group: readonly WeighedSegment[]): number {

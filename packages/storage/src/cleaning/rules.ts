@@ -61,6 +61,8 @@ export interface CleaningRules extends SurveyRules {
   readonly erasedAt?: number
   /** Whether every removed message must leave the files, however little room that frees. False by default. */
   readonly isScrub?: boolean
+  /** Whether the disk is nearly full, so that a small gain is worth a rewrite, whatever the budget. */
+  readonly isDiskLow?: boolean
 }
 
 /** The rule index of a topic that has no rule. */
@@ -79,6 +81,7 @@ export class RuleBook {
   readonly filters: string
   readonly erasedAt: number
   readonly isScrub: boolean
+  readonly isDiskLow: boolean
   readonly #erased: Float64Array
   readonly #sorted: Float64Array | undefined
   readonly #table: PolicyTable<{ readonly filter: string; readonly index: number }>
@@ -90,10 +93,16 @@ export class RuleBook {
     this.rules = rules
     // Copied before sorting, because the array may be shared.
     this.#sorted = 'pinned' in from ? from.pinned.slice().sort() : undefined
-    const { erased = new Float64Array(0), erasedAt = 0, isScrub = false } = 'pinned' in from ? from : {}
+    const {
+      erased = new Float64Array(0),
+      erasedAt = 0,
+      isScrub = false,
+      isDiskLow = false,
+    } = 'pinned' in from ? from : {}
     this.#erased = erased
     this.erasedAt = erasedAt
     this.isScrub = isScrub
+    this.isDiskLow = isDiskLow
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
     this.filters = JSON.stringify(rules.map(({ policy, kept = [] }) => [policy.filter, ...kept.map(filterOf)]))

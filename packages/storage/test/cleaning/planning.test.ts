@@ -46,6 +46,11 @@ describe('the plan of a cleaning', () => {
     expect(planned(segments(...live))).toEqual(expected)
   })
 
+  test('on a nearly full disk rewrites what frees over a tenth, without a budget', () => {
+    const all = segments(890, 900, 660).map((each) => ({ ...each, isDiskLow: true }))
+    expect(planned(all, 0).groups).toEqual(['2', '0'])
+  })
+
   test('stays within the budget, takes the segments first that free most, and always those that are nearly empty', () => {
     const all = segments(900, 400, 900, 100, 900, 20, 900)
     expect(planned(all).groups).toEqual(['5', '3', '1'])
