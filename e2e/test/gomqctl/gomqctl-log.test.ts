@@ -200,7 +200,9 @@ test('an export carries delayed messages with their time, and leaves out cancell
   expect(await exportOf()).toMatchObject({ code: 0, stderr: '6 messages exported, 4 of them delayed\n' })
   expect(await gomqctl(broker, ['--http', broker.httpUrl, 'topics', 'rm', 'other'])).toMatchObject({ code: 0 })
   const exported = await exportOf()
-  expect((await exportOf('-t', 'mails')).stdout).toBe(exported.stdout)
+  const filtered = await exportOf('-t', 'mails', '-t', 'typo')
+  expect(filtered).toMatchObject({ code: 0, stdout: exported.stdout })
+  expect(filtered.stderr.match(/no queue or topic that matches \S+/g)).toEqual([expect.stringContaining('typo')])
   expect(JSON.parse(exported.stdout.split('\n')[0]!)).toMatchObject({ topic: 'mails', deliverAt, ttlMs: 60_000 })
 
   await using second = await BrokerProcess.start()

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { erasesIn, lateErasureBatches, redactedBatch } from '@gomq/engine/internal'
 import { appendTimeMsOf, DELAYED_PREFIX, topicOf } from '@gomq/protocol'
-import { isOfQueue, RESULTS_PREFIX, selectsStored } from '@gomq/protocol/internal'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32, inflate, systemRandom } from '@gomq/protocol/node'
 import {
   type ArchivedLog,
@@ -171,15 +171,12 @@ export async function exportFromArchive(
   const log = await onlyLog(logs)
   await refuseUnixTime(log, '--from', from)
   await refuseUnixTime(log, '--to', to)
-  const writer = new ExportWriter(notes)
+  const writer = new ExportWriter(notes, topics)
   let thinned = 0
   let hasMetQueue = false
   // A delayed message is in the log again when it is due.
   const wants = (topic: string) =>
-    topic !== '' &&
-    !topic.startsWith(DELAYED_PREFIX) &&
-    !topic.startsWith(RESULTS_PREFIX) &&
-    (topics.length === 0 || topics.some((filter) => selectsStored(filter, topic)))
+    topic !== '' && !topic.startsWith(DELAYED_PREFIX) && !topic.startsWith(RESULTS_PREFIX) && writer.selects(topic)
   const isWithin = (value: number, start = 0, end = Number.POSITIVE_INFINITY) => value >= start && value < end
   for await (const piece of dumpArchive({ log, inflate, from, to, wants })) {
     if (piece.kind === 'damage') writer.warn(piece.problem)

@@ -1,5 +1,5 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, isControl, isDelayed, type Offset } from '@gomq/protocol'
-import { isOfQueue, publishedTopicOf, RESULTS_PREFIX, selectsStored } from '@gomq/protocol/internal'
+import { isOfQueue, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
@@ -33,7 +33,7 @@ export async function exportMessages(
   }: { readonly directory: string; readonly topics: readonly string[] } & ExportFlags,
   notes: Notes,
 ): Promise<void> {
-  const writer = new ExportWriter(notes)
+  const writer = new ExportWriter(notes, topics)
   const range = {
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),
@@ -50,7 +50,7 @@ export async function exportMessages(
     const { batch } = piece
     if (to?.timeMs !== undefined && appendTimeMsOf(batch) >= to.timeMs) break
     const topic = isControl(batch) ? '' : publishedTopicOf(batch)
-    const isWanted = topics.length === 0 || topics.some((filter) => selectsStored(filter, topic))
+    const isWanted = !isControl(batch) && writer.selects(topic)
     const hasJobs = isWanted && isOfQueue(topic)
     if ((isDelayed(batch) || hasJobs) && waiting === undefined) waiting = await loadWaiting(directory, writer)
     waiting?.handleRead(batch)

@@ -1,3 +1,4 @@
+import { selectsStored, shown } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
@@ -14,13 +15,26 @@ export class ExportWriter {
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
   /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
   readonly #parents: Uint8Array[] = []
+  readonly #filters: readonly string[]
+  /** The filters that have matched nothing yet. */
+  readonly #unmatched: Set<string>
   #count = 0
   #delayedCount = 0
   #jobCount = 0
   #isComplete = true
 
-  constructor(notes: Notes) {
+  /** @param filters  none: all topics and queues */
+  constructor(notes: Notes, filters: readonly string[]) {
     this.#notes = notes
+    this.#filters = filters
+    this.#unmatched = new Set(filters)
+  }
+
+  /** Whether the export includes a topic that the log has. */
+  selects(topic: string): boolean {
+    const matching = this.#filters.filter((filter) => selectsStored(filter, topic))
+    for (const filter of matching) this.#unmatched.delete(filter)
+    return matching.length > 0 || this.#filters.length === 0
   }
 
   /** Tells of messages that the export lacks. */
@@ -54,6 +68,11 @@ export class ExportWriter {
 
   /** Reports the count. Exits with code 65 if the export lacks messages. */
   report(): void {
+    // An empty topic leaves no trace in a log, so it cannot be told from a wrong name, and its export must succeed.
+    for (const filter of this.#unmatched)
+      this.#notes.warn(
+        `no queue or topic that matches ${shown(filter)} has messages here; check the name and the range`,
+      )
     const delayed = this.#delayedCount > 0 ? `, ${this.#delayedCount} of them delayed` : ''
     const jobs = this.#jobCount > 0 ? `, ${this.#jobCount} of them jobs of queues` : ''
     this.#notes.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)

@@ -124,7 +124,7 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
     key: text(TEXT_LENGTH_MAX, 'The whole key; bytes in base64.'),
     header: text(TEXT_LENGTH_MAX, 'A header, as `name` or `name=value`.'),
     offset: digits(0, Number.MAX_SAFE_INTEGER, 'The offset, if you do not know the topic.'),
-    delayed: flag('Whether to find only delayed messages that wait. Jobs of queues are then left out.'),
+    delayed: flag('Whether to find only delayed messages that wait. Jobs of queues are then found only with `topic`.'),
     before: digits(0, Number.MAX_SAFE_INTEGER, 'Searches below this offset: `next` of the answer before.'),
     limit: withDefault(digits(1, 1000, 'Ends after this many messages.'), 50),
     timeoutMs: withDefault(digits(1, 20_000, 'Ends after this time.'), 2000),

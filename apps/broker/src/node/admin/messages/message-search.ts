@@ -10,7 +10,6 @@ import {
   isDelayed,
   isExpired,
   type Offset,
-  topicMatches,
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
@@ -73,9 +72,12 @@ const FOUND_BYTES = 500
 /** Finds stored messages in the topics that the requester may read. */
 export function messageSearch(broker: Broker): Handlers['searchMessages'] {
   const search = new MessageSearch(broker)
-  return async ({ topic = '#', delayed = false, ...query }, { requester, hold }) => {
+  return async ({ topic: filter, delayed = false, ...query }, { requester, hold }) => {
+    const topic = filter ?? '#'
+    // Without a filter this is the list of delayed messages, which released programs expect without jobs.
+    const skipsQueues = delayed && filter === undefined
     hold(query.limit * FOUND_BYTES)
-    const mayRead = (name: string) => requester.mayRead(name)
+    const mayRead = (name: string) => requester.mayRead(name) && !(skipsQueues && isOfQueue(name))
     const isDeniedLetter = (batch: Uint8Array, at: number) => requester.isDeniedLetter(batch, at)
     const { text, match, before, key, header, offset } = query
     // Another condition may be one that the job itself does not meet.
@@ -165,7 +167,7 @@ class LogPart {
     const delayed = delayedTopicOf(topic)
     const queues = `${QUEUES_PREFIX}#`
     const filters = isOnlyDelayed
-      ? [delayed]
+      ? [delayed, delayedTopicOf(queues)]
       : topic === '#'
         ? undefined
         : [topic, delayed, queues, delayedTopicOf(queues)]
@@ -204,7 +206,7 @@ class LogPart {
       const isOfDelayed = stored.startsWith(DELAYED_PREFIX)
       const topic = isOfDelayed ? topicOfDelayed(stored) : stored
       const isOfKind = isOfDelayed || !(isOnlyDelayed || stored.startsWith(RESULTS_PREFIX))
-      isWanted = isOfKind && (isOnlyDelayed ? topicMatches : isSearched)(filter, topic) && mayRead(topic)
+      isWanted = isOfKind && isSearched(filter, topic) && mayRead(topic)
       this.#wanted.set(stored, isWanted)
     }
     return isWanted

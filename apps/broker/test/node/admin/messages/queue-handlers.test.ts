@@ -330,10 +330,12 @@ test('a small paused tenant is found among many busy ones', async () => {
   expect(await list('contains=nysh')).toMatchObject({ items: [{ name: 'TinyShop' }], total: 1 })
 })
 
-test('the delayed jobs of a queue are not among the delayed messages of topics', async () => {
+test('the delayed jobs of a queue are among the delayed messages only if a filter selects them', async () => {
   const { items, add } = await scene()
-  await add({ delayMs: '1h' })
+  const ofQueue = await add({ delayMs: '1h' })
   const id = await add({ queue: undefined, group: 'g', topic: 't', delayMs: '2h' })
   expect(await items('/v1/delayed/next')).toMatchObject([{ topic: 't', jobId: id }])
   expect(await items('/v1/messages/search?delayed=true')).toMatchObject([{ job: { id } }])
+  expect(await items('/v1/messages/search?delayed=true&topic=q')).toMatchObject([{ job: { id: ofQueue } }])
+  expect(await items('/v1/messages/search?delayed=true&topic=%23')).toHaveLength(2)
 })
