@@ -45,7 +45,7 @@ export interface WantedSchedule {
   readonly settings: ScheduleSettingsPart
   /** A batch of one record. */
   readonly message: Uint8Array
-  /** Becomes the owner of a queue's schedule that has none. */
+  /** Becomes the owner of a queue's schedule that is new, or is unchanged and has none. */
   readonly user?: string | undefined
 }
 
@@ -154,8 +154,9 @@ export class Scheduling {
       Number(known === undefined),
       extraBytesOfSchedule({ name, settings, message }) - extraBytesOfSchedule(known),
     )
-    const user = isOfQueue(topic) ? (known?.user ?? caller) : undefined
     const isSame = known !== undefined && isLike(known, settings, message)
+    // A user who changes a schedule without an owner must not lock out the program that has set it.
+    const user = isOfQueue(topic) ? (known?.user ?? (known === undefined || isSame ? caller : undefined)) : undefined
     const isOutdated = known !== undefined && settings.version < known.settings.version
     if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
       return this.#whenSettled(name, onCommitted)

@@ -89,11 +89,12 @@ test.each(['log', 'snapshot'])("a user who may only add reaches no other user's 
   expect([ask(bench, 5, 'list'), ask(bench, 6, 'list')]).toEqual([['of a', 's'], ['of a']])
 })
 
-test("a queue's schedule without an owner belongs to the next user who puts it", () => {
+test("a queue's schedule without an owner belongs to the next user who puts it unchanged", () => {
   const bench = benchWithUsers()
   const wanted = { name: 's', settings: { everyMs: 60_000 }, message: batchOf('$queues/a/$0', ['m']) }
   bench.engine.commands.schedules.put(wanted, undefined, () => undefined, bench.nowMs)
   expect(ask(bench, 1, 'pause', 's')).toEqual(['s'])
+  expect([putOfQueue(bench, 0, 1), putOfQueue(bench, 1)]).toEqual([undefined, undefined])
   expect([putOfQueue(bench, 0), putOfQueue(bench, 1)]).toEqual([undefined, 'NOT_AUTHORIZED'])
 })
 
