@@ -74,7 +74,7 @@ export interface Row {
    * is `x` and the row's `xmin`, which is different for each savepoint.
    */
   readonly transaction: string
-  /** The `seq` of the last waiting row that has this job in its `after`. */
+  /** The id of the last job in the outbox that has this job in its `after`. */
   readonly lastParent?: string | undefined
   /** The times of the call, of its commit, and of reading the row: ms since 1970 by the clock of the database. */
   readonly createdMs: number

@@ -195,3 +195,29 @@ test('a job is not added if its transaction ends while an asynchronous schema ch
   await expect(add(() => client.query('commit'))).rejects.toThrow('the transaction has ended')
   expect(await outbox.status(pool)).toMatchObject({ waiting: 1 })
 })
+
+test('a removed job is not added again when its row is sent again, and its names are free', async () => {
+  const { outbox, pool, mq, table, commit, relayAll } = await setUp()
+  const queue = mq.queue('q')
+  const later = { delayMs: 3_600_000 }
+  const kinds = [{}, later, { dedupeId: 'd' }, { unique: 'u' }, { ...later, dedupeId: 'r', replace: true }]
+  const addAll = () =>
+    commit(async (client) => {
+      const after: string[] = []
+      for (const options of kinds) after.push((await outbox.add(client, queue, '', options)).id)
+      await outbox.add(client, queue, '', { after })
+    })
+  await addAll()
+  const { rows } = await pool.query(`select json_agg(o)::text as copy from ${table('outbox')} o`)
+  await relayAll()
+  expect(await queue.remove({ states: ['queued', 'delayed', 'blocked'] })).toBe(6)
+  const copied = `select * from json_populate_recordset(null::${table('outbox')}, $1)`
+  await pool.query(`insert into ${table('outbox')} overriding system value ${copied}`, [rows[0].copy])
+  await pool.query(`delete from ${table('sent')}`)
+  await relayAll()
+  expect(await queue.counts()).toMatchObject({ queued: 0, delayed: 0, blocked: 0 })
+  expect(await outbox.status(pool)).toMatchObject({ waiting: 0, refused: 0 })
+  await addAll()
+  await relayAll()
+  expect(await queue.counts()).toMatchObject({ queued: 3, delayed: 2, blocked: 1 })
+})

@@ -54,7 +54,6 @@ export type { UnappliedSettings } from './packets/group-settings-field.js'
 export {
   type BatchJobs,
   BULK_BYTES_MAX,
-  EARLY_CHILD_KEEP_MS,
   isBulk,
   isJobEnd,
   JOB_AFTER_MAX,

@@ -2,6 +2,7 @@ import {
   type BatchIds,
   Compression,
   compressionOf,
+  DEDUPE_MS_DEFAULT,
   DEDUPE_MS_MAX,
   dueMsOf,
   GomqError,
@@ -16,7 +17,7 @@ import { batchOfRanges, type Column, endOfDelay, laneOf, publishedTopicOf, value
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { JobKind } from '../state/jobs/job.js'
+import type { Job, JobKind } from '../state/jobs/job.js'
 import { holderRecords } from '../state/message-holders.js'
 import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
 import { encodeIdBatch } from './id-batch.js'
@@ -168,6 +169,38 @@ export class IdFilter {
     }
   }
 
+  /**
+   * Returns the records that free the `dedupeId`s of removed jobs. The caller must append them at once. An outbox may
+   * send such a job again, so the job's own id takes the place, if there is room for it.
+   * @param removed  the id of each job
+   */
+  removing(removed: ReadonlyMap<Job, string>, nowMs: number): ControlRecord[] {
+    const { state, queue, reserve } = this.#context
+    const { dedupeIds } = state
+    // Each job of an outbox has a name or a `dedupeId`, which a cancellation may have freed.
+    const named = [...removed].filter(
+      ([{ key, name, stage }]) => name !== undefined || stage === 'cancelled' || dedupeIds.has(key),
+    )
+    const keys = named.map(([{ key }]) => key)
+    const records: ControlRecord[] = dedupeIds.freeing(keys, nowMs)
+    if (reserve.noRoom !== undefined || !this.#limit.isFarFrom(this.#comingNew.size + named.length)) return records
+    for (const [{ key, kind }, id] of named) {
+      const known = dedupeIds.ofMessage(key)
+      const untilMs = Math.max(nowMs + DEDUPE_MS_DEFAULT, known === undefined || known.isReplacing ? 0 : known.untilMs)
+      // Each id needs an offset of its own. No other id has one of this unit.
+      const place = { topic: kind.group, id: removedId(id), offset: queue.logEndOffset + records.length }
+      const record = { kind: 'dedupe', ...place, atMs: nowMs, untilMs, callId: 0 } as const
+      dedupeIds.apply(record)
+      records.push(record)
+    }
+    return records
+  }
+
+  /** Whether {@link removing} has noted the job with this id. */
+  isRemoved(group: string, jobId: string, sentMs: number): boolean {
+    return this.holderOf(group, removedId(jobId), sentMs) !== undefined
+  }
+
   /** Forgets the pending ids. Called when this broker is no longer the leader. */
   clear(): void {
     this.#coming.clear()
@@ -309,6 +342,10 @@ interface Unit {
   /** Functions that end the reservation of the replaced messages. */
   readonly replaced: (() => void)[]
   nextOffset: number
+}
+
+function removedId(jobId: string): string {
+  return `\0removed ${jobId}`
 }
 
 /** Unique, since topics do not contain NUL. */

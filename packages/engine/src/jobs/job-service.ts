@@ -57,7 +57,7 @@ export class JobService {
     this.#waiters = waiters
     this.#parts = { groups, reports, sweep }
     const queries = new JobQueries(context, this.#parts)
-    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, sweep, reads })
+    const commands = new JobCommands(context, { groups, delayed, cancelling, parents, queries, sweep, reads, ids })
     this.#sweep = sweep
     this.#deadLimits = new DeadLimits(context, groups)
     this.adding = new JobAdding(context, groups, groupCommands, ids, parents)

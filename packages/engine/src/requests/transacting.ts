@@ -137,6 +137,7 @@ export class Transacting {
         ids: ids?.[i] ?? null,
         jobs: jobs?.[i] ?? null,
         delays: jobs?.[i]?.columns?.delays,
+        isRelayed: fence != null,
       }))
     checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))

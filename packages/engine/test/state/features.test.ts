@@ -47,7 +47,7 @@ const LOG: readonly Uint8Array[] = [
     },
   ),
   control(
-    { ...sample('jobsAdded'), offset: 812 },
+    { ...sample('jobsAdded'), offset: 812, laterParent: 'f'.repeat(24) },
     sample('jobRuns'),
     sample('schedule'),
     ...[812, 813, 900].map((offset, i) => ({ ...sample('scheduleRun'), lastMs: AT_MS + i, offset })),

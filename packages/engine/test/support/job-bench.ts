@@ -12,6 +12,7 @@ export interface NewJob extends Partial<Pick<BatchJobs, 'group' | 'keepMs'>>, Ba
   readonly topic?: string
   readonly name?: string
   readonly after?: readonly number[]
+  readonly laterParent?: number
   readonly dedupeId?: string
   readonly isReplacing?: boolean
 }
@@ -51,7 +52,8 @@ export class JobBench extends GroupBench {
       ids: jobs.map(({ dedupeId, isReplacing = false }) =>
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
-      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after }) => ({
+      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after, laterParent }) => ({
+        ...(laterParent && { laterParent: idOf(laterParent) }),
         ...{ group, keepMs, ids: [idOf(number)] },
         ...{ names: name === undefined ? null : [name], after: after?.map(idOf) ?? null },
       })),

@@ -78,10 +78,10 @@ export function repeatableFlowsOf(rows: readonly Row[]): Block[] {
   return connect(rows, isNamedParent)
 }
 
-/** Gives each job among `rows` the `seq` of its last parent. @param later  as for {@link blocksOf} */
+/** Gives each job among `rows` the id of its last parent. @param later  as for {@link blocksOf} */
 export function withLastParents(rows: readonly Row[], later: readonly Row[]): readonly Row[] {
   const parents = new Map<string | undefined, string>()
-  for (const row of [...rows, ...later]) for (const id of childrenOf(row)) parents.set(id, row.seq)
+  for (const row of [...rows, ...later]) for (const id of childrenOf(row)) parents.set(id, jobOf(row)!.job!.id)
   return parents.size === 0 ? rows : rows.map((row) => ({ ...row, lastParent: parents.get(jobOf(row)?.job?.id) }))
 }
 

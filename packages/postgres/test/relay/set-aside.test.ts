@@ -133,7 +133,7 @@ test('children that the broker gets without their parent outlast keep, and the o
   const pages = mq.queue('pages', { keep: { done: { count: 0 } } })
   const addFlow = async (value: string) => {
     const child = await commit(async (client) => {
-      const { id } = await outbox.add(client, pages, '')
+      const { id } = await outbox.add(client, pages, '', { keepMs: 7 * 86_400_000 })
       await outbox.add(client, pages, value, { after: [id] })
       return pages.job(id)
     })

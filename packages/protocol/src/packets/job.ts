@@ -37,12 +37,6 @@ export const JOB_NAME_BYTES_MAX = 256
 /** The most jobs for which one job waits. */
 export const JOB_AFTER_MAX = 10_000
 
-/**
- * The `keepMs` of a child whose parent follows in a later transaction: a day, and a millisecond that tells it from the
- * times of programs. No `keep` shortens it. Brokers before 0.6.0 take it as a plain time.
- */
-export const EARLY_CHILD_KEEP_MS = 86_400_001
-
 /** The most jobs that one transaction adds. The broker handles it in one turn of its event loop. */
 export const TRANSACTION_JOBS_MAX = 20_000
 
@@ -108,6 +102,8 @@ export interface BatchJobs {
   readonly sharesName?: boolean | null | undefined
   /** Only for a queue, with the feature `job-rows`. In such a batch an empty `dedupeId` stands for none. */
   readonly columns?: JobColumns | null | undefined
+  /** The id of a parent that a later transaction adds. The jobs are kept for it. Brokers before 0.6.0 ignore this. */
+  readonly laterParent?: string | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -236,6 +232,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
       delays: columnField(counter),
     }),
   ),
+  laterParent: addedLater(word),
 })
 
 /** Pairs of ids in TRANSACTED. */

@@ -3,6 +3,7 @@ const ID_BYTES = 12
 /** The keys of what {@link withJobId} puts among the options of a job. Every copy of this package has the same ones. */
 const CHOSEN_ID = Symbol.for('gomq.jobId')
 const SHARES_NAME = Symbol.for('gomq.sharesName')
+const LATER_PARENT = Symbol.for('gomq.laterParent')
 
 /** Random bytes for many ids, because asking the system costs more than the rest of adding a job. */
 const pool = Buffer.alloc(256 * ID_BYTES)
@@ -23,9 +24,15 @@ export function newJobId(): string {
  * new one is a duplicate.
  *
  * @param sharesName  the job is no duplicate by its `unique` name
+ * @param laterParent  the id of a parent that a later transaction adds
  */
-export function withJobId<Options extends object>(options: Options, id: string, sharesName = false): Options {
-  return { ...options, [CHOSEN_ID]: id, ...(sharesName && { [SHARES_NAME]: true }) }
+export function withJobId<Options extends object>(
+  options: Options,
+  id: string,
+  sharesName = false,
+  laterParent?: string,
+): Options {
+  return { ...options, [CHOSEN_ID]: id, [LATER_PARENT]: laterParent, ...(sharesName && { [SHARES_NAME]: true }) }
 }
 
 /** Whether {@link withJobId} has let the job share its name. */
@@ -36,4 +43,9 @@ export function sharesName(options: unknown): boolean {
 /** The id that {@link withJobId} has put into the options; undefined if there is none. */
 export function chosenJobId(options: unknown): string | undefined {
   return (options as { [CHOSEN_ID]?: string } | undefined)?.[CHOSEN_ID]
+}
+
+/** The parent that {@link withJobId} has put into the options; undefined if there is none. */
+export function laterParentOf(options: unknown): string | undefined {
+  return (options as { [LATER_PARENT]?: string } | undefined)?.[LATER_PARENT]
 }

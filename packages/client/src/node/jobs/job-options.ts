@@ -20,7 +20,7 @@ import {
 } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
-import { chosenJobId, newJobId, sharesName } from './job-ids.js'
+import { chosenJobId, laterParentOf, newJobId, sharesName } from './job-ids.js'
 
 /** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and four more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
@@ -58,6 +58,7 @@ export interface JobRequest {
   readonly after: string[] | null
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
+  readonly laterParent?: string | undefined
   /** Only for a queue: the settings with which it is made. */
   readonly settings?: GroupSettingsPart | null | undefined
 }
@@ -119,7 +120,17 @@ export function jobRequest(
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
-  const job = { group, id, name, keepMs, after, isUniqueWhileWaiting, sharesName: shares, settings: queue?.settings }
+  const job = {
+    group,
+    id,
+    name,
+    keepMs,
+    after,
+    isUniqueWhileWaiting,
+    sharesName: shares,
+    laterParent: laterParentOf(given),
+    settings: queue?.settings,
+  }
   return { job, options }
 }
 

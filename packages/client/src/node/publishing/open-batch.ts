@@ -62,6 +62,7 @@ export class OpenBatch {
     if (builder.byteLength + value.length > this.#bytesMaxWith(delay) || builder.recordCount === BATCH_RECORDS_MAX)
       return false
     if (ttlMs !== first.ttlMs || attributes & Attribute.RETAIN || !this.#takesJob(job)) return false
+    if (job?.laterParent !== first.job?.laterParent) return false
     if (this.#isMixing)
       return (
         topic.startsWith(builder.topic) &&
@@ -93,13 +94,14 @@ export class OpenBatch {
   /** @param groups  those of the earlier batches; the call adds this one. Only a queue's first batch needs settings */
   jobs(groups: Set<string>): BatchJobs | null {
     if (this.#first.job === undefined) return null
-    const { group, keepMs, after } = this.#first.job
+    const { group, keepMs, after, laterParent } = this.#first.job
     const settings = groups.has(group) ? undefined : this.#first.job.settings
     groups.add(group)
     const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
     const ids = this.entries.map(({ job }) => job!.id)
     const names = this.#named === undefined ? null : this.entries.map(({ job }) => job!.name)
-    return { group, keepMs, after, ids, names, isUniqueWhileWaiting, settings, sharesName, columns: this.#columns() }
+    const columns = this.#columns()
+    return { group, keepMs, after, ids, names, isUniqueWhileWaiting, settings, sharesName, columns, laterParent }
   }
 
   #bytesMaxWith(delay: number): number {

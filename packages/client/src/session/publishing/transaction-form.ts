@@ -72,10 +72,10 @@ function tooMany(what: string, limit: number | string): GomqError {
 }
 
 /** The most bytes that the jobs of a batch take in the packet. */
-function bytesOfJobs({ group, ids, names, after, settings, columns }: BatchJobs): number {
+function bytesOfJobs({ group, ids, names, after, settings, columns, laterParent }: BatchJobs): number {
   const settingsBytes = settings == null ? 0 : utf8Bytes(JSON.stringify(settings)) + ID_BYTES_MAX
   const namesBytes = sumOf(names, bytesOfText) + (names?.length ?? 0)
-  const idsBytes = (ids.length + (after?.length ?? 0)) * JOB_ID_BYTES_MAX
+  const idsBytes = (ids.length + (after?.length ?? 0) + (laterParent ? 1 : 0)) * JOB_ID_BYTES_MAX
   return (
     BATCH_FIELDS_BYTES_MAX +
     utf8Bytes(group) +

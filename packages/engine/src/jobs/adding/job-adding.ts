@@ -259,7 +259,7 @@ export class JobAdding {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns }: BatchJobs,
+    { group, ids, keepMs, names, after, columns, laterParent }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
@@ -300,6 +300,7 @@ export class JobAdding {
         names: names && stored.map((i) => names[i] ?? null),
         isKeyless: hasKeys || isOfQueue(group) ? undefined : true,
         columns: columns ? { topics: ofStored(columns.topics), keepMs: ofStored(columns.keepMs) } : undefined,
+        laterParent: laterParent ?? undefined,
       }
       adding.records.push(record)
       if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })

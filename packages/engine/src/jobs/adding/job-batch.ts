@@ -26,6 +26,8 @@ import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {
   readonly jobs: BatchJobs | null
+  /** Whether the relay of an outbox sends it, which may have sent it before. */
+  readonly isRelayed?: boolean
 }
 
 /** The distinct topics of the jobs of a batch. */
@@ -36,7 +38,7 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 /** Checks what needs no state. @throws GomqError INVALID_ARGUMENT */
 export function checkForm(given: JobBatch, nowMs: number): void {
   const { batch, ids: dedupeIds } = given
-  const { group, ids, names, after, keepMs, columns } = given.jobs!
+  const { group, ids, names, after, keepMs, columns, laterParent } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
   if (columns || isOfQueue(group) || isOfQueue(topic)) for (const own of topicsIn(given)) validateJobTopic(group, own)
@@ -52,6 +54,7 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     !ids.every((id) => JOB_ID_PATTERN.test(id))
   )
     refuse('each job of a batch needs an id of 24 hexadecimal digits, and a name or nil if any has a name')
+  if (laterParent != null && !JOB_ID_PATTERN.test(laterParent)) refuse('laterParent is the id of a job')
   if (names?.some((name) => name !== null && (name === '' || utf8Bytes(name) > JOB_NAME_BYTES_MAX)))
     refuse(`the unique name of a job is text of 1 to ${JOB_NAME_BYTES_MAX} bytes`)
   if (names?.some((name, i) => name !== null && dedupeIds?.ids[i]))

@@ -17,7 +17,8 @@ export interface NewJob {
   readonly after: readonly string[]
   /**
    * What it repeats: an earlier job of the transaction, or the offset of a stored message or job; -1 for a plain
-   * message of the transaction, or for a child without a counterpart in the earlier flow. Undefined: it is stored.
+   * message of the transaction, a removed job, or a child without a counterpart in the earlier flow.
+   * Undefined: it is stored.
    */
   earlier: NewJob | number | undefined
   /** Whether it must be taken out of its batch. False for a duplicate by `dedupeId`, which the id filter takes out. */
@@ -70,7 +71,7 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
   const all = new Map<string, NewJob>()
   const byName = new Map<string, NewJob>()
   const byDedupeId = new Map<string, NewJob | -1>()
-  for (const { batch, topic: storedTopic, ids, jobs } of given) {
+  for (const { batch, topic: storedTopic, ids, jobs, isRelayed } of given) {
     const topic = publishedTopicOf(batch, storedTopic)
     const holderOf = (dedupeId: string, own: NewJob | -1) => {
       const key = `${laneOf(topic)}\0${dedupeId}`
@@ -93,7 +94,8 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
         group,
         topic: columns ? valueAt(columns.topics, i) : topic,
         after: after ?? NO_CHILDREN,
-        earlier: known.jobs.withId(id)?.key,
+        earlier:
+          known.jobs.withId(id)?.key ?? (isRelayed && known.ids.isRemoved(group, id, known.sentMs) ? -1 : undefined),
         isLeftOut: false,
       }
       const name = names?.[i] ?? undefined

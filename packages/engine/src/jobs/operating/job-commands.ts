@@ -1,8 +1,9 @@
 import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, type JobState, laneOf } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import { Deadlines } from '../../deadlines.js'
+import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
@@ -50,6 +51,7 @@ export interface JobCommandParts {
   readonly queries: JobQueries
   readonly sweep: JobSweep
   readonly reads: LogReads
+  readonly ids: IdFilter
 }
 
 /** What one step of a command changes. */
@@ -285,20 +287,18 @@ export class JobCommands implements Timed {
     by?: string,
   ): void {
     const { state, jobs, delivery } = this.#context
-    const { cancelling, parents, sweep } = this.#parts
-    const [dead, named]: [number[], number[]] = [[], []]
+    const { cancelling, parents, sweep, ids } = this.#parts
+    const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.key)!]))
+    const dead: number[] = []
     for (const job of chosen) {
       const { key, offset, kind } = job
       if (allows(job.state, 'cancel')) cancelling.cancel(job, 'asked', by)
       else if (state.groups.get(kind.group)?.dead.has(offset) && job.state === 'dead') dead.push(offset)
-      // An outbox sends a job's id as its `dedupeId`. That stays, because the row may be sent again.
-      if (state.dedupeIds.has(key) && state.dedupeIds.get(laneOf(kind.topic), jobs.idOf(key)!) === undefined)
-        named.push(key)
       if (parents.isHeld(key)) sweep.release(key)
       else sweep.forget(job)
     }
     if (dead.length > 0) work!.messages.discard(dead, delivery.nowMs)
-    cancelling.flush([...state.dedupeIds.freeing(named, delivery.nowMs), ...records], delivery.nowMs)
+    cancelling.flush([...ids.removing(removed, delivery.nowMs), ...records], delivery.nowMs)
   }
 
   /** Calls `then` as soon as `waits` returns false, and after {@link FETCHED_WAIT_MS} at the latest. */

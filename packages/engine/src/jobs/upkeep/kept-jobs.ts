@@ -1,4 +1,4 @@
-import { EARLY_CHILD_KEEP_MS, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { Deadlines } from '../../deadlines.js'
 import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { Room } from '../../memory/room.js'
@@ -56,8 +56,9 @@ export class KeptJobs {
     // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
     if (stage === 'dead' && group?.dead.has(offset))
       return jobRulesOf(kind.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
-    if (kind.keepMs === EARLY_CHILD_KEEP_MS && group !== undefined)
-      return this.#keep(row, atMs, Math.max(kind.keepMs, group.settings.keep?.done?.ms ?? 0))
+    // The parent may never come, because its row was discarded.
+    if (this.#state.jobs.awaitsParent(job.key) && group !== undefined)
+      return this.#keep(row, atMs, Math.max(JOB_KEEP_MS_MAX, this.#keepMsOf(job)))
     this.#keep(row, atMs, this.#keepMsOf(job))
     if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
     const counted = this.#counted.get(kind.group) ?? new DueRows()

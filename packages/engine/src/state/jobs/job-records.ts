@@ -24,6 +24,8 @@ export interface JobsAddedRecord {
   readonly isKeyless?: true | undefined
   /** In place of the topic and the `keepMs` of `jobKind`. */
   readonly columns?: Pick<JobColumns, 'topics' | 'keepMs'> | undefined
+  /** The id of a parent that is not stored yet. Releases before 0.6.0 ignore this. */
+  readonly laterParent?: string | undefined
 }
 
 /** The kind of each job of a record. @param share  gets each, and may return an equal one */
@@ -88,18 +90,22 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     level: JOBS_LEVEL,
     levelOf: ({ jobKind, columns }) =>
       columns ? JOB_ROWS_LEVEL : isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL,
-    toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns }) => [
+    toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
       [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
       // Only jobs of queues have columns, and only others are marked as keyless.
-      ...(columns ? [[columns.topics, columns.keepMs]] : isKeyless ? [true] : []),
+      ...(columns ? [[columns.topics, columns.keepMs]] : isKeyless ? [true] : laterParent ? [null] : []),
+      ...(laterParent ? [laterParent] : []),
     ],
-    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, last]) => {
+    fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, last, ...more]) => {
       const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
       const wait = after === null ? undefined : { after, dueMs }
       const jobKind = { group, topic, user, keepMs, ttlMs }
-      const rest = Array.isArray(last) ? { columns: { topics: last[0], keepMs: last[1] } } : { isKeyless: last }
-      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, ...rest }
+      const laterParent = more.at(0)
+      const rest = Array.isArray(last)
+        ? { columns: { topics: last[0], keepMs: last[1] } }
+        : { isKeyless: last ?? undefined }
+      return { kind: 'jobsAdded', jobKind, offset, stage: STAGES[stage]!, atMs, ids, names, wait, laterParent, ...rest }
     },
   },
   jobsChanged: {

@@ -29,6 +29,8 @@ const SEARCHED_MAX = 64
 
 /** Memory for the place of a failed attempt, with its pin. */
 const FAILURE_BYTES = 130
+/** Memory for the id of a parent that is still to come. */
+const LATER_PARENT_BYTES = 90
 const NO_FAILURES: readonly number[] = []
 
 /** The jobs that name one group, which need not exist. */
@@ -82,6 +84,12 @@ export class Jobs implements Feature {
       restore: (rows) => this.#addFailures(rows.number(), rows.numbers()),
     },
     {
+      kind: 219,
+      isSkippable: true,
+      entries: (): Iterable<Row> => this.#laterParents.entries(),
+      restore: (rows) => this.#awaitParent(rows.number(), rows.text()),
+    },
+    {
       kind: 159,
       isSkippable: true,
       entries: () => this.#cancelledRows(),
@@ -93,6 +101,8 @@ export class Jobs implements Feature {
   readonly #groups = new Map<string, GroupJobs>()
   readonly #names = new Map<number, string>()
   readonly #waits = new Map<number, JobWait>()
+  /** By child: the id of a parent that is not stored yet. */
+  readonly #laterParents = new Map<number, string>()
   /** The keys of jobs that were delayed or blocked, by the offset at which they were published. */
   readonly #moved = new OffsetNumbers()
   readonly #failures = new Map<number, readonly number[]>()
@@ -253,13 +263,25 @@ export class Jobs implements Feature {
   }
 
   #addAll(record: JobsAddedRecord): void {
-    const { offset: first, stage, atMs, ids, names, wait, isKeyless } = record
+    const { offset: first, stage, atMs, ids, names, wait, isKeyless, laterParent } = record
     const kinds = kindsOf(record, (kind) => this.kinds.add(kind))
     for (let i = 0; i < ids.length; i++) {
       const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
       this.#add(ids[i]!, first + i, kinds[i]!, step, names?.[i] ?? null, wait)
       if (isKeyless) this.messageKeys.set(first + i, KEYLESS_HASH)
+      if (laterParent) this.#awaitParent(first + i, laterParent)
     }
+    for (const child of wait?.after ?? [])
+      if (this.#laterParents.get(child) === ids[0]) this.#resize(child, () => this.#laterParents.delete(child))
+  }
+
+  /** @internal Whether the job was added for a parent that is not stored yet. */
+  awaitsParent(key: number): boolean {
+    return this.#laterParents.has(key)
+  }
+
+  #awaitParent(key: number, id: string): void {
+    this.#resize(key, () => this.#laterParents.set(key, id))
   }
 
   #add(id: string, key: number, kind: JobKind, step: JobStep, name: string | null, wait: JobWait | undefined): void {
@@ -305,6 +327,7 @@ export class Jobs implements Feature {
     this.#countKept(this.rows.kindAt(row), key, -1)
     this.#names.delete(key)
     this.#waits.delete(key)
+    this.#laterParents.delete(key)
     for (const offset of this.failuresOf(key)) this.#results.delete(offset)
     this.#failures.delete(key)
     this.runs.forget(key)
@@ -353,9 +376,9 @@ export class Jobs implements Feature {
 
   /** @internal The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
-    if (this.#names.size + this.#waits.size + this.#failures.size === 0) return 0
-    const failures = this.failuresOf(key).length
-    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + FAILURE_BYTES * failures
+    if (this.#names.size + this.#waits.size + this.#failures.size + this.#laterParents.size === 0) return 0
+    const more = FAILURE_BYTES * this.failuresOf(key).length + (this.awaitsParent(key) ? LATER_PARENT_BYTES : 0)
+    return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + more
   }
 
   /** @internal Where the log has the newest failed attempts of a job, ascending. */
@@ -364,14 +387,23 @@ export class Jobs implements Feature {
   }
 
   #addFailures(key: number, offsets: readonly number[]): void {
-    const [row, known] = [this.rows.rowOfKey(key), this.failuresOf(key)]
-    if (row === NO_ROW || offsets[0]! <= known.at(-1)!) return
+    const known = this.failuresOf(key)
+    if (offsets[0]! <= known.at(-1)!) return
     const all = known.concat(offsets)
+    this.#resize(key, () => {
+      for (const offset of offsets) this.#results.set(offset, 0)
+      for (const offset of all.slice(0, -ATTEMPTS_MAX)) this.#results.delete(offset)
+      this.#failures.set(key, all.slice(-ATTEMPTS_MAX))
+    })
+  }
+
+  /** Makes a change that alters {@link extraBytesOf}, unless the job is forgotten. */
+  #resize(key: number, change: () => void): void {
+    const row = this.rows.rowOfKey(key)
+    if (row === NO_ROW) return
     this.#leave(row, key)
     this.#countKept(this.rows.kindAt(row), key, -1)
-    for (const offset of offsets) this.#results.set(offset, 0)
-    for (const offset of all.slice(0, -ATTEMPTS_MAX)) this.#results.delete(offset)
-    this.#failures.set(key, all.slice(-ATTEMPTS_MAX))
+    change()
     this.#countKept(this.rows.kindAt(row), key, 1)
     this.#enter(row, key, this.rows.stepAt(row))
   }

@@ -1,5 +1,5 @@
 import type { GroupSettingsPart, Offset, SettleOutcome } from '@gomq/protocol'
-import { EARLY_CHILD_KEEP_MS, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { JOB_LOOK_MS } from '../../../src/limits.js'
 import { JobBench, type NewJob, textOf } from '../../support/job-bench.js'
@@ -39,12 +39,20 @@ test("a job's own keepMs holds in place of the queue's, whether it is shorter or
   }
 })
 
-test('a child whose parent is still to come outlasts keep, also with the next leader', () => {
-  const bench = queue({ keep: { done: { count: 1, ms: 1_000 } } })
-  run(bench, 'done', job(1, EARLY_CHILD_KEEP_MS), job(2, EARLY_CHILD_KEEP_MS), job(3))
+test.each(['log', 'snapshot'])('a child outlasts keep until its last parent has come; from the %s', (source) => {
+  const bench = queue({ keep: { done: { count: 0, ms: 1_000 } } })
+  run(bench, 'done', { ...job(1), laterParent: 5 }, { ...job(2, 200_000_000), laterParent: 5 }, job(3))
+  if (source === 'snapshot') bench.snapshot()
   bench.crash()
-  bench.pass(2 * FORGET_MS)
-  expect([1, 2, 3].map((number) => bench.status(number))).toEqual(['done', 'done', 'NO_SUCH_JOB'])
+  const statesAfter = (parent: number) => {
+    bench.pass(2 * FORGET_MS)
+    bench.add({ ...job(parent), after: [1, 2] })
+    bench.cancel(parent)
+    bench.pass(2 * FORGET_MS)
+    return [1, 2, 3].map((number) => bench.status(number))
+  }
+  expect(statesAfter(4)).toEqual(['done', 'done', 'NO_SUCH_JOB'])
+  expect(statesAfter(5)).toEqual(['NO_SUCH_JOB', 'NO_SUCH_JOB', 'NO_SUCH_JOB'])
 })
 
 test('the next leader removes a dead job when the time of keep.dead is over', () => {

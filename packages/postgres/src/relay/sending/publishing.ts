@@ -1,6 +1,6 @@
 import type { Queue, Transaction } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
-import { EARLY_CHILD_KEEP_MS, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { dueMsOf, type Row, type Sending } from '../../entry.js'
 import { jobOf } from '../flow-rows.js'
 import type { Sent } from '../sent-rows.js'
@@ -24,9 +24,9 @@ async function store(sender: Sender, rows: readonly Row[]): Promise<Map<Row, Sen
   const fresh = rows.filter(({ repeats }) => repeats === undefined)
   for (const row of rows)
     if (row.repeats !== undefined && jobOf(row)) outcomes.earlierJobs.set(jobOf(row)!.job!.id, row.repeats)
-  const seqs = new Set(rows.map(({ seq }) => seq))
+  const ids = new Set(rows.map((row) => jobOf(row)?.job?.id))
   const fill = (transaction: Transaction) => {
-    for (const row of fresh) add(sender, transaction, row, !seqs.has(row.lastParent ?? row.seq))
+    for (const row of fresh) add(sender, transaction, row, ids.has(row.lastParent) ? undefined : row.lastParent)
   }
   const ack = fresh.length === 0 ? undefined : await fence.commit(fill)
   const end = (await endCancelled(sender, fresh)) ? await endOf(sender) : view?.end
@@ -63,25 +63,23 @@ function storedIds(rows: readonly Row[], duplicateIds: readonly string[]): Set<s
   return new Set([...counts].flatMap(([id, left]) => (left > 0 ? [id] : [])))
 }
 
-/** @param isEarly  whether the row is a job whose parent comes in a later transaction */
-function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row, isEarly: boolean): void {
+/** @param laterParent  the job's last parent, if that comes in a later transaction */
+function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row, laterParent?: string): void {
   const { entry, createdMs, readMs } = row
   if (entry instanceof Error) throw entry
   const { id, topic, value, options: given, job, settings = null, isCancelled = row.isCancelled } = entry as Sending
   const options = {
     ...given,
-    // The removal of a job frees its `dedupeId`, unless that is the job's id.
-    ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: job?.id ?? id, dedupeMs }),
+    ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
     ...(given.after && { after: (given.after as string[]).map((child) => outcomes.earlierJobs.get(child) || child) }),
-    ...(isEarly && (given.keepMs ?? 0) < EARLY_CHILD_KEEP_MS && { keepMs: EARLY_CHILD_KEEP_MS }),
     ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),
     // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
     ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),
   }
   const name = queueOf(topic)
   // A restored broker may lack the end of an earlier job with the name. A job that it had once must not be dropped.
-  const identified = <T extends object>(all: T) => withJobId(all, job!.id, row.wasStored)
+  const identified = <T extends object>(all: T) => withJobId(all, job!.id, row.wasStored, laterParent)
   if (job === null) transaction.publish(topic, value, options)
   else if (name === undefined) transaction.add(job.group, topic, value, identified(options))
   else {
