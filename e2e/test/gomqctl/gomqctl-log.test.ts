@@ -125,7 +125,7 @@ test('a dump shows messages, batches and control records, all or a part of them'
     offset: 3,
     value: 'three',
   })
-  expect(fields(await dump('--control'))).toEqual([['0', '1', '1', '[1,"gomq-1",1]']])
+  expect(fields(await dump('--control'))).toEqual([['0', '1', '1', '[1,"gomq-1",1,true]']])
   expect(fields(await dump('--batches')).map((each) => each.slice(0, 2).join())).toEqual(['0,1', '1,3', '3,4'])
 })
 
