@@ -411,7 +411,7 @@ test('rows of release 0.4.0 keep their order over savepoints, so no parent passe
 })
 
 test.each([
-  ['the broker takes', 12, /^the flow of 13 jobs is refused as a whole: the transaction has \d+ bytes/],
+  ['the broker takes', 12, /^the flow of 13 jobs is refused as a whole: the transaction has 13 jobs of \d+ bytes/],
   ['the relay reads', 72, /^the flow of this job is spread over more than 128000 rows or 64 MiB/],
 ])('a flow that is larger than %s is set aside as a whole, and the rows among it go on', async (_, count, message) => {
   const { outbox, pool, commit, relay, values } = await setUp()
