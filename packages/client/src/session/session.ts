@@ -348,7 +348,12 @@ export class ClientSession {
     this.#keepAlive.handleStoodStill(ms)
   }
 
-  /** Whether the client is in a group. During a reconnect the broker keeps messages for it, and a new leader waits. */
+  /** Whether the program works on messages that the broker keeps for this client during a reconnect. */
+  get isWorking(): boolean {
+    return this.#memberships.isWorking
+  }
+
+  /** @internal Whether the client is in a group, so that a new leader waits for it. */
   get isMember(): boolean {
     return !this.#memberships.isEmpty
   }

@@ -24,7 +24,7 @@ export interface Call<T> {
 
 /**
  * Calls the handler of a worker. A call lasts until the handler ends, also after its signal has fired, so that no other
- * message with its key starts beside it. Only a handler that ignores its signal is given up.
+ * message with its key starts beside it. Only a handler that ignores its signal is abandoned.
  */
 export class HandlerCalls<T> {
   readonly #handler: (work: Work<T>) => unknown

@@ -39,7 +39,7 @@ export interface WorkerOptions extends Omit<GroupOptions, 'ack'> {
   readonly concurrency?: number
   /**
    * Milliseconds that the handler may take for a message; no limit by default. After that `message.signal` aborts, and
-   * the attempt fails when the handler has ended. A handler that ignores its signal is given up after five seconds, or
+   * the attempt fails when the handler has ended. A handler that ignores its signal is abandoned after five seconds, or
    * after ten times this limit if that is less.
    */
   readonly timeoutMs?: number

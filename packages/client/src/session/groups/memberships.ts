@@ -99,6 +99,11 @@ export class Memberships {
     return this.#asked.size === 0
   }
 
+  /** Whether the program works on messages, or outcomes are not sent yet. */
+  get isWorking(): boolean {
+    return [...this.#entries.values()].some(({ membership }) => membership.isWorking || membership.hasSettlements)
+  }
+
   get isEmpty(): boolean {
     return this.#entries.size === 0
   }
