@@ -1,9 +1,9 @@
-import { OffsetRanges } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { pairsOf } from '../flat-ranges.js'
 import { ScatteredOffsets } from '../scattered-offsets.js'
 import type { Member } from './members/member.js'
 import type { Notices } from './members/notices.js'
+import { rangeSetOf } from './range-sets.js'
 
 const NONE: readonly number[] = []
 
@@ -42,9 +42,7 @@ export class Cancellations {
     const committed = this.#context.state.cancelled.of(this.#name)
     // Members that report no starts are of a release that cannot be told.
     if (committed === undefined || !member.reportsStarts) return
-    const cancelled = new OffsetRanges()
-    for (const [from, to] of pairsOf(ranges))
-      for (const [first, end] of pairsOf(committed.within(from, to))) cancelled.add(first, end)
+    const cancelled = rangeSetOf([...pairsOf(ranges)].flatMap(([from, to]) => committed.within(from, to)))
     this.#notices.sendRanges(member, 'cancelled', cancelled.toArray())
   }
 }

@@ -468,9 +468,7 @@ export class ConsumerGroups {
     if (work === undefined) return
     this.#turns.delete(work)
     if (this.#works.get(work.name) === work) work.handleTurn(nowMs)
-    const waiting = this.#nextTurn
-    this.#nextTurn = []
-    for (const run of waiting) run()
+    for (const run of this.#nextTurn.splice(0)) run()
     if (this.#turns.size > 0) this.#context.turns.wake()
     this.records.flushIfIdle(nowMs)
   }
@@ -521,24 +519,14 @@ export class ConsumerGroups {
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
       const left = offsets.filter((offset) => messages?.has(offset) && !work?.messages.isWithAbsent(offset))
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
-      if (work === undefined) onCommitted?.(0)
-      else this.#changeMessages(work, change, left, atMs, onCommitted)
+      if (work === undefined) return onCommitted?.(0)
+      work.messages[change](left, atMs, onCommitted?.by)
+      if (change !== 'discard') work.handOut(atMs)
+      const remembered = left.length === 0 ? [] : recordsOf(onCommitted, left.length)
+      if (remembered.length > 0) this.records.write([], atMs, undefined, remembered)
+      else this.records.flush(atMs)
+      if (onCommitted !== undefined) this.#context.queue.whenCommitted(() => onCommitted(left.length))
     })
-  }
-
-  #changeMessages(
-    work: GroupWork,
-    change: 'revive' | 'discard' | 'retryNow' | 'cancel',
-    offsets: readonly number[],
-    nowMs: number,
-    onCommitted: Reply<number> | undefined,
-  ): void {
-    work.messages[change](offsets, nowMs, onCommitted?.by)
-    if (change !== 'discard') work.handOut(nowMs)
-    const remembered = offsets.length === 0 ? [] : recordsOf(onCommitted, offsets.length)
-    if (remembered.length > 0) this.records.write([], nowMs, undefined, remembered)
-    else this.records.flush(nowMs)
-    if (onCommitted !== undefined) this.#context.queue.whenCommitted(() => onCommitted(offsets.length))
   }
 
   /** Drops everything, because this broker no longer leads. */

@@ -4,6 +4,7 @@ import { offsetsOf, pairsOf } from '../flat-ranges.js'
 import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { EngineRead } from '../outbox.js'
 import { type MessageKey, orderNameOf } from './messages/message-key.js'
+import { filterRanges } from './range-sets.js'
 
 /** What a {@link DoomedBatches} searches. */
 export interface DoomedRange {
@@ -71,21 +72,17 @@ export class DoomedBatches {
       if (nextOffsetOf(batch) > this.range.floorOf(topic) || state.retained.offsetOf(topic) === base) continue
       if (isExpired(batch, nowMs) || isRemoved(topic, batch)) continue
       const { keys } = this.range
-      if (keys === undefined)
-        for (const [from, to] of pairsOf(presentRanges(batch))) this.#addUnerased(topic, base + from, base + to)
+      const present = presentRanges(batch).map((index) => base + index)
+      const hasErased = state.erasures.countIn(base, nextOffsetOf(batch)) > 0
+      const ranges = hasErased ? filterRanges(present, (offset) => !state.erasures.has(offset)) : present
+      if (keys === undefined) for (const [from, to] of pairsOf(ranges)) this.#add(topic, from, to)
       else
-        for (const index of offsetsOf(presentRanges(batch))) {
-          const [offset, key] = [base + index, keys.keyAt(batch, index)]
-          if (keys.isNew(topic, key, offset) && !state.erasures.has(offset)) this.#add(topic, offset, offset + 1, key)
+        for (const offset of offsetsOf(ranges)) {
+          const key = keys.keyAt(batch, offset - base)
+          if (keys.isNew(topic, key, offset)) this.#add(topic, offset, offset + 1, key)
         }
     }
     this.#nextOffset = nextOffset
-  }
-
-  #addUnerased(topic: string, from: number, to: number): void {
-    const { erasures } = this.#context.state
-    if (erasures.countIn(from, to) === 0) return this.#add(topic, from, to)
-    for (let offset = from; offset < to; offset++) if (!erasures.has(offset)) this.#add(topic, offset, offset + 1)
   }
 
   #add(topic: string, from: number, to: number, key?: MessageKey): void {

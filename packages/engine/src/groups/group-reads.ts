@@ -1,8 +1,9 @@
-import { baseOffsetOf, GomqError, nextOffsetOf, OffsetRanges, topicOf } from '@gomq/protocol'
-import { offsetsOf, pairsOf } from '../flat-ranges.js'
+import { baseOffsetOf, GomqError, nextOffsetOf, topicOf } from '@gomq/protocol'
+import { offsetsOf } from '../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ScatteredOffsets } from '../scattered-offsets.js'
+import { rangeSetOf } from './range-sets.js'
 
 /** A batch that a read returned, with its topic. */
 export interface TopicBatch {
@@ -118,9 +119,8 @@ function missingIn(
   from: number,
   nextOffset: number,
 ): readonly number[] {
-  const missing = new OffsetRanges()
   const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
-  for (const [first, to] of pairsOf(unread.within(from, end))) missing.add(first, to)
+  const missing = rangeSetOf(unread.within(from, end))
   for (const { batch } of batches) missing.remove(baseOffsetOf(batch), nextOffsetOf(batch))
   return missing.toArray()
 }

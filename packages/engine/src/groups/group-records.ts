@@ -6,7 +6,7 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import { GROUP_SETTINGS, hasBurst, isOfQueue, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, hasBurst, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -23,6 +23,14 @@ const NO_MESSAGES = { opened: [], done: [], retries: [], dead: [] }
 
 /** A group as it will be when all pending records have committed. */
 export type ComingGroup = KnownGroup & TopicPlaces
+
+interface SettingsChange {
+  readonly isOperator: boolean
+  /** Where topics begin that the group never had; by default where the group stands. */
+  readonly newFrom?: number | undefined
+  /** Records to append with the change. */
+  readonly more?: readonly ControlRecord[]
+}
 
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
@@ -227,22 +235,12 @@ export class GroupRecords {
 
   /**
    * Changes the settings of an existing group. If its topics or priorities change, each topic continues where it was.
-   * @param newFrom  where topics begin that the group never had; by default where the group stands
-   * @param more     records to append with the change
    * @throws GomqError UNSUPPORTED_FEATURE  nothing was changed
    */
   changeSettings(
     name: string,
     changed: KnownGroup,
-    {
-      isOperator,
-      newFrom,
-      more = [],
-    }: {
-      readonly isOperator: boolean
-      readonly newFrom?: number | undefined
-      readonly more?: readonly ControlRecord[]
-    },
+    { isOperator, newFrom, more = [] }: SettingsChange,
     nowMs: number,
     onCommitted?: Reply<undefined>,
   ): void {
@@ -257,12 +255,8 @@ export class GroupRecords {
     const work = this.changing.has(name) ? undefined : this.#port.workOf(name)
     const before = { ...known, positions: work?.positions ?? known.positions }
     const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
-    const { positions, periods } = placesAfterChange(
-      before,
-      changed.settings,
-      end,
-      newFrom ?? (backlogs && Math.max(...backlogs.reach)),
-    )
+    const from = newFrom ?? (backlogs && Math.max(...backlogs.reach))
+    const { positions, periods } = placesAfterChange(before, changed.settings, end, from)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }
@@ -288,8 +282,9 @@ export class GroupRecords {
   }
 
   #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {
-    if (isOfQueue(group) || hasBurst(settings))
-      this.#context.needFeatureLevel(QUEUES_LEVEL, isOfQueue(group) ? 'a queue' : 'a rate with a burst', nowMs)
+    if (this.#context.jobPort.of(group).rules.ownsMessages)
+      this.#context.needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
+    if (hasBurst(settings)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
       if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)
         this.#context.needFeatureLevel(level, `the group setting ${name}`, nowMs)

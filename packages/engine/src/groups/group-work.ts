@@ -1,4 +1,4 @@
-import { continuesUnit, type GroupSettings, OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
+import { continuesUnit, type GroupSettings, type OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
 import { bearsNoInterruption } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
@@ -35,6 +35,7 @@ import { MemberWatch } from './members/member-watch.js'
 import { Notices } from './members/notices.js'
 import { Roster } from './members/roster.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
+import { rangeSetOf } from './range-sets.js'
 import { RateLimiter, restMsOf } from './rate-limiter.js'
 import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
@@ -186,13 +187,8 @@ export class GroupWork {
     this.roster = new Roster(rosterPort, this.absent.entries, stored)
     this.bursts = new BurstNotes(context.state.spentRates, group.name, needRecord)
     const [count, perMs, burst] = rateOf(group.settings)
-    this.#rate = new RateLimiter(
-      count,
-      perMs,
-      burst === undefined ? 0 : this.inheritedMs,
-      burst,
-      this.bursts.storedOf(null),
-    )
+    const startMs = burst === undefined ? 0 : this.inheritedMs
+    this.#rate = new RateLimiter(count, perMs, startMs, burst, this.bursts.storedOf(null))
     this.#tenantRates = new TenantRates(this.inheritedMs, this.bursts)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
@@ -211,12 +207,11 @@ export class GroupWork {
             context.disconnect(connection, code, message, context.delivery.nowMs)
       },
     })
-    const shared = { context, reads: this.#reads, settings: () => this.#settings }
+    const shared = { context, name: group.name, reads: this.#reads, settings: () => this.#settings }
     this.notices = new Notices(context, shared.settings, () => this.#mayFetchAhead)
     this.#cancellations = new Cancellations(context, group.name, this.notices)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
-      name: this.name,
       wants: (topic) => this.wants(topic),
       isChanging: () => port.isChanging(this),
       flush: port.flush,
@@ -259,21 +254,16 @@ export class GroupWork {
     this.#messages = new MessageStates(this.#messagesPort, group)
     const messages = () => this.#messages
     this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, this.absent, this.roster)
+    const ofMembers = { ...shared, messages, memberSet: this.#memberSet, counts: this.counts }
     this.settling = new Settling({
-      name: group.name,
-      ...shared,
-      memberSet: this.#memberSet,
+      ...ofMembers,
       leases: this.#leases,
-      messages,
-      counts: this.counts,
-      cancelledWithin: (from, to) => this.#cancellations.within(from, to),
-      tellCancelled: (member, ranges) => this.#cancellations.tell(member, ranges),
+      cancellations: this.#cancellations,
       flush: port.flush,
     })
     const taking: TakingPort = {
-      ...{ context, name: group.name, memberSet: this.#memberSet, settling: this.settling, counts: this.counts },
-      settings: shared.settings,
-      messages,
+      ...ofMembers,
+      settling: this.settling,
       wants: (topic) => this.wants(topic),
       isChanging: () => port.isChanging(this),
       isSearching: (atMs) =>
@@ -353,11 +343,8 @@ export class GroupWork {
 
   /** The messages that are {@link inWork}, and those that an absent member may have. */
   get held(): OffsetRanges {
-    const held = new OffsetRanges()
-    for (const member of this.holders) for (const [from, to] of pairsOf(member.held)) held.add(from, to)
-    for (const absent of [this.#messages.inherited, this.#messages.heldBack])
-      for (const [from, to] of pairsOf(absent.within(0))) held.add(from, to)
-    return held
+    const { inherited, heldBack } = this.#messages
+    return rangeSetOf([...this.holders.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
   }
 
   /** Number of failed messages that no member holds. */
@@ -385,10 +372,7 @@ export class GroupWork {
 
   /** The messages that wait in the clients of members, as far as these report their starts. */
   get unbegun(): OffsetRanges {
-    const unbegun = new OffsetRanges()
-    for (const member of this.holders)
-      for (const [from, to] of pairsOf(member.heldByStart.unbegun)) unbegun.add(from, to)
-    return unbegun
+    return rangeSetOf(this.holders.flatMap(({ heldByStart }) => heldByStart.unbegun))
   }
 
   /**
@@ -410,11 +394,8 @@ export class GroupWork {
     const handleCommitted = () => {
       settle()
       for (const member of this.members) {
-        const held = marked.filter((offset) => member.has(offset))
-        this.#cancellations.tell(
-          member,
-          held.flatMap((offset) => [offset, offset + 1]),
-        )
+        const held = marked.flatMap((offset) => (member.has(offset) ? [offset, offset + 1] : []))
+        this.#cancellations.tell(member, held)
       }
     }
     this.#port.handOutLater(this)
@@ -595,12 +576,8 @@ export class GroupWork {
    * its tenant, if its member will report the end: the message is cancelled, or is revoked.
    */
   #handleMoved(): void {
-    const cancelledOf = (lists: readonly (readonly number[])[]) => {
-      const found = new OffsetRanges()
-      for (const [from, to] of pairsOf(lists.flat()))
-        for (const [at, end] of pairsOf(this.#cancellations.within(from, to))) found.add(at, end)
-      return found
-    }
+    const cancelledOf = (lists: readonly (readonly number[])[]) =>
+      rangeSetOf([...pairsOf(lists.flat())].flatMap(([from, to]) => this.#cancellations.within(from, to)))
     const told = [...this.members, ...this.away.members].filter(({ reportsStarts }) => reportsStarts)
     const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
     const inherited = cancelledOf([this.#messages.inherited.begun])
@@ -760,11 +737,8 @@ export class GroupWork {
 
   #pause(tenant: string | null, untilMs: number): void {
     const { context } = this.#port
-    this.pauses.add(
-      tenant,
-      Math.ceil(untilMs),
-      tryFeatureLevel(context, TENANTS_LEVEL, 'a pause', context.delivery.nowMs),
-    )
+    const isStored = tryFeatureLevel(context, TENANTS_LEVEL, 'a pause', context.delivery.nowMs)
+    this.pauses.add(tenant, Math.ceil(untilMs), isStored)
     this.#port.handleProgress(this)
     if (tenant === null) this.notices.reviewFetching(this.members)
     else this.handleTenantChanged(tenant)

@@ -15,12 +15,14 @@ import type { EngineContext } from '../engine-context.js'
 import { countOf, pairsOf } from '../flat-ranges.js'
 import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import type { Cancellations } from './cancellations.js'
 import { CAUSES } from './failures/causes.js'
 import type { WorkerRun } from './job-port.js'
 import type { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
+import { rangeSetOf } from './range-sets.js'
 
 /** The answer to a SETTLE or BEGIN. It is sent when the changes have committed. */
 export interface SettleAnswer {
@@ -37,12 +39,10 @@ export interface SettlingPort {
   readonly name: string
   readonly memberSet: MemberSet
   readonly leases: LeaseWatch
+  readonly cancellations: Cancellations
   readonly counts: { done: number; failed: number; failedBeforeDone: number; workMs: number }
   settings(): GroupSettings
   messages(): MessageStates
-  /** The messages in [from, to) that are cancelled for good, as half-open ranges. */
-  cancelledWithin(from: number, to: number): readonly number[]
-  tellCancelled(member: Member, ranges: readonly number[]): void
   /** Appends a progress record with all changes so far. */
   flush(nowMs: number): void
 }
@@ -50,7 +50,7 @@ export interface SettlingPort {
 /** Handles the reports of members about their messages: begun, done, failed or given back. */
 export class Settling {
   readonly #port: SettlingPort
-  #answers: SettleAnswer[] = []
+  readonly #answers: SettleAnswer[] = []
   /** The reports of failures that are noted and not answered, the oldest first. */
   readonly #failed: { readonly triples: readonly number[]; answer(): void }[] = []
 
@@ -84,9 +84,7 @@ export class Settling {
       this.#port.messages().lease(held, nowMs + leaseMsFor(settings().ackTimeoutMs), 'awaited')
     }
     if (requestId === 0) return
-    const lost = new OffsetRanges()
-    for (const [from, to] of pairsOf(named)) lost.add(from, to)
-    for (const [from, to] of pairsOf(held)) lost.remove(from, to)
+    const lost = rangeSetOf(named, held)
     const [connectionId, late] = [member.connection.id, lost.isEmpty ? null : lost.toArray()]
     if (isStored) this.#answers.push({ connectionId, requestId, late })
     else context.send(connectionId, { type: PacketType.SETTLED, requestId, late })
@@ -129,7 +127,7 @@ export class Settling {
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         late.add(from, to)
         for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)])) late.remove(at, end)
-        for (const [at, end] of pairsOf(this.#port.cancelledWithin(from, to))) cancelled.add(at, end)
+        for (const [at, end] of pairsOf(this.#port.cancellations.within(from, to))) cancelled.add(at, end)
       }
       if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
@@ -187,15 +185,13 @@ export class Settling {
   #answerOf(member: Member, requestId: number, late: OffsetRanges, cancelled: OffsetRanges): SettleAnswer {
     const ranges = cancelled.toArray()
     for (const [from, to] of pairsOf(ranges)) if (late.count < ACK_RANGES_MAX) late.add(from, to)
-    const tellCancelled = ranges.length === 0 ? undefined : () => this.#port.tellCancelled(member, ranges)
+    const tellCancelled = ranges.length === 0 ? undefined : () => this.#port.cancellations.tell(member, ranges)
     return { connectionId: member.connection.id, requestId, late: late.isEmpty ? null : late.toArray(), tellCancelled }
   }
 
   /** The answers to send when the next record has committed. */
   takeAnswers(): SettleAnswer[] {
-    const answers = this.#answers
-    this.#answers = []
-    return answers
+    return this.#answers.splice(0)
   }
 
   /**

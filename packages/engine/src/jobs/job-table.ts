@@ -5,7 +5,7 @@ import { NOTED_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
-import { afterStep, type Job, NO_DETAIL } from '../state/jobs/job.js'
+import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
 import { type JobChange, type JobsAddedRecord, kindsOf } from '../state/jobs/job-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
@@ -82,7 +82,9 @@ export class JobTable {
   get(key: number): JobRow | undefined {
     const coming = this.#coming.get(key)
     if (coming === undefined) return this.committed(key)
-    return coming.job && (this.stored.rows.rowOfKey(key) === NO_ROW ? rowOf(coming.job) : this.#withState(coming.job))
+    if (coming.job === undefined) return undefined
+    const isStored = this.stored.rows.rowOfKey(key) !== NO_ROW
+    return isStored ? this.#withState(coming.job) : rowOf(coming.job)
   }
 
   committed(key: number): JobRow | undefined {
@@ -101,7 +103,7 @@ export class JobTable {
 
   /** Whether the end of the job has committed, and it is not being retried. */
   hasEnded(key: number): boolean {
-    return isJobEnd(this.stored.get(key)?.stage ?? 'done') && isJobEnd(this.#coming.get(key)?.job?.stage ?? 'done')
+    return !isOpen(this.stored.get(key)) && !isOpen(this.#coming.get(key)?.job)
   }
 
   /** Whether a delayed message is that of a job which is cancelled or removed, so that it must not be published. */
@@ -117,7 +119,8 @@ export class JobTable {
 
   /** The open jobs with a name, the newest first, and the newest ended one that is wanted. */
   withName(group: string, name: string, isWanted: (ended: Job) => boolean = () => true): JobRow[] {
-    const found = [this.get(this.#comingNames.get(nameIn(group, name)) ?? -1) ?? []].flat()
+    const coming = this.get(this.#comingNames.get(nameIn(group, name)) ?? -1)
+    const found = coming === undefined ? [] : [coming]
     for (const key of this.stored.ofGroup(group)?.names.keysOf(name) ?? []) {
       const job = this.get(key)
       if (job === undefined || (isJobEnd(job.state) && !isWanted(job))) continue
@@ -216,9 +219,10 @@ export class JobTable {
 
   /** Forgets a job that has ended, or whose end is noted. */
   forget(job: Job): void {
-    invariant(isJobEnd(this.get(job.key)?.state ?? 'done'), 'a job ends before it is forgotten')
+    invariant(!isOpen(this.get(job.key)), 'a job ends before it is forgotten')
     this.states.file(job, undefined)
-    this.#noted.set(job.key, this.#expect(job.key, undefined, undefined, this.#noted.get(job.key)?.job))
+    const last = this.#noted.get(job.key)?.job
+    this.#noted.set(job.key, this.#expect(job.key, undefined, undefined, last))
     this.#isUrgent = true
   }
 
@@ -255,19 +259,10 @@ export class JobTable {
     })
     this.#isUrgent = false
     this.#noted = new Map()
-    const changes: JobChange[] = []
-    const keys: number[] = []
-    noted.forEach(({ job, last = job, resultOffset: detail }, key) => {
-      if (job === undefined) keys.push(key)
-      if (last === undefined) return
-      const { stage, offset, atMs, attempt, finisher } = last
-      changes.push(detail === NO_DETAIL ? last : afterStep(last, { stage, offset, atMs, attempt, detail, finisher }))
-    })
     const runs = this.runs.hasNotes ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
     if (failures.length > 0) records.push({ kind: 'jobsFailed', failures })
-    if (changes.length > 0) records.push({ kind: 'jobsChanged', changes })
-    if (keys.length > 0) records.push({ kind: 'jobsForgotten', keys })
+    records.push(...recordsOfNoted(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
       noted.forEach((coming, key) => void this.#settle(key, coming))
@@ -305,21 +300,37 @@ export class JobTable {
   #expect(key: number, job: Job | undefined, id: string | undefined, last?: Job): Coming {
     const coming = { job, id, last, resultOffset: NO_DETAIL }
     this.#coming.set(key, coming)
-    if (job?.name !== undefined && !isJobEnd(job.stage) && isJobEnd(this.stored.get(key)?.stage ?? 'done'))
+    if (job?.name !== undefined && isOpen(job) && !isOpen(this.stored.get(key)))
       this.#comingNames.set(nameIn(job.kind.group, job.name), key)
     return coming
   }
 
   #settle(key: number, coming: Coming): void {
-    const { last, job = last } = coming
+    const job = coming.job ?? coming.last
     if (this.#coming.get(key) === coming) this.#coming.delete(key)
     const name = job?.name && nameIn(job.kind.group, job.name)
     if (name && this.#comingNames.get(name) === key) this.#comingNames.delete(name)
-    if (this.#endListeners.size === 0 || !isJobEnd(job?.stage ?? 'done')) return
+    if (this.#endListeners.size === 0 || isOpen(job)) return
     const listeners = this.#endListeners.get(key) ?? []
     this.#endListeners.delete(key)
     for (const then of listeners) then()
   }
+}
+
+/** The last step of each job, with the place of its result, and then the jobs to forget. */
+function* recordsOfNoted(noted: ReadonlyMap<number, Coming>): Generator<ControlRecord> {
+  const changes: JobChange[] = []
+  const keys: number[] = []
+  noted.forEach((coming, key) => {
+    if (coming.job === undefined) keys.push(key)
+    const job = coming.job ?? coming.last
+    if (job === undefined) return
+    const { stage, offset, atMs, attempt, finisher } = job
+    const detail = coming.resultOffset
+    changes.push(detail === NO_DETAIL ? job : afterStep(job, { stage, offset, atMs, attempt, detail, finisher }))
+  })
+  if (changes.length > 0) yield { kind: 'jobsChanged', changes }
+  if (keys.length > 0) yield { kind: 'jobsForgotten', keys }
 }
 
 /** Unique, since names of groups do not contain NUL. */

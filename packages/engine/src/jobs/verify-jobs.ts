@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import type { Job } from '../state/jobs/job.js'
+import { isOpen, type Job } from '../state/jobs/job.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import { type JobRow, transition } from '../state/jobs/transition.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
@@ -58,9 +58,7 @@ function whyStranded({ state }: EngineContext, groups: ConsumerGroups, job: Job,
   const { key, offset, stage, wait, kind } = job
   if (stage === 'delayed') return state.delays.dueMsOf(key) === undefined ? 'has no due time' : undefined
   if (stage === 'blocked')
-    return wait!.after.every((child) => isJobEnd(state.jobs.get(child)?.stage ?? 'done'))
-      ? 'has no open child'
-      : undefined
+    return wait!.after.some((child) => isOpen(state.jobs.get(child))) ? undefined : 'has no open child'
   const group = state.groups.get(kind.group)
   // The first worker creates the group.
   if (group === undefined) return undefined

@@ -1,4 +1,4 @@
-import { baseOffsetOf, type GroupSettings, nextOffsetOf, OffsetRanges, presentRanges } from '@gomq/protocol'
+import { baseOffsetOf, type GroupSettings, nextOffsetOf, presentRanges } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf } from '../../flat-ranges.js'
 import { BACKLOG_READ_BYTES_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
@@ -8,6 +8,7 @@ import type { GroupReads, TopicBatch } from '../group-reads.js'
 import type { GroupTopics } from '../group-topics.js'
 import type { JobsOfGroup } from '../job-port.js'
 import { keyAt, orderNameOf } from '../messages/message-key.js'
+import { filterRanges } from '../range-sets.js'
 import type { Backlog, Backlogs } from './backlogs.js'
 import { formerlyHandedOutTo } from './first-new.js'
 
@@ -93,14 +94,10 @@ export class BacklogReader {
     const former = this.#port.former()
     if (former.length === 0 || former.every(({ reach }) => Math.max(...reach) <= base)) return ranges
     const readable = this.#port.open(batch)
-    const left = new OffsetRanges()
-    for (const index of offsetsOf(ranges))
-      if (
-        base + index >=
-        formerlyHandedOutTo(former, this.#port.jobs.topicAt(base + index, topic), keyAt(readable, index))
-      )
-        left.add(index, index + 1)
-    return left.toArray()
+    return filterRanges(ranges, (index) => {
+      const own = this.#port.jobs.topicAt(base + index, topic)
+      return base + index >= formerlyHandedOutTo(former, own, keyAt(readable, index))
+    })
   }
 
   /**

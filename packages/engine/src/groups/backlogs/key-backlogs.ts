@@ -1,7 +1,7 @@
-import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
-import { offsetsOf } from '../../flat-ranges.js'
+import { baseOffsetOf } from '@gomq/protocol'
 import { GROUP_BACKLOGS_MAX, KEY_BACKLOG_NAME_LENGTH_MAX } from '../../limits.js'
 import type { KeyOrder } from '../messages/key-order.js'
+import { filterRanges } from '../range-sets.js'
 import type { BacklogReader } from './backlog-reader.js'
 import type { Backlog, Backlogs } from './backlogs.js'
 
@@ -47,16 +47,16 @@ export class KeyBacklogs {
     const takesKeys = table.sizeOf('key') < GROUP_BACKLOGS_MAX && this.#port.isCrowded()
     if (!takesKeys && table.sizeOf('key') === 0) return ranges
     const base = baseOffsetOf(batch)
-    const left = new OffsetRanges()
-    for (const index of offsetsOf(ranges)) {
+    return filterRanges(ranges, (index) => {
       const name = this.#port.nameAt(batch, index)
-      const add = () => backlogs.add(level, 'key', name!, base + index, base + index + 1)
-      if (name && table.get(level, 'key', name) !== undefined) add()
-      else if (name && takesKeys && order.has(this.#port.keyOf(name)) && name.length <= KEY_BACKLOG_NAME_LENGTH_MAX)
-        this.#list(add())
-      else left.add(index, index + 1)
-    }
-    return left.toArray()
+      if (!name) return true
+      const isNew = table.get(level, 'key', name) === undefined
+      if (isNew && !(takesKeys && order.has(this.#port.keyOf(name)) && name.length <= KEY_BACKLOG_NAME_LENGTH_MAX))
+        return true
+      const backlog = backlogs.add(level, 'key', name, base + index, base + index + 1)
+      if (isNew) this.#list(backlog)
+      return false
+    })
   }
 
   /** Called when a key has no unfinished message any more, or a read has changed its backlog. */

@@ -122,12 +122,8 @@ export class Attempts {
     else this.#overtaken.delete(offset)
     if (failures === attempt && !isOvertaken) {
       const { reason, followsCrash, interruptions } = wait!
-      this.hold(
-        offset,
-        attempt - 1,
-        followsCrash,
-        reason === 'running' ? interruptions : Math.max(0, interruptions - 1),
-      )
+      const earlier = reason === 'running' ? interruptions : Math.max(0, interruptions - 1)
+      this.hold(offset, attempt - 1, followsCrash, earlier)
     } else if (failures < attempt - 1) {
       this.hold(offset, attempt - 1, this.hasCrashed(offset))
       if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, attempt - 1)

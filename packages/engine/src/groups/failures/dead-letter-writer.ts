@@ -42,12 +42,7 @@ export class DeadLetterWriter {
       const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
       const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.attempts.failuresOf(offset))
       if (gone.length > 0) messages.finish(gone)
-      const wanted = dead.filter(({ batch, index }) => {
-        const offset = baseOffsetOf(batch) + index
-        if (!messages.isCancelled(offset)) return true
-        messages.finish([offset, offset + 1])
-        return false
-      })
+      const wanted = dead.filter(({ batch, index }) => !messages.finishIfCancelled(baseOffsetOf(batch) + index))
       const topicOf = ({ batch, index, topic }: DeadMessage) =>
         messages.jobs.topicAt(baseOffsetOf(batch) + index, topic)
       const named = wanted.map((message) => ({ ...message, topic: topicOf(message) }))

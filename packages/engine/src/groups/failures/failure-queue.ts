@@ -32,7 +32,7 @@ interface FailedTogether {
  * limited number.
  */
 export class FailureQueue {
-  #failed: FailedTogether[] = []
+  readonly #failed: FailedTogether[] = []
 
   get isEmpty(): boolean {
     return this.#failed.length === 0
@@ -64,8 +64,6 @@ export class FailureQueue {
   }
 
   clear(): void {
-    const failed = this.#failed
-    this.#failed = []
-    for (const { onTaken } of failed) onTaken?.()
+    for (const { onTaken } of this.#failed.splice(0)) onTaken?.()
   }
 }

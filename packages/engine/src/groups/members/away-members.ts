@@ -112,8 +112,7 @@ export class AwayMembers {
     const { highWatermark } = this.#context.delivery
     const unrecorded = new OffsetRanges()
     // Claims show how far the earlier leader had handed out messages. After a seek, that no longer matters.
-    const lists = this.#hasMoved ? [] : [claims, done, givenUp]
-    for (const [, , from, end] of lists.flatMap((list) => [...claimsOf(list)])) {
+    for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, givenUp)) {
       if (end > highWatermark) continue
       let to = end
       while (to > from && messages.isNoted(to - 1)) to--

@@ -65,12 +65,6 @@ export class HeldMessages {
     return ranges
   }
 
-  clear(): void {
-    this.#pages.clear()
-    this.#all.clear()
-    this.#count = this.#handoutCount = 0
-  }
-
   /** All handouts, oldest first. */
   *[Symbol.iterator](): Generator<Handout> {
     for (const page of this.#pages.values()) yield* page.values()

@@ -2,6 +2,7 @@ import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protoc
 import type { Connection } from '../../connection.js'
 import { isWithin, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
+import { rangeSetOf } from '../range-sets.js'
 import { BegunMessages } from './begun-messages.js'
 import { HeldMessages } from './held-messages.js'
 import { Pace } from './pace.js'
@@ -14,6 +15,10 @@ export interface HeldByStart {
   readonly begun: readonly number[]
   readonly unbegun: readonly number[]
 }
+
+/** What a member is made from. An HTTP request has only the required fields. */
+type MemberJoin = Partial<SessionJoinPacket> & Pick<SessionJoinPacket, 'subscriptionId' | 'settings' | Credit>
+type Credit = 'creditMessages' | 'creditBytes'
 
 /** A member of a group. If its client sends a key, it stays the same member on later connections. */
 export class Member {
@@ -77,7 +82,7 @@ export class Member {
   /** The messages that the group has taken from the member, the latest last. Its client may not know that yet. */
   readonly #lost: HeldMessages[] = []
   /** Messages settled on an earlier connection. That connection may have ended before the answer arrived. */
-  readonly #answered = new HeldMessages()
+  #answered = new HeldMessages()
   /** See {@link isAnswerSure}. */
   #sureFrom = 0
   /**
@@ -88,54 +93,22 @@ export class Member {
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
 
-  constructor(
-    connection: Connection,
-    {
-      subscriptionId,
-      creditMessages,
-      creditBytes,
-      isSubscriber = false,
-      isPaced = false,
-      member,
-      settings,
-      filters,
-      claims,
-      givenUp,
-      done,
-      consumer,
-      returnsRevoked,
-    }: Pick<
-      SessionJoinPacket,
-      | 'subscriptionId'
-      | 'creditMessages'
-      | 'creditBytes'
-      | 'isSubscriber'
-      | 'isPaced'
-      | 'member'
-      | 'settings'
-      | 'filters'
-      | 'claims'
-      | 'givenUp'
-      | 'done'
-      | 'consumer'
-      | 'returnsRevoked'
-    >,
-  ) {
+  constructor(connection: Connection, join: MemberJoin) {
     this.connection = connection
-    this.id = subscriptionId
-    this.key = member ?? undefined
-    this.isSubscriber = isSubscriber
-    this.returnsRevoked = returnsRevoked ?? false
-    this.pace = isPaced ? new Pace() : undefined
-    this.filters = filters ?? settings.filters ?? undefined
-    this.givenUp = [...claimsOf(givenUp)]
-    this.creditMessages = creditMessages
-    this.creditBytes = creditBytes
-    this.#consumer = consumer
-    this.#begun = consumer == null ? undefined : new BegunMessages()
+    this.id = join.subscriptionId
+    this.key = join.member ?? undefined
+    this.isSubscriber = join.isSubscriber ?? false
+    this.returnsRevoked = join.returnsRevoked ?? false
+    this.pace = join.isPaced ? new Pace() : undefined
+    this.filters = join.filters ?? join.settings.filters ?? undefined
+    this.givenUp = [...claimsOf(join.givenUp)]
+    this.creditMessages = join.creditMessages
+    this.creditBytes = join.creditBytes
+    this.#consumer = join.consumer
+    this.#begun = join.consumer == null ? undefined : new BegunMessages()
     // A number that the client still knows from an earlier leader must not name other messages.
-    for (const list of [claims, givenUp, done])
-      for (const [handout] of claimsOf(list)) this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
+    for (const [handout] of claimsOf(join.claims, join.givenUp, join.done))
+      this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
   }
 
   /** Whether the member can get messages now. */
@@ -308,10 +281,7 @@ export class Member {
     const begun = this.#begun?.ranges ?? this.#guessBegun()
     const all = this.forgetAll()
     this.firstHandout = this.#nextHandout
-    const waiting = new OffsetRanges()
-    for (const [from, to] of pairsOf(all)) waiting.add(from, to)
-    for (const [from, to] of pairsOf(begun)) waiting.remove(from, to)
-    return { begun, waiting: waiting.toArray(), all }
+    return { begun, waiting: rangeSetOf(all, begun).toArray(), all }
   }
 
   /** Takes all messages from a member that gives them up. @returns half-open ranges, ascending */
@@ -358,13 +328,7 @@ export class Member {
    */
   handleReturn(
     connection: Connection,
-    {
-      creditMessages,
-      creditBytes,
-      claims,
-      givenUp,
-      done,
-    }: Pick<SessionJoinPacket, 'creditMessages' | 'creditBytes' | 'claims' | 'givenUp' | 'done'>,
+    { creditMessages, creditBytes, claims, givenUp, done }: Omit<MemberJoin, 'subscriptionId' | 'settings'>,
     nowMs: number,
   ): { readonly free: number[]; readonly lost: number[] } {
     this.connection = connection
@@ -373,18 +337,15 @@ export class Member {
     this.isSilent = false
     const claimed = new Map<number, OffsetRanges>()
     const lost = new OffsetRanges()
-    this.#answered.clear()
-    for (const [handout, , from, to] of [claims, done, givenUp].flatMap((list) => [...claimsOf(list)])) {
+    this.#answered = new HeldMessages()
+    for (const [handout, , from, to] of claimsOf(claims, done, givenUp)) {
       const ranges = claimed.get(handout) ?? new OffsetRanges()
       ranges.add(from, to)
       claimed.set(handout, ranges)
     }
     for (const [handout, ranges] of claimed) {
       // A claimed message that is no longer held was either settled by the member or taken from it.
-      const settled = new OffsetRanges()
-      for (const [from, to] of pairsOf(ranges.toArray()))
-        for (const [at, end] of pairsOf(this.#held.get(handout)?.offsets.gaps(from, to) ?? [from, to]))
-          settled.add(at, end)
+      const settled = rangeSetOf(ranges.toArray(), this.#held.get(handout)?.offsets.toArray())
       for (const taken of this.#lost)
         for (const [from, to] of pairsOf(taken.get(handout)?.offsets.toArray() ?? [])) {
           for (const [at, end] of pairsOf(settled.within(from, to))) lost.add(at, end)
@@ -393,12 +354,11 @@ export class Member {
       if (!settled.isEmpty) this.#answered.add(handout, settled.toArray())
     }
     // The report of a start may have been lost with the connection.
-    for (const [handout, , from, to] of [...claimsOf(claims), ...claimsOf(done)]) this.begin(handout, from, to, nowMs)
+    for (const [handout, , from, to] of claimsOf(claims, done)) this.begin(handout, from, to, nowMs)
     const free: number[] = []
     for (const { number: handout, offsets } of [...this.#held])
-      for (const [from, to] of pairsOf(offsets.toArray()))
-        for (const [freeFrom, freeTo] of pairsOf(claimed.get(handout)?.gaps(from, to) ?? [from, to]))
-          for (const bound of this.release(handout, freeFrom, freeTo)) free.push(bound)
+      for (const [from, to] of pairsOf(rangeSetOf(offsets.toArray(), claimed.get(handout)?.toArray()).toArray()))
+        for (const bound of this.release(handout, from, to)) free.push(bound)
     // The client knows lost messages by their offsets alone, and may have got one of them again in a later handout.
     if (!lost.isEmpty) for (const [from, to] of pairsOf(this.held)) lost.remove(from, to)
     return { free, lost: lost.toArray() }
@@ -506,8 +466,8 @@ export class Member {
 /** A range of messages that a member claims in JOIN. */
 export type Claim = readonly [handout: number, attempt: number, from: number, to: number]
 
-/** Splits the list of claims in JOIN. */
-export function* claimsOf(claims: readonly number[] | null | undefined): Generator<Claim> {
-  if (claims == null) return
+/** Splits the lists of claims in JOIN. */
+export function* claimsOf(...lists: (readonly number[] | null | undefined)[]): Generator<Claim> {
+  const claims = lists.flatMap((list) => list ?? [])
   for (let i = 0; i < claims.length; i += 4) yield [claims[i]!, claims[i + 1]!, claims[i + 2]!, claims[i + 3]!]
 }

@@ -1,6 +1,7 @@
 import { baseOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { filterRanges } from '../range-sets.js'
 
 /** What a {@link KeyOrder} needs from the group. */
 export interface KeyOrderPort {
@@ -95,23 +96,19 @@ export class KeyOrder {
    */
   admit(batch: Uint8Array, ranges: readonly number[]): number[] {
     const base = baseOffsetOf(batch)
-    const admitted: number[] = []
-    for (const index of offsetsOf(ranges)) {
+    return filterRanges(ranges, (index) => {
       const offset = base + index
       const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
-      if (queue !== undefined) {
-        if (queue.inWork > 0 || queue.offsets.min !== offset) {
-          this.#unparked.delete(offset)
-          continue
-        }
-        this.#unparked.set(offset, queue)
-        this.start(offset, offset + 1)
-        this.#port.handleAdmitted(queue.key, offset)
+      if (queue === undefined) return true
+      if (queue.inWork > 0 || queue.offsets.min !== offset) {
+        this.#unparked.delete(offset)
+        return false
       }
-      if (admitted.at(-1) === index) admitted[admitted.length - 1] = index + 1
-      else admitted.push(index, index + 1)
-    }
-    return admitted
+      this.#unparked.set(offset, queue)
+      this.start(offset, offset + 1)
+      this.#port.handleAdmitted(queue.key, offset)
+      return true
+    })
   }
 
   /**

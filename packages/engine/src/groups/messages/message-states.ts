@@ -1,13 +1,4 @@
-import {
-  baseOffsetOf,
-  Compression,
-  compressionOf,
-  type GroupSettings,
-  isExpired,
-  nextOffsetOf,
-  OffsetRanges,
-  topicOf,
-} from '@gomq/protocol'
+import { baseOffsetOf, Compression, compressionOf, isExpired, nextOffsetOf, topicOf } from '@gomq/protocol'
 import { type AttemptLimits, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
@@ -37,15 +28,13 @@ import { DueTimes } from '../failures/due-times.js'
 import { type Failure, FailureQueue } from '../failures/failure-queue.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
-import type { GroupReads, TopicBatch } from '../group-reads.js'
-import type { GroupTopics } from '../group-topics.js'
+import type { TopicBatch } from '../group-reads.js'
 import type { Admission, JobsOfGroup } from '../job-port.js'
 import type { HeldByStart } from '../members/member.js'
 import type { Roster } from '../members/roster.js'
-import type { BatchCaches } from '../tenants/batch-cache.js'
+import { filterRanges } from '../range-sets.js'
 import type { Pauses } from '../tenants/pauses.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
-import type { TenantRates } from '../tenants/tenant-rates.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
@@ -55,7 +44,7 @@ import { type LeaseKind, Leases } from './leases.js'
 import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
-import { ReadyQueue, type Source } from './ready-queue.js'
+import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
 import { RevokedMessages } from './revoked-messages.js'
 import { SetAside } from './set-aside.js'
@@ -64,43 +53,32 @@ import { UnknownKeys } from './unknown-keys.js'
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
 
+/** What the group gives the {@link ReadyQueue} through {@link MessageStates}. */
+type ForReading = 'reads' | 'caches' | 'readBytesMax' | 'bufferBytes' | 'backlogsFill'
+type ForChoosing = 'settings' | 'topics' | 'rates' | 'isChanging' | 'isWindowFull'
+
 /** What {@link MessageStates} needs from the group. */
-export interface MessageStatesPort {
+export interface MessageStatesPort extends Pick<ReadyQueuePort, ForReading | ForChoosing> {
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
-  readonly reads: GroupReads
-  readonly rates: TenantRates
   readonly pauses: Pauses
   readonly roster: Roster
   /** See `AbsentMembers`. */
   readonly absent: { readonly aheadMax: number; isUnsure(nowMs: number): boolean; areAwaited(nowMs: number): boolean }
-  readonly caches: BatchCaches
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
   readonly inheritedEnd: number
-  settings(): GroupSettings
-  topics(): GroupTopics
   /** Whether every member may read the topic, which is one of the group's current or former topics. */
   mayRead(topic: string): boolean
   /** Whether a record, committed or pending, cancels a message in [from, to) for good. */
   hasCancelled(from: number, to: number): boolean
   /** Called for each message that an earlier leader may have handed out without counting it for the rate. */
   handleUnrecorded(): void
-  /** Whether new messages have to wait. */
-  isWindowFull(): boolean
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
   isCrowded(): boolean
-  /** How far the backlogs fill the group's part of the memory. */
-  backlogsFill(): number
-  /** Whether a change of the group is pending. */
-  isChanging(): boolean
   /** Pauses a tenant, or with null the whole group. */
   pause(tenant: string | null, untilMs: number): void
-  /** Most bytes of one read of a group with tenants. */
-  readBytesMax(): number
-  /** Bytes of new messages that are worth reading ahead. */
-  bufferBytes(): number
   /** Must be called when there is something to record soon. */
   handleProgress(): void
   /**
@@ -214,24 +192,16 @@ export class MessageStates {
     this.dying = new PendingDeadLetters(readable)
     this.ready = new ReadyQueue(
       {
-        reads,
+        ...port,
         get highWatermark() {
           return delivery.highWatermark
         },
-        rates: port.rates,
         queueRangesMax: context.options.limits.groupQueueRangesMax ?? BACKLOG_QUEUE_RANGES_MAX,
         nowMs: () => delivery.nowMs,
-        settings: port.settings,
-        topics: port.topics,
         former: () => context.state.backlogs.formerOf(group.name),
         ownLimitsOf: (tenant) => context.state.tenantLimits.ownOf(group.name).get(tenant),
         pausedUntilMsOf: (tenant) => port.pauses.untilMsOf(tenant),
-        pause: port.pause,
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
-        isChanging: port.isChanging,
-        backlogsFill: port.backlogsFill,
-        caches: port.caches,
-        readBytesMax: port.readBytesMax,
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(this.#keyOf(name)),
         handleInherited: (...range) => {
@@ -255,8 +225,6 @@ export class MessageStates {
         isEnding: (batch) => this.#isEnding(batch, delivery.nowMs),
         endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
-        isWindowFull: () => port.isWindowFull(),
-        bufferBytes: () => port.bufferBytes(),
         jobs: this.jobs,
       },
       group.positions,
@@ -464,7 +432,7 @@ export class MessageStates {
       if (isNew) this.#notes.open(base + from, base + to)
     }
     const free = this.revoked.withhold(base, taken)
-    const left = this.#hasCancelled(batch) ? this.#finishCancelled(base, free) : free
+    const left = this.#hasCancelled(batch) ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
     const admitted = this.#keys?.order.admit(batch, left) ?? left
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
     const areAdmitted = inOrder.length === 0 || this.admission.admitsAll(base + inOrder[0]!, base + inOrder.at(-1)!)
@@ -473,31 +441,29 @@ export class MessageStates {
 
   /** @returns the other record positions */
   #giveUpHidden(base: number, positions: readonly number[], isHidden: HiddenRecords): number[] {
-    const left = new OffsetRanges()
-    for (const position of offsetsOf(positions))
-      if (isHidden(position)) this.#giveUp(base + position, { cause: CAUSES.denied })
-      else left.add(position, position + 1)
-    return left.toArray()
+    return filterRanges(positions, (position) => {
+      if (!isHidden(position)) return true
+      this.#giveUp(base + position, { cause: CAUSES.denied })
+      return false
+    })
   }
 
   /** After a seek back the group comes to the messages that it has {@link adopt adopted}. Their members end them. */
   #withoutAdopted(base: number, positions: readonly number[]): number[] {
-    const left = new OffsetRanges()
-    for (const position of offsetsOf(positions))
-      if (!this.attempts.has(base + position) || !this.isCancelled(base + position)) left.add(position, position + 1)
-    return left.toArray()
+    return filterRanges(
+      positions,
+      (position) => !this.attempts.has(base + position) || !this.isCancelled(base + position),
+    )
   }
 
   /** A job that is parked stays the first of its key. */
   #admitJobs(base: number, positions: readonly number[]): number[] {
-    const admitted = new OffsetRanges()
-    for (const position of offsetsOf(positions)) {
+    return filterRanges(positions, (position) => {
       const [offset, verdict] = [base + position, this.admission.admit(base + position)]
-      if (verdict === 'admitted') admitted.add(position, position + 1)
-      else if (verdict === 'refused') this.finish([offset, offset + 1])
-      else this.#keys?.order.stop(offset, offset + 1)
-    }
-    return admitted.toArray()
+      if (verdict === 'refused') this.finish([offset, offset + 1])
+      if (verdict === 'parked') this.#keys?.order.stop(offset, offset + 1)
+      return verdict === 'admitted'
+    })
   }
 
   /** Tells their jobs that a member holds these messages, which it has not just reported as begun. */
@@ -1012,7 +978,7 @@ export class MessageStates {
     const isBegun = this.inherited.hasBegun(offset)
     this.inherited.delete(offset)
     this.#stop(offset, offset + 1)
-    if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
+    if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
     this.#noteWait(offset, withInterruption(wait, this.limitsOf(offset)))
     if (isBegun) this.suspect([offset, offset + 1], [])
@@ -1023,21 +989,16 @@ export class MessageStates {
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
     const [wait, limits] = [this.attempts.waitOf(offset), this.limitsOf(offset)]
-    if (wait === undefined || !isSpent(wait, limits)) this.#makeReady(offset, offset + 1)
-    else
-      this.#giveUp(
-        offset,
-        cause ?? this.#lastCauseOf(offset) ?? { cause: attemptsCause(wait.failures, limits.maxAttempts) },
-      )
+    if (wait === undefined || !isSpent(wait, limits)) return this.#makeReady(offset, offset + 1)
+    const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
+    this.#giveUp(offset, cause ?? this.#lastCauseOf(offset) ?? spent)
   }
 
-  /** @returns the positions in `taken` of the messages that are not cancelled, as half-open ranges */
-  #finishCancelled(base: number, taken: readonly number[]): number[] {
-    const left = new OffsetRanges()
-    for (const position of offsetsOf(taken))
-      if (this.isCancelled(base + position)) this.finish([base + position, base + position + 1])
-      else left.add(position, position + 1)
-    return left.toArray()
+  /** @returns whether the message is cancelled, and so is done now */
+  finishIfCancelled(offset: number): boolean {
+    if (!this.isCancelled(offset)) return false
+    this.finish([offset, offset + 1])
+    return true
   }
 
   #makeReady(from: number, to: number): void {
@@ -1102,7 +1063,7 @@ export class MessageStates {
   #fail(offset: number, failure: Failure): void {
     // The error may quote the message, so it is not recorded.
     if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
-    if (this.isCancelled(offset)) return this.finish([offset, offset + 1])
+    if (this.finishIfCancelled(offset)) return
     const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = failure
     const isPostponed = reason === 'postponed'
     const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)

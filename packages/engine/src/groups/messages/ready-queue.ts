@@ -10,7 +10,6 @@ import {
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
-import type { JobsOfGroup } from '../job-port.js'
 import { type Demand, TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import { FormerTopicClaims } from './former-topic-claims.js'
 import { PriorityLevel } from './priority-level.js'
@@ -36,9 +35,10 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   backlogsFill(): number
   /** Absent members may have the first `count` new messages of each level and backlog, if these are below `end`. */
   unrecorded(): { readonly count: number; readonly end: number }
+  /** Whether new messages have to wait. */
   isWindowFull(): boolean
+  /** Bytes of new messages that are worth reading ahead. */
   bufferBytes(): number
-  readonly jobs: JobsOfGroup
 }
 
 /**
@@ -127,11 +127,10 @@ export class ReadyQueue {
   addAgain(from: number, to: number): void {
     const { jobs } = this.#port
     if (!jobs.rules.ownsMessages) return this.#levels[0]!.redeliveries.add(from, to)
-    for (let offset = from; offset < to; offset++)
-      this.#levels[GROUP_PRIORITY_MAX - (jobs.traitsAt(offset)?.priority ?? GROUP_PRIORITY_MAX)]!.redeliveries.add(
-        offset,
-        offset + 1,
-      )
+    for (let offset = from; offset < to; offset++) {
+      const priority = jobs.traitsAt(offset)?.priority ?? GROUP_PRIORITY_MAX
+      this.#levels[GROUP_PRIORITY_MAX - priority]!.redeliveries.add(offset, offset + 1)
+    }
   }
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */

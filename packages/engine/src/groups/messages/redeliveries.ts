@@ -2,6 +2,7 @@ import { baseOffsetOf, type CrashHint, nextOffsetOf, presentRanges, recordCountO
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
+import type { TopicBatch } from '../group-reads.js'
 import { BatchSlice } from './batch-slice.js'
 
 /** What the group knows of the earlier deliveries of a message. */
@@ -39,11 +40,7 @@ export class Redeliveries {
    * later.
    * @returns half-open ranges of the wanted offsets that are not in the batches
    */
-  handleRead(
-    batches: readonly { readonly batch: Uint8Array; readonly topic: string }[],
-    from: number,
-    nextOffset: number,
-  ): number[] {
+  handleRead(batches: readonly TopicBatch[], from: number, nextOffset: number): number[] {
     const end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
     for (const { batch, topic } of batches) {
       const base = baseOffsetOf(batch)

@@ -92,14 +92,9 @@ export class GroupCommands {
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
-    if (known !== undefined) records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
-    else
-      records.change(
-        name,
-        newGroupRecords(name, group, (this.#ownsMessages(name) ? undefined : position) ?? delivery.highWatermark),
-        nowMs,
-        onCommitted,
-      )
+    if (known !== undefined) return records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
+    const start = position === undefined || this.#ownsMessages(name) ? delivery.highWatermark : position
+    records.change(name, newGroupRecords(name, group, start), nowMs, onCommitted)
   }
 
   /**

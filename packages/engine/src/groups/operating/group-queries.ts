@@ -120,31 +120,24 @@ export class GroupQueries {
 
   /** Handles RETRYREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   retry(connection: Connection, packet: RetryreqPacket, nowMs: number): void {
-    const { requestId } = packet
+    const { requestId, group: name, isCancelled, offsets } = packet
     const answerOf = (result: number | GomqError) =>
       result instanceof GomqError
         ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
         : { type: PacketType.RETRYRESP, requestId, count: result }
-    this.#context.calls.once(connection, packet, answerOf, (reply) => this.#retry(connection, packet, nowMs, reply))
-  }
-
-  #retry(
-    connection: Connection,
-    { group: name, isCancelled, offsets }: RetryreqPacket,
-    nowMs: number,
-    reply: Reply<number | GomqError>,
-  ): void {
-    const principal = new Principal(this.#context.authorizer, connection.identity)
-    checkManagesGroup(principal, this.#groupOf(principal, name))
-    if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
-      const handleUnsupported = (error: GomqError) => {
-        reply(error)
-        return false
+    this.#context.calls.once(connection, packet, answerOf, (reply) => {
+      const principal = new Principal(this.#context.authorizer, connection.identity)
+      checkManagesGroup(principal, this.#groupOf(principal, name))
+      if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
+        const handleUnsupported = (error: GomqError) => {
+          reply(error)
+          return false
+        }
+        return this.#commands.cancelUnbegun(name, offsets, Object.assign(reply, { handleUnsupported }))
       }
-      return this.#commands.cancelUnbegun(name, offsets, Object.assign(reply, { handleUnsupported }))
-    }
-    const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
-    this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
+      const waiting = this.#listing.waitingAmong(name, [...new Set(offsets)] as Offset[])
+      this.#commands[isCancelled ? 'cancel' : 'retryNow'](name, waiting, nowMs, reply)
+    })
   }
 
   /** Handles TENANTREQ. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED, INVALID_ARGUMENT, LIMIT_EXCEEDED */

@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import { offsetsOf } from '../../flat-ranges.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import type { Member } from '../members/member.js'
-import { type GroupNow, messageState } from './message-state.js'
+import { type GroupNow, type MessageState, messageState } from './message-state.js'
 
 /** A message that a consumer of a group holds, as operators see it. */
 export interface MessageInWork {
@@ -50,14 +50,10 @@ export function messagesInWork(now: GroupNow, from: number, countMax: number): M
     })
 }
 
+type InWork = Extract<MessageState, { state: 'inWork' }>
+
 /** Who works on a message, and on which attempt. */
-export function consumerOf({
-  attempt,
-  member,
-}: {
-  readonly attempt: number
-  readonly member: Member | undefined
-}): Pick<MessageInWork, 'attempt' | 'clientId' | 'remote'> {
+export function consumerOf({ attempt, member }: InWork): Pick<MessageInWork, 'attempt' | 'clientId' | 'remote'> {
   const { clientId, remote } = member?.connection ?? { clientId: '', remote: '' }
   return { attempt, clientId: partsOfSessionKey(clientId).clientId, remote }
 }

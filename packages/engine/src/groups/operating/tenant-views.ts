@@ -40,21 +40,20 @@ export function* tenantViews(
   const tenants = work.messages.ready.tenantQueues?.tenants
   if (settings === undefined || tenants === undefined) return
   const own = tenantLimits.ownOf(work.name)
-  const behindKeys = new Map<string, Queued>()
+  // For a queue all queued jobs; for another group only the messages that wait for their keys.
+  const counted = new Map<string, Queued>()
   for (const [orderName, count, first] of jobs ? [] : work.messages.behindKeys()) {
     const name = tenantOfOrderName(settings, orderName)
-    behindKeys.set(name, add(behindKeys.get(name), count, first))
+    counted.set(name, add(counted.get(name), count, first))
   }
-  const queuedJobs = new Map<string, Queued>()
   for (const { topic, count, first } of jobs ?? []) {
     const name = tenantOf(settings.by, topic, null)
-    queuedJobs.set(name, add(queuedJobs.get(name), count, first))
+    counted.set(name, add(counted.get(name), count, first))
   }
   const paused = [...tenantLimits.pausesOf(work.name)].flatMap(([name, untilMs]) =>
     untilMs > nowMs ? (name ?? []) : [],
   )
-  const waiting = (jobs ? queuedJobs : behindKeys).keys()
-  const names = only === undefined ? new Set([...tenants.names(), ...waiting, ...own.keys(), ...paused]) : [only]
+  const names = only === undefined ? new Set([...tenants.names(), ...counted.keys(), ...own.keys(), ...paused]) : [only]
   for (const name of names) {
     const tenant = tenants.get(name)
     let free: Queued | undefined
@@ -62,12 +61,9 @@ export function* tenantViews(
       if (queue.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
       if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }
-    let all = free === undefined ? behindKeys.get(name) : add(behindKeys.get(name), free.count, free.first)
-    if (jobs !== undefined) {
-      all = queuedJobs.get(name)
-      if (all === undefined && only === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name))
-        continue
-    }
+    const all = jobs || free === undefined ? counted.get(name) : add(counted.get(name), free.count, free.first)
+    const isIdle = all === undefined && !tenant?.inWork && !own.has(name) && !paused.includes(name)
+    if (jobs && isIdle && only === undefined) continue
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = work.pauses.untilMsOf(name)

@@ -42,60 +42,44 @@ export class UnbegunCancelling {
 
   /** @param reply  gets the number of cancelled messages when that has committed. Other offsets are ignored */
   cancel(name: string, given: readonly number[], reply: CancelReply): void {
-    const { state, delivery, queue } = this.#context
+    const { state, delivery } = this.#context
     const offsets = [...new Set(given)].filter((offset) => offset < delivery.highWatermark)
     // Only the log knows whether an offset that the group has not reached is one of its messages.
     const position = Math.min(...(state.groups.get(name)?.positions ?? []))
     const keep = (batch: Uint8Array) => this.#storedOf(batch, offsets)
     const unreached = offsets.filter((offset) => offset >= position)
-    this.#reads.readEach(
-      unreached,
-      (topic) => topic !== '',
-      Number.POSITIVE_INFINITY,
-      keep,
-      ({ kept }) =>
-        this.#groups.whenMembersAreKnown(name, (work) => {
-          if (work === undefined) return reply(0)
-          const { nowMs } = delivery
-          const firstNew = firstNewIn(state, state.groups.get(name)!, work)
-          const { unbegun } = work
-          // The group cannot take out a message that is new or waits in a client.
-          const needsMark = (offset: number) => {
-            const stored = kept.get(offset)
-            const isNew =
-              stored?.keys.has(offset) === true &&
-              offset >= firstNew(work.messages.jobs.topicAt(offset, stored.topic), stored.keys.get(offset))
-            return isNew || unbegun.has(offset)
-          }
-          const refusal = levelRefusal(this.#context, CANCELLATIONS_LEVEL, FEATURE)
-          const isRefused = refusal !== undefined && offsets.some(needsMark)
-          if (isRefused && reply.handleUnsupported?.(refusal) === false) return
-          const { count, marked, handleCommitted } = this.#cancel(work, offsets, needsMark, nowMs, reply.by)
-          if (count === 0) return queue.whenCommitted(() => reply(0))
-          const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
-          const answer = () => {
-            handleCommitted()
-            reply(count)
-          }
-          this.#groups.records.write([], nowMs, answer, [...records, ...recordsOf(reply, count)])
-          work.handOut(nowMs)
-        }),
+    const wants = (topic: string) => topic !== ''
+    this.#reads.readEach(unreached, wants, Number.POSITIVE_INFINITY, keep, ({ kept }) =>
+      this.#groups.whenMembersAreKnown(name, (work) => (work ? this.#cancel(work, offsets, kept, reply) : reply(0))),
     )
   }
 
-  #cancel(
-    work: GroupWork,
-    offsets: readonly number[],
-    needsMark: (offset: number) => boolean,
-    nowMs: number,
-    by: string | undefined,
-  ) {
-    const { inherited } = work.messages
-    const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, nowMs)
+  #cancel(work: GroupWork, offsets: readonly number[], read: ReadonlyMap<number, Stored>, reply: CancelReply): void {
+    const { state, delivery, queue } = this.#context
+    const { name, messages, unbegun } = work
+    const firstNew = firstNewIn(state, state.groups.get(name)!, work)
+    // The group cannot take out a message that is new or waits in a client.
+    const needsMark = (offset: number) => {
+      if (unbegun.has(offset)) return true
+      const stored = read.get(offset)
+      if (!stored?.keys.has(offset)) return false
+      return offset >= firstNew(messages.jobs.topicAt(offset, stored.topic), stored.keys.get(offset))
+    }
+    const refusal = levelRefusal(this.#context, CANCELLATIONS_LEVEL, FEATURE)
+    if (refusal !== undefined && offsets.some(needsMark) && reply.handleUnsupported?.(refusal) === false) return
+    const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, delivery.nowMs)
     const isMarked = (offset: number) =>
-      !work.messages.isCancelled(offset) && (needsMark(offset) || work.messages.isWithAbsent(offset)) && mayMark()
-    const left = offsets.filter((offset) => !inherited.hasBegun(offset))
-    return work.cancel(left, nowMs, isMarked, by)
+      !messages.isCancelled(offset) && (needsMark(offset) || messages.isWithAbsent(offset)) && mayMark()
+    const left = offsets.filter((offset) => !messages.inherited.hasBegun(offset))
+    const { count, marked, handleCommitted } = work.cancel(left, delivery.nowMs, isMarked, reply.by)
+    if (count === 0) return queue.whenCommitted(() => reply(0))
+    const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
+    const answer = () => {
+      handleCommitted()
+      reply(count)
+    }
+    this.#groups.records.write([], delivery.nowMs, answer, [...records, ...recordsOf(reply, count)])
+    work.handOut(delivery.nowMs)
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

@@ -213,43 +213,34 @@ export class TakenLeases {
 
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
   lapse(nowMs: number): void {
-    const { memberSet, counts } = this.#port
-    const messages = this.#port.messages()
     while (this.nextMs <= nowMs) {
-      if (messages.areNotesFull) {
+      if (this.#port.messages().areNotesFull) {
         this.#pausedUntilMs = nowMs + TAKE_POLL_MS
         return
       }
       const lease = this.#deadlines.takeDue(nowMs)!
-      const { taker, handout, offset, untilMs: atMs } = lease
-      if (this.#revoked.has(offset)) {
-        this.#endRevoked(lease)
-        continue
-      }
-      const limitMs = this.#limitMsOf(offset)
-      if (atMs >= lease.delivery.sinceMs + limitMs) {
-        const verdict = {
-          outcome: 'retry',
-          delayMs: null,
-          reason: `the worker did not end within ${limitMs} ms`,
-        } as const
-        this.#port.settling.settle(taker, { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }, nowMs)
-        this.#end(lease, 'lapsed', nowMs)
-        continue
-      }
-      const { clientId } = partsOfSessionKey(taker.connection.clientId)
-      const failure = {
-        cause: CAUSES.notSettled,
-        clientId,
-        reason: 'lapsed',
-        isFinal: false,
-        delayMs: 0,
-        atMs,
-      } as const
-      counts.failed++
-      messages.fail(memberSet.release(taker, handout, offset, offset + 1), failure)
-      this.#end(lease, 'lapsed', nowMs)
+      if (this.#revoked.has(lease.offset)) this.#endRevoked(lease)
+      else this.#lapse(lease, nowMs)
     }
+  }
+
+  #lapse(lease: Lease, nowMs: number): void {
+    const { taker, handout, offset, untilMs: atMs } = lease
+    const limitMs = this.#limitMsOf(offset)
+    if (atMs >= lease.delivery.sinceMs + limitMs) {
+      const verdict: Verdict = {
+        outcome: 'retry',
+        delayMs: null,
+        reason: `the worker did not end within ${limitMs} ms`,
+      }
+      this.#port.settling.settle(taker, { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }, nowMs)
+    } else {
+      const { clientId } = partsOfSessionKey(taker.connection.clientId)
+      const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const
+      this.#port.counts.failed++
+      this.#port.messages().fail(this.#release(lease), { cause: CAUSES.notSettled, clientId, atMs, ...how })
+    }
+    this.#end(lease, 'lapsed', nowMs)
   }
 
   /** Calls `run` when all changes so far have committed. */
@@ -326,16 +317,19 @@ export class TakenLeases {
     return this.#port.messages().jobs.traitsAt(offset)?.attemptTimeoutMs ?? Number.POSITIVE_INFINITY
   }
 
+  #release({ taker, handout, offset }: Lease): number[] {
+    return this.#port.memberSet.release(taker, handout, offset, offset + 1)
+  }
+
   /** Ends a message that was cancelled or erased. */
   #drop(lease: Lease): void {
-    const { taker, handout, offset } = lease
-    this.#port.messages().finish(this.#port.memberSet.release(taker, handout, offset, offset + 1))
+    this.#port.messages().finish(this.#release(lease))
     this.#end(lease, 'cancelled', this.#port.context.delivery.nowMs)
   }
 
   #endRevoked(lease: Lease): void {
-    const { offset, delivery, taker, handout } = lease
-    this.#port.messages().endRevoked(this.#port.memberSet.release(taker, handout, offset, offset + 1))
+    const { offset, delivery, taker } = lease
+    this.#port.messages().endRevoked(this.#release(lease))
     this.#revoked.delete(offset)
     this.#deadlines.delete(lease)
     if (taker.heldCount === 0) this.#takers.delete(delivery.number)

@@ -7,7 +7,7 @@ import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 import type { Holder, Verdict } from './taken-leases.js'
-import type { Taken, TakeRequest, Worker } from './waiting-takes.js'
+import { refusalToWork, type Taken, type TakeRequest, type Worker } from './waiting-takes.js'
 
 /** The outcome of one message, as a worker reports it. */
 export interface Settlement extends Omit<Verdict, 'results'> {
@@ -174,7 +174,7 @@ export class Taking {
     for (const name of names)
       this.#groups.whenReady(name, (work) => {
         const salt = state.taken.of(name)?.salt
-        const refusal = work && principal && refusalOf(principal, work)
+        const refusal = work && principal && refusalToWork(principal, work)
         const valid: number[] = []
         for (let index = 0; index < receipts.length; index++) {
           const receipt = receipts[index]
@@ -206,16 +206,6 @@ function countdown(count: number, run: () => void): () => void {
 
 function holderOf({ principal: { user = '', identity }, remote }: Worker): Holder {
   return { user, remote, identity }
-}
-
-function refusalOf(principal: Principal, work: GroupWork): GomqError | undefined {
-  try {
-    checkWorksIn(principal, work)
-    return undefined
-  } catch (error) {
-    if (error instanceof GomqError) return error
-    throw error
-  }
 }
 
 function missingGroup(name: string): GomqError {

@@ -1,5 +1,5 @@
 import { GomqError, type TenantSettings } from '@gomq/protocol'
-import { checkWorksIn } from '../../access/group-access.js'
+import { checkWorksIn, type GuardedGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
@@ -145,15 +145,11 @@ export class WaitingTakes {
 
   /** Ends the request if its user has lost the right to the group while it waited. */
   #isRefused(waiting: Waiting, nowMs: number): boolean {
-    try {
-      checkWorksIn(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
-      return false
-    } catch (error) {
-      if (!(error instanceof GomqError)) throw error
-      this.#withdraw(waiting, nowMs)
-      waiting.then(error)
-      return true
-    }
+    const error = refusalToWork(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
+    if (error === undefined) return false
+    this.#withdraw(waiting, nowMs)
+    waiting.then(error)
+    return true
   }
 
   #withdraw(waiting: Waiting, nowMs: number): void {
@@ -180,5 +176,15 @@ export class WaitingTakes {
     this.#port.messages().ready.readAnew()
     // This has also dropped a pending read for dead letters.
     this.#port.wake()
+  }
+}
+
+/** Why the user may not work in the group; undefined if it may. */
+export function refusalToWork(principal: Principal, group: GuardedGroup): GomqError | undefined {
+  try {
+    return void checkWorksIn(principal, group)
+  } catch (error) {
+    if (error instanceof GomqError) return error
+    throw error
   }
 }

@@ -10,10 +10,9 @@ import {
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
-import type { BacklogReader } from '../backlogs/backlog-reader.js'
+import type { BacklogReader, BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
-import type { GroupReads, TopicBatch } from '../group-reads.js'
-import type { JobsOfGroup } from '../job-port.js'
+import type { TopicBatch } from '../group-reads.js'
 import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
@@ -25,16 +24,13 @@ import { TenantsInWork } from './tenants-in-work.js'
 const BYTES_PER_OFFSET = 256
 
 /** What {@link TenantQueues} needs from the group. */
-export interface TenantQueuesPort extends EarlierDeliveries, TenantsPort {
-  readonly reads: GroupReads
-  readonly jobs: JobsOfGroup
+export interface TenantQueuesPort
+  extends EarlierDeliveries,
+    TenantsPort,
+    Pick<BacklogReaderPort, 'reads' | 'jobs' | 'open' | 'isGone'> {
   readonly caches: BatchCaches
   /** Most bytes of one read. */
   readBytesMax(): number
-  /** The batch without compression. */
-  open(batch: Uint8Array): Uint8Array
-  /** Whether new messages have expired, or were removed. */
-  isGone(batch: TopicBatch): boolean
   /** Whether {@link endIfGone} would end redeliveries of the batch. */
   isEnding(batch: TopicBatch): boolean
   /** Ends messages that can no longer be redelivered. */
@@ -366,14 +362,8 @@ export class TenantQueues {
     const index = offset - baseOffsetOf(batch)
     if (again === undefined) return new BatchSlice(batch, topic, [index, index + 1], 1)
     const port = this.#port
-    return new BatchSlice(
-      batch,
-      topic,
-      [index, index + 1],
-      port.failuresOf(offset) + 1,
-      port.crashHintOf(offset),
-      port.interruptionsOf(offset),
-    )
+    const [attempt, afterCrash] = [port.failuresOf(offset) + 1, port.crashHintOf(offset)]
+    return new BatchSlice(batch, topic, [index, index + 1], attempt, afterCrash, port.interruptionsOf(offset))
   }
 
   /** Removes a redelivery, or the first new message. */

@@ -5,7 +5,6 @@ import {
   isDelayed,
   NO_OFFSET,
   type Offset,
-  OffsetRanges,
   readableBatch,
   topicOf,
   ttlMsOf,
@@ -18,7 +17,6 @@ import {
   columnOf,
   hasTimeLimit,
   isJobEnd,
-  isOfQueue,
   JOB_ROWS_LEVEL,
   laneOf,
   publishedTopicOf,
@@ -33,16 +31,18 @@ import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
 import type { GroupCommands } from '../../groups/operating/group-commands.js'
+import { filterRanges } from '../../groups/range-sets.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { Job } from '../../state/jobs/job.js'
 import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
-import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
+import { checkForm, type JobBatch, refuse, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
@@ -109,7 +109,7 @@ export class JobAdding {
       checkForm(each, nowMs)
       const { group } = each.jobs
       const topic = publishedTopicOf(each.batch, each.topic)
-      if (!isOfQueue(group)) this.#checkGroup(group, topic, nowMs)
+      if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)
       for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
       for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
       for (const id of each.jobs.ids) {
@@ -137,7 +137,7 @@ export class JobAdding {
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)
-      if (each !== null && isOfQueue(each.group))
+      if (each !== null && jobRulesOf(each.group).ownsMessages)
         this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
     if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
       this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
@@ -155,12 +155,9 @@ export class JobAdding {
     const group = laneOf(topic)
     this.#checkRoom(null, 1, 0)
     this.#commands.makeQueue(group, {}, undefined, nowMs)
+    const jobKind = { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
-      ...{
-        kind: 'jobsAdded',
-        jobKind: { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) },
-        stage: 'queued',
-      },
+      ...{ kind: 'jobsAdded', jobKind, stage: 'queued' },
       ...{ offset: this.#context.queue.logEndOffset, atMs: nowMs, ids: [id], names: null, wait: undefined },
     }
     return { record, handleCommitted: this.#context.jobs.expect(record) }
@@ -199,16 +196,8 @@ export class JobAdding {
       nowMs,
       (kind) => mayChangeJob(principal, kind),
     )
-    const adding: Adding = {
-      user,
-      jobs,
-      keys: [],
-      knownJobs: [],
-      debounced: filtered.debounced,
-      records: [],
-      due: [],
-      onCommitted: [],
-    }
+    const { debounced } = filtered
+    const adding: Adding = { user, jobs, keys: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
     const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
     let at = 0
     for (const [i, each] of given.entries()) {
@@ -216,7 +205,7 @@ export class JobAdding {
       baseOffsets.push(baseOffset)
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
-    for (const [key, dueMs] of filtered.debounced) {
+    for (const [key, dueMs] of debounced) {
       const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
       if (replaced && allows(replaced.state, 'cancel'))
         this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
@@ -239,14 +228,12 @@ export class JobAdding {
   #without(given: JobBatch, isLeftOut: (id: string) => boolean): IdentifiedBatch | undefined {
     const { batch, topic, ids, jobs, delays } = given
     if (!jobs?.ids.some(isLeftOut)) return given
-    const kept = new OffsetRanges()
-    for (const [i, id] of jobs.ids.entries()) if (!isLeftOut(id)) kept.add(i, i + 1)
-    if (kept.isEmpty) return undefined
-    const shorter = batchOfRanges(batch, kept.toArray(), this.#context.options.crc32)
-    const isKept = (_: unknown, i: number) => kept.has(i)
+    const isKept = (_: unknown, i: number) => !isLeftOut(jobs.ids[i]!)
+    const kept = filterRanges([0, jobs.ids.length], (i) => !isLeftOut(jobs.ids[i]!))
+    if (kept.length === 0) return undefined
     return {
       topic,
-      batch: shorter,
+      batch: batchOfRanges(batch, kept, this.#context.options.crc32),
       ids: ids && { ...ids, ids: ids.ids.filter(isKept) },
       delays: delays && [delays[0], delays[1].filter(isKept)],
     }
@@ -283,8 +270,9 @@ export class JobAdding {
     if (stored.length > 0) {
       const dueMs = adding.debounced.get(baseOffset)
       const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsAt(given, 0, nowMs) } : undefined
+      const { ownsMessages } = jobRulesOf(group)
       // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
-      const mayHaveKeys = !isOfQueue(group) && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
+      const mayHaveKeys = !ownsMessages && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
       const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
       const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
       const ofStored = <T>(all: Column<T>) =>
@@ -298,7 +286,7 @@ export class JobAdding {
         stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
         ids: stored.map((i) => ids[i]!),
         names: names && stored.map((i) => names[i] ?? null),
-        isKeyless: hasKeys || isOfQueue(group) ? undefined : true,
+        isKeyless: hasKeys || ownsMessages ? undefined : true,
         columns: columns ? { topics: ofStored(columns.topics), keepMs: ofStored(columns.keepMs) } : undefined,
         laterParent: laterParent ?? undefined,
       }
@@ -349,7 +337,7 @@ export class JobAdding {
   #holderOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job | undefined {
     return this.#context.jobs.withName(group, name).find(({ stage, kind }) => {
       if (isJobEnd(stage)) return false
-      if (kind.topic === topic || isOfQueue(group)) return true
+      if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
       const topics = this.#topicsOf(group)
       if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
       return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
@@ -420,8 +408,4 @@ function extraBytesOf(given: readonly JobBatch[]): number {
     for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
   }
   return bytes
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

@@ -22,6 +22,7 @@ import {
   validateJobTopic,
 } from '@gomq/protocol/internal'
 import type { IdentifiedBatch } from '../../dedupe/id-filter.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 
 /** A batch of a transaction, with the jobs that its messages are. */
 export interface JobBatch extends IdentifiedBatch {
@@ -41,12 +42,13 @@ export function checkForm(given: JobBatch, nowMs: number): void {
   const { group, ids, names, after, keepMs, columns, laterParent } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
   validateGroupName(group)
-  if (columns || isOfQueue(group) || isOfQueue(topic)) for (const own of topicsIn(given)) validateJobTopic(group, own)
+  const { ownsMessages } = jobRulesOf(group)
+  if (columns || ownsMessages || isOfQueue(topic)) for (const own of topicsIn(given)) validateJobTopic(group, own)
   if (columns?.topics[0].some((own) => shortTopicOf(own) !== topic))
     refuse('the topic of a batch with columns is that of each job, up to its priority')
   if (columns?.delays[0].some((delay) => endOfDelay(delay, nowMs) - nowMs > DELAY_MS_MAX))
     refuse('a job can be delayed for at most ten years')
-  if ((columns?.keepMs[0] ?? [keepMs]).some((ms) => ms < JOB_KEEP_MS_MIN && !(ms === 0 && isOfQueue(group))))
+  if ((columns?.keepMs[0] ?? [keepMs]).some((ms) => ms < JOB_KEEP_MS_MIN && !(ms === 0 && ownsMessages)))
     refuse(`a job is kept for at least ${JOB_KEEP_MS_MIN} ms`)
   if (
     ids.length !== recordCountOf(batch) ||
@@ -66,6 +68,7 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('a job with after needs a delayed batch of its own')
 }
 
-function refuse(message: string): never {
+/** @throws GomqError INVALID_ARGUMENT */
+export function refuse(message: string): never {
   throw new GomqError('INVALID_ARGUMENT', message)
 }

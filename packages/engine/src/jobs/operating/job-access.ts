@@ -1,8 +1,8 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue } from '@gomq/protocol/internal'
 import { type GuardedGroup, mayWorkIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 
 /** Whether the user may see a job: it has added the job, or may read or administer its topic. */
 export function maySeeJob(principal: Principal, kind: JobKind): boolean {
@@ -22,8 +22,7 @@ export function checkSeesJob(principal: Principal, kind: JobKind): void {
 
 /** Why the user may not see a job; undefined if it may. */
 export function refusalToSeeJob(principal: Principal, kind: JobKind): GomqError | undefined {
-  if (maySeeJob(principal, kind)) return undefined
-  return refusal('see', isOfQueue(kind.group) ? 'subscribe to its queue' : 'read its topic')
+  return maySeeJob(principal, kind) ? undefined : refusal('see', jobRulesOf(kind.group).rights.toSee)
 }
 
 /** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
@@ -49,8 +48,7 @@ export function maySeeChild(
 
 /** @throws GomqError NOT_AUTHORIZED */
 export function checkChangesJob(principal: Principal, kind: JobKind, action: string): void {
-  if (mayChangeJob(principal, kind)) return
-  throw refusal(action, isOfQueue(kind.group) ? 'publish and subscribe to its queue' : 'administer its topic')
+  if (!mayChangeJob(principal, kind)) throw refusal(action, jobRulesOf(kind.group).rights.toChange)
 }
 
 /** A user who has lost the right to publish has lost its jobs, too. */

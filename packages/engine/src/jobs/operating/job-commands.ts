@@ -1,22 +1,18 @@
 import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
-import { Deadlines } from '../../deadlines.js'
 import type { IdFilter } from '../../dedupe/id-filter.js'
-import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import type { GroupWork } from '../../groups/group-work.js'
 import { FETCHED_WAIT_MS, JOB_LOOK_MS, JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/transition.js'
 import type { Timed } from '../../timed.js'
-import type { JobParents } from '../flows/job-parents.js'
-import type { JobCancelling } from '../job-cancelling.js'
-import type { JobSweep } from '../upkeep/job-sweep.js'
+import type { JobSweep, JobSweepParts } from '../upkeep/job-sweep.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { JobFilter } from './job-filter.js'
@@ -43,11 +39,7 @@ export interface BulkChange extends JobFilter {
 export type ChangeReply = Reply<ChangedJobs | GomqError>
 
 /** The parts with which {@link JobCommands} works. */
-export interface JobCommandParts {
-  readonly groups: ConsumerGroups
-  readonly delayed: DelayedMessages
-  readonly cancelling: JobCancelling
-  readonly parents: JobParents
+export interface JobCommandParts extends JobSweepParts {
   readonly queries: JobQueries
   readonly sweep: JobSweep
   readonly reads: LogReads
@@ -59,6 +51,16 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
   readonly group: string
   /** Jobs that cannot be changed, or are not in these states, are skipped. Undefined: the one job is refused. */
   readonly states?: readonly JobState[]
+}
+
+/** What the rows do not tell. */
+interface Facts {
+  /** The messages that workers have. */
+  readonly held: OffsetRanges | undefined
+  /** The messages whose `ttlMs` has passed. */
+  readonly expired: ReadonlySet<number>
+  /** By child, the holds of the parents that are chosen for removal. */
+  readonly ending: Map<number, number>
 }
 
 /** The states of the jobs that each action changes. */
@@ -87,10 +89,9 @@ const ADVICE: Readonly<Record<JobState, string>> = {
 export class JobCommands implements Timed {
   readonly #context: EngineContext
   readonly #parts: JobCommandParts
-  /** The commands that wait in {@link #unless}. */
-  readonly #waiting = new Deadlines<() => void>()
-  /** The same commands, for {@link work}. */
+  /** The commands that wait in {@link #waitWhile}. */
   readonly #looks = new Set<() => void>()
+  #lookMs = 0
 
   constructor(context: EngineContext, parts: JobCommandParts) {
     this.#context = context
@@ -98,21 +99,21 @@ export class JobCommands implements Timed {
   }
 
   get nextDeadlineMs(): number | undefined {
-    return this.#waiting.nextMs
+    return this.#looks.size > 0 ? this.#lookMs : undefined
   }
 
   handleTick(nowMs: number): void {
-    for (let look = this.#waiting.takeDue(nowMs); look !== undefined; look = this.#waiting.takeDue(nowMs)) look()
+    if (nowMs >= this.#lookMs) this.work()
   }
 
   /** Must be called after each commit. */
   work(): void {
+    this.#lookMs = this.#context.delivery.nowMs + JOB_LOOK_MS / 4
     for (const look of this.#looks) look()
   }
 
   /** Drops the commands that wait. A worker cannot answer a broker that stops. */
   clear(): void {
-    for (const look of this.#looks) this.#waiting.delete(look)
     this.#looks.clear()
   }
 
@@ -146,7 +147,7 @@ export class JobCommands implements Timed {
       )
     queries.checkMayAsk(principal, group)
     // Such a user has no job of its own, and would always be told that there was nothing to change.
-    if (isOfQueue(group) && !principal.mayPublish(group)) principal.manages(group)
+    if (jobRulesOf(group).ownsMessages && !principal.mayPublish(group)) principal.manages(group)
     const states = STATES_FOR[action].filter((each) => change.states.length === 0 || change.states.includes(each))
     if (states.length === 0) return reply({ count: 0, next: null })
     const limit = this.#context.options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
@@ -172,59 +173,44 @@ export class JobCommands implements Timed {
 
   /** Learns what the rows do not tell, and then takes the step. The jobs may move on meanwhile. */
   #change(step: Step, reply: ChangeReply): void {
-    const { jobs, delivery } = this.#context
-    const { groups, reads } = this.#parts
-    const { group, action, keys, dryRun } = step
-    const found = keys.flatMap((key) => jobs.get(key) ?? [])
-    const apply = (expired: readonly Job[], then?: () => void) =>
-      groups.whenReady(group, (work) => {
-        this.#apply(step, work, new Set(expired.map(({ key }) => key)), reply)
-        then?.()
-      })
-    if (action === 'remove' && !dryRun) {
-      // Only its worker knows whether it has begun a job that it has fetched. It soon says so, or gives the job back.
-      const removal = { keys: new Set(keys), waiting: [] as (() => void)[] }
-      jobs.withheld.add(removal)
-      let fetched = found
-      const isAnyFetched = () => (fetched = this.#fetched(fetched, groups.workOf(group))).length > 0
-      return this.#unless(isAnyFetched, () =>
-        apply([], () => {
-          jobs.withheld.delete(removal)
-          for (const free of removal.waiting) free()
-        }),
-      )
-    }
+    const found = step.keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
+    if (step.action === 'remove' && !step.dryRun) return this.#removeWhenBack(step, found, reply)
     // Only its message tells whether the `ttlMs` of a dead job has passed.
-    const expiring = found.filter(({ kind }) => action === 'retry' && kind.ttlMs > 0)
-    const [offsets, hasExpired] = [
-      expiring.map(({ offset }) => offset),
-      (batch: Uint8Array) => isExpired(batch, delivery.nowMs),
-    ]
-    reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) =>
-      error ? reply(error) : apply(expiring.filter(({ offset }) => kept.get(offset) ?? !damaged.has(offset))),
-    )
+    const offsets = found.flatMap(({ kind, offset }) => (step.action === 'retry' && kind.ttlMs > 0 ? offset : []))
+    const hasExpired = (batch: Uint8Array) => isExpired(batch, this.#context.delivery.nowMs)
+    this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
+      if (error) return reply(error)
+      const expired = new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))
+      this.#parts.groups.whenReady(step.group, (work) => this.#apply(step, work, expired, reply))
+    })
   }
 
-  /** Stores the step in one atomic unit. An ended child can be removed with its parents, which come before it. */
+  /** Only its worker knows whether it has begun a job that it has fetched. It soon says so, or gives the job back. */
+  #removeWhenBack(step: Step, found: readonly JobRow[], reply: ChangeReply): void {
+    const { groups } = this.#parts
+    const { withheld } = this.#context.jobs
+    const removal = { keys: new Set(step.keys), waiting: [] as (() => void)[] }
+    withheld.add(removal)
+    let fetched = found
+    const isAnyFetched = () => {
+      fetched = this.#fetched(fetched, groups.workOf(step.group))
+      return fetched.length > 0
+    }
+    const remove = (work: GroupWork | undefined) => {
+      this.#apply(step, work, new Set(), reply)
+      withheld.delete(removal)
+      for (const free of removal.waiting) free()
+    }
+    this.#waitWhile(isAnyFetched, () => groups.whenReady(step.group, remove))
+  }
+
+  /** Stores the step in one atomic unit. */
   #apply(step: Step, work: GroupWork | undefined, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
     const { action, states, dryRun, next } = step
     const facts = { held: work?.held, expired, ending: dryRun ?? new Map<number, number>() }
-    const chosen: JobRow[] = []
-    for (const job of step.keys.map((key) => jobs.get(key))) {
-      if (job === undefined && states === undefined)
-        return reply(new GomqError('NO_SUCH_JOB', 'the job is no longer kept'))
-      // A job whose end has not committed was still open when the request came.
-      if (
-        job === undefined ||
-        (states && (!states.includes(job.state) || (isJobEnd(job.state) && jobs.isPending(job.key))))
-      )
-        continue
-      if (action === 'runNow' && states && facts.held?.has(job.offset)) continue
-      const refusal = this.#refusalOf(action, job, facts)
-      if (refusal !== undefined && states === undefined) return reply(new GomqError('WRONG_JOB_STATE', refusal))
-      if (refusal === undefined && chosen.push(job)) this.#parts.parents.planRelease(job.key, facts.ending)
-    }
+    const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
+    if (chosen instanceof GomqError) return reply(chosen)
     const unsure = action === 'remove' && !dryRun ? this.#fetched(chosen, work).length : 0
     const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
@@ -234,16 +220,34 @@ export class JobCommands implements Timed {
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action === 'runNow') this.#parts.delayed.handleTick(delivery.nowMs)
-      this.#unless(isUnpublished, () => reply(result))
+      this.#waitWhile(isUnpublished, () => reply(result))
     })
   }
 
-  /** Why the action cannot be taken now. @param facts  `ending`: the holds of parents that are chosen for removal */
-  #refusalOf(
-    action: Step['action'],
-    { key, state, stage, offset, kind }: JobRow,
-    facts: { held: OffsetRanges | undefined; expired: ReadonlySet<number>; ending: Map<number, number> },
-  ): string | undefined {
+  #chooseOne({ action, keys }: Step, facts: Facts): JobRow[] | GomqError {
+    const job = this.#context.jobs.get(keys[0]!)
+    if (job === undefined) return new GomqError('NO_SUCH_JOB', 'the job is no longer kept')
+    const refusal = this.#refusalOf(action, job, facts)
+    return refusal === undefined ? [job] : new GomqError('WRONG_JOB_STATE', refusal)
+  }
+
+  /** An ended child can be removed with its parents, which come before it. */
+  #chooseAll({ action, keys }: Step, states: readonly JobState[], facts: Facts): JobRow[] {
+    const { jobs } = this.#context
+    return keys.flatMap((key) => {
+      const job = jobs.get(key)
+      if (job === undefined || !states.includes(job.state)) return []
+      // A job whose end has not committed was still open when the request came.
+      if (isJobEnd(job.state) && jobs.isPending(key)) return []
+      if (action === 'runNow' && facts.held?.has(job.offset)) return []
+      if (this.#refusalOf(action, job, facts) !== undefined) return []
+      this.#parts.parents.planRelease(key, facts.ending)
+      return job
+    })
+  }
+
+  /** Why the action cannot be taken now. */
+  #refusalOf(action: Step['action'], { key, state, stage, offset, kind }: JobRow, facts: Facts): string | undefined {
     const { groups, policies } = this.#context.state
     if (action === 'remove') {
       if (state === 'inWork' || (isJobEnd(state) && facts.held?.has(offset)))
@@ -255,7 +259,7 @@ export class JobCommands implements Timed {
       action === 'retry' ? 'only a dead job can be retried' : 'only a delayed or retrying job can be run at once'
     if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${state}; ${ADVICE[state]}`
     if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
-    if (facts.expired.has(key)) return 'the ttlMs of the job has passed; add a new job'
+    if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
     const hasLetter = groups.get(kind.group)?.dead.has(offset) && offset >= policies.deletedBeforeOf(kind.topic)
     return state !== 'dead' || hasLetter ? undefined : 'the dead letter of the job was discarded; add a new job'
   }
@@ -280,12 +284,7 @@ export class JobCommands implements Timed {
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
   }
 
-  #remove(
-    chosen: readonly JobRow[],
-    work: GroupWork | undefined,
-    records: readonly ControlRecord[],
-    by?: string,
-  ): void {
+  #remove(chosen: JobRow[], work: GroupWork | undefined, records: readonly ControlRecord[], by?: string): void {
     const { state, jobs, delivery } = this.#context
     const { cancelling, parents, sweep, ids } = this.#parts
     const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.key)!]))
@@ -302,12 +301,11 @@ export class JobCommands implements Timed {
   }
 
   /** Calls `then` as soon as `waits` returns false, and after {@link FETCHED_WAIT_MS} at the latest. */
-  #unless(waits: () => boolean, then: () => void): void {
+  #waitWhile(waits: () => boolean, then: () => void): void {
     const { delivery } = this.#context
     const untilMs = delivery.nowMs + FETCHED_WAIT_MS
     const look = () => {
-      if (waits() && delivery.nowMs < untilMs) return this.#waiting.set(look, delivery.nowMs + JOB_LOOK_MS / 4)
-      this.#waiting.delete(look)
+      if (waits() && delivery.nowMs < untilMs) return
       this.#looks.delete(look)
       then()
     }

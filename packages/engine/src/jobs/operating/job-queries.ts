@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { isJobEnd, isOfQueue, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from '@gomq/protocol/internal'
 import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -7,9 +7,10 @@ import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { topicsOf } from '../../groups/group-topics.js'
 import type { QueuedOfTopic } from '../../groups/operating/tenant-views.js'
 import type { JobKind } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { JobSweep } from '../upkeep/job-sweep.js'
-import { checkSeesJob, maySeeJob } from './job-access.js'
+import { checkSeesJob, mayNameJob, maySeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { childrenOf } from './job-children.js'
 import { type JobFilter, kindChooser } from './job-filter.js'
@@ -145,7 +146,7 @@ export class JobQueries {
   view(name: string, principal?: Principal): JobsView | undefined {
     const { groups, jobs } = this.#context.state
     const lists = this.#context.jobs.states
-    if (jobs.ofGroup(name) === undefined && !isOfQueue(name)) return undefined
+    if (jobs.ofGroup(name) === undefined && !jobRulesOf(name).ownsMessages) return undefined
     const counts = this.#countsFor(principal, name)
     const [oldest = -1] = lists.find(name, { states: ['queued'], isNewestFirst: false, after: null, limit: 1 })
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
@@ -196,10 +197,11 @@ export class JobQueries {
     this.#checkKnown(name)
     const { groups, jobs } = this.#context.state
     const [someKey] = jobs.ofGroup(name)?.open.values() ?? []
-    const some = isOfQueue(name) ? jobTopicOf(name, {}) : jobs.get(someKey ?? -1)?.kind.topic
+    const { ownsMessages } = jobRulesOf(name)
+    const some = ownsMessages ? jobTopicOf(name, {}) : jobs.get(someKey ?? -1)?.kind.topic
     if (some !== undefined && (principal.mayPublish(some) || principal.maySee(some))) return
     const group = groups.get(name)
-    if (group === undefined || isOfQueue(name)) return principal.reads(some ?? '#')
+    if (group === undefined || ownsMessages) return principal.reads(some ?? '#')
     const { filters } = group.settings
     if (!maySeeGroup(principal, filters) && !filters.every((filter) => principal.mayPublish(filter)))
       checkReadsGroup(principal, group)
@@ -208,8 +210,8 @@ export class JobQueries {
   #countsFor(principal: Principal | undefined, group: string): number[] {
     const lists = this.#context.jobs.states
     // All topics of a queue have the same rights.
-    if (principal === undefined || principal.isMonitor || isOfQueue(group)) return lists.countsOf(group)
-    const mayCount = ({ topic }: JobKind) => principal.mayPublish(topic) || principal.maySee(topic)
+    if (principal === undefined || principal.isMonitor || jobRulesOf(group).ownsMessages) return lists.countsOf(group)
+    const mayCount = (kind: JobKind) => mayNameJob(principal, kind)
     return lists.countsOf(group, kindChooser({ kind: null, tenant: null }, mayCount))
   }
 
@@ -258,7 +260,7 @@ export class JobQueries {
 
   #checkKnown(name: string): void {
     const { state, jobs } = this.#context
-    if (!isOfQueue(name) && state.groups.get(name) === undefined && !jobs.mayName(name)) throw noSuchGroup(name)
+    if (!jobRulesOf(name).ownsMessages && !state.groups.get(name) && !jobs.mayName(name)) throw noSuchGroup(name)
   }
 }
 

@@ -6,12 +6,12 @@ import type { EngineContext } from '../../engine-context.js'
 import type { ConsumerGroups } from '../../groups/consumer-groups.js'
 import { CAUSES } from '../../groups/failures/causes.js'
 import { DEAD_LETTER_HEADERS } from '../../groups/failures/dead-letter.js'
-import { consumerOf } from '../../groups/operating/message-views.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { FailedAttempt } from '../../state/groups/failed-attempts.js'
 import { CANCEL_REASONS, cancelReasonOf, type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
+import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { storedRecord } from '../../stored-record.js'
 import { failureIn } from '../job-results.js'
 import { mayChangeJob } from './job-access.js'
@@ -66,33 +66,22 @@ export class JobReports {
 
   /** The job as it is now. {@link complete} adds what is in the log. */
   report(job: JobRow, wantsResult: boolean): Report {
-    const { key, offset, stage, detail, kind, state, attempt, dueMs } = job
-    const atMs = isJobEnd(state)
-      ? job.atMs
-      : (state === 'delayed' || dueMs > this.#context.delivery.nowMs) && dueMs > 0
-        ? dueMs
-        : null
+    const { key, offset, stage, detail, state, attempt, dueMs } = job
+    const { group, topic } = job.kind
+    const { jobs } = this.#context.state
+    const hasDueTime = dueMs > (state === 'delayed' ? 0 : this.#context.delivery.nowMs)
+    const atMs = isJobEnd(state) ? job.atMs : hasDueTime ? dueMs : null
     const told = this.#context.jobs.runs.progressOf(key)
     const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
     const failures = state === 'inWork' ? attempt - 1 : state === 'dead' || state === 'retrying' ? attempt : 0
     // The group has its latest errors in memory, which spares a read.
-    const last = failures > 0 ? this.#recentOf(kind.group, offset).at(-1) : undefined
-    const failure =
-      failures > 0 && (last?.attempt !== failures || last.isRedriven)
-        ? this.#context.state.jobs.failuresOf(key).at(-1)
-        : undefined
+    const last = failures > 0 ? this.#recentOf(group, offset).at(-1) : undefined
+    const knowsError = failures <= 0 || (last?.attempt === failures && !last.isRedriven)
+    const failure = knowsError ? undefined : jobs.failuresOf(key).at(-1)
     const error = state === 'cancelled' ? CANCEL_REASONS[cancelReasonOf(job)] : (last?.error ?? null)
     const listed = {
-      ...{
-        id: this.#context.state.jobs.idOf(key)!,
-        group: kind.group,
-        topic: kind.topic,
-        offset,
-        state,
-        attempt,
-        atMs,
-      },
+      ...{ id: jobs.idOf(key)!, group, topic, offset, state, attempt, atMs },
       ...{ progress: progress?.value ?? null, result: null, error, code: last?.details?.code ?? null },
       children: job.wait?.after.length ?? 0,
       version: `${state} ${attempt} ${step}`,
@@ -146,8 +135,8 @@ export class JobReports {
         for (const report of some) {
           const [job, stored] = [completed(report, find), find(report.listed.offset)]
           if (job === undefined || stored === undefined) break
-          if (job instanceof GomqError || stored instanceof GomqError)
-            return then(page.length > 0 ? page : job instanceof GomqError ? job : (stored as GomqError))
+          if (job instanceof GomqError) return then(page.length > 0 ? page : job)
+          if (stored instanceof GomqError) return then(page.length > 0 ? page : stored)
           const { progress, ...known } = report.known
           const message =
             stored && batchOfRanges(stored.batch, [stored.index, stored.index + 1], this.#context.options.crc32)
@@ -183,7 +172,7 @@ export class JobReports {
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
     const run = taken
-      ? { begunMs: taken.sinceMs, worker: consumerOf({ attempt: 0, member }).clientId }
+      ? { begunMs: taken.sinceMs, worker: partsOfSessionKey(member.connection.clientId).clientId }
       : jobs.runs.of(key)
     const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
     return {
@@ -201,21 +190,16 @@ export class JobReports {
     const wanted = new Set(offsets)
     wanted.delete(NO_DETAIL)
     const keep = (batch: Uint8Array) => this.#readable?.of(batch) ?? batch
-    this.#reads.readEach(
-      [...wanted],
-      () => true,
-      bytesMax,
-      keep,
-      ({ kept, gone, damaged, error }) => {
-        const missing = new Set(gone)
-        then((offset) => {
-          const batch = kept.get(offset)
-          if (batch === undefined) return missing.has(offset) ? null : (damaged.get(offset) ?? error)
-          const index = offset - baseOffsetOf(batch)
-          return isHole(batch, index) ? null : { batch, index }
-        })
-      },
-    )
+    const anyTopic = () => true
+    this.#reads.readEach([...wanted], anyTopic, bytesMax, keep, ({ kept, gone, damaged, error }) => {
+      const missing = new Set(gone)
+      then((offset) => {
+        const batch = kept.get(offset)
+        if (batch === undefined) return missing.has(offset) ? null : (damaged.get(offset) ?? error)
+        const index = offset - baseOffsetOf(batch)
+        return isHole(batch, index) ? null : { batch, index }
+      })
+    })
   }
 }
 

@@ -27,6 +27,8 @@ export interface JobQuestion extends JobAddress, Pick<JobreqPacket, 'waitMs' | '
   readonly action: 'status' | 'result' | 'children'
 }
 
+type Answer = (ListedJob | null)[] | GomqError
+
 /** The parts with which {@link JobRequests} works. */
 export interface JobRequestParts {
   readonly groups: ConsumerGroups
@@ -50,15 +52,12 @@ export class JobRequests {
     const { authorizer, calls, send } = this.#context
     const { requestId, action } = packet
     const principal = new Principal(authorizer, connection.identity)
-    const answerOf = (result: (ListedJob | null)[] | boolean | GomqError) =>
-      result instanceof GomqError
-        ? { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
-        : {
-            type: PacketType.JOBRESP,
-            requestId,
-            jobs: Array.isArray(result) ? result : [],
-            isCancelled: result === true,
-          }
+    const answerOf = (result: Answer | boolean) => {
+      if (result instanceof GomqError)
+        return { type: PacketType.ERROR, requestId, code: result.code, message: result.message }
+      const jobs = Array.isArray(result) ? result : []
+      return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true }
+    }
     if (action === 'cancel')
       calls.once<boolean>(connection, packet, answerOf, (reply) =>
         runFenced(connection, packet.fence, () => this.cancel(principal, packet, reply)),
@@ -95,12 +94,7 @@ export class JobRequests {
    *   a caller that waits gets NOT_LEADER
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED
    */
-  ask(
-    principal: Principal,
-    question: JobQuestion,
-    nowMs: number,
-    then: (jobs: (ListedJob | null)[] | GomqError) => void,
-  ): void {
+  ask(principal: Principal, question: JobQuestion, nowMs: number, then: (jobs: Answer) => void): void {
     const { action, waitMs, seen, from } = question
     const found = findJob(this.#context.jobs, principal, question)
     const { key, kind, wait } = found
@@ -149,12 +143,7 @@ export class JobRequests {
   }
 
   /** Answers with the first of these jobs, and as many more as were read and fit into one packet. */
-  #listChildren(
-    principal: Principal,
-    parent: Job,
-    keys: readonly number[],
-    then: (jobs: (ListedJob | null)[] | GomqError) => void,
-  ): void {
+  #listChildren(principal: Principal, parent: Job, keys: readonly number[], then: (jobs: Answer) => void): void {
     const { reports } = this.#parts
     const missing = needsChildren(parent) ? MISSING_CHILD : null
     const { jobs, state } = this.#context

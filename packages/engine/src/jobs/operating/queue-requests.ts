@@ -1,4 +1,4 @@
-import { GomqError, type GroupSettingsPart, PacketType, validateGroupName } from '@gomq/protocol'
+import { GomqError, PacketType, validateGroupName } from '@gomq/protocol'
 import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket, queueTopics } from '@gomq/protocol/internal'
 import { checkManagesGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
@@ -32,7 +32,7 @@ export class QueueRequests {
   handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
     const { authorizer, calls, send } = this.#context
     const { queries, commands } = this.#parts
-    const { requestId, action, group, id, selection, settings } = packet
+    const { requestId, action, group, id } = packet
     validateGroupName(group)
     const principal = new Principal(authorizer, connection.identity)
     const answerOf = (outcome: Outcome | GomqError) => {
@@ -50,12 +50,7 @@ export class QueueRequests {
       case 'counts':
         return queries.counts(principal, group, (counts) => answer({ counts }))
       case 'list':
-        return queries.list(
-          principal,
-          group,
-          { ...(selection ?? refuseWithoutSelection()), before: packet.before },
-          answer,
-        )
+        return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
       case 'get':
         return queries.get(principal, address, (job) => answer(job instanceof GomqError ? job : { jobs: [job] }))
       case 'retry':
@@ -63,34 +58,26 @@ export class QueueRequests {
         return once((reply) => commands[action](principal, address, reply))
       case 'remove':
         if (id !== null) return once((reply) => commands.remove(principal, address, reply))
-        return once((reply) =>
-          commands.changeAll(principal, group, { ...(selection ?? refuseWithoutSelection()), action }, reply),
-        )
+        return once((reply) => commands.changeAll(principal, group, { ...selectionOf(packet), action }, reply))
       default:
-        return once((reply) => this.#change(principal, action, group, settings ?? {}, nowMs, reply))
+        return once((reply) => this.#change(principal, packet, nowMs, reply))
     }
   }
 
-  #change(
-    principal: Principal,
-    action: 'create' | 'pause' | 'resume',
-    group: string,
-    settings: GroupSettingsPart,
-    nowMs: number,
-    reply: ChangeReply,
-  ): void {
+  #change(principal: Principal, { action, group, settings }: QueuereqPacket, nowMs: number, reply: ChangeReply): void {
     const { groups } = this.#parts
     if (!isOfQueue(group)) throw new GomqError('INVALID_ARGUMENT', `${action} needs a queue, and this is another group`)
     const done = { count: 1, next: null }
     if (action === 'create') principal.publishes(jobTopicOf(group, {}))
     else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
-    groups.makeQueue(group, settings, principal, nowMs)
+    groups.makeQueue(group, settings ?? {}, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
     const answer = Object.assign(() => reply(done), { records: () => reply.records?.(done) ?? [] })
     groups.put(group, { isPaused: action === 'pause', by: reply.by }, undefined, nowMs, answer)
   }
 }
 
-function refuseWithoutSelection(): never {
+function selectionOf({ selection }: QueuereqPacket): NonNullable<QueuereqPacket['selection']> {
+  if (selection != null) return selection
   throw new GomqError('INVALID_ARGUMENT', 'the request needs a selection of jobs')
 }

@@ -26,6 +26,8 @@ export type Removal =
   /** `name` is its filter, and `before` the floor that it would have. Only one that compacts has `tombstoneMs`. */
   | { readonly of: 'policy'; readonly name: string; readonly before: number; readonly tombstoneMs?: number }
 
+type StateAt = (offset: number) => ReturnType<typeof messageState>
+
 /** The unfinished messages of a group that would go. */
 export interface Tally {
   count: number
@@ -132,13 +134,15 @@ export class UnfinishedTally {
     const { of, name } = this.#removal
     if (state.jobs.openCount === 0) return
     const base = baseOffsetOf(batch)
-    const running = new Map<string, (offset: number) => boolean>()
+    const handedOut = new Map<string, StateAt | undefined>()
     for (const index of offsetsOf(presentRanges(batch))) {
       const job = state.jobs.get(state.jobs.keyAt(base + index))
       if (job?.offset !== base + index || isJobEnd(job.stage) || (of === 'group' && job.kind.group !== name)) continue
       const owner = job.kind.group
-      if (!running.has(owner)) running.set(owner, this.#runningIn(owner))
-      this.#count(owner, running.get(owner)!(job.offset))
+      const group = state.groups.get(owner)
+      if (!handedOut.has(owner)) handedOut.set(owner, group && this.#handedOutIn(group, this.#groups.workOf(owner)))
+      const now = handedOut.get(owner)?.(job.offset)
+      this.#count(owner, now?.state === 'inWork' && now.isBegun)
     }
   }
 
@@ -165,17 +169,8 @@ export class UnfinishedTally {
     }
   }
 
-  #runningIn(name: string): (offset: number) => boolean {
-    const group = this.#context.state.groups.get(name)
-    const handedOut = group && this.#handedOutIn(group, this.#groups.workOf(name))
-    return (offset) => {
-      const now = handedOut?.(offset)
-      return now?.state === 'inWork' && now.isBegun
-    }
-  }
-
   /** Returns {@link messageState} for a group, which asks the members only for the messages that they hold. */
-  #handedOutIn(group: Group, work: GroupWork | undefined): (offset: number) => ReturnType<typeof messageState> {
+  #handedOutIn(group: Group, work: GroupWork | undefined): StateAt {
     const { state, delivery } = this.#context
     const now = { state, group, work, nowMs: delivery.nowMs }
     let held: GroupWork['held'] | undefined

@@ -8,7 +8,7 @@ import { messageState } from '../../groups/operating/message-state.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
-import { cancelReasonOf, type Job, needsChildren } from '../../state/jobs/job.js'
+import { cancelReasonOf, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import type { JobRow, PassingEvent } from '../../state/jobs/transition.js'
 import { NO_ROW } from '../../state/producers/row-index.js'
@@ -111,8 +111,9 @@ export class JobSweep implements Timed, TableWatcher {
       return
     const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     const records: ControlRecord[] = []
+    const isLookDue = () => (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs
     let left = perTurn
-    for (; left > 0 && this.#looks.firstMs! <= nowMs; left--) this.#look(this.#looks.first!, records, nowMs)
+    for (; left > 0 && isLookDue(); left--) this.#look(this.#looks.first!, records, nowMs)
     for (const [name, keys] of this.#sweeps)
       for (; left > 0 && this.#sweeps.has(name); left--) {
         const { done, value } = keys.next()
@@ -127,7 +128,7 @@ export class JobSweep implements Timed, TableWatcher {
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     const publish = () => records.length > 0 && this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
     this.#parts.cancelling.flush(records, nowMs, publish)
-    if (this.#sweeps.size > 0 || this.#looks.firstMs! <= nowMs) return turns.wake()
+    if (this.#sweeps.size > 0 || isLookDue()) return turns.wake()
     this.hasFiledAll = true
     if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
   }
@@ -205,8 +206,9 @@ export class JobSweep implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     const job = state.jobs.get(key)!
     jobs.handleAdded(job)
-    if (job.stage === 'queued' ? job.kind.ttlMs > 0 || !isAhead(state, job) : job.wait || !state.delays.has(key))
-      this.lookAt(key, 0)
+    const waitsForWorker = job.stage === 'queued' && job.kind.ttlMs === 0 && isAhead(state, job)
+    const waitsForTime = job.stage === 'delayed' && state.delays.has(key)
+    if (!waitsForWorker && !waitsForTime) this.lookAt(key, 0)
   }
 
   #handleChanged(job: JobRow | undefined): void {
@@ -267,16 +269,20 @@ export class JobSweep implements Timed, TableWatcher {
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
     const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
-    if (fate === 'open' && job.state !== 'blocked') {
-      const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.NaN
-      if (Number.isFinite(nextMs)) this.#looks.set(key, nextMs)
-      // Its time may have come, or a seek may have taken its retries and its worker.
-      if (job.state !== 'queued' && !this.#parts.groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset))
-        jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
-    } else if (!(fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs))) {
-      this.#looks.set(key, nowMs + JOB_LOOK_MS)
-      if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
-    }
+    if (fate === 'open' && job.state !== 'blocked') return this.#keepOpen(job, nowMs)
+    const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs)
+    if (isHandled) return
+    this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
+  }
+
+  #keepOpen(job: JobRow, nowMs: number): void {
+    const { state, jobs } = this.#context
+    const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
+    if (Number.isFinite(nextMs)) this.#looks.set(job.key, nextMs)
+    const isDying = this.#parts.groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset)
+    // Its time may have come, or a seek may have taken its retries and its worker.
+    if (job.state !== 'queued' && !isDying) jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
   }
 
   #handleEnded(job: JobRow, nowMs: number): void {
@@ -303,7 +309,7 @@ export class JobSweep implements Timed, TableWatcher {
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
     const { state, jobs } = this.#context
     const { key, wait } = job
-    const waits = this.#parts.parents.watch(key, (child) => !isJobEnd(state.jobs.get(child)?.stage ?? 'done'))
+    const waits = this.#parts.parents.watch(key, (child) => isOpen(state.jobs.get(child)))
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false

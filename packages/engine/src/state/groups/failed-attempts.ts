@@ -157,6 +157,8 @@ export type StoredDeliveries = readonly [
   redriven?: readonly number[],
 ]
 
+type DeliveryNumbers = [number, number, number, number, number, number]
+
 /** Packs failed deliveries, keeping their order. */
 export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDeliveries {
   const places = new Map<string, number>()
@@ -181,18 +183,11 @@ export function storedDeliveries(failed: Iterable<FailedDelivery>): StoredDelive
 }
 
 /** The reverse of {@link storedDeliveries}. */
-export function fromStoredDeliveries([
-  texts,
-  numbers,
-  detailed = [],
-  redriven = [],
-]: StoredDeliveries): FailedDelivery[] {
+export function fromStoredDeliveries(stored: StoredDeliveries): FailedDelivery[] {
+  const [texts, numbers, detailed = [], redriven = []] = stored
   const failed: FailedDelivery[] = []
   for (let i = 0; i < numbers.length; i += 6) {
-    const [offset, attempt, atMs, clientId, error, kind] = numbers.slice(i, i + 6) as [
-      ...[number, number, number],
-      ...[number, number, number],
-    ]
+    const [offset, attempt, atMs, clientId, error, kind] = numbers.slice(i, i + 6) as DeliveryNumbers
     failed.push({
       ...{ offset, attempt, atMs },
       ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind === 1 },

@@ -100,13 +100,8 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
       const body = [name, positions, opened, done, retries, dead]
       // Earlier versions read no nil in the place of the failed deliveries.
       if ((reasons ?? cancelled ?? abandoned) === undefined) return failed ? [...body, storedDeliveries(failed)] : body
-      return [
-        ...body,
-        storedDeliveries(failed ?? []),
-        reasons ?? [],
-        cancelled ?? [],
-        ...(abandoned ? [abandoned] : []),
-      ]
+      const lists = [storedDeliveries(failed ?? []), reasons ?? [], cancelled ?? []]
+      return abandoned ? [...body, ...lists, abandoned] : [...body, ...lists]
     },
     fromBody: ([name, positions, opened, done, retries, dead, failed, reasons, cancelled, ...later]) => ({
       kind: 'groupProgress',

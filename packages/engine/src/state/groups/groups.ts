@@ -197,22 +197,10 @@ export class Groups implements Feature {
 
   /** Names, settings and positions as rows for a snapshot. Reads the state while it is iterated. */
   *entries(): Generator<unknown[]> {
-    for (const {
-      name,
-      settings,
-      history,
-      isPaused,
-      positions,
-      periods,
-      skipped,
-      formerTopics,
-    } of this.#byName.values())
-      yield [
-        name,
-        encodeMsgpack(storedGroupFields(settings, history, periods, skipped, formerTopics)),
-        isPaused ? 1 : 0,
-        positions,
-      ]
+    for (const group of this.#byName.values()) {
+      const fields = storedGroupFields(group.settings, group.history, group.periods, group.skipped, group.formerTopics)
+      yield [group.name, encodeMsgpack(fields), group.isPaused ? 1 : 0, group.positions]
+    }
   }
 
   /** Restores the next row of {@link entries}. */

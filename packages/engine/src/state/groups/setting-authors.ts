@@ -1,5 +1,6 @@
 import { type GroupSettingsPart, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
-import { GROUP_SETTING_NAMES, isOfQueue, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import { GROUP_SETTING_NAMES, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import { jobRulesOf } from '../jobs/job-rules.js'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
 import type { Groups } from './groups.js'
 
@@ -17,7 +18,7 @@ export function withAuthor(
   given: GroupSettingsPart,
 ): GroupHistory | undefined {
   const history = changed ?? before?.history
-  if (history === undefined || !isOfQueue(name)) return changed
+  if (history === undefined || !jobRulesOf(name).ownsMessages) return changed
   const known = authorsOf(before)
   const names = GROUP_SETTING_NAMES.filter((each) => given[each] != null && !known[author].includes(each))
   if (names.length === 0 && before !== undefined) return changed
@@ -39,7 +40,8 @@ export function unappliedIn(
 ): UnappliedSettings[] | undefined {
   const byGroup = new Map<string, string[]>()
   for (const each of named) {
-    const known = each?.settings && !byGroup.has(each.group) && isOfQueue(each.group) && groups.get(each.group)
+    if (!each?.settings || byGroup.has(each.group) || !jobRulesOf(each.group).ownsMessages) continue
+    const known = groups.get(each.group)
     if (known) byGroup.set(each.group, unappliedSettings(known.settings, each.settings))
   }
   const unapplied = [...byGroup].flatMap(([group, names]) => (names.length > 0 ? { group, names } : []))

@@ -12,6 +12,8 @@ export interface JobRules {
   readonly keepsDead: boolean
   /** Whether each job keeps its failed attempts. Otherwise only the group's latest errors are known. */
   readonly keepsFailures: boolean
+  /** The rights that the job of another user needs, as text for people. */
+  readonly rights: { readonly toSee: string; readonly toChange: string }
   /** Milliseconds for which an ended job is kept; a dead one once it is discarded. @param ownMs  the job's `keepMs` */
   keepMsOf(isDead: boolean, ownMs: number, keep: GroupSettings['keep']): number
 }
@@ -20,6 +22,7 @@ const OF_QUEUE: JobRules = {
   ownsMessages: true,
   keepsDead: true,
   keepsFailures: true,
+  rights: { toSee: 'subscribe to its queue', toChange: 'publish and subscribe to its queue' },
   keepMsOf: (isDead, ownMs, keep) => (isDead ? 0 : ownMs || (keep?.done?.ms ?? 0)),
 }
 
@@ -27,6 +30,7 @@ const OF_GROUP: JobRules = {
   ownsMessages: false,
   keepsDead: false,
   keepsFailures: false,
+  rights: { toSee: 'read its topic', toChange: 'administer its topic' },
   keepMsOf: (isDead, ownMs, keep) => (isDead ? (keep?.dead ? 0 : ownMs) : (keep?.done?.ms ?? ownMs)),
 }
 

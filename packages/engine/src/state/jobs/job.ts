@@ -1,4 +1,4 @@
-import type { JobState } from '@gomq/protocol/internal'
+import { isJobEnd, type JobState } from '@gomq/protocol/internal'
 
 /** The states that the log records. The others are states of the message in its group. */
 export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>
@@ -105,6 +105,11 @@ export interface Job extends JobStep {
 export function afterStep({ key, kind, name, wait }: Omit<Job, keyof JobStep>, step: JobStep): Job {
   const { stage, offset, atMs, attempt, detail, finisher, cancelledBy } = step
   return { key, kind, stage, offset, atMs, attempt, detail, finisher, cancelledBy, name, wait }
+}
+
+/** Whether the job has not ended. @param job  undefined: it is forgotten */
+export function isOpen(job: Job | undefined): boolean {
+  return job !== undefined && !isJobEnd(job.stage)
 }
 
 /** A dead parent keeps its children, because it may be redriven. */

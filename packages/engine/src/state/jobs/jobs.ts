@@ -74,7 +74,7 @@ export class Jobs implements Feature {
     },
     { kind: 63, level: JOBS_LEVEL, entries: () => this.#groupRows(), restore: (rows) => this.#restoreGroup(rows) },
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
-    { kind: 154, isSkippable: true, entries: () => this.#doneRows(), restore: (rows) => this.#restoreDone(rows) },
+    this.#columnPart(154, 'finisher', (rows) => rows.number()),
     this.runs.snapshot,
     this.messageKeys.snapshot,
     {
@@ -89,12 +89,7 @@ export class Jobs implements Feature {
       entries: (): Iterable<Row> => this.#laterParents.entries(),
       restore: (rows) => this.#awaitParent(rows.number(), rows.text()),
     },
-    {
-      kind: 159,
-      isSkippable: true,
-      entries: () => this.#cancelledRows(),
-      restore: (rows) => this.#restoreCancelled(rows),
-    },
+    this.#columnPart(159, 'cancelledBy', (rows) => this.#sharedCanceller(rows.text())),
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
@@ -291,17 +286,8 @@ export class Jobs implements Feature {
       const names = new JobNames()
       const rules = jobRulesOf(kind.group)
       const dropped = { skippedBefore: 0, purgedBefore: 0, deletedBefore: 0 }
-      const queuedCounts = rules.ownsMessages ? [] : undefined
-      group = {
-        count: 0,
-        unpublishedCount: 0,
-        queuedCounts,
-        open: new OffsetNumbers(),
-        rules,
-        names,
-        ...names,
-        ...dropped,
-      }
+      const counts = { count: 0, unpublishedCount: 0, queuedCounts: rules.ownsMessages ? [] : undefined }
+      group = { ...counts, open: new OffsetNumbers(), rules, names, ...names, ...dropped }
       this.#groups.set(kind.group, group)
     }
     group.count++
@@ -427,29 +413,25 @@ export class Jobs implements Feature {
     this.#add(id, job.key, this.kinds.add(job.kind), job, job.name ?? null, job.wait)
   }
 
-  *#doneRows(): Generator<Row> {
+  /** The part of a snapshot for a field that the released row lacks. */
+  #columnPart<F extends keyof JobStep>(kind: number, field: F, read: (rows: StateRows) => JobStep[F]): SnapshotPart {
+    const restore = (rows: StateRows) => {
+      const [row, value] = [this.rows.rowOfKey(rows.number()), read(rows)]
+      if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), [field]: value })
+    }
+    return { kind, isSkippable: true, entries: () => this.#columnRows(field), restore }
+  }
+
+  *#columnRows(field: keyof JobStep): Generator<Row> {
     for (const row of this.rows.rows()) {
-      const { finisher } = this.rows.stepAt(row)
-      if (finisher !== undefined) yield [this.rows.keyAt(row), finisher]
+      const value = this.rows.stepAt(row)[field]
+      if (value !== undefined) yield [this.rows.keyAt(row), value]
     }
   }
 
-  #restoreDone(rows: StateRows): void {
-    const [row, finisher] = [this.rows.rowOfKey(rows.number()), rows.number()]
-    if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), finisher })
-  }
-
-  *#cancelledRows(): Generator<Row> {
-    for (const row of this.rows.rows()) {
-      const { cancelledBy } = this.rows.stepAt(row)
-      if (cancelledBy !== undefined) yield [this.rows.keyAt(row), cancelledBy]
-    }
-  }
-
-  #restoreCancelled(rows: StateRows): void {
-    const [row, by] = [this.rows.rowOfKey(rows.number()), rows.text()]
-    if (by !== this.#lastCanceller) this.#lastCanceller = by
-    if (row !== NO_ROW) this.rows.setStep(row, { ...this.rows.stepAt(row), cancelledBy: this.#lastCanceller })
+  #sharedCanceller(name: string): string {
+    if (name !== this.#lastCanceller) this.#lastCanceller = name
+    return this.#lastCanceller
   }
 
   *#groupRows(): Generator<Row> {

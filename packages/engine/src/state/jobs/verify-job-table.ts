@@ -1,5 +1,5 @@
-import { isJobEnd, jobTraitsOf } from '@gomq/protocol/internal'
-import { type Job, resultOffsetOf } from './job.js'
+import { jobTraitsOf } from '@gomq/protocol/internal'
+import { isOpen, type Job, resultOffsetOf } from './job.js'
 import { JobHoldings } from './job-holdings.js'
 import { jobRulesOf } from './job-rules.js'
 import type { Jobs } from './jobs.js'
@@ -63,8 +63,4 @@ function neededBy(jobs: Jobs, job: Job): number[] {
     return [job.offset, job.detail, ...jobs.failuresOf(job.key)]
   const value = isOpen(job) || jobRulesOf(job.kind.group).ownsMessages ? job.offset : undefined
   return [value, resultOffsetOf(job), ...jobs.failuresOf(job.key)].filter((offset) => offset !== undefined)
-}
-
-function isOpen({ stage }: Job): boolean {
-  return !isJobEnd(stage)
 }
