@@ -254,7 +254,9 @@ export class JobSweep implements Timed, TableWatcher {
     return known !== this.#keeps.get(name)
   }
 
+  /** Drops what only an open job needs. The parents that have watched it go on. */
   #drop(key: number): void {
+    this.#lookSoon(this.#parts.parents.takeWatchers(key))
     if (this.#looks.count > 0) this.#looks.delete(key)
     for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
   }
@@ -292,7 +294,6 @@ export class JobSweep implements Timed, TableWatcher {
     const row = state.jobs.rows.rowOfKey(key)
     this.#kept.delete(job, row)
     this.#drop(key)
-    this.#lookSoon(parents.takeWatchers(key))
     if (!needsChildren(job)) this.release(key)
     // The name and the result may quote the message.
     if (state.erasures.has(offset) || state.erasures.has(key))

@@ -1,10 +1,12 @@
 import { GomqError, PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { Principal } from '../../../src/access/principal.js'
 import { allowAll } from '../../../src/authorizer.js'
+import { JobParents } from '../../../src/jobs/flows/job-parents.js'
 import type { BulkChange } from '../../../src/jobs/operating/job-commands.js'
 import { FETCHED_WAIT_MS } from '../../../src/limits.js'
 import { CALLER, idOf, JobBench, numberOf } from '../../support/job-bench.js'
+import { QueueBench, queueJob } from '../../support/queue-bench.js'
 
 /** A worker has fetched a job and has not reported its start. A caller has asked to remove it. */
 function fetchedAndRemoved() {
@@ -120,4 +122,14 @@ test('the child of a removed parent goes also if that parent stays as cancelled 
   bench.add({ number: 7, after: [6] })
   expect(changeAll(bench, { action: 'remove', states: ['dead', 'delayed'] })).toEqual([6])
   expect([bench.status(1), bench.status(6)]).toEqual(['NO_SUCH_JOB', expect.stringContaining('cancelled')])
+})
+
+test('a flow that is removed leaves no watch of its child in memory', () => {
+  const hold = vi.spyOn(JobParents.prototype, 'hold')
+  onTestFinished(() => hold.mockRestore())
+  const bench = new QueueBench()
+  bench.add(queueJob(1), queueJob(2, { after: [1] }))
+  expect(bench.changeAll('remove', 'blocked', 'queued')).toMatchObject([{ count: 2 }])
+  const [, [child]] = hold.mock.calls[0]!
+  expect([...(hold.mock.contexts[0] as JobParents).takeWatchers(child!)]).toEqual([])
 })
