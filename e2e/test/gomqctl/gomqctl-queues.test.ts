@@ -71,3 +71,9 @@ test('the admin client reaches the queue of a program', async () => {
   expect(await jobs.counts({ queue })).toEqual({ ...NO_JOBS, queued: 1 })
   expect(await jobs.removeAll({ queue, states: ['queued'] })).toMatchObject({ removed: 1 })
 })
+
+test('--attempt-timeout limits the program that works on the job', async () => {
+  await run('jobs add --queue scans --max-attempts 1 --attempt-timeout 200ms page')
+  await work('scans', 'exec sleep 600')
+  expect((await run('jobs list --queue scans --state dead')).out).toMatch('within 200 ms')
+})
