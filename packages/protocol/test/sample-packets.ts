@@ -409,7 +409,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       canWait: true,
     },
   ],
-  ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101] }],
+  ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101], dying: null }],
   ['window', { type: PacketType.WINDOW, subscriptionId: 4, isFull: true, open: 100_000 }],
   [
     'transact',

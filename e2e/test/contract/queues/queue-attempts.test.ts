@@ -6,10 +6,10 @@ import { queueWorld } from '../../support/clients/queue-world.js'
 const never = () => new Promise<never>(() => {})
 
 /** A queue with one job, which a worker over HTTP takes so many times and never settles. */
-async function interrupted(times: number, settings: { maxAttempts: number; maxInterruptions: number }) {
+async function interrupted(times: number, settings: { maxAttempts: number; maxInterruptions: number }, options = {}) {
   const { broker, mq } = await queueWorld({ http: true })
   const queue = mq.queue('q', { ...settings, retry: { delaysMs: [0] } })
-  const job = await queue.add({ file: 7 }, { kind: 'import', tenant: 'acme' })
+  const job = await queue.add({ file: 7 }, { kind: 'import', tenant: 'acme', ...options })
   for (let time = 0; time < times; time++) {
     const body = JSON.stringify({ queue: 'q', waitMs: 20_000, leaseMs: 100 })
     const headers = { 'content-type': 'application/json' }
@@ -17,7 +17,7 @@ async function interrupted(times: number, settings: { maxAttempts: number; maxIn
       job.id,
     )
   }
-  return { queue, job }
+  return { mq, queue, job }
 }
 
 test.each([
@@ -65,4 +65,13 @@ test('a cancelled job is shown as stopping until its handler has ended', async (
   end()
   await new Promise((resolve) => worker.on('cancelled', resolve))
   expect(await admin(mq).jobs.get(job.id)).not.toHaveProperty('isStopping')
+})
+
+test('a worker hears of a job whose time limit has ended over HTTP, with the value that its schema gives', async () => {
+  const { mq } = await interrupted(1, { maxAttempts: 1, maxInterruptions: 1 }, { attemptTimeoutMs: 50 })
+  const validate = async (parsed: unknown) => ({ value: { parsed } })
+  const worker = mq.queue('q', { schema: { '~standard': { version: 1, vendor: 'test', validate } } }).work(never)
+  const heard: unknown[] = []
+  worker.on('dead', ({ message, error }) => heard.push(message.value, error.message))
+  await expect.poll(() => heard).toEqual([{ parsed: { file: 7 } }, 'the worker did not end within 50 ms'])
 })

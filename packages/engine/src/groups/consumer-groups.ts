@@ -262,7 +262,7 @@ export class ConsumerGroups {
       work.settling.settle(member, packet, nowMs)
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
-    if (canWait) this.records.putOff(work)
+    if (canWait && !work.messages.holdsKeys) this.records.putOff(work)
     work.handOut(nowMs)
     if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
     else this.records.flushIfIdle(nowMs)

@@ -169,9 +169,9 @@ export class GroupRecords {
       }
       for (const record of beside)
         if (record.kind === 'pauses') this.#port.workOf(record.name)?.pauses.handleCommitted(record.pauses)
-      for (const { connectionId, requestId, late, tellCancelled } of answers) {
+      for (const { connectionId, tellCancelled, ...settled } of answers) {
         tellCancelled?.()
-        send(connectionId, { type: PacketType.SETTLED, requestId, late })
+        send(connectionId, { type: PacketType.SETTLED, ...settled })
       }
       for (const noted of leases) noted.handleCommitted()
       onCommitted?.()

@@ -29,6 +29,7 @@ export interface SettleAnswer {
   readonly connectionId: number
   readonly requestId: number
   readonly late: number[] | null
+  readonly dying?: number[]
   /** Tells the member which of these messages were cancelled. Must be called directly before the answer is sent. */
   readonly tellCancelled?: (() => void) | undefined
 }
@@ -135,13 +136,15 @@ export class Settling {
         counts.done += count
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
+        // An only member tells the next leader of both jobs of a key, or of neither.
+        if (memberSet.members.size > Number(memberSet.members.has(member))) groupMessages.holdKeysUntilStored(ranges)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
     }
     const answer = this.#answerOf(member, requestId, late, cancelled)
     const answerLater = () => {
-      if (requestId !== 0) this.#answers.push(answer)
+      if (requestId !== 0) this.#answers.push(outcome === 'done' ? answer : this.#withDying(answer, messages))
       onNoted?.()
     }
     if (outcome === 'done' || (outcome === 'returned' && !isPostponed)) return answerLater()
@@ -171,6 +174,15 @@ export class Settling {
       this.#port.context.reserve.letterBytes > 0 ? this.#failed.findIndex(({ triples }) => triples.some(isDying)) : -1
     for (const { answer } of this.#failed.splice(0, at < 0 ? this.#failed.length : at)) answer()
     return at !== 0
+  }
+
+  /** Names the jobs whose death waits for room on the disk. */
+  #withDying(answer: SettleAnswer, triples: readonly number[]): SettleAnswer {
+    const dying = new OffsetRanges()
+    for (let i = 0; i < triples.length && this.#port.context.reserve.letterBytes <= 0; i += 3)
+      for (const [from, to] of pairsOf(this.#port.messages().abandonDying(triples[i + 1]!, triples[i + 2]!)))
+        if (dying.count < ACK_RANGES_MAX) dying.add(from, to)
+    return dying.isEmpty ? answer : { ...answer, dying: dying.toArray() }
   }
 
   #runOf({ connection }: Member, begunMs: number): WorkerRun {

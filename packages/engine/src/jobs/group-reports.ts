@@ -78,7 +78,10 @@ export class GroupReports implements JobsOfGroup {
 
   handleFailed(failed: FailedDelivery): void {
     const job = this.rules.keepsFailures && this.#table.ofMessage(this.#name, failed.offset)
-    if (job) this.#table.results.addFailure(job, failed)
+    if (!job) return
+    // The group does not know the worker of an earlier leader.
+    const clientId = failed.clientId || (this.#table.runs.of(job.key)?.worker ?? '')
+    this.#table.results.addFailure(job, { ...failed, clientId })
   }
 
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs = 0): void {

@@ -49,3 +49,19 @@ test('many long failures at once are stored in several units', () => {
   expect(Math.max(...bench.log.map(({ byteLength }) => byteLength))).toBeLessThan(1_100_000)
   expect(bench.state.jobs.resultsIn(0, bench.highWatermark)).toBe(600)
 })
+
+test('an attempt whose worker does not return to the next leader is kept, with that worker', () => {
+  const { bench, offset } = failing(0)
+  bench.credit(1, 1)
+  bench.commitAll()
+  bench.sendBegin(1, bench.takeHanded(1), 'stored')
+  bench.commitAll()
+  const clientId = bench.get(1).worker
+  bench.crash()
+  for (let step = 0; step < 10; step++) {
+    bench.pass(5_000)
+    bench.commitAll()
+  }
+  const [failed] = bench.ask<FailedAttempt[]>(({ jobQueries }, reply) => jobQueries!.failuresOf(QUEUE, offset, reply))
+  expect(failed).toMatchObject([{ attempt: 1, clientId, error: expect.stringContaining('was lost') }])
+})

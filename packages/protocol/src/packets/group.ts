@@ -254,6 +254,8 @@ export interface SettledPacket {
    * Half-open ranges of offsets that the member no longer had: another member has them, or they are done. Null: none.
    */
   readonly late: number[] | null
+  /** Half-open ranges of a queue's jobs whose death waits for room on the disk. DEATHS tells of them later. */
+  readonly dying?: number[] | null | undefined
 }
 
 /**
@@ -460,7 +462,11 @@ export const SETTLE: PacketTable<SettlePacket> = {
 /** Fields of SETTLED, in their order on the wire. */
 export const SETTLED: PacketTable<SettledPacket> = {
   name: 'SETTLED',
-  fields: { requestId: u32, late: nullable(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)) },
+  fields: {
+    requestId: u32,
+    late: nullable(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
+    dying: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
+  },
 }
 
 /** Fields of WINDOW, in their order on the wire. */

@@ -66,7 +66,7 @@ export interface GroupTraits {
 }
 
 /** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
-export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'lostBy' | 'cancelledBy' | 'onLost'> {
+export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'isDying' | 'lostBy' | 'cancelledBy' | 'onLost'> {
   readonly handout: { readonly attempt: number }
 }
 

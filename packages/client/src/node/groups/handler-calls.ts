@@ -29,11 +29,14 @@ export interface Call<T> {
 export class HandlerCalls<T> {
   readonly #handler: (work: Work<T>) => unknown
   readonly #ackTimeoutMs: () => number
+  /** A thread is ended a second after its signal, which a short time limit must not cut short. */
+  readonly #hasThreads: boolean
   readonly #calls = new Set<Call<T>>()
   /** All calls share it, because a timer costs more than a quick handler. */
   #timer: NodeJS.Timeout | undefined
 
-  constructor(handler: (work: Work<T>) => unknown, ackTimeoutMs: () => number) {
+  constructor(handler: (work: Work<T>) => unknown, ackTimeoutMs: () => number, hasThreads: boolean) {
+    this.#hasThreads = hasThreads
     this.#handler = handler
     this.#ackTimeoutMs = ackTimeoutMs
   }
@@ -84,7 +87,8 @@ export class HandlerCalls<T> {
       const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
       lateness = error
       for (const message of [work].flat()) message.cancel(error, true)
-      stopTimer = after(Math.min(OVERTIME_MS, 10 * timeoutMs), () => this.#giveUp(call, error))
+      const overtimeMs = this.#hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs)
+      stopTimer = after(overtimeMs, () => this.#giveUp(call, error))
     }
     let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
     try {

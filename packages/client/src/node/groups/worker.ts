@@ -95,6 +95,8 @@ export class Worker<T = unknown> {
    * process, so that no worker stops unnoticed.
    */
   readonly done: Promise<void>
+  /** Gives a job that has died without a worker the value that a handler would get. @internal */
+  parseDead: ((job: GroupMessage) => Promise<unknown>) | undefined
   readonly #group: string
   readonly #isQueue: boolean
   readonly #timeoutMs: number
@@ -112,6 +114,8 @@ export class Worker<T = unknown> {
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
+  /** Number of outcomes whose events wait for the broker. */
+  #storingCount = 0
   /** Set when the worker has joined. */
   #subscription: GroupSubscription<T> | undefined
   /** Settles when the worker no longer waits for its handlers. */
@@ -152,7 +156,11 @@ export class Worker<T = unknown> {
       this.#threads = threads
       handle = (work) => threads.run(work as GroupMessage<T>, hooks?.threadHeaders(work as GroupMessage<T>))
     } else if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
-    this.#calls = new HandlerCalls(handle, () => this.#subscription!.settings!.ackTimeoutMs)
+    this.#calls = new HandlerCalls(
+      handle,
+      () => this.#subscription!.settings!.ackTimeoutMs,
+      this.#threads !== undefined,
+    )
     this.#hooks = hooks
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true
@@ -245,7 +253,12 @@ export class Worker<T = unknown> {
 
   #listenForDeaths(): void {
     const listeners = this.#listeners
-    this.#subscription?.onDeath(listeners.has('dead') ? (info) => listeners.tell('dead', info) : undefined)
+    const tell: WorkerEvents<T>['dead'] = async (info) => {
+      // A value that does not match stays as it is.
+      if (this.parseDead !== undefined) await this.parseDead(info.message).catch(() => {})
+      listeners.tell('dead', info)
+    }
+    this.#subscription?.onDeath(listeners.has('dead') ? tell : undefined)
   }
 
   #stop(): void {
@@ -487,7 +500,7 @@ export class Worker<T = unknown> {
   }
 
   #expectDrained(): void {
-    if (this.#runningCount > 0 || !this.#listeners.has('drained')) return
+    if (this.#runningCount + this.#storingCount > 0 || !this.#listeners.has('drained')) return
     this.#stopTimer?.()
     this.#stopTimer = after(DRAINED_MS, () => this.#listeners.tell('drained', undefined))
   }
@@ -547,7 +560,8 @@ export class Worker<T = unknown> {
     if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
     if (message.isGivenUp) return
     const listeners = this.#listeners
-    const hasListener = listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled')
+    const hasListener =
+      listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled') || listeners.has('drained')
     if (message.isSettled && message.outcome !== 'done') {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
       if (message.outcome === undefined && message.lostBy === undefined)
@@ -587,13 +601,21 @@ export class Worker<T = unknown> {
     const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
     if (!isDead && outcome !== 'retry' && thrown === undefined) return
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
-    this.#whenStored(message, () =>
-      this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) }),
-    )
+    this.#whenStored(message, () => {
+      if (!message.held.isDying) this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) })
+    })
   }
 
   /** Calls `tell` when the broker has stored the outcome. If that does not count, the listeners hear why. */
   #whenStored(message: GroupMessage<T>, tell: () => void): void {
+    const count = () => {
+      this.#storingCount--
+      if (!this.#isClosing) this.#expectDrained()
+    }
+    if (this.#listeners.has('drained')) {
+      this.#storingCount++
+      message.stored.then(count, count)
+    }
     message.stored.then(tell, (error: GomqError) => {
       if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
       else if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })

@@ -127,7 +127,9 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     } as WorkerOptions
     const withValue = (job: GroupMessage, value: unknown) => (job as QueueJob).withValue(value)
     const checker = schema && new MessageChecker(schema as StandardSchema<unknown, unknown>, toDeadLetters, withValue)
-    return this.#port.worker(all, checker === undefined ? handler : checkedHandler(handler, checker)) as Worker<Value>
+    const worker = this.#port.worker(all, checker === undefined ? handler : checkedHandler(handler, checker))
+    worker.parseDead = schema && ((job) => new MessageChecker(schema, undefined, withValue).check(job))
+    return worker as Worker<Value>
   }
 
   /**

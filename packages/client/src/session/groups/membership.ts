@@ -83,6 +83,8 @@ export interface HeldMessage extends Startable {
   lostBy: GomqError | undefined
   /** Set if the message was cancelled after the program had started on it. It must still be settled. */
   cancelledBy: GomqError | undefined
+  /** Whether the broker has stored its failure, and has no room yet to store its death. */
+  isDying?: boolean
   /** Called when `lostBy` or `cancelledBy` is set. */
   onLost: ((error: GomqError) => void) | undefined
   /** Called when the wait for the broker's permission to start has ended, in whatever way. */
@@ -549,6 +551,8 @@ export class Membership {
     this.#speed.handleFinished()
     this.#markDirty()
     const settlement = this.#settlements.add(message.handout, message.offset, outcome, details, result)
+    if (outcome === 'retry' || outcome === 'dead')
+      settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages that wait here, too.
     if (details?.pauses !== undefined) this.#giveBack()
     return settlement

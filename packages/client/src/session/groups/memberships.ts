@@ -254,7 +254,7 @@ export class Memberships {
   }
 
   /** Called when the broker has answered SETTLE, BEGIN or a reset of the credit. Ignores unknown ids. */
-  handleSettled({ requestId, late }: SettledPacket): void {
+  handleSettled({ requestId, late, dying }: SettledPacket): void {
     const asked = this.#asked.get(requestId)
     if (asked?.what !== 'settle' && asked?.what !== 'begin' && asked?.what !== 'recall') return
     this.#asked.delete(requestId)
@@ -264,7 +264,7 @@ export class Memberships {
     const error = late === null ? null : reassigned('its time limit passed')
     const ranges = new OffsetRanges()
     for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)
-    asked.settlement.finish((offset) => (error !== null && ranges.has(offset) ? error : null))
+    asked.settlement.finish((offset) => (error !== null && ranges.has(offset) ? error : null), dying ?? [])
     this.#sendLeave(asked.entry)
   }
 

@@ -60,6 +60,8 @@ export class Settlement {
   takesBackStart = false
   /** The results of those messages that are jobs. */
   readonly results: JobResult[] = []
+  /** See `SettledPacket.dying`. Known when the broker has answered. */
+  dying: readonly number[] = []
   #resultsBytes = 0
   /** Messages that were cancelled before the broker had stored their outcome. */
   readonly #cancelled: OffsetRanges[] = []
@@ -126,7 +128,8 @@ export class Settlement {
   }
 
   /** Calls the listeners when the broker has answered, or can no longer answer. */
-  finish(answer: SettleAnswer): void {
+  finish(answer: SettleAnswer, dying: readonly number[] = []): void {
+    this.dying = dying
     const cancelled = this.#cancelled
     const orCancelled: SettleAnswer = (offset) =>
       cancelled.some((offsets) => offsets.has(offset)) ? cancelledError() : answer(offset)

@@ -16,12 +16,13 @@ afterEach(() => {
 })
 
 /** A call with the messages at the offsets 0 and 1, whose handler takes this long and ignores its signal. */
-function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY) {
+function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY, hasThreads = false) {
   const { subscription, membership } = memberWith(['a', 'b'])
   const messages = [subscription.takeNext()!, subscription.takeNext()!]
   const calls = new HandlerCalls(
     () => new Promise((resolve) => setTimeout(resolve, handlerMs, 'returned')),
     () => 30_000,
+    hasThreads,
   )
   let end: unknown = 'runs'
   Promise.resolve(calls.run(messages, timeoutMs)).then(
@@ -79,4 +80,29 @@ test.each([false, true])('a worker goes on beside a cancelled handler that hangs
   const closing = worker.close()
   finish[1]!()
   await closing
+})
+
+test('a short time limit leaves the time to end a thread', async () => {
+  const { after } = callOf(1_500, 10, true)
+  expect([await after(1_499), await after(1)]).toEqual(['runs', 'TIMEOUT'])
+})
+
+test.each([
+  ['ack', [], ['drained']],
+  ['fail', [], ['dead', 'drained']],
+  ['fail', [0, 1], ['drained']],
+] as const)('after %s, with the dying messages %j, events wait for the answer', async (call, dying, expected) => {
+  const { subscription, membership } = memberWith(['a'], 'worker')
+  const worker = new Worker(
+    async () => subscription,
+    { group: 'g' },
+    (message) => void message[call](),
+  )
+  const events: string[] = []
+  for (const event of ['dead', 'failed', 'drained'] as const) worker.on(event, () => events.push(event))
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect(events).toEqual([])
+  membership.takeSettlements()[0]!.finish(() => null, dying)
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(events).toEqual(expected)
 })

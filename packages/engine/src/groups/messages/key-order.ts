@@ -44,6 +44,11 @@ export class KeyOrder {
     this.#port = port
   }
 
+  /** Whether no message with a key is unfinished. */
+  get isEmpty(): boolean {
+    return this.#queues.size === 0
+  }
+
   /** Whether a message of the key is unfinished. */
   has(key: string): boolean {
     return this.#queues.has(key)

@@ -5,6 +5,7 @@ import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
 import { countOf, gapsIn, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
@@ -148,6 +149,8 @@ export class MessageStates {
   readonly #givenBack = new OffsetNumbers()
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
+  /** For each pending record and for the next one, the functions that free the keys which wait for it. */
+  readonly #keyHolds: (() => void)[][] = [[]]
   /** Work on all unfinished messages that must end before anything is handed out. Each step takes one message. */
   readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
@@ -587,6 +590,27 @@ export class MessageStates {
     }
   }
 
+  /**
+   * In a queue, holds the keys of messages that end until the next record has committed. If the next job of a key
+   * began earlier, a crash could repeat this one after it.
+   */
+  holdKeysUntilStored(ranges: readonly number[]): void {
+    if (this.jobs.rules.ownsMessages && this.#keys?.order.isEmpty === false)
+      this.#keyHolds.at(-1)!.push(this.holdKeys(ranges))
+  }
+
+  /** Whether keys wait for the next record. */
+  get holdsKeys(): boolean {
+    return this.#keyHolds.at(-1)!.length > 0
+  }
+
+  /** Lets a queue's workers be told later of the messages in [from, to) that are dying. @returns these, as ranges */
+  abandonDying(from: number, to: number): number[] {
+    const dying = this.jobs.rules.ownsMessages ? this.dying.unread.within(from, to) : []
+    for (const offset of offsetsOf(dying)) this.#notes.abandon(offset)
+    return dying
+  }
+
   /** In work -> ready. The attempt does not count. */
   giveBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
@@ -818,6 +842,7 @@ export class MessageStates {
   markDead(offset: number, letterOffset: number): void {
     this.jobs.handleDead(offset, this.attempts.failuresOf(offset), letterOffset)
     this.#notes.markDead(offset, letterOffset)
+    this.holdKeysUntilStored([offset, offset + 1])
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
   }
@@ -850,6 +875,7 @@ export class MessageStates {
   takeNotes(): GroupProgress {
     if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
     this.#leases.handleNotesTaken()
+    this.#keyHolds.push([])
     return this.#notes.take(this.ready.positions)
   }
 
@@ -874,6 +900,10 @@ export class MessageStates {
 
   /** Must be called when a progress record has committed. */
   handleWritten(record: GroupProgress): void {
+    for (const release of this.#keyHolds.shift()!) {
+      release()
+      this.#port.wake()
+    }
     this.attempts.handleCommitted(record, this.#leases)
     const before = this.#written
     this.#written = record.positions
@@ -981,7 +1011,18 @@ export class MessageStates {
     if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
     this.#noteWait(offset, withInterruption(wait, this.limitsOf(offset)))
-    if (isBegun) this.suspect([offset, offset + 1], [])
+    if (isBegun) {
+      const atMs = this.#port.context.delivery.nowMs
+      this.#noteFailure({
+        offset,
+        attempt: wait.failures,
+        atMs,
+        clientId: '',
+        error: CAUSES.leaseEnded,
+        isWithheld: false,
+      })
+      this.suspect([offset, offset + 1], [])
+    }
     this.#handleDue(offset, isBegun ? { cause: CAUSES.leaseEnded } : undefined)
     this.#port.handleProgress()
   }
@@ -1073,9 +1114,7 @@ export class MessageStates {
     if (!isPostponed) {
       const isWithheld = letterCause !== undefined
       const error = cause.slice(0, ERROR_LENGTH_MAX)
-      const failed = { offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) }
-      this.#notes.fail(failed)
-      if (this.#port.context.reserve.noRoom === undefined) this.jobs.handleFailed(failed)
+      this.#noteFailure({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
     const [limits, interruptions] = [this.limitsOf(offset), this.attempts.interruptionsOf(offset)]
     const wait = withInterruption({ reason, failures: count, dueMs: atMs, followsCrash, interruptions }, limits)
@@ -1087,6 +1126,11 @@ export class MessageStates {
     if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
     this.#keys?.order.stop(offset, offset + 1)
+  }
+
+  #noteFailure(failed: FailedDelivery): void {
+    this.#notes.fail(failed)
+    if (this.#port.context.reserve.noRoom === undefined) this.jobs.handleFailed(failed)
   }
 
   #noteWait(offset: number, wait: Wait): void {

@@ -234,6 +234,7 @@ export class TakenLeases {
         reason: `the worker did not end within ${limitMs} ms`,
       }
       this.#port.settling.settle(taker, { ...verdict, requestId: 0, messages: [handout, offset, offset + 1] }, nowMs)
+      this.#port.messages().abandonDying(offset, offset + 1)
     } else {
       const { clientId } = partsOfSessionKey(taker.connection.clientId)
       const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const

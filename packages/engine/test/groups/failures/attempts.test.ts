@@ -1,4 +1,4 @@
-import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
+import { GomqError, type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -41,7 +41,7 @@ test('a worker that does not return to the next leader has interrupted its job',
     begin(1)
     bench.crash()
     wait()
-    expect(bench.get(1).job.state).toBe(state)
+    expect(bench.get(1).job).toMatchObject({ state, error: 'the consumer was lost, and did not come back in time' })
   }
 })
 
@@ -63,4 +63,20 @@ test('the failure of a last attempt is answered when the job is dead', () => {
   expect(bench.takeSettled(1)).toEqual([])
   bench.commitAll()
   expect(bench.takeSettled(1)).toHaveLength(1)
+})
+
+test('a death that waits for room on the disk is told when it is stored', () => {
+  const { bench, begin, wait } = queueWith({ maxAttempts: 1 }, 1)
+  const handed = begin(1)
+  const isTold = () => bench.take(1).some(({ type }) => type === PacketType.DEATHS)
+  bench.packet(1, { type: PacketType.DEATHREQ, subscriptionId: 1, isListening: true })
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
+  bench.sendSettle(1, handed, 'retry')
+  wait()
+  const { offset } = handed[0]!
+  expect(bench.get(1).job.state).toBe('retrying')
+  expect([bench.takeSettled(1).at(-1)!.dying, isTold()]).toEqual([[offset, offset + 1], false])
+  bench.engine.handleRoom(undefined)
+  wait()
+  expect([bench.get(1).job.state, isTold()]).toEqual(['dead', true])
 })

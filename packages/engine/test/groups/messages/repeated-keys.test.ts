@@ -1,6 +1,7 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { GroupBench, type Handed, texts } from '../../support/group-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const SETTINGS = { filters: ['jobs/#'], orderBy: 'key' } as const
 
@@ -53,4 +54,37 @@ test('nothing is repeated if the member returns before its keys are handed out a
   bench.join(1, 'g', { settings: {}, member: 1, claims: [], done, messages: 0 })
   bench.settle(1, done)
   expect(finishAll(bench, 1)).toEqual(['a4'])
+})
+
+/** Worker 1 has reported the end of the first job of a key, which is not stored. The worker `next` has room. */
+function afterUnstoredEnd(outcome: 'done' | 'dead', next: number): QueueBench {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 1 }, QUEUE)
+  bench.add(queueJob(1, { keys: ['a'] }), queueJob(2, { keys: ['a'] }))
+  const first = bench.takeHanded(1)
+  if (next === 1) bench.credit(1, 1)
+  else bench.work(next, { settings: {} }, QUEUE)
+  bench.commitAll()
+  bench.sendSettle(1, first, outcome)
+  while (bench.reads.length > 0) bench.answerRead()
+  return bench
+}
+
+test.each(['done', 'dead'] as const)('a crash of broker and worker swaps no jobs of a key: %s', (outcome) => {
+  const bench = afterUnstoredEnd(outcome, 2)
+  const claims = bench.takeHanded(2)
+  bench.crash()
+  bench.work(2, { settings: {}, claims }, QUEUE)
+  if (claims.length > 0) bench.settle(2, claims)
+  for (let step = 0; step < 10; step++) {
+    bench.pass(5_000)
+    bench.commitAll()
+  }
+  expect([...texts(claims), ...finishAll(bench, 2)]).toEqual(['job 1', 'job 2'])
+})
+
+test('another worker gets the next job of a key after the sync, and an only worker before it', () => {
+  const [alone, shared] = [afterUnstoredEnd('done', 1), afterUnstoredEnd('done', 2)]
+  shared.commitAll()
+  expect([alone.takeHanded(1), shared.takeHanded(2)].map(texts)).toEqual([['job 2'], ['job 2']])
 })
