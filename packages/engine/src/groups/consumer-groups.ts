@@ -295,8 +295,11 @@ export class ConsumerGroups {
     if (this.#waits(membership.work, connection, requestId, again)) return true
     this.#memberships.get(connection.id)!.delete(subscriptionId)
     membership.work.leave(membership.member, 'left', nowMs)
-    this.records.flushIfIdle(nowMs)
-    this.#context.send(connection.id, { type: PacketType.UNSUBACK, requestId })
+    this.records.flushIfUrgent(nowMs)
+    const answer = () => this.#context.send(connection.id, { type: PacketType.UNSUBACK, requestId })
+    // Until the roster has it, a next leader would hold messages back for the member.
+    if (membership.member.key === undefined) answer()
+    else this.#context.queue.whenCommitted(answer)
     return true
   }
 

@@ -139,7 +139,8 @@ export class JobSweep implements Timed, TableWatcher {
     switch (record.kind) {
       case 'jobsAdded':
         // Children that have ended no longer count for `keep`.
-        this.#lookSoon(record.wait?.after ?? [])
+        for (const child of record.wait?.after ?? [])
+          if (jobs.hasEnded(child)) this.#handleChanged(jobs.committed(child))
         for (let key = record.offset; key < record.offset + record.ids.length; key++) this.#handleAdded(key)
         return
       case 'jobsChanged':

@@ -223,3 +223,15 @@ describe.each([{ rate }, { tenants: { by, rate } }])('the burst of %j is not gra
     expect(bench.within(6_000)).not.toEqual([])
   })
 })
+
+test('a worker learns that it has left only when no next leader would wait for it', () => {
+  const bench = new Bench({}, queueJob(1))
+  bench.take(1)
+  bench.packet(1, { type: PacketType.UNSUBSCRIBE, requestId: 9, subscriptionId: 1, forget: false })
+  expect(bench.take(1)).toEqual([])
+  bench.commitAll()
+  expect(bench.take(1)).toMatchObject([{ type: PacketType.UNSUBACK }])
+  bench.crash()
+  bench.worker(2)
+  expect(bench.within(2_100)).toEqual([1])
+})
