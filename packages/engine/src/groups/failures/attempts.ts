@@ -1,3 +1,5 @@
+import { OffsetRanges } from '@gomq/protocol'
+import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_CLAIMED_MAX } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
@@ -28,6 +30,8 @@ export class Attempts {
    * count stays when its message is done, because the member that failed may return later.
    */
   readonly #unrecorded = new Map<number, number>()
+  /** Messages that are done or dead, and that the committed group may still list as waiting. */
+  readonly #finished = new OffsetRanges()
 
   constructor(state: CommittedState, group: Group, loadedMs: number) {
     this.#state = state
@@ -95,7 +99,13 @@ export class Attempts {
     return this.#group.failed.of(offset).some((each) => each.attempt >= attempt)
   }
 
+  /** Whether the message has ended, although {@link waitOf} finds it until that has committed. */
+  isFinished(offset: number): boolean {
+    return this.#finished.has(offset)
+  }
+
   set(offset: number, wait: Wait): void {
+    this.#finished.remove(offset, offset + 1)
     this.#recent.set(offset, packedWait(wait.failures, wait.dueMs))
     this.#recentReasons.set(offset, reasonCodeOf(wait))
   }
@@ -137,13 +147,17 @@ export class Attempts {
 
   /** Forgets the messages in [from, to), because they are done or dead. */
   finish(from: number, to: number): void {
+    for (let offset = from; offset < to && this.#group.waiting.size + this.#recent.size > 0; offset++)
+      if (this.has(offset)) this.#finished.add(offset, offset + 1)
     deleteOffsets(this.#recent, from, to)
     deleteOffsets(this.#recentReasons, from, to)
     deleteOffsets(this.#overtaken, from, to)
   }
 
   /** Called when a progress record has committed. @param leased  the messages to which this leader has given a lease */
-  handleCommitted({ retries, reasons }: GroupProgress, leased: Pick<ReadonlySet<number>, 'has'>): void {
+  handleCommitted({ done, dead, retries, reasons }: GroupProgress, leased: Pick<ReadonlySet<number>, 'has'>): void {
+    for (const [from, to] of pairsOf(done)) this.#finished.remove(from, to)
+    for (const [offset] of pairsOf(dead)) this.#finished.remove(offset, offset + 1)
     for (let i = 0; i < retries.length; i += 3) {
       const offset = retries[i]!
       // Another wait belongs to a later record.

@@ -64,7 +64,8 @@ export function messagesWaiting(now: GroupNow, from: number, countMax: number): 
   const held = now.work?.held
   for (const [offset] of now.group.waiting.ascendingFrom(from)) {
     if (found.length === countMax) break
-    const state = held?.has(offset) ? undefined : messageState(now, offset, null)
+    const state =
+      held?.has(offset) || now.work?.messages.attempts.isFinished(offset) ? undefined : messageState(now, offset, null)
     if (state?.state === 'waiting') found.push({ offset: offset as Offset, ...retryOf(now, offset, state) })
   }
   return found

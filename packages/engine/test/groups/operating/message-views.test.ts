@@ -103,3 +103,10 @@ test('a message that an operator has given up says so, also after a crash, until
   bench.settle(2, bench.takeHanded(2))
   expect(bench.engine.listing.standingIn('g', 'jobs/a', a!)?.state).toBe('done')
 })
+
+test('a retry that is done is not listed as waiting while its end is being stored', () => {
+  const { bench, handed, listing } = working('a')
+  bench.settle(1, handed, 'retry', { delayMs: 0 })
+  bench.sendSettle(1, bench.takeHanded(1))
+  expect([bench.state.groups.get('g')!.waiting.size, listing.waitingOf('g', 0, 10)]).toEqual([1, []])
+})
