@@ -12,8 +12,8 @@ async function run(line: string): Promise<{ code: unknown; out: string; err: str
   return { code, out: stdout.trim(), err: stderr }
 }
 
-const work = (queue: string, script: string) =>
-  gomqctlProcess(broker, ['work', '--queue', queue, '-n', '1', '--', 'sh', '-c', script])
+const work = (queue: string, script: string, count = 1) =>
+  gomqctlProcess(broker, ['work', '--queue', queue, '-n', String(count), '--', 'sh', '-c', script])
 
 test('a program works on a queue, and learns the id and the kind of each job', async () => {
   const { out: id } = await run('jobs add --queue emails --kind welcome --json-value {"to":"ann"}')
@@ -76,4 +76,18 @@ test('--attempt-timeout limits the program that works on the job', async () => {
   await run('jobs add --queue scans --max-attempts 1 --attempt-timeout 200ms page')
   await work('scans', 'exec sleep 600')
   expect((await run('jobs list --queue scans --state dead')).out).toMatch('within 200 ms')
+})
+
+test('`work` leaves a death without a worker to the listener of an application', async () => {
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close())
+  const queue = mq.queue('orphans', { maxAttempts: 1, ackTimeoutMs: 2000 })
+  const job = await queue.add(1)
+  await work('orphans', 'kill -9 $PPID')
+  await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  // It stops listening when its last job begins.
+  await queue.addAll([{ value: 2 }, { value: 3 }])
+  expect((await work('orphans', 'sleep 0.5', 2)).stderr).not.toContain(job.id)
+  const heard = new Promise((resolve) => queue.work(() => {}).on('dead', ({ message }) => resolve(message.jobId)))
+  expect(await heard).toBe(job.id)
 })

@@ -97,6 +97,8 @@ export class Worker<T = unknown> {
   readonly done: Promise<void>
   /** Gives a job that has died without a worker the value that a handler would get. @internal */
   parseDead: ((job: GroupMessage) => Promise<unknown>) | undefined
+  /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
+  takesDeaths = true
   readonly #group: string
   readonly #isQueue: boolean
   readonly #timeoutMs: number
@@ -258,7 +260,7 @@ export class Worker<T = unknown> {
       if (this.parseDead !== undefined) await this.parseDead(info.message).catch(() => {})
       listeners.tell('dead', info)
     }
-    this.#subscription?.onDeath(listeners.has('dead') ? tell : undefined)
+    this.#subscription?.onDeath(this.takesDeaths && listeners.has('dead') ? tell : undefined)
   }
 
   #stop(): void {
@@ -414,7 +416,8 @@ export class Worker<T = unknown> {
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
-      for (const call of callsFor(gathered, batch.size)) await this.#workOnBatch(subscription, call, loop * batch.size)
+      for (const call of callsFor(gathered, batch.size).flatMap((call) => this.#splitByLimit(call)))
+        await this.#workOnBatch(subscription, call, loop * batch.size)
       this.#runningCount--
       this.#expectDrained()
     }
@@ -535,10 +538,21 @@ export class Worker<T = unknown> {
     this.#tell(message, { error })
   }
 
-  /** A job's own limit replaces the worker's. A batch has the shortest. */
+  /** Divides a batch, so that no job fails by the time limit of another. */
+  #splitByLimit(messages: GroupMessage<T>[]): GroupMessage<T>[][] {
+    if (!this.#isQueue) return [messages]
+    const calls = new Map<number, GroupMessage<T>[]>()
+    for (const message of messages) {
+      const limitMs = this.#timeoutMsOf(message)
+      if (!calls.has(limitMs)) calls.set(limitMs, [])
+      calls.get(limitMs)!.push(message)
+    }
+    return [...calls.values()]
+  }
+
+  /** A job's own limit replaces the worker's. All jobs of a batch have the same. */
   #timeoutMsOf(work: Work<T>): number {
-    if ('topic' in work) return jobTraitsOf(work.topic).attemptTimeoutMs ?? this.#timeoutMs
-    return work.reduce((least, each) => Math.min(least, this.#timeoutMsOf(each)), Number.POSITIVE_INFINITY)
+    return jobTraitsOf(('topic' in work ? work : work[0]!).topic).attemptTimeoutMs ?? this.#timeoutMs
   }
 
   #handle(work: Work<T>): unknown {
