@@ -525,6 +525,20 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   ...withoutCalls(
     ['0.5.0'],
     [
+      ['unsafe', "A user could replace another user's schedule.", 'Restart the programs that set the schedules'],
+      ['unsafe', "A user could reach another user's jobs.", 'The right to publish no longer lets a user replace'],
+      ['wrong', 'An erasure reported success and left the jobs.', 'Check scripts that erase or export with a filter'],
+      ['wrong', 'It reported success for a misspelt name.', 'An erasure in an unknown queue fails'],
+      [
+        'wrong',
+        'A call that had acted was reported as failed.',
+        'Handle `OUTCOME_UNKNOWN` where you handle `TIMEOUT`** of `add`',
+      ],
+      ['wrong', 'A job without a worker was shown as running for ever.', "A lost worker's attempt now ends in time"],
+      ['wrong', 'The jobs of a living worker ran twice.', 'If a worker ends while its broker is down after a crash'],
+      ['wrong', 'No listener heard of such a death.', 'A listener for `dead` also gets the jobs'],
+      ['wrong', 'The next job of a key ran beside the handler.', 'After `timeoutMs` a worker'],
+      ['words', 'Settings differed in silence.', 'A program gets a process warning if its queue'],
       ['wrong', 'Two jobs of one key ran at once, against the guide.', 'Put the tenant into the key'],
       [
         'inner',

@@ -84,3 +84,9 @@ test('no worker is told of a job that was retried and has then died in a worker'
 
 test('the engine comes to rest when its last job is removed', () =>
   run({}, add({}), { does: 'change', action: 'remove', job: 0 }))
+
+test('the erasure of a retrying job pushes no other job out of keep', () =>
+  run(
+    { retry: { delaysMs: [3 * ROUND_MS] }, keep: { dead: KEEP_ALL, done: { ...KEEP_ALL, count: 1 } } },
+    ...[add({}, {}), { does: 'cancel', job: 1 } as const, fail, wait, { does: 'erase', job: 0 } as const],
+  ))

@@ -297,9 +297,11 @@ export class JobSweep implements Timed, TableWatcher {
     this.#drop(key)
     if (!needsChildren(job)) this.release(key)
     // The name and the result may quote the message.
-    if (state.erasures.has(offset) || state.erasures.has(key))
-      return jobs.isPending(key) ? this.#lookSoon([key]) : this.forget(job)
+    if (state.erasures.has(offset) || state.erasures.has(key)) return jobs.hasEnded(key) ? this.forget(job) : undefined
     if (parents.isHeld(key)) return
+    // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
+    if (job.state === 'cancelled' && this.#parts.groups.pendingErasures > 0)
+      return this.lookAt(key, nowMs + JOB_LOOK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
     const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
     if (work && (work.messages.isLoading ? work.messages.isNoted(offset) : work.isInWork(offset)))
