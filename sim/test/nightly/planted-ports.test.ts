@@ -82,8 +82,12 @@ describe('the simulator, with a planted bug of a cluster,', () => {
 it('without a planted bug, the faults that arrange which broker leads break nothing', {
   timeout: 600_000,
 }, async () => {
-  const names = [...DEPOSED, ...LEFT_BEHIND, ...OLD_FIRST]
-  const { violations, faults } = await simulate({ ...options, seed: 2, faults: names })
-  expect(violations).toEqual([])
-  for (const name of names) expect(faults[name], name).toBeGreaterThan(0)
+  // One run may end before each fault has had its turn.
+  let missing = [...DEPOSED, ...LEFT_BEHIND, ...OLD_FIRST]
+  for (let seed = 2; seed < 6 && missing.length > 0; seed++) {
+    const { violations, faults } = await simulate({ ...options, seed, faults: missing })
+    expect(violations).toEqual([])
+    missing = missing.filter((name) => !faults[name])
+  }
+  expect(missing).toEqual([])
 })
