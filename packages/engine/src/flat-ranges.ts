@@ -32,9 +32,3 @@ export function firstFrom(keys: readonly number[], key: number): number {
   }
   return low
 }
-
-/** The parts of [from, to) that are in none of these ascending ranges. */
-export function gapsIn(ranges: readonly number[], from: number, to: number): number[] {
-  const bounds = [from, ...ranges, to].map((bound) => Math.min(Math.max(bound, from), to))
-  return [...pairsOf(bounds)].filter(([first, end]) => first < end).flat()
-}

@@ -3,7 +3,7 @@ import { type AttemptLimits, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
-import { countOf, gapsIn, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, KEYS_READ_BYTES_MAX } from '../../limits.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
@@ -33,7 +33,7 @@ import type { TopicBatch } from '../group-reads.js'
 import type { Admission, JobsOfGroup } from '../job-port.js'
 import type { HeldByStart } from '../members/member.js'
 import type { Roster } from '../members/roster.js'
-import { filterRanges } from '../range-sets.js'
+import { filterRanges, rangeSetOf } from '../range-sets.js'
 import type { Pauses } from '../tenants/pauses.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
 import type { BatchSlice } from './batch-slice.js'
@@ -909,8 +909,11 @@ export class MessageStates {
     this.#written = record.positions
     if (!this.jobs.counts?.published) return
     this.jobs.handlePassed(record.done)
-    for (const [level, position] of record.positions.entries())
-      if (this.jobs.hasLevel(level)) this.jobs.handlePassed(gapsIn(record.opened, before[level] ?? 0, position), level)
+    const opened = rangeSetOf(record.opened)
+    for (const [level, position] of record.positions.entries()) {
+      const from = before[level] ?? 0
+      if (from < position && this.jobs.hasLevel(level)) this.jobs.handlePassed(opened.gaps(from, position), level)
+    }
   }
 
   /** Drops the failures that are not noted yet. Called after a seek, which forgets all retries. */
