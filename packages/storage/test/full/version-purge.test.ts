@@ -67,6 +67,20 @@ test('a missing permission is named', async () => {
   expect(await left()).toEqual(['new', 'old'])
 })
 
+test.each([false, true])('a new broker that may not list versions finds out if there are any: %s', async (hasAny) => {
+  const { s3, purge } = await versionedBucket(hasAny)
+  await logInWithout(s3, 's3:ListBucket*')
+  expect(await purge()).toEqual(hasAny ? [expect.stringContaining('s3:ListBucketVersions')] : [])
+})
+
+// Unlike Amazon S3, MinIO reports no delete marker while versioning is suspended.
+test('MinIO lists versions to every broker that may list objects', async () => {
+  const { s3, put, purge, left } = await versionedBucket()
+  await put('own/0/batches/1', 'old', 'new')
+  await logInWithout(s3, 's3:ListBucketVersions')
+  expect([await purge(), await left()]).toEqual([[], ['new']])
+})
+
 /** A new bucket of MinIO. Allowing locks turns its versioning on. */
 async function versionedBucket(allowsLocks = true) {
   server ??= await S3Server.start('minio')

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import {
   DeleteObjectCommand,
+  type DeleteObjectOutput,
   GetObjectCommand,
   ListObjectsV2Command,
   ListObjectVersionsCommand,
@@ -21,6 +22,8 @@ const UPLOAD_BYTES_PER_MS_MIN = 100
 const HASHED_BYTES = 256 * 1024
 /** The library repeats a failed request, but not a download that is cut off. */
 const DOWNLOAD_ATTEMPTS = 3
+/** The key of an object that is written only to be deleted. */
+const PROBE_KEY = 'versioning-probe'
 
 /** Amazon S3 or a compatible store. Credentials, region and endpoint are found as AWS's own tools find them. */
 export class S3Store implements ObjectStore {
@@ -31,8 +34,6 @@ export class S3Store implements ObjectStore {
   readonly #client = createClient()
   readonly #calls = new Set<AbortController>()
   #isClosed = false
-  /** Whether an answer has shown that the bucket keeps versions. Asking it would need one more permission. */
-  #hasVersions = false
 
   /** @param prefix  empty, or ends with `/` */
   constructor(address: string, bucket: string, prefix: string, silenceMs: number = SILENCE_MS) {
@@ -55,8 +56,7 @@ export class S3Store implements ObjectStore {
       { step: 'build' },
     )
     const upload = async (abortSignal: AbortSignal) => {
-      const { ETag, VersionId } = await this.#client.send(command, { abortSignal })
-      this.#noteVersion(VersionId)
+      const { ETag } = await this.#client.send(command, { abortSignal })
       if (ETag === undefined) throw failure('the upload is not confirmed')
     }
     await this.#call('s3:PutObject', upload, bytes.byteLength / UPLOAD_BYTES_PER_MS_MIN)
@@ -72,7 +72,6 @@ export class S3Store implements ObjectStore {
           throw error
         })
         if (answer === undefined || answer instanceof Uint8Array) return answer
-        this.#noteVersion(answer.VersionId)
         try {
           const bytes = await download(answer.Body as Readable, onData)
           // A server may ignore the range, and send the whole object (RFC 9110, 14.2).
@@ -112,10 +111,7 @@ export class S3Store implements ObjectStore {
   }
 
   async delete(key: string): Promise<void> {
-    const command = new DeleteObjectCommand(this.#place(key))
-    const answer = await this.#call('s3:DeleteObject', (abortSignal) => this.#client.send(command, { abortSignal }))
-    // While versioning is suspended, uploads show no version.
-    if (answer.DeleteMarker) this.#hasVersions = true
+    await this.#delete(key)
   }
 
   async *versions(): AsyncGenerator<ObjectVersion, void> {
@@ -147,7 +143,7 @@ export class S3Store implements ObjectStore {
     this.#client.destroy()
   }
 
-  /** Undefined if the store knows no versions, or refuses the call and has shown none. */
+  /** Undefined if the store knows no versions, or refuses the call and keeps none. */
   #versionsAfter(last: ListObjectVersionsOutput): Promise<ListObjectVersionsOutput | undefined> {
     const command = new ListObjectVersionsCommand({
       Bucket: this.#bucket,
@@ -156,10 +152,10 @@ export class S3Store implements ObjectStore {
       VersionIdMarker: last.NextVersionIdMarker || undefined,
     })
     return this.#call('s3:ListBucketVersions', async (abortSignal) => {
-      const page = await this.#client.send(command, { abortSignal }).catch((error) => {
+      const page = await this.#client.send(command, { abortSignal }).catch(async (error) => {
         if (last.NextKeyMarker) throw error
         const status = error.$metadata?.httpStatusCode
-        if (status === 501 || (!this.#hasVersions && [400, 403, 405].includes(status))) return undefined
+        if (status === 501 || ([400, 403, 405].includes(status) && !(await this.#keepsVersions()))) return undefined
         throw error
       })
       if (page && page.IsTruncated !== false && !page.NextKeyMarker) throw failure('the listing is incomplete')
@@ -167,9 +163,18 @@ export class S3Store implements ObjectStore {
     })
   }
 
-  /** An object that was stored without versioning has the version `null`. */
-  #noteVersion(id: string | undefined): void {
-    if (id && id !== 'null') this.#hasVersions = true
+  /**
+   * Whether the bucket has or ever had versioning: a deletion then leaves a marker. Asking the bucket would need one
+   * more permission.
+   */
+  async #keepsVersions(): Promise<boolean> {
+    await this.put(PROBE_KEY, new Uint8Array(1))
+    return (await this.#delete(PROBE_KEY)).DeleteMarker === true
+  }
+
+  #delete(key: string): Promise<DeleteObjectOutput> {
+    const command = new DeleteObjectCommand(this.#place(key))
+    return this.#call('s3:DeleteObject', (abortSignal) => this.#client.send(command, { abortSignal }))
   }
 
   #place(key: string): { Bucket: string; Key: string } {

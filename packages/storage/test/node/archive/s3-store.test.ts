@@ -99,28 +99,18 @@ test('a call to a silent server fails, also when the store is closed', async () 
 })
 
 test.each([
-  [403, 'v1', [expect.stringMatching(/old versions .* s3:ListBucketVersions/)]],
-  [403, 'null', []],
-  [403, undefined, []],
-  [501, 'v1', []],
-  [503, undefined, 'UNAVAILABLE'],
-])('a purge whose list of versions gets %i, after an upload with the version %s', async (status, id, outcome) => {
+  [403, true, [expect.stringMatching(/old versions .* s3:ListBucketVersions/)]],
+  [403, false, []],
+  [501, true, []],
+  [503, false, 'UNAVAILABLE'],
+])('a purge by a new broker whose list of versions gets %i; versioning: %s', async (status, hasVersions, outcome) => {
   const store = await storeOf((request, answer) => {
-    if (request.resume().method === 'PUT')
-      answer.writeHead(200, { etag: '"0"', ...(id && { 'x-amz-version-id': id }) }).end()
+    if (request.resume().method === 'PUT') answer.writeHead(200, { etag: '"0"' }).end()
+    else if (request.method === 'DELETE')
+      answer.writeHead(204, hasVersions ? { 'x-amz-delete-marker': 'true' } : {}).end()
     else answer.writeHead(status).end('<Error><Code>Refused</Code></Error>')
   })
-  await store.put('a', Uint8Array.of(1))
   expect(await purgeVersions(store, ['log'], () => {}).catch(({ code }) => code)).toEqual(outcome)
-})
-
-test('a refused list of versions is named if only a delete marker shows them, as after versioning was suspended', async () => {
-  const store = await storeOf(({ method }, answer) => {
-    if (method === 'DELETE') answer.writeHead(204, { 'x-amz-delete-marker': 'true', 'x-amz-version-id': 'null' }).end()
-    else answer.writeHead(403).end('<Error><Code>AccessDenied</Code></Error>')
-  })
-  await store.delete('a')
-  expect(await purgeVersions(store, ['log'], () => {})).toEqual([expect.stringContaining('s3:ListBucketVersions')])
 })
 
 test('a list of versions whose second page is refused is not complete', async () => {
