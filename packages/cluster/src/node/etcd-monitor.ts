@@ -48,7 +48,9 @@ export class EtcdMonitor {
     const reports = await this.#ask(this.#endpoints)
     const [first] = reports
     const silent = first === undefined ? [] : await this.#silentOf(first.members, reports)
-    this.#misses = new Map(silent.map(({ id }) => [id, (this.#misses.get(id) ?? 0) + 1]))
+    // A new broker must not report a member as sound that it has never heard.
+    const before = this.health === undefined ? MISSES_MIN : 0
+    this.#misses = new Map(silent.map(({ id }) => [id, (this.#misses.get(id) ?? before) + 1]))
     const down = silent.filter(({ id }) => this.#misses.get(id)! >= MISSES_MIN).map(({ name }) => name)
     this.health = first && { members: first.members.length, down, alarms: first.alarms }
     if (!this.#isClosed)

@@ -26,9 +26,15 @@ function monitorOf(endpoints: string[], silent: string[]) {
   return { monitor, open, downAfter }
 }
 
+test('a member that is silent at the first look is down at once', async () => {
+  expect(await monitorOf(ALL, ['http://a']).downAfter(1)).toEqual(['a'])
+})
+
 test('a member is down from its third missed look until it answers', async () => {
-  const silent = ['http://a']
+  const silent = [] as string[]
   const { downAfter } = monitorOf(ALL, silent)
+  await downAfter(1)
+  silent.push('http://a')
   expect(await downAfter(2)).toEqual([])
   expect(await downAfter(1)).toEqual(['a'])
   silent.pop()
