@@ -266,6 +266,7 @@ export class HostedLog {
       log: this.#log,
       snapshots: this.#snapshots,
       isFilling: this.#options.cluster?.isFilling ?? false,
+      clusterId: () => this.#replication.status.clusterUuid || undefined,
       makeState: () => this.#makeState(),
       recover: (state) => this.#loader.recover(state),
       loadInstalled: (state) => this.#loader.loadInstalled(state),

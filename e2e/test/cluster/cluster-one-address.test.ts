@@ -4,6 +4,7 @@ import { freePort } from '@gomq/test-support'
 import { expect, test, vi } from 'vitest'
 import { CertificateAuthority, pem } from '../support/clients/certificates.js'
 import { addUser, ROOT } from '../support/clients/users.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { haproxyMissing, startHaproxy } from '../support/processes/haproxy-process.js'
@@ -47,6 +48,16 @@ test('behind one load balancer no job is lost or repeated while each broker is k
   await Promise.all(adding)
   await one.queue('orders').whenEmpty()
   expect(ran.sort((a, b) => a - b)).toEqual(Array.from({ length: added }, (_, i) => i))
+})
+
+test("a client does not use another broker that has the leader's address in its network", async () => {
+  await using stranger = await BrokerProcess.start()
+  await using cluster = await ClusterProcesses.start({ args: ['--advertise-tcp', new URL(stranger.url).host] })
+  const leader = await cluster.leader()
+  await using mq = await connect(cluster.others(leader)[0]!.url)
+  await mq.queue('orders').add(1)
+  await using direct = await connect(leader.url)
+  expect(await direct.queue('orders').counts()).toMatchObject({ queued: 1 })
 })
 
 test('a client that a member passes on has TLS, its user and its permissions', async () => {

@@ -259,7 +259,7 @@ export class ClientConnection implements Peer, WireHandler {
     this.#isOpen = false
     this.resume(ALL_REASONS)
     this.#translator.take()
-    this.#translator.refuse(code, message, leaderFor(this.#wire, leader))
+    this.#translator.refuse(code, message, leaderFor(this.#wire, leader), leader?.clusterId)
     this.flush()
   }
 

@@ -5,6 +5,8 @@ export interface LeaderAddress {
   readonly outside: string
   /** For clients that connected to the address for the brokers' own network. */
   readonly inside: string
+  /** See `DisconnectPacket.clusterId`. */
+  readonly clusterId?: string | undefined
 }
 
 /**

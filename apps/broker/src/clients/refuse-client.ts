@@ -15,7 +15,7 @@ export function refuseClient(
   leader: LeaderAddress | null,
 ): WireHandler {
   const translator = protocol.open()
-  translator.refuse(code, message, leaderFor(wire, leader))
+  translator.refuse(code, message, leaderFor(wire, leader), leader?.clusterId)
   wire.write(translator.take())
   wire.end()
   return { handleBytes: () => undefined, handleProgress: () => undefined, handleClosed: () => undefined }

@@ -66,7 +66,7 @@ export interface Translator {
    * Adds the reason for refusing the client to the output. It is the last thing that the client gets.
    * @param leader  the leader's `host:port` for native clients; null if it is unknown or irrelevant to the refusal
    */
-  refuse(code: ErrorCode, message: string, leader: string | null): void
+  refuse(code: ErrorCode, message: string, leader: string | null, clusterId?: string): void
   /** The output since the last call, in order. The chunks do not change afterwards. */
   take(): Uint8Array[]
 }

@@ -28,6 +28,8 @@ export interface RolesOptions {
   readonly snapshots: SnapshotWriter
   /** Whether the log was emptied to be copied from the leader. There is no state until the snapshot arrives. */
   readonly isFilling: boolean
+  /** Undefined until this broker has joined a cluster. */
+  clusterId(): string | undefined
   /** Creates an empty state. */
   makeState(): CommittedState
   /** Fills an empty state from the newest snapshot and the log. */
@@ -164,7 +166,7 @@ export class Roles implements ReplicationHandler {
   /** Addresses of the broker that leads, to send with {@link refusal}; null if it is not known. */
   get leaderAddress(): LeaderAddress | null {
     if (this.#leader === undefined) return null
-    return leaderAddressOf(this.#leader.addresses)
+    return { ...leaderAddressOf(this.#leader.addresses), clusterId: this.#options.clusterId() }
   }
 
   /**

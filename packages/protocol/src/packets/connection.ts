@@ -29,6 +29,11 @@ export interface DisconnectPacket {
    * means null.
    */
   readonly leader?: string | null | undefined
+  /**
+   * With `leader`: the id that the leader names in the `logRuns` of its CONNACK. In the client's network, the address
+   * may belong to another broker.
+   */
+  readonly clusterId?: string | null | undefined
 }
 
 /** The broker refuses a request; the connection stays open. */
@@ -57,6 +62,7 @@ export const DISCONNECT: PacketTable<DisconnectPacket> = {
     code: nullable(errorCode),
     message: message(REASON_LENGTH_MAX),
     leader: addedLater(text(ADDRESS_LENGTH_MAX)),
+    clusterId: addedLater(text(64)),
   },
 }
 /** Fields of ERROR, in their order on the wire. */

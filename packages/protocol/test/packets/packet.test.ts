@@ -50,8 +50,8 @@ describe('packets', () => {
 
   test('DISCONNECT without a leader is encoded and decoded in the form of the first release', () => {
     const without = { type: PacketType.DISCONNECT, code: null, message: 'bye' } as const
-    expect(arrived(PacketType.DISCONNECT, null, 'bye')).toEqual({ ...without, leader: null })
-    expect(arrived(PacketType.DISCONNECT, null, 'bye', null)).toEqual({ ...without, leader: null })
+    expect(arrived(PacketType.DISCONNECT, null, 'bye')).toEqual({ ...without, leader: null, clusterId: null })
+    expect(arrived(PacketType.DISCONNECT, null, 'bye', null)).toEqual({ ...without, leader: null, clusterId: null })
     expect(encodeFrame({ ...without, leader: null }).subarray(4)).toEqual(
       encodeMsgpack([PacketType.DISCONNECT, null, 'bye']),
     )

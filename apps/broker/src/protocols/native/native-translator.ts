@@ -79,9 +79,10 @@ export class NativeTranslator implements Translator {
     this.#frames.add({ type: PacketType.PINGRESP, requestId: 0 })
   }
 
-  refuse(code: ErrorCode, message: string, leader: string | null): void {
+  refuse(code: ErrorCode, message: string, leader: string | null, clusterId?: string): void {
     if (!this.#isForeign) {
-      this.#frames.add({ type: PacketType.DISCONNECT, code, message: message.slice(0, REASON_LENGTH_MAX), leader })
+      const reason = message.slice(0, REASON_LENGTH_MAX)
+      this.#frames.add({ type: PacketType.DISCONNECT, code, message: reason, leader, clusterId })
     } else if (this.#spoken === 'HTTP') {
       this.#frames.addBytes(encodeUtf8(`${HTTP_REFUSAL}${message}. HTTP has a port of its own, 8000 by default.\n`))
     }

@@ -73,6 +73,8 @@ export class Link {
   #timer: NodeJS.Timeout | null = null
   #attempt: Waiter<void> | null = null
   #failures = 0
+  /** Of the broker that named the leader last. */
+  #clusterId: string | null | undefined
   #isClosed = false
   #isEstablished = false
   #establishedMs = 0
@@ -206,7 +208,7 @@ export class Link {
       const handler = this.#handler
       const connection = new Connection(address, this.#options.credentials, {
         handleOpen: () => handler.handleOpen(),
-        handlePacket: (packet) => handler.handlePacket(packet),
+        handlePacket: (packet) => this.#handlePacket(packet),
         handleProgress: () => handler.handleProgress(),
         handlePause: () => handler.handlePause(),
         handleBlocked: (isBlocked) => handler.handleBlocked(isBlocked),
@@ -219,6 +221,21 @@ export class Link {
         connection.destroy(new GomqError('UNAVAILABLE', message))
       }, timeoutMs)
     })
+  }
+
+  #handlePacket(packet: Packet): void {
+    if (
+      this.#servers.wasRedirected &&
+      this.#clusterId &&
+      (clusterIdOf(packet) ?? this.#clusterId) !== this.#clusterId
+    ) {
+      // Without this, the other broker would publish the client's will.
+      this.send({ type: PacketType.DISCONNECT, code: null, message: '' })
+      const message = `the leader advertises ${this.#address!.text}, but the broker there is not of its cluster`
+      return this.#connection?.end(new GomqError('UNAVAILABLE', message))
+    }
+    if (packet.type === PacketType.DISCONNECT) this.#clusterId = packet.clusterId
+    this.#handler.handlePacket(packet)
   }
 
   #handleClosed(error: GomqError, address: Address): void {
@@ -269,6 +286,12 @@ export class Link {
     this.#timer = null
     return attempt
   }
+}
+
+/** The cluster of the broker that answers a CONNECT so. A broker without a cluster has an id for each start. */
+function clusterIdOf(packet: Packet): string | null | undefined {
+  if (packet.type === PacketType.CONNACK) return packet.logRuns?.at(-1)?.id
+  return packet.type === PacketType.DISCONNECT ? packet.clusterId : undefined
 }
 
 /** Whether the broker is running, but is not the leader. */
