@@ -39,7 +39,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
   {
     ground: 'inner',
     reason: 'They follow the packets of consumer groups, and only the client drives them.',
-    line: 'The unexported `Membership` behind `ClientSession`',
+    line: 'the unexported `Membership`',
     releases: ['0.2.0', '0.3.0'],
     declarations: ['Membership.*', 'Handout.life', 'TransactedMessage.receiver', 'TransactedMessage.keptMs'],
   },
@@ -78,7 +78,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
   {
     ground: 'kept',
     reason: 'Programs of 0.4.0 pass on the headers of a message, which may be null.',
-    line: '`headers` of the type `PublishOptions` may be `null`',
+    line: '`PublishOptions.headers` may be `null`',
     releases: ['0.1.0', '0.2.0', '0.3.0'],
     declarations: ['PublishOptions.headers'],
     wrappers: ['PublishOptions.headers'],
@@ -86,7 +86,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
   {
     ground: 'kept',
     reason: 'Programs of 0.3.0 use the type parameters, arguments and results that it added.',
-    line: 'A stand-in for `request`, `extend`',
+    line: 'Typed mocks need the new signatures of `request`, `extend`, `subscribe`',
     releases: ['0.2.0'],
     declarations: [],
     wrappers: [
@@ -100,7 +100,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
   {
     ground: 'kept',
     reason: 'Later programs join groups with `subscribe`, and name the type of an answer.',
-    line: 'A stand-in for `subscribe` in TypeScript needs both of its signatures',
+    line: 'Typed mocks need both signatures',
     releases: ['0.1.0'],
     declarations: [],
     wrappers: ['GomqClient.subscribe', 'TypedTopic.subscribe', 'GomqClient.request'],
