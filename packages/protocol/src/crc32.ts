@@ -1,6 +1,8 @@
 /**
  * Computes the CRC-32 (ISO-HDLC, as in zlib) of `bytes`. `seed` is the result for the preceding bytes, 0 at the start.
  * Callers pass this function in, because the fast implementation is native (see `@gomq/protocol/node`).
+ *
+ * The formats use CRC-32 because Node.js has it built in. CRC-32C would need a native add-on.
  */
 export type Crc32 = (bytes: Uint8Array, seed?: number) => number
 

@@ -5,8 +5,7 @@
 const TRIED_MAJOR_MAX = 26
 
 /**
- * Flags of Node.js with which a broker works best. V8 accepts them only at the start of a process
- * (docs/decisions/0029).
+ * Flags of Node.js with which a broker works best. V8 accepts them only at the start of a process.
  *
  * - The old generation is not collected before it has 96 MiB. V8 counts long-lived buffers, such as the newest batches,
  *   as part of it once they have survived two young collections. Without the flag, V8 would mark the whole old
@@ -16,6 +15,8 @@ const TRIED_MAJOR_MAX = 26
  *   one of them for many milliseconds.
  * - Each half of the young generation has at most 16 MiB, as in Node.js 20; Node.js 26 allows 32. When thousands
  *   of clients connect, nearly all new objects survive, and copying more than this takes over 50 ms.
+ *
+ * The cost is resident memory, because unused buffers are freed later.
  */
 export const NODE_FLAGS: readonly string[] =
   Number(process.versions.node.split('.')[0]) > TRIED_MAJOR_MAX

@@ -4,13 +4,16 @@ import type { Subscription } from './subscription.js'
 
 /**
  * Pauses the publishers of unlogged messages while a subscriber is briefly behind, because a subscriber without credit
- * would lose such messages (docs/decisions/0028).
+ * would lose such messages.
  *
  *     credit runs short -> pause the publisher -> credit comes     -> resume it; if the budget of the subscription is used up, it is slow
  *                                              -> HOLD_MS_MAX over -> resume it; the subscription is slow, and stalled
  *
  * A slow subscription pauses no publisher until SLOW_SUBSCRIBER_MS have passed. A stalled subscription must also get
  * new credit before it may pause publishers again.
+ *
+ * A paused publisher's packets, of any QoS, stay in its socket. A queue for each subscriber would cost memory, and only
+ * put off the loss.
  */
 export class Holds {
   readonly #outbox: Outbox

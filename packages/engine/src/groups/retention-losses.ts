@@ -27,6 +27,8 @@ export interface RetentionLossesPort {
 /**
  * Accounts for the messages that a limit of age, size or count takes from groups. They are counted before the floor
  * rises, and the count is in the same batch as the floor. So no crash or change of the leader loses or repeats it.
+ *
+ * A group could not count them later: the bytes may be gone by then, and a gap does not say which topics it held.
  */
 export class RetentionLosses {
   /** The floors that the policies would have with half of their limits, as of the last survey. */

@@ -19,6 +19,8 @@ const WORTH_SHARE = 1 / 8
  * Keeps time in which no broker ran from counting against clients. The append time of the log's last batch says when a
  * broker last ran. A new leader gives the time since then back to each timer that was running. So that this is not too
  * much, a leader with running timers appends a record from time to time, and when it stops.
+ *
+ * Restarting each timer would be simpler, but then nothing would expire on a broker that restarts daily.
  */
 export class Uptime implements Timed {
   readonly #context: EngineContext

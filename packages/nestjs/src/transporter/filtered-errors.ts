@@ -9,6 +9,8 @@ let isInstalled = false
  * A transporter gets only what the filter returns, which looks like a result of the handler, and Nest has no hook
  * before the filters. So this wraps the one method through which errors of guards, pipes, interceptors, handlers and
  * scoped providers all pass. It changes nothing for them.
+ *
+ * The method is not a public interface of Nest. A global filter would not do, because Nest runs one filter per error.
  */
 export function filteredErrors(context: object): readonly unknown[] {
   if (!isInstalled) {

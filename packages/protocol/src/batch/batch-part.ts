@@ -25,6 +25,8 @@ import { recordBytesBound, writeRecord } from './record-writer.js'
  * sparse, because removed records are left out of the part. Its checksums are not valid for the part. `ranges` are
  * half-open pairs of record indexes. `payload` is a table of record ends, as in a batch but only for these records,
  * followed by the records.
+ *
+ * With this table a client reads a part like a whole batch, and no bytes are sent for the other records.
  */
 export interface BatchPart {
   readonly header: Uint8Array

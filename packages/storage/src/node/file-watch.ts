@@ -16,8 +16,10 @@ interface Found {
  * Finds out whether a path still names an open file, and how long the file is.
  *
  * `stat` answers both, but makes the next sync slower: since Linux 6.13, the first write after a `stat` always changes
- * the file's timestamps, so the inode must be written, too (docs/decisions/0040). Therefore `stat` is called only every
+ * the file's timestamps, so the inode must be written, too. Therefore `stat` is called only every
  * {@link STAT_INTERVAL_MS}, or when a cheaper check, which reads no timestamps, shows a change.
+ *
+ * If a link or mount is switched to a complete copy of the directory, only the next `stat` notices it.
  */
 export class FileWatch {
   readonly #fd: number

@@ -13,7 +13,7 @@ const DONE: Promise<void> = Promise.resolve()
 
 /**
  * A file on the real disk. Calls use the thread pool. But if the disk is quick, small writes and their syncs are done
- * synchronously, before the call returns (docs/decisions/0027).
+ * synchronously, before the call returns.
  */
 export class NodeFileHandle implements FileHandle {
   readonly #handle: fs.promises.FileHandle

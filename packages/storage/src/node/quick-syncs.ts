@@ -11,7 +11,7 @@ import {
 
 /**
  * Decides whether small syncs are done synchronously on the event loop or in the thread pool. On a quick disk, handing
- * a sync to another thread and back takes as long as the sync itself (docs/decisions/0027).
+ * a sync to another thread and back takes as long as the sync itself.
  *
  *     in the pool   8 syncs, the shortest of them under 0.5 ms, and an idle enough event loop   -> on the loop
  *     on the loop   among 64 syncs, those of more than 2 ms take 10 ms together; or the syncs   -> in the pool
@@ -20,6 +20,8 @@ import {
  * The shortest of the 8 syncs counts, because a busy machine makes syncs seem slower than the disk is. For the same
  * reason one sync of a few milliseconds changes nothing. Syncs with many batches each may stay on a busy loop, because
  * few such syncs are needed.
+ *
+ * The loop reads no socket while it syncs, so a slow disk must use the pool. A disk that hangs blocks the loop once.
  */
 export class QuickSyncs {
   #isQuick = false
