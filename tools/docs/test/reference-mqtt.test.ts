@@ -10,11 +10,12 @@ test('each statement of MQTT that the page proves by a test is named in that tes
     tests.set(name!, readFileSync(new URL(path!, PAGE), 'utf8'))
   const missing: string[] = []
   let shown = 0
-  for (const [, number, link] of page.matchAll(/^\| (\d[\d.-]+) \| [^|]+ \| \[([^\]]+)\] \|$/gm)) {
-    const isThere = new RegExp(`(?<![\\d.])${number!.replaceAll('.', '\\.')}(?!\\d)`).test(tests.get(link!) ?? '')
-    if (isThere) shown++
-    else missing.push(`${number} in ${link}`)
-  }
+  for (const [, link, numbers] of page.matchAll(/^\| \[([^\]]+)\] \| (.+) \|$/gm))
+    for (const number of numbers!.split(', ')) {
+      const isThere = new RegExp(`(?<![\\d.])${number.replaceAll('.', '\\.')}(?!\\d)`).test(tests.get(link!) ?? '')
+      if (isThere) shown++
+      else missing.push(`${number} in ${link}`)
+    }
   expect(missing).toEqual([])
   expect(shown).toBeGreaterThan(250)
 })
