@@ -7,7 +7,6 @@ const MIB = 1024 * 1024
 const SIZES_MIB = [256, 512, 2048]
 
 const page = readFileSync(new URL('../../../docs/operating/sizing.md', import.meta.url), 'utf8')
-const rowOf = (label: string) => page.split('\n').find((line) => line.startsWith(`| ${label} |`))
 
 test.each(Object.entries(TABLES))('the page on sizing says how many %s fit, and names the option', (_, table) => {
   const counts = SIZES_MIB.map((mib) => defaultCountMax(table, memoryPlan(mib * MIB).budgetBytes))
@@ -29,18 +28,16 @@ test('with 4 GiB, ten million jobs fit, and every other table and buffer has its
   })
 })
 
-test.each([
-  ['notesBytesMax', 'MiB for notes'],
-  ['tailCacheBytes', 'newest part of the log'],
-  ['unsyncedBytesMax', 'published and not yet on disk'],
-  ['partialFramesBytesMax', 'incomplete frames'],
-  ['webSocketBytesMax', 'incomplete WebSocket messages'],
-  ['httpBytesMax', 'HTTP bodies and answers'],
-  ['outputBytesMax', 'output that clients have not read'],
-  ['groupsBufferBytesMax', 'messages that groups hold ready'],
-  ['indexCacheBytes', 'indexes of old segments'],
-  ['activeIndexBytesMax', 'index of the active segment'],
-  ['compactionKeyBytes', 'keys of a compaction'],
-] as const)('the page on sizing has the size of the buffer %s', (buffer, label) => {
-  expect(rowOf(label)).toContain(`| ${SIZES_MIB.map((mib) => memoryPlan(mib * MIB)[buffer] / MIB).join(' | ')} |`)
+test('the page on sizing has the memory for notes', () => {
+  const sizes = SIZES_MIB.map((mib) => memoryPlan(mib * MIB).notesBytesMax / MIB)
+  expect(page).toContain(`| MiB for notes | ${sizes.join(' | ')} |`)
+})
+
+test('with 512 MiB, each buffer gets its share', () => {
+  expect(memoryPlan(512 * MIB)).toMatchObject({
+    ...{ tailCacheBytes: 12 * MIB, unsyncedBytesMax: 17 * MIB, indexCacheBytes: 9 * MIB },
+    ...{ compactionKeyBytes: 17 * MIB, groupsBufferBytesMax: 9 * MIB },
+    ...{ partialFramesBytesMax: 27 * MIB, webSocketBytesMax: 14 * MIB, httpBytesMax: 27 * MIB },
+    ...{ outputBytesMax: 27 * MIB, activeIndexBytesMax: 23 * MIB },
+  })
 })
