@@ -615,6 +615,15 @@ export class Listing {
     return views
   }
 
+  /** A group's places, moved back to the oldest message that waits for its key; none if no message does. @internal */
+  placesBehindKeys(name: string): GroupView['places'] {
+    const { state } = this.#context
+    const [group, work] = [state.groups.get(name), this.#workOf(name)]
+    const position = work?.messages.firstBehindKey() as Offset
+    if (group === undefined || !Number.isFinite(position)) return []
+    return placesOf(state, group, work).map((place) => ({ ...place, position }))
+  }
+
   /** Positions and lag of the groups that are not paused and have a lag above 0, without queues. */
   *groupsBehind(): Generator<Pick<GroupView, 'places' | 'lag'>> {
     for (const group of this.#context.state.groups.values()) {

@@ -66,6 +66,11 @@ export class LagCounter {
     return (await this.#count(places, 1)).lagSec
   }
 
+  /** The age of a group's oldest message that waits for its key. The group's position may have passed it. */
+  keyLagSecOf(group: string): Promise<number> {
+    return this.lagSecOf(this.#broker.listing.placesBehindKeys(group))
+  }
+
   /** Whether a waiting message is past half of a limit of its policy. True also if counting would cost too much. */
   async isAtRisk(places: readonly LagPlace[]): Promise<boolean> {
     const broker = this.#broker

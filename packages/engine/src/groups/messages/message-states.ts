@@ -292,6 +292,16 @@ export class MessageStates {
     }
   }
 
+  /** The oldest known message that waits for another with its key; infinite if there is none. */
+  firstBehindKey(): number {
+    let oldest = Number.POSITIVE_INFINITY
+    for (const [holder, ranges] of this.keyLines()) {
+      const [first, second] = offsetsOf(ranges)
+      oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
+    }
+    return oldest
+  }
+
   /** When {@link takeDue} has something to do; undefined: nothing at the moment. */
   get nextDueMs(): number | undefined {
     return this.#hasMore || this.ready.isReadingGivenBack ? undefined : this.#dueTimes.nextMs

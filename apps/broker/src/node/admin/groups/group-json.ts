@@ -46,7 +46,8 @@ export async function groupBacklog(view: GroupView, lags: LagCounter): Promise<B
   const { returned, publishedJobs, inWork, waiting } = view
   if (publishedJobs === undefined) {
     const backlog = await newBacklog(view, lags)
-    return { ...backlog, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
+    const lagSec = Math.max(backlog.lagSec, returned > 0 ? await lags.keyLagSecOf(view.name) : 0)
+    return { ...backlog, lagSec, lag: backlog.lag + returned, lagMin: backlog.lagMin + returned }
   }
   const lag = Math.max(0, publishedJobs - inWork - waiting)
   return { lag, lagMin: lag, lagSec: 0, isLagExact: true }
