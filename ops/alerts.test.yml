@@ -137,7 +137,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: gomq }
             exp_annotations:
-              summary: One publish in a hundred takes more than 995ms.
+              summary: The 99th percentile of publish latency is 995ms.
               runbook: docs/operating/monitoring.md#gomqpublishslow
 
   - name: a queue whose only due jobs are retries
@@ -194,7 +194,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, group: deserted }
             exp_annotations:
-              summary: The group deserted has messages and gets none of them.
+              summary: The group deserted is stuck, and its messages are not being delivered.
               runbook: docs/operating/monitoring.md#gomqgroupstuck
       - eval_time: 3m
         alertname: GomqDeadLetters
@@ -268,7 +268,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: b1 }
             exp_annotations:
-              summary: The clock of b1 is 1d 0h 0m 0s ahead of its machine's.
+              summary: The clock of b1 is 1d 0h 0m 0s ahead of the system clock.
               runbook: docs/operating/monitoring.md#gomqclockahead
 
   - name: ids of messages near their limit
@@ -285,7 +285,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: b1 }
             exp_annotations:
-              summary: The ids of messages on b1 are at 90% of their limit.
+              summary: The deduplication ids on b1 are at 90% of their limit.
               runbook: docs/operating/monitoring.md#gomqidsnearlimit
 
   - name: a leader whose members are down
@@ -301,7 +301,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="GomqNothingStored"}', value: 1 }
 
-  - name: a member that is cut off, while the others store
+  - name: a follower that is cut off, while the others store
     interval: 1m
     input_series:
       - { series: 'gomq_build_info{job="gomq", instance="b1"}', values: 1x20 }
@@ -503,7 +503,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: gomq }
             exp_annotations:
-              summary: The open and dead jobs of gomq are at 99.9% of their limit.
+              summary: The unfinished and dead jobs of gomq are at 99.9% of their limit.
               runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
   - name: the memory for the tables fills
@@ -517,7 +517,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: gomq }
             exp_annotations:
-              summary: The tables of gomq are at 90% of their memory.
+              summary: The tables of gomq are at 90% of their memory budget.
               runbook: docs/operating/monitoring.md#gomqmemorynearlimit
 
   - name: a pause that is forgotten over a change of the leader, beside one that holds nothing back

@@ -1,6 +1,6 @@
 # Alerts for GoMQ. docs/operating/monitoring.md says what to do for each.
 # The brokers of one cluster share a scrape job of any name. It is known by its gomq_build_info of the last week.
-# The broker lists its troubles by the same rules, and a test compares the two.
+# The broker lists its own alerts by the same rules, and a test compares the two.
 groups:
   - name: gomq
     rules:
@@ -17,7 +17,7 @@ groups:
           runbook: docs/operating/monitoring.md#gomqnoleader
 
       - alert: GomqNothingStored
-        # A single member that is cut off reports an outage too, so all must agree. The second part: a disk that hangs.
+        # A single follower that is cut off reports an outage too, so all must agree. The second part: a disk that hangs.
         expr: |
           (min by (job) (gomq_write_outage) == 1 unless on (job) gomq_disk_low == 1)
           or count by (job) (
@@ -26,7 +26,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The brokers of {{ $labels.job }} store no publish.
+          summary: The brokers of {{ $labels.job }} cannot store messages.
           runbook: docs/operating/monitoring.md#gomqnothingstored
 
       - alert: GomqPublishesRefused
@@ -81,11 +81,11 @@ groups:
         expr: changes(process_start_time_seconds[15m]) > 2 and on (job, instance) last_over_time(gomq_build_info[15m])
         labels: { severity: critical }
         annotations:
-          summary: The broker {{ $labels.instance }} starts again and again.
+          summary: The broker {{ $labels.instance }} keeps restarting.
           runbook: docs/operating/monitoring.md#gomqbrokerrestarting
 
       - alert: GomqCopyMissing
-        # Only the leader counts: a member that is cut off keeps its old numbers.
+        # Only the leader counts: a follower that is cut off keeps its old numbers.
         expr: max by (job) (gomq_in_sync_brokers < gomq_replicas unless gomq_cluster_role != 2)
         for: 5m
         labels: { severity: warning }
@@ -106,7 +106,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: A member of the etcd of {{ $labels.job }} does not answer.
+          summary: An etcd member of {{ $labels.job }} does not answer.
           runbook: docs/operating/monitoring.md#gomqetcdmemberdown
 
       - alert: GomqPublishSlow
@@ -114,7 +114,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One publish in a hundred takes more than {{ $value | humanizeDuration }}.
+          summary: The 99th percentile of publish latency is {{ $value | humanizeDuration }}.
           runbook: docs/operating/monitoring.md#gomqpublishslow
 
       - alert: GomqDeadLetters
@@ -185,7 +185,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The group {{ $labels.group }} has messages and gets none of them.
+          summary: The group {{ $labels.group }} is stuck, and its messages are not being delivered.
           runbook: docs/operating/monitoring.md#gomqgroupstuck
 
       - alert: GomqGroupPaused
@@ -215,14 +215,14 @@ groups:
         expr: max by (job) (gomq_lasting_jobs / gomq_jobs_max) >= 0.8
         labels: { severity: warning }
         annotations:
-          summary: The open and dead jobs of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit.
+          summary: The unfinished and dead jobs of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their limit.
           runbook: docs/operating/monitoring.md#gomqjobsnearlimit
 
       - alert: GomqMemoryNearLimit
         expr: max by (job) (gomq_memory_fill_ratio) >= 0.8
         labels: { severity: warning }
         annotations:
-          summary: The tables of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their memory.
+          summary: The tables of {{ $labels.job }} are at {{ $value | humanizePercentage }} of their memory budget.
           runbook: docs/operating/monitoring.md#gomqmemorynearlimit
 
       - alert: GomqIdsNearLimit
@@ -230,14 +230,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The ids of messages on {{ $labels.instance }} are at {{ $value | humanizePercentage }} of their limit.
+          summary: The deduplication ids on {{ $labels.instance }} are at {{ $value | humanizePercentage }} of their limit.
           runbook: docs/operating/monitoring.md#gomqidsnearlimit
 
       - alert: GomqClockAhead
         expr: gomq_clock_ahead_seconds > 60
         labels: { severity: warning }
         annotations:
-          summary: The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of its machine's.
+          summary: The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of the system clock.
           runbook: docs/operating/monitoring.md#gomqclockahead
 
       - alert: GomqCertificateExpires

@@ -39,7 +39,7 @@ const TIMEOUT_MS = 30_000
 /** A stream fails after this time without a byte. The broker sends a heartbeat every 15 s. */
 const SILENCE_MS_MAX = 40_000
 const UNREACHABLE = 'The broker cannot be reached.'
-const NO_ANSWER = 'No answer has arrived. The change may have been made.'
+const NO_ANSWER = 'The broker did not answer. The change may still have been made.'
 
 /** Options of {@link ask}. */
 export interface AskOptions {

@@ -12,12 +12,12 @@ export interface Evidence<Answer> {
 export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>): string {
   if (health.error !== undefined) return 'The broker does not answer.'
   if (health.answer === undefined || health.isOld) return 'Overview'
-  if (health.answer.publishes === 'refused') return 'No message can be published.'
-  if (health.answer.publishes === 'waiting') return 'Published messages are not stored yet. They wait.'
+  if (health.answer.publishes === 'refused') return 'Publishes are refused.'
+  if (health.answer.publishes === 'waiting') return 'Publishes are waiting to be stored.'
   if (known.error !== undefined) return 'The state of the broker is not known.'
   if (known.answer === undefined || known.isOld) return 'Overview'
   const { troubles, count, isLimited } = known.answer
-  if (count === 0) return isLimited ? 'All that you may see is well.' : 'All is well.'
+  if (count === 0) return isLimited ? 'No alerts for your queues and groups.' : 'All is well.'
   const needy = bySubject(troubles).map(([first]) => first!)
   const counted = (noun: string, subjects: readonly Trouble['subject'][]) => {
     const { length } = needy.filter(({ subject }) => subjects.includes(subject))
@@ -26,7 +26,7 @@ export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>):
   const ofBroker = needy.filter(({ group }) => group === null).map(({ subject }) => `the ${subject}`)
   const names = [...ofBroker, ...counted('queue', ['queue']), ...counted('group', ['group', 'missingGroup'])]
   const atLeast = count > troubles.length ? 'at least ' : ''
-  return sentenceOf(`${atLeast}${namesText(names)} ${needy.length === 1 ? 'needs' : 'need'} you`)
+  return sentenceOf(`${atLeast}${namesText(names)} ${needy.length === 1 ? 'needs' : 'need'} attention`)
 }
 
 /** The troubles of each queue, group and part of the broker together, in the order of their first ones. */

@@ -72,7 +72,7 @@ function Console(): JSX.Element {
   return (
     <>
       <button type="button" class="skip" onClick={focusPage}>
-        Skip to the page
+        Skip to content
       </button>
       <nav aria-label="Console">
         <b>GoMQ</b>

@@ -34,7 +34,7 @@ export function OldNotice(): JSX.Element | null {
   const timeMs = useShared(oldestAnswerMs)
   return Number.isFinite(timeMs) ? (
     <p class="old warn" role="alert">
-      These numbers are old: they are from {momentText(timeMs, Date.now())}. The page keeps trying.
+      These numbers are out of date. Last update: {momentText(timeMs, Date.now())}. The page keeps trying.
     </p>
   ) : null
 }

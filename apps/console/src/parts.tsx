@@ -77,7 +77,7 @@ export function Empty({ children }: { readonly children: ComponentChildren }): J
   return (
     <p class="dim">
       {children}
-      {signedInUser() !== undefined && ' You see only what your user may read.'}
+      {signedInUser() !== undefined && ' You see only what you have permission to read.'}
     </p>
   )
 }
@@ -226,7 +226,10 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         const again = await preview(change)
         // The second question names no fixed amount, or a change to a busy topic could never be confirmed.
         if (again.amount! > amount)
-          return setAsked({ text: `There is more now, and what still arrives is included. ${again.text}`, change })
+          return setAsked({
+            text: `The number has grown, and later arrivals will be included too. ${again.text}`,
+            change,
+          })
       }
       const answer = await ask(call(change.operation, change.input), { headers: { ...once, ...headers } })
       setAsked(undefined)

@@ -74,8 +74,8 @@ export function momentText(timeMs: number, nowMs: number): string {
 
 /** One sentence about the current message rates. It has no numbers if the rates are not known to this user. */
 export function flowText(inPerSec: number | null | undefined, outPerSec: number | null | undefined): string {
-  if (inPerSec == null || outPerSec == null) return 'Programs can publish and consume.'
-  if (inPerSec + outPerSec === 0) return 'Programs can publish and consume. Nothing flows at the moment.'
+  if (inPerSec == null || outPerSec == null) return 'Applications can publish and consume.'
+  if (inPerSec + outPerSec === 0) return 'Applications can publish and consume. There is no traffic at the moment.'
   return `${messagesText(inPerSec)} a second ${inPerSec === 1 ? 'comes' : 'come'} in, ${countText(outPerSec)} ${outPerSec === 1 ? 'goes' : 'go'} out.`
 }
 
@@ -93,7 +93,7 @@ export interface Cause {
 
 /** The error of a dead letter. */
 export function causeText({ cause }: DeadLetterInfo): string {
-  return cause ?? 'The broker does not know why any more'
+  return cause ?? 'The error is no longer known'
 }
 
 /** Groups dead messages by the kind of their error, the most frequent kind first. */

@@ -15,17 +15,17 @@ const FAILED = { error: new Error('no answer'), isOld: true }
 
 test.each([
   ['All is well.', HEALTH, NONE],
-  ['All that you may see is well.', HEALTH, { answer: { ...NONE.answer, isLimited: true } }],
+  ['No alerts for your queues and groups.', HEALTH, { answer: { ...NONE.answer, isLimited: true } }],
   ['The broker does not answer.', { ...HEALTH, ...FAILED }, NONE],
   ['The state of the broker is not known.', HEALTH, { ...NONE, ...FAILED }],
   ['Overview', HEALTH, { ...NONE, isOld: true }],
   ['Overview', HEALTH, {}],
-  ['No message can be published.', { answer: { status: 'ok', publishes: 'refused' } }, {}],
-  ['The archive needs you.', HEALTH, troublesOf(['archive'])],
-  ['One group needs you.', HEALTH, troublesOf(['group', 'a'], ['group', 'a'])],
-  ['2 groups need you.', HEALTH, troublesOf(['group', 'a'], ['missingGroup', 'b'])],
-  ['The cluster and one queue need you.', HEALTH, troublesOf(['queue', '$queues/a'], ['cluster'])],
-  ['At least one group needs you.', HEALTH, { answer: { ...troublesOf(['group', 'a']).answer, count: 2 } }],
+  ['Publishes are refused.', { answer: { status: 'ok', publishes: 'refused' } }, {}],
+  ['The archive needs attention.', HEALTH, troublesOf(['archive'])],
+  ['One group needs attention.', HEALTH, troublesOf(['group', 'a'], ['group', 'a'])],
+  ['2 groups need attention.', HEALTH, troublesOf(['group', 'a'], ['missingGroup', 'b'])],
+  ['The cluster and one queue need attention.', HEALTH, troublesOf(['queue', '$queues/a'], ['cluster'])],
+  ['At least one group needs attention.', HEALTH, { answer: { ...troublesOf(['group', 'a']).answer, count: 2 } }],
 ] as const)('the headline says %j', (headline, health, troubles) => {
   expect(headlineOf(health, troubles)).toBe(headline)
 })

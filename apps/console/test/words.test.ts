@@ -19,7 +19,7 @@ import {
 
 test('the overview shows the traffic', () => {
   expect(flowText(1240, 1)).toBe('1,240 messages a second come in, 1 goes out.')
-  expect(flowText(0, 0)).toBe('Programs can publish and consume. Nothing flows at the moment.')
+  expect(flowText(0, 0)).toBe('Applications can publish and consume. There is no traffic at the moment.')
 })
 
 test('one sentence describes the state of a message, with the worst group first', () => {
@@ -54,7 +54,7 @@ test('dead messages with the same error are grouped, even if numbers in the erro
   const causes = causesOf([message(1, null), message(2, 'SMTP 550: user 7'), message(3, 'SMTP 550: user 8')])
   expect(causes.map(({ cause, messages }) => [cause, messages.length])).toEqual([
     ['SMTP 550: user 7', 2],
-    ['The broker does not know why any more', 1],
+    ['The error is no longer known', 1],
   ])
 })
 

@@ -87,7 +87,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   if (MAKES_PICTURES) await delay(BEFORE_PICTURES_MS)
 
   await page.goto(demo.httpUrl)
-  await page.getByRole('heading', { name: /queues? and \w+ groups? need you/ }).waitFor()
+  await page.getByRole('heading', { name: /queues? and \w+ groups? need attention/ }).waitFor()
   await page.getByText(/is full|no such domain/).waitFor()
   await page.getByText(/status \d+:|inventory/).waitFor()
   await picture('console-overview', 830)

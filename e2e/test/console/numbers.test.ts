@@ -65,15 +65,15 @@ describe('numbers, groups and schedules in the console of the demo', () => {
     await page.getByText('The settings of archive are saved.').waitFor()
     expect(await broker.groups.get('archive')).toMatchObject({ retry: { delaysMs: [5000, 60_000] }, maxAttempts: 4 })
 
-    await expect.poll(() => page.getByLabel('Attempts at most').inputValue()).toBe('4')
-    await page.getByLabel('Attempts at most').fill('5')
+    await expect.poll(() => page.getByLabel('Max attempts').inputValue()).toBe('4')
+    await page.getByLabel('Max attempts').fill('5')
     await page.getByRole('button', { name: 'Save settings' }).click()
-    await page.getByText(/Attempts at most: from \d+ to 5/).waitFor()
+    await page.getByText(/Max attempts: from \d+ to 5/).waitFor()
     // The page does not learn of the other change by polling before the answer.
     await new Promise((held) => page.route(/v1\/groups\?name=archive/, held, { times: 1 }))
     await broker.groups.set('archive', { maxAttempts: 50 })
     await page.getByRole('button', { name: 'Yes' }).click()
-    await page.getByText('Attempts at most was changed to 50 meanwhile.').waitFor()
+    await page.getByText('Max attempts was changed to 50 meanwhile.').waitFor()
     expect(await broker.groups.get('archive')).toMatchObject({ maxAttempts: 50 })
     await page.reload()
 
@@ -91,14 +91,19 @@ describe('numbers, groups and schedules in the console of the demo', () => {
     await page.getByRole('table', { name: 'Due next' }).waitFor()
     await page.getByRole('button', { name: 'New schedule' }).click()
     await page.getByLabel('Each run').selectOption('publishes a message')
-    for (const [label, text] of Object.entries({ Name: 'tidy', Topic: 'jobs/tidy', When: '2 hours', Value: '{"a":1}' }))
+    for (const [label, text] of Object.entries({
+      Name: 'tidy',
+      Topic: 'jobs/tidy',
+      When: '2 hours',
+      Payload: '{"a":1}',
+    }))
       await page.getByRole('textbox', { name: label, exact: true }).fill(text)
     await page.getByLabel('JSON').check()
     await change('Save')
 
     await page.getByRole('button', { name: 'Open: tidy' }).click()
     await page.getByRole('heading', { name: 'tidy, to jobs/tidy' }).waitFor()
-    expect(JSON.parse(await page.getByRole('textbox', { name: 'Value' }).inputValue())).toEqual({ a: 1 })
+    expect(JSON.parse(await page.getByRole('textbox', { name: 'Payload' }).inputValue())).toEqual({ a: 1 })
     await page.getByLabel('When').fill('0 2 * * *')
     await page.getByLabel('Time zone').fill('Europe/Berlin')
     await change('Save')

@@ -87,6 +87,7 @@ describe('one command', () => {
 
   test('runs a delayed job', async () => {
     const { queue, delayed } = await busyQueue('digests')
+    expect((await gomqctl(broker, ['jobs', 'retry', delayed])).stderr).toMatch("'gomqctl jobs run' ends its wait")
     await run(`jobs run ${delayed}`)
     expect(await queue.counts()).toMatchObject({ delayed: 0, queued: 4 })
   })

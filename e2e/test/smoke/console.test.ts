@@ -46,7 +46,7 @@ test('a new user finds out why an order is not processed, has it tried again and
   const { offset } = await mq.publish('orders/eu', { id: 7, total: 12.5 }, { qos: 1, key: 'order-7' })
 
   const page = await open()
-  await page.getByRole('heading', { name: 'One group needs you.' }).waitFor()
+  await page.getByRole('heading', { name: 'One group needs attention.' }).waitFor()
   await page.getByText('the bank does not answer').waitFor()
 
   await page.getByLabel('Find', { exact: true }).fill('order-7')

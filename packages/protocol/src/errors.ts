@@ -161,13 +161,13 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
     false,
     409,
     TEMPORARY,
-    'The message of a group is no longer with this consumer; another one has it, or it is done.',
+    'This consumer no longer holds the message: it was reassigned, or is done.',
   ),
   NO_SUCH_SCHEDULE: entry(66, false, 404, DATA, 'No schedule has this name.'),
   NO_SUCH_JOB: entry(67, false, 404, DATA, 'No job has this id or name, or it is no longer kept.'),
-  JOB_DEAD: entry(68, false, 422, DATA, 'The job has failed for good, and is a dead letter.'),
+  JOB_DEAD: entry(68, false, 422, DATA, 'The job has failed permanently, and is a dead letter.'),
   JOB_CANCELLED: entry(69, false, 409, DATA, 'The job or message was cancelled, or removed before it was done.'),
-  WRONG_JOB_STATE: entry(70, false, 409, DATA, 'The job is in a state in which this cannot be done with it.'),
+  WRONG_JOB_STATE: entry(70, false, 409, DATA, "The job's state does not allow this operation."),
 
   CORRUPT_BATCH: entry(80, false, 500, INTERNAL, 'A stored batch fails its checksum.'),
   CORRUPT_LOG: entry(81, false, 500, INTERNAL, 'The log is damaged; the broker refuses to serve it.'),
@@ -193,7 +193,13 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
   TIMEOUT: entry(122, true, 504, TEMPORARY, 'No answer in time. A publish may still be stored.'),
   ABORTED: entry(123, false, 499, TEMPORARY, 'The caller aborted the call.'),
   CLOSED: entry(124, false, 410, TEMPORARY, 'The client or subscription is closed.'),
-  BUFFER_FULL: entry(125, true, 503, TEMPORARY, 'The program published more than the buffer holds without waiting.'),
+  BUFFER_FULL: entry(
+    125,
+    true,
+    503,
+    TEMPORARY,
+    'The application filled the publish buffer without awaiting its publishes.',
+  ),
   CONFIG_INVALID: entry(140, false, 500, 78, 'The configuration is not valid.'),
 }
 

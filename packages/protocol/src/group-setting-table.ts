@@ -165,7 +165,7 @@ export const GROUP_SETTINGS: {
     choices: ['none', 'key'],
     default: 'none',
     flag: 'order-by',
-    text: "with 'key', messages with one key go one after the other",
+    text: "with 'key', messages with the same key run one at a time, in order",
   },
   inWorkMax: {
     slot: 7,
@@ -174,7 +174,7 @@ export const GROUP_SETTINGS: {
     max: GROUP_IN_WORK_MAX,
     default: 0,
     flag: 'in-work-max',
-    text: 'messages that all consumers work on at a time; 0: any number',
+    text: 'global concurrency: how many messages may run at once across all consumers; 0: no limit',
   },
   ratePerSec: {
     slot: 8,
@@ -183,7 +183,7 @@ export const GROUP_SETTINGS: {
     max: GROUP_IN_WORK_MAX,
     default: 0,
     flag: 'rate-max',
-    text: 'messages delivered a second; 0: any number',
+    text: 'maximum deliveries per second; 0: no limit',
   },
   idleExpirySec: {
     slot: 9,
@@ -210,7 +210,7 @@ export const GROUP_SETTINGS: {
     kind: 'rate',
     default: undefined,
     flag: 'rate',
-    text: 'messages delivered in any stretch of a time, spread evenly',
+    text: 'rate limit: maximum deliveries per period, spread evenly',
   },
   tenants: {
     slot: 16,
@@ -218,7 +218,7 @@ export const GROUP_SETTINGS: {
     kind: 'tenants',
     default: undefined,
     flag: 'tenants',
-    text: 'what names the tenant of a message, and the limits of each tenant',
+    text: "how a message's tenant is determined, and the limits per tenant",
   },
   keep: {
     slot: 17,
@@ -226,7 +226,7 @@ export const GROUP_SETTINGS: {
     kind: 'keep',
     default: undefined,
     flag: 'keep',
-    text: 'how many ended jobs and dead letters stay, and for how long',
+    text: 'how many finished jobs and dead letters are kept, and for how long',
   },
   owner: {
     slot: 18,

@@ -71,7 +71,7 @@ export interface TenantInfo {
   readonly hasOwnLimits: boolean
   /** Whether it is paused until somebody resumes it. */
   readonly isPaused: boolean
-  /** When the pause ends that a handler has asked for; null: there is none. */
+  /** The end of a pause requested by a handler; null: there is none. */
   readonly pausedUntil: number | null
 }
 

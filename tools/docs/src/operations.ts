@@ -29,7 +29,7 @@ export function printOperations(): string {
       })
       return [
         `### ${title}`,
-        `${summary} Right: ${RIGHT_WORDS[right]}.`,
+        `${summary} Permission: ${RIGHT_WORDS[right]}.`,
         ...inputOf(operation, entry !== undefined),
         entry ? 'The answer is a [list](#lists) of these entries.' : answer.description,
         ...tables,

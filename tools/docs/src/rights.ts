@@ -21,13 +21,13 @@ export function printRouteRights(): string {
   const rows = routes
     .toSorted((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1))
     .map(({ method, paths, right }) => [paths.map((path) => `\`${method} ${path}\``).join(', '), RIGHT_WORDS[right]])
-  return markdownTable(['route', 'right'], rows)
+  return markdownTable(['route', 'permission'], rows)
 }
 
 /** Every packet that clients send, with the permission that it needs. */
 export function printPacketRights(): string {
   return markdownTable(
-    ['packet', 'right'],
+    ['packet', 'permission'],
     Object.entries(PACKET_RIGHTS).map(([name, right]) => [name, PACKET_WORDS[right]]),
   )
 }
@@ -35,5 +35,5 @@ export function printPacketRights(): string {
 /** Every command of gomqctl that connects to a broker, with the permission that it needs. */
 export function printCommandRights(): string {
   const rows = Object.entries(commandRights()).map(([path, right]) => [`\`gomqctl ${path}\``, right])
-  return markdownTable(['command', 'right'], rows)
+  return markdownTable(['command', 'permission'], rows)
 }

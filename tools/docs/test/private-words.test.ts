@@ -40,3 +40,17 @@ test('the console may have private words in comments and names, but not in label
     "3: 'Forget' is not the usual word; write: Discard",
   ])
 })
+
+test.each(['It runs also if it is late', 'You lack the rights.', 'Troubles', 'See the page of a job'])(
+  '%j is found in a page, a text and a label',
+  (text) => {
+    expect(privateWordsOfPage(text)).toHaveLength(1)
+    expect(privateWordsOfConsole(`<p title="${text}">${text}</p>`)).toHaveLength(2)
+  },
+)
+
+test('released names and ordinary English are not found', () => {
+  const page = '### Troubles\ntroubles(): Promise<Troubles>\nSee rights.md, and also if you use /v1/troubles.'
+  expect(privateWordsOfPage(page)).toEqual([])
+  expect(privateWordsOfConsole('const rights = of({ troubles }: Troubles)')).toEqual([])
+})

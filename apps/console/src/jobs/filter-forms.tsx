@@ -49,14 +49,15 @@ export function SearchForm({ group, filter }: FormProps): JSX.Element {
     <form class="buttons filters" onSubmit={(event) => location.assign(groupUrl(group, { state, ...typedIn(event) }))}>
       {isOfQueue(group) && (
         <>
-          <input name="text" aria-label="Text in a value" placeholder="Text in a value" defaultValue={text ?? ''} />
+          <input name="text" aria-label="Search payloads" placeholder="Search payloads" defaultValue={text ?? ''} />
           <button type="submit">Search</button>
         </>
       )}
       {isFiltered(filter) && <a href={groupUrl(group, { state })}>Clear</a>}
       {text === undefined && (
         <span class="dim end">
-          The {orderOf(filter)} first. <a href={groupUrl(group, { ...filter, order: other })}>Show the {other}</a>
+          By enqueue time, {orderOf(filter)} first.{' '}
+          <a href={groupUrl(group, { ...filter, order: other })}>Show the {other}</a>
         </span>
       )}
     </form>

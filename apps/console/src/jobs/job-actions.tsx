@@ -19,8 +19,8 @@ export function JobActions(props: {
   const { owner, counts, filter, chosen, onDone } = props
   const { state, kind, tenant, error, errorKind, since, until } = filter
   const matching = [
-    kind && ` of the kind ${kind}`,
-    tenant && ` of the tenant ${tenant}`,
+    kind && ` of kind ${kind}`,
+    tenant && ` of tenant ${tenant}`,
     errorKind && ` with the error “${errorKind}”`,
     error && ` with “${error}”`,
     since && ` from ${momentText(Date.parse(since), Date.now())}`,
@@ -41,7 +41,7 @@ export function JobActions(props: {
     if (chosen.length > 0)
       return {
         input: { ...owner, states, ids: ofChosen.map(({ id }) => id) },
-        which: `${countText(ofChosen.length)} chosen`,
+        which: `${countText(ofChosen.length)} selected`,
         text: (count: number) => jobsText(count, only),
       }
     return {

@@ -14,7 +14,7 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
         <Change
           isMain
           label="Retry"
-          question="Retry it, with all its attempts?"
+          question="Retry this job and reset its attempts?"
           operation="retryJob"
           input={{ id }}
           done={() => 'The job is retried.'}
@@ -45,10 +45,10 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
         <Change
           key="cancel"
           label="Cancel"
-          question={`Cancel it, even if it is running?${children > 0 ? ' Its children go on.' : ''}`}
+          question={`Cancel it, even if it is running?${children > 0 ? ' Its children are not cancelled.' : ''}`}
           operation="cancelJob"
           input={{ id }}
-          done={({ isCancelled }) => (isCancelled ? 'The job is cancelled.' : 'The job had finished before.')}
+          done={({ isCancelled }) => (isCancelled ? 'The job is cancelled.' : 'The job had already finished.')}
           onDone={onDone}
         />
       )}

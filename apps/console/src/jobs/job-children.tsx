@@ -24,7 +24,9 @@ export function JobChildren(props: { readonly parent: JobInfo; readonly state: J
               urlOf={(one) => withQuery(pageUrl('jobs', parent.id), { state: one })}
             />
             {totalOf(known) < parent.children && (
-              <p class="dim">No longer kept, or not yours to see: {countText(parent.children - totalOf(known))}.</p>
+              <p class="dim">
+                No longer kept, or hidden by your permissions: {countText(parent.children - totalOf(known))}.
+              </p>
             )}
           </>
         )}

@@ -22,7 +22,7 @@ export function AgainForm({ id, onClose }: FormProps & { readonly id: string }):
     <Loaded from={usePolled(call('getJob', { id, raw: true }), 0)}>
       {(job) =>
         job.value == null ? (
-          <p role="alert">Its value is no longer stored.</p>
+          <p role="alert">Its payload is no longer stored.</p>
         ) : job.state === 'dead' ? (
           <RetryForm job={job} onClose={onClose} />
         ) : (
@@ -42,11 +42,11 @@ function RetryForm({ job, onClose }: FormProps & { readonly job: JobInfo }): JSX
         isMain
         label="Save and retry"
         isDisabled={body === undefined}
-        question="Replace its value, and retry it with all its attempts?"
+        question="Replace the payload, reset the attempts and retry?"
         operation="updateJob"
         // With a time, the update also opens the job again.
         input={{ id: job.id, ...body, delayMs: 0 }}
-        done={() => 'The job is retried with its new value.'}
+        done={() => 'The job is retried with its new payload.'}
         onDone={onClose}
       />
     </Form>
@@ -90,12 +90,14 @@ export function AddForm(props: FormProps & { readonly queue: string; readonly li
       <Change
         key={JSON.stringify(input)}
         isMain
-        label="Add"
+        label="Enqueue"
         isDisabled={body === undefined || delay === 'invalid'}
-        question={`Add this job to ${queue}${due}?${like?.children ? ' The new job has no children.' : ''}`}
+        question={`Enqueue this job in ${queue}${due}?${like?.children ? ' The new job has no children.' : ''}`}
         operation="addJob"
         input={input}
-        done={({ isDuplicate }) => (isDuplicate ? 'Nothing is added: this job has that name.' : 'The job is added.')}
+        done={({ isDuplicate }) =>
+          isDuplicate ? 'Not enqueued: this job already has that unique name.' : 'The job is enqueued.'
+        }
         onDone={({ id }) => location.assign(pageUrl('jobs', id))}
       />
     </Form>

@@ -75,7 +75,7 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
         const checkbox = ({ id }: JobInfo) => (
           <input
             type="checkbox"
-            aria-label={`Choose job ${id}`}
+            aria-label={`Select job ${id}`}
             checked={ids.includes(id)}
             onChange={() => choose(ids.includes(id) ? ids.filter((one) => one !== id) : [...ids, id])}
           />
@@ -90,7 +90,7 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
                     checked={ids.length === jobs.length}
                     onChange={() => choose(ids.length === jobs.length ? [] : jobs.map(({ id }) => id))}
                   />
-                  Choose this page
+                  Select this page
                 </label>
                 <JobActions
                   {...{ owner, counts, filter }}
@@ -101,14 +101,14 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
                     onDone()
                   }}
                 />
-                {choice && <span class="dim">The list is not updated while jobs are chosen.</span>}
+                {choice && <span class="dim">The list is not updated while jobs are selected.</span>}
               </div>
             )}
             <JobTable
               label="Jobs"
               jobs={jobs}
               empty={
-                isFiltered(filter) ? 'No job matches.' : state ? `No job is ${stateText(state)}.` : 'There is no job.'
+                isFiltered(filter) ? 'No job matches.' : state ? `No job is ${stateText(state)}.` : 'There are no jobs.'
               }
               urlOf={(trait) => groupUrl(group, { ...filter, ...trait })}
               checkbox={mayChange ? checkbox : undefined}

@@ -91,7 +91,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
           )}
         </section>
         <section>
-          <h2>Value</h2>
+          <h2>Payload</h2>
           {encoding === undefined ? (
             <p class="dim">A policy or an operator has removed it.</p>
           ) : (

@@ -32,13 +32,13 @@ export function JobSteps(props: {
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
     done: `Done${took && ` in ${took}`}.`,
     dead: `Dead after ${attempt === 1 ? 'one attempt' : `${countText(attempt)} attempts`}.`,
-    cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.${job.isStopping ? ' Its handler still runs.' : ''}`,
+    cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.${job.isStopping ? ' Its handler is still running.' : ''}`,
   }
   return (
     <ol>
       <li>
         {addedAt !== undefined && <Moment at={addedAt} />}
-        Added{history && publisherText(history)}.
+        Enqueued{history && publisherText(history)}.
       </li>
       {attemptsOf(job).map((each, index, all) => (
         <AttemptStep key={index} attempt={each} isLast={index === all.length - 1} />

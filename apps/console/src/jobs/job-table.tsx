@@ -48,7 +48,7 @@ export function JobTable(props: {
         },
         ...trait('Kind', 'kind'),
         ...trait('Tenant', 'tenant'),
-        { head: 'Value', isLong: true, cell: ({ value }) => <code class="short">{beginningOf(value)}</code> },
+        { head: 'Payload', isLong: true, cell: ({ value }) => <code class="short">{beginningOf(value)}</code> },
         {
           head: 'Age',
           isNumber: true,

@@ -48,7 +48,7 @@ function ageText({ reason, since, until }: JobWaitInfo): string {
 function Advice({ wait: { advice, heldBy } }: { readonly wait: JobWaitInfo }): JSX.Element {
   return (
     <p class="dim">
-      {advice} {heldBy !== undefined && <a href={pageUrl('jobs', heldBy)}>Open the job that it waits for</a>}
+      {advice} {heldBy !== undefined && <a href={pageUrl('jobs', heldBy)}>Open the blocking job</a>}
     </p>
   )
 }

@@ -34,7 +34,7 @@ export function QueuePage(props: {
   const groups = usePolled(call('listGroups', { name: groupName }))
   const filter = filterIn(query)
   const counts = usePolled(call('countJobs', { queue: name, since: filter.since, until: filter.until }))
-  const [button, close] = useFormButton('Add a job')
+  const [button, close] = useFormButton('Enqueue a job')
   const group = groups.answer?.items[0]
   const view = VIEWS.find(([known]) => known === query['view'])?.[0]
   return (

@@ -13,7 +13,7 @@ export function QueueTable({ queues }: { readonly queues: readonly QueueInfo[] }
       isCompact
       entries={queues}
       keyOf={({ name }) => name}
-      empty="There is no queue. The first job or worker of mq.queue() makes one."
+      empty="There are no queues yet. A queue is created by its first job or worker."
       columns={[
         {
           head: 'Queue',

@@ -22,7 +22,7 @@ export function useValueField(stored: Body | undefined): [JSX.Element, Body | un
   const field = (
     <>
       <label class="whole">
-        Value
+        Payload
         <textarea
           ref={area}
           rows={Math.min(16, 3 + first.text.split('\n', 16).length)}

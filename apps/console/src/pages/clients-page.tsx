@@ -17,7 +17,7 @@ const SUBSCRIPTION_COLUMNS: readonly Column<SubscriptionInfo>[] = [
   { head: 'Name', cell: ({ name }) => name },
   TOPICS,
   LAG,
-  { head: 'Not acknowledged', isNumber: true, cell: ({ unacked }) => countText(unacked) },
+  { head: 'Unacknowledged', isNumber: true, cell: ({ unacked }) => countText(unacked) },
   { head: 'Connected', cell: ({ attached }) => (attached ? 'yes' : 'no') },
 ]
 const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
@@ -64,7 +64,7 @@ export function ClientsPage(): JSX.Element {
             label="Durable subscriptions"
             entries={subscriptions}
             keyOf={({ clientId, name }) => `${clientId} ${name}`}
-            empty="There is none."
+            empty="There are no durable subscriptions."
             columns={SUBSCRIPTION_COLUMNS}
           />
         )}
@@ -76,7 +76,7 @@ export function ClientsPage(): JSX.Element {
             label="Sessions"
             entries={sessions}
             keyOf={({ clientId, user }) => `${clientId} ${user}`}
-            empty="No client has a session that outlives its connection."
+            empty="There are no persistent sessions."
             columns={SESSION_COLUMNS}
           />
         )}

@@ -14,7 +14,7 @@ export function ClusterPage(): JSX.Element {
         {({ leaderId, publishes, trouble, brokers, highWatermark }) => (
           <>
             <p class="sub">
-              {leaderId === null ? 'No broker leads.' : `${leaderId} leads.`} The log ends at offset{' '}
+              {leaderId === null ? 'There is no leader.' : `${leaderId} leads.`} The log ends at offset{' '}
               {countText(highWatermark)}.
             </p>
             {(publishes !== 'taken' || trouble !== null) && (
@@ -27,7 +27,7 @@ export function ClusterPage(): JSX.Element {
               label="Brokers"
               entries={brokers}
               keyOf={({ id }) => id}
-              empty="This broker works alone."
+              empty="This is a single broker, without a cluster."
               columns={[
                 { head: 'Broker', cell: ({ id }) => id },
                 { head: 'Role', cell: ({ role }) => (role === 'gone' ? <span class="bad">gone</span> : role) },

@@ -108,7 +108,7 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
                   {mayChange && count > 1 && (
                     <input
                       type="checkbox"
-                      aria-label={`Choose message ${message.offset}`}
+                      aria-label={`Select message ${message.offset}`}
                       checked={chosen.has(message.offset)}
                       onChange={() => toggle(message.offset)}
                     />

@@ -15,7 +15,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, st
   retries: ['Retries of', 'Retry or purge', 'groups'],
   deadLetters: ['Dead letters of', 'Redrive or discard', 'groups'],
   delayed: ['Delayed messages', 'Deliver or cancel', 'schedules'],
-  results: ['Results of jobs', 'Remove done jobs with gomqctl jobs remove'],
+  results: ['Job results', 'Remove done jobs with gomqctl jobs remove'],
   retained: ['Retained messages', 'Delete the topic', 'topics'],
   removed: ['Removed, not cleaned yet', 'Wait for the cleaner'],
 }
@@ -57,7 +57,7 @@ export function DiskPage(): JSX.Element {
               {freeBytes !== null && `${bytesText(freeBytes)} are free. `}
               {lastsSec !== null && `${lastsText(lastsSec)} `}
               Counted at <Moment at={countedAt} />.{' '}
-              {!isComplete && <span class="warn">A part of the log is not counted.</span>}
+              {!isComplete && <span class="warn">Part of the log is not counted.</span>}
             </p>
             <Table
               label="What keeps messages"

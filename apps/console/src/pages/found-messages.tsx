@@ -43,7 +43,7 @@ export function FoundMessages(props: {
                 { head: 'Message', cell: (message) => <Place message={message} hasTopic={hasTopics} /> },
                 { head: 'Stored', cell: ({ storedAt }) => <Moment at={storedAt} /> },
                 { head: 'Key', cell: ({ key }) => (key === null ? '–' : <code>{key}</code>) },
-                { head: 'Value', isWide: true, cell: (message) => <Preview message={message} /> },
+                { head: 'Payload', isWide: true, cell: (message) => <Preview message={message} /> },
               ]}
             />
           )}

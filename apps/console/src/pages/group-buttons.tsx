@@ -17,7 +17,7 @@ export function PauseButton({ group, onDone }: ButtonProps): JSX.Element {
   const isPaused = group.isPaused || group.pausedUntil !== undefined
   const lagText = `${isLagExact ? '' : 'up to '}${messagesText(lag)}`
   const [resume, pause] = isOfQueue(name)
-    ? ['Let the workers take jobs again?', 'Start no more jobs? Running jobs go on, and jobs can still be added.']
+    ? ['Let the workers take jobs again?', 'Stop starting jobs? Running jobs continue, and jobs can still be enqueued.']
     : [
         `Resume, with a lag of ${lagText}?`,
         `Stop delivering messages? Consumers finish the ${messagesText(inWork)} that they have. The remaining work waits: ${lagText}.`,
@@ -43,7 +43,7 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
         label="Purge"
         question={{
           dryRun: (preview) =>
-            `Drop all that is unfinished when you confirm? Now that is ${openText(preview)}. ${isQueue ? 'Finished jobs' : 'Dead letters'} stay.`,
+            `Drop all unfinished work? Currently: ${openText(preview)}. ${isQueue ? 'Finished jobs' : 'Dead letters'} stay.`,
         }}
         operation="purgeGroup"
         input={{ name }}
@@ -57,8 +57,8 @@ export function RemovalButtons({ group: { name }, onDone }: ButtonProps): JSX.El
         question={async () => {
           const open = openText(await ask(call('purgeGroup', { name, dryRun: true })))
           return isQueue
-            ? `Delete ${groupText(name)}, with all its jobs and schedules? Open now: ${open}.`
-            : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics. Open now: ${open}.`
+            ? `Delete ${groupText(name)}, with all its jobs and schedules? Currently: ${open}.`
+            : `Delete ${name}, with its position, all its retries and all its dead letters? The messages stay in their topics. Currently: ${open}.`
         }}
         operation="deleteGroup"
         input={{ name }}

@@ -9,16 +9,16 @@ import { usePolled } from '../poll.js'
 import { countText } from '../words.js'
 
 const RATES = [
-  ['Done a second', 'donePerSec', countText],
-  ['Failed a second', 'failedPerSec', countText],
+  ['Done per second', 'donePerSec', countText],
+  ['Failed per second', 'failedPerSec', countText],
 ] as const
 const OF_GROUP = [...RATES, ['Lag', 'lag', countText], ['Time per job', 'workMs', millisText]] as const
 const OF_QUEUE = [
-  ['Added a second', 'addedPerSec', countText],
+  ['Enqueued per second', 'addedPerSec', countText],
   ...RATES,
   ['Queued', 'lag', countText],
-  ['Time to wait', 'waitMs', millisText],
-  ['Time to run', 'runMs', millisText],
+  ['Wait time', 'waitMs', millisText],
+  ['Run time', 'runMs', millisText],
 ] as const
 
 const SPANS = [

@@ -70,7 +70,7 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
         <code>{filters.join(' ')}</code>:{' '}
         {lag === 0 ? 'no lag' : `a lag of ${isLagExact ? '' : 'up to '}${messagesText(lag)}`}
         {lag > 0 && `, the oldest ${spanText(lagSec)} old`}
-        {inWork > 0 && `; ${countText(inWork)} in progress`}
+        {inWork > 0 && `; ${countText(inWork)} running`}
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.
       </p>
       <GroupTroubles group={group} />
@@ -81,7 +81,7 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
           <RemovalButtons group={group} onDone={onDone} />
         </div>
       ) : (
-        <p class="dim">You may look at this group, and not change it.</p>
+        <p class="dim">You have read-only access to this group.</p>
       )}
     </>
   )
@@ -123,7 +123,7 @@ function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone
               empty="No message waits for a retry."
               columns={[
                 { head: 'Message', cell: (message) => <MessageLink message={message} /> },
-                { head: 'Error', cell: ({ error }) => error ?? <span class="dim">not known any more</span> },
+                { head: 'Error', cell: ({ error }) => error ?? <span class="dim">no longer known</span> },
                 { head: 'Attempts', isNumber: true, cell: ({ attempts }) => attempts },
                 { head: 'Next', cell: ({ dueAt }) => <Moment at={dueAt} /> },
                 { head: '', cell: ({ offset }) => retry(refresh, 'Retry now', 'Retry this message now?', [offset]) },
@@ -139,11 +139,11 @@ function Waiting({ group, onDone }: { readonly group: GroupInfo; readonly onDone
 function InWork({ name }: { readonly name: string }): JSX.Element {
   return (
     <>
-      <h2>In progress</h2>
+      <h2>Running</h2>
       <Paged list="listInProgress" input={{ name }}>
         {(messages) => (
           <Table
-            label="Messages in progress"
+            label="Running messages"
             entries={messages}
             keyOf={({ offset }) => offset}
             empty="No consumer has a message."

@@ -21,7 +21,7 @@ export function GroupStep(props: {
     case 'done':
       return (
         <li>
-          {link} is done with it{isGone && failures.length === 0 && ', unless it was gone before'}.
+          {link} is done with it{isGone && failures.length === 0 && ', unless it expired or was removed first'}.
           <Attempts failures={failures} />
         </li>
       )
@@ -34,7 +34,7 @@ export function GroupStep(props: {
         </li>
       )
     case 'unknown':
-      return <li class="w">{link} is done with it, or it was cancelled. Which of the two is no longer known.</li>
+      return <li class="w">{link} finished or cancelled it; the broker no longer knows which.</li>
     case 'missed':
       return <li class="f">{link} missed it: a policy removed it before it was delivered.</li>
     case 'passedOver':
@@ -48,7 +48,7 @@ export function GroupStep(props: {
       return (
         <li class="w">
           {since != null && <time>{momentText(since, nowMs)}</time>}
-          {link} has it in progress{clientId != null && ` at ${clientId}`}
+          {link} is processing it{clientId != null && ` at ${clientId}`}
           {since != null && ` for ${spanText((nowMs - since) / 1000)}`}
           {attempts != null && `, attempt ${attempts}`}.
           <Attempts failures={failures} />
@@ -114,7 +114,7 @@ export function GroupStep(props: {
       return (
         <li class="w">
           {isGone ? (
-            <>{link} does not get it any more.</>
+            <>{link} will no longer get it.</>
           ) : (
             <>
               {link} has not {state === 'returned' ? 'finished' : 'reached'} it yet
@@ -129,7 +129,9 @@ export function GroupStep(props: {
                 question={`Never deliver it to ${group}?`}
                 operation="cancelRetries"
                 input={input}
-                done={({ cancelled }) => (cancelled > 0 ? `${group} does not get it.` : `${group} has begun it.`)}
+                done={({ cancelled }) =>
+                  cancelled > 0 ? `${group} does not get it.` : `${group} has already started it.`
+                }
                 onDone={onDone}
               />
             </div>
@@ -151,7 +153,8 @@ export function waitReasonText(group: MessageInGroup): string {
   ]
   return [
     waitsFor !== undefined && `, as message ${waitsFor} has the same key`,
-    waitsForJob && (waitsForJob === 'name' ? ', as a job with its unique name runs' : ', as a child was retried'),
+    waitsForJob &&
+      (waitsForJob === 'name' ? ', as a job with the same unique name is running' : ', as a child was retried'),
     reasons.find(Boolean),
   ]
     .filter(Boolean)

@@ -11,7 +11,7 @@ export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }
       label="Consumer groups"
       entries={groups}
       keyOf={({ name }) => name}
-      empty="There is no consumer group. The first worker makes one."
+      empty="There are no consumer groups yet. A group is created by its first consumer."
       columns={[
         {
           head: 'Group',
@@ -26,8 +26,8 @@ export function GroupTable({ groups }: { readonly groups: readonly GroupInfo[] }
         { head: 'Consumers', isNumber: true, cell: ({ members }) => countText(members) },
         LAG,
         { head: 'Oldest', isNumber: true, cell: ({ lagSec, lag }) => (lag === 0 ? '–' : spanText(lagSec)) },
-        { head: 'In progress', isNumber: true, cell: ({ inWork }) => countText(inWork) },
-        { head: 'To retry', isNumber: true, cell: ({ waiting }) => countText(waiting) },
+        { head: 'Running', isNumber: true, cell: ({ inWork }) => countText(inWork) },
+        { head: 'Retrying', isNumber: true, cell: ({ waiting }) => countText(waiting) },
         {
           head: 'Dead letters',
           isNumber: true,

@@ -66,7 +66,7 @@ export function GroupTenants({ group: { name, mayChange } }: { readonly group: G
                 isNumber: true,
                 cell: ({ oldestAt }) => (oldestAt === null ? '–' : spanText((Date.now() - oldestAt) / 1000)),
               },
-              { head: 'Rate', cell: ({ rate }) => (rate ? rateText(rate) : '–') },
+              { head: 'Rate limit', cell: ({ rate }) => (rate ? rateText(rate) : '–') },
               {
                 head: 'State',
                 cell: (tenant) =>

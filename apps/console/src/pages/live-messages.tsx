@@ -34,7 +34,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
     let hasLoss = false
     const markGap = (isFilled: boolean) => {
       hasLoss ||= !isFilled
-      const lost = hasLoss ? 'Messages' : 'Stored messages are filled in, but those of QoS 0'
+      const lost = hasLoss ? 'Messages' : 'Stored messages were recovered, but QoS 0 messages'
       setGap(`The view was interrupted until ${momentText(Date.now(), Date.now())}. ${lost} may be missing.`)
     }
     const follower: Follower = {
@@ -97,7 +97,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
           },
           { head: 'Published', cell: ({ timestamp }) => <Moment at={timestamp} /> },
           { head: 'Key', cell: ({ key }) => (key === undefined ? '–' : <code>{key}</code>) },
-          { head: 'Value', isWide: true, cell: (message) => <code>{valueText(message).slice(0, SHOWN_MAX)}</code> },
+          { head: 'Payload', isWide: true, cell: (message) => <code>{valueText(message).slice(0, SHOWN_MAX)}</code> },
         ]}
       />
     </>

@@ -5,7 +5,7 @@ import { namesText } from '../words.js'
 const STATES: Readonly<Record<MessageInGroup['state'], readonly [one: string, several: string]>> = {
   dead: ['has made it a dead letter', 'have made it a dead letter'],
   waiting: ['retries it later', 'retry it later'],
-  inWork: ['has it in progress', 'have it in progress'],
+  inWork: ['is processing it', 'are processing it'],
   returned: ['has not finished it', 'have not finished it'],
   ahead: ['has not reached it', 'have not reached it'],
   cancelled: ['does not retry it', 'do not retry it'],

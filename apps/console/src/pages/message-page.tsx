@@ -14,11 +14,11 @@ const GONE = {
   expired: 'It has expired and is not delivered any more.',
   removed: 'A policy or an operator has removed it.',
   erased: 'An operator has erased it.',
-  unknown: 'It is not in the log any more, if there ever was such a message.',
+  unknown: 'This message is no longer in the log, or never existed.',
 }
 
 const DELAY_OUTCOMES = {
-  delivered: 'It was delayed, and was delivered and removed since.',
+  delivered: 'It was delivered after a delay, and has since been removed.',
   cancelled: 'It was delayed, and was cancelled.',
   replaced: 'It was delayed, and a newer message with its id has replaced it.',
   unknown: 'It was delayed and no longer waits. The broker cannot tell whether it was delivered.',
@@ -67,7 +67,7 @@ export function MessagePage({
                 <Published topic={topic} offset={offset} history={known} onDone={history.refresh} />
                 <ReaderSteps history={known} onDone={history.refresh} />
                 {known.groups.length + known.subscriptions.length === 0 && known.gone === null && !isWaiting(known) && (
-                  <li class="w">No consumer group and no durable subscription that you may see reads this topic.</li>
+                  <li class="w">This topic has no consumer group or durable subscription that you can see.</li>
                 )}
               </ol>
             </section>

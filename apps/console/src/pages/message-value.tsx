@@ -64,7 +64,7 @@ export function LongValue(props: {
             {countText(shown.length)} of {countText(length)} characters are shown.
           </span>
           <button type="button" onClick={() => void save().catch(setError)}>
-            Save the whole value
+            Save the whole payload
           </button>
           <Failure error={error} />
         </div>

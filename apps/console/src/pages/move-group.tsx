@@ -28,7 +28,7 @@ export function MoveGroup({ group, onDone }: { readonly group: GroupInfo; readon
   const isMissing = (place === 'offset' || place === 'time') && value === ''
   const dryRun = ({ position, lag, isLagExact }: SeekResult) =>
     `Continue at offset ${countText(position)}? ${isLagExact ? '' : 'Up to '}${messagesText(lag)} ${lag === 1 ? 'is' : 'are'} delivered from there, even if they were done before.${
-      waiting + inWork > 0 ? ` Messages below it that have failed or are in progress are not delivered again.` : ''
+      waiting + inWork > 0 ? ` Messages below it that have failed or are running are not delivered again.` : ''
     }`
   return (
     <div class="fields">

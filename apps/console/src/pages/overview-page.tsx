@@ -81,7 +81,7 @@ function All(props: {
   return (
     <p>
       <a href={pageUrl(page)}>All {page}</a>
-      {next !== undefined && `. This table looks at the first ${countText(count)} by name.`}
+      {next !== undefined && `. This table covers only the first ${countText(count)} by name.`}
     </p>
   )
 }

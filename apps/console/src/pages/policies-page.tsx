@@ -13,7 +13,7 @@ import { bytesText, lossText, messagesText, pageUrl, spanText } from '../words.j
 const LIMITS = [
   ['maxAgeMs', 'Keep for', DURATION],
   ['maxBytes', 'Keep at most', SIZE],
-  ['maxCount', 'Messages at most', COUNT],
+  ['maxCount', 'Max messages', COUNT],
   ['keepAckedMs', 'Keep acknowledged for', DURATION],
 ] as const
 
@@ -37,14 +37,14 @@ export function PoliciesPage(): JSX.Element {
   return (
     <>
       <Heading title="Policies" />
-      <p class="sub">Messages stay for ever, unless a policy says how long topics keep them.</p>
+      <p class="sub">Messages are kept forever unless a retention policy covers their topic.</p>
       <Loaded from={policies}>
         {({ items }) => (
           <Table
             label="Policies"
             entries={items}
             keyOf={({ filter }) => filter}
-            empty="There is no policy."
+            empty="There are no policies."
             columns={[
               { head: 'Topics', cell: ({ filter }) => <code>{filter}</code> },
               { head: 'Keeps', cell: (policy) => <Kept policy={policy} /> },
@@ -55,7 +55,7 @@ export function PoliciesPage(): JSX.Element {
                     <Change
                       label="Remove"
                       about={filter}
-                      question={`Remove the policy of ${filter}? Its messages stay for ever, unless another policy covers them.`}
+                      question={`Remove the policy of ${filter}? Its messages stay forever, unless another policy covers them.`}
                       operation="deletePolicy"
                       input={{ filter }}
                       done={() => `The policy of ${filter} is removed.`}
@@ -71,7 +71,7 @@ export function PoliciesPage(): JSX.Element {
       {isManager ? (
         <PolicyForm policies={policies.answer?.items} onDone={policies.refresh} />
       ) : (
-        <p class="dim">You may administer no topics. An administrator can allow it.</p>
+        <p class="dim">You need permission to administer a topic. Ask an administrator.</p>
       )}
     </>
   )
@@ -99,7 +99,8 @@ function Kept({ policy }: { readonly policy: PolicyInfo }): JSX.Element {
       {keptText(policy)}
       {keptFor !== undefined && (
         <p class="warn">
-          The group <a href={pageUrl('groups', keptFor)}>{keptFor}</a> has no consumer, and so keeps messages.
+          The group <a href={pageUrl('groups', keptFor)}>{keptFor}</a> has no consumer, so its messages cannot be
+          removed.
         </p>
       )}
     </>

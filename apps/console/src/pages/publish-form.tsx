@@ -46,7 +46,7 @@ export function PublishForm(props: { readonly topic: string; readonly copyOf?: n
           <>
             <Field label="Key" placeholder="none" value={key} onText={setKey} />
             <label class="whole">
-              Value
+              Payload
               <textarea rows={3} value={value} onInput={(event) => setValue(event.currentTarget.value)} />
             </label>
             <CheckField label="As a JSON value, not as text" isChecked={isJson} onChange={setJson} />

@@ -14,7 +14,7 @@ export function ReaderSteps(props: { readonly history: MessageHistory; readonly 
       {subscriptions.map(({ clientId, name, state, attached }) => (
         <li key={`${clientId} ${name}`} class={state === 'done' ? undefined : 'w'}>
           Subscription <b>{name}</b> of {clientId}:{' '}
-          {state === 'ahead' && gone !== null ? 'does not get it any more' : subscriptionWords(state)}
+          {state === 'ahead' && gone !== null ? 'will no longer get it' : subscriptionWords(state)}
           {!attached && ', and the client is not connected'}.
         </li>
       ))}

@@ -9,8 +9,8 @@ const SERIES = ['publishedPerSec', 'deliveredPerSec', 'groupLagSec', 'diskFreeBy
 const LINES = [
   ['Published', 'publishedPerSec', (value: number) => `${countText(value)}/s`],
   ['Delivered', 'deliveredPerSec', (value: number) => `${countText(value)}/s`],
-  ['Oldest message that waits', 'groupLagSec', (value: number) => (value === 0 ? 'none' : spanText(value))],
-  ['Free on the disk', 'diskFreeBytes', bytesText],
+  ['Oldest waiting message', 'groupLagSec', (value: number) => (value === 0 ? 'none' : spanText(value))],
+  ['Free disk space', 'diskFreeBytes', bytesText],
 ] as const
 
 /** The values of a quarter of an hour in steps of 2 s, and those of a day in steps of a minute. */

@@ -60,7 +60,7 @@ export function ScheduleForm(props: {
             <label>
               Each run
               <select onChange={(event) => set({ isForQueue: event.currentTarget.selectedIndex === 0 })}>
-                <option>adds a job</option>
+                <option>enqueues a job</option>
                 <option>publishes a message</option>
               </select>
             </label>
@@ -74,7 +74,7 @@ export function ScheduleForm(props: {
       {(old === undefined || message !== undefined) && (
         <div class="fields">
           <label class="whole">
-            {isBytes ? 'Value in base64' : 'Value'}
+            {isBytes ? 'Payload in base64' : 'Payload'}
             <textarea rows={4} value={form.value} onInput={(event) => set({ value: event.currentTarget.value })} />
           </label>
           <CheckField label="JSON" isChecked={form.isJson} onChange={(isJson) => set({ isJson })} />
@@ -94,7 +94,7 @@ export function ScheduleForm(props: {
             key={JSON.stringify(form)}
             {...change}
             isDisabled={[name, target, when].includes('') || body === undefined}
-            question={`${isForQueue ? 'Add a job' : 'Publish'} to ${target} ${whenText}? This replaces a schedule with the name ${name}, if there is one.`}
+            question={`${isForQueue ? 'Enqueue a job in' : 'Publish to'} ${target} ${whenText}? This replaces any schedule named ${name}.`}
             operation="setSchedule"
             input={{ name, ...to, ...times, ...content }}
             done={done}
@@ -105,7 +105,7 @@ export function ScheduleForm(props: {
               key={JSON.stringify(form)}
               {...change}
               isDisabled={!(hasNewTimes || hasNewValue) || when === '' || body === undefined}
-              question={`${isForQueue ? 'Add a job with' : 'Publish'} the ${hasNewValue ? 'new' : 'same'} value ${whenText}?${hasNewValue && first.isJson ? ' Dates, bytes and long numbers in it become text.' : ''}`}
+              question={`${isForQueue ? 'Enqueue a job with' : 'Publish'} the ${hasNewValue ? 'new' : 'same'} payload ${whenText}?${hasNewValue && first.isJson ? ' Dates, bytes and long numbers in it become text.' : ''}`}
               operation="editSchedule"
               input={{ name: old.name, ...(hasNewTimes && times), ...(hasNewValue && content) }}
               done={done}

@@ -37,7 +37,7 @@ export function SchedulesPage(): JSX.Element {
             label="Schedules"
             entries={schedules}
             keyOf={({ name }) => name}
-            empty="There is no schedule. A program makes one with mq.schedule(), and you with gomqctl schedules set."
+            empty="There are no schedules."
             columns={[
               {
                 head: 'Schedule',
@@ -105,7 +105,7 @@ function Delayed(): JSX.Element {
         ]}
       />
       <h2>Delayed messages</h2>
-      <FoundMessages query={{ delayed: true }} empty="No message waits for its time." hasTopics everyMs={5000} />
+      <FoundMessages query={{ delayed: true }} empty="There are no delayed messages." hasTopics everyMs={5000} />
     </>
   )
 }
@@ -130,7 +130,7 @@ function Buttons(props: { readonly schedule: ScheduleDetails; readonly onDone: (
   )
   return (
     <div class="buttons">
-      {button('Run now', 'Publish its message now?', 'run', `${name} has run.`)}
+      {button('Run now', 'Run this schedule now?', 'run', `${name} has run.`)}
       {isPaused
         ? button('Resume', 'Resume with the next run?', 'resume', `${name} is resumed.`)
         : button('Pause', 'Skip all runs from now on?', 'pause', `${name} is paused.`)}

@@ -19,7 +19,7 @@ export function SignInPage({ hasEnded }: { readonly hasEnded: boolean }): JSX.El
   return (
     <main class="sign-in">
       <Heading title="Sign in to GoMQ" />
-      {hasEnded && <p role="alert">Your sign-in has ended: its token has expired or was revoked.</p>}
+      {hasEnded && <p role="alert">You were signed out because your token expired or was revoked.</p>}
       <NewPassword />
       <form class="fields" onSubmit={submit}>
         <label>

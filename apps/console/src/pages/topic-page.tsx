@@ -39,7 +39,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
             label="Delete the topic"
             question={{
               dryRun: ({ deadBytes = 0, ...preview }) =>
-                `Delete all messages of ${topic} (${bytesText(deadBytes)}) permanently, also delayed ones?${lossText(preview)} Dead letters of them can no longer be redriven, and dead letters in this topic lose their errors.`,
+                `Delete all messages of ${topic} (${bytesText(deadBytes)}) permanently, including delayed ones?${lossText(preview)} Their dead letters can no longer be redriven, and dead letters in this topic lose their errors.`,
             }}
             operation="deleteTopic"
             input={{ topic }}

@@ -46,7 +46,7 @@ export function TopicsPage(): JSX.Element {
         openMax={FEW_LEVELS}
         empty={
           from === ''
-            ? 'Nothing is stored yet. A program publishes with mq.publish(), and you with gomqctl pub.'
+            ? 'Nothing is stored yet. Publish with mq.publish() or gomqctl pub.'
             : 'No topic comes after this name.'
         }
       />

@@ -34,7 +34,7 @@ export function TroubleCards({ troubles }: { readonly troubles: readonly Trouble
       {more > 0 && (
         <p class="buttons">
           <button type="button" aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
-            {countText(more)} more {more === 1 ? 'needs' : 'need'} you
+            {countText(more)} more {more === 1 ? 'needs' : 'need'} attention
           </button>
         </p>
       )}
@@ -56,8 +56,8 @@ function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCaus
         {showsCause && troubles.some((one) => one.kind === 'dead') && <MainCause name={group!} />}
       </div>
       {url !== undefined && (
-        <a class="button" href={url} aria-label={`Look at it: ${group === null ? subject : groupText(group)}`}>
-          Look at it
+        <a class="button" href={url} aria-label={`View: ${group === null ? subject : groupText(group)}`}>
+          View
         </a>
       )}
     </div>

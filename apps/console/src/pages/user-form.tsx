@@ -39,7 +39,7 @@ export function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; reado
     ? `The user may ${rights.map(([right, topics]) => `${right} ${topics.join(' ')}`).join(', ') || 'do nothing'}.`
     : keepAnonymous
       ? `Clients without a login${connected} keep working, until you remove the user anonymous.`
-      : `All clients without a login${connected} are cut off.`
+      : `All clients without a login${connected} are disconnected.`
   const common = {
     isDisabled: name === '' || (me !== undefined && own === ''),
     ...(me !== undefined && { headers: passwordHeader(me, own) }),
@@ -61,7 +61,7 @@ export function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; reado
         label="Password"
         type="password"
         autocomplete="new-password"
-        placeholder={isFirst ? 'at least 8 characters' : 'the broker makes one'}
+        placeholder={isFirst ? 'at least 8 characters' : 'generated if empty'}
         {...bound('password')}
       />
       {RIGHTS.map((right) => (
@@ -94,7 +94,7 @@ export function UserForm({ isFirst, onDone }: { readonly isFirst: boolean; reado
           <Change
             {...common}
             label="Remove"
-            question={`Remove ${name}${name === me ? ', your own user' : ''}? Its clients${connected} are cut off, and its tokens and sessions end.`}
+            question={`Remove ${name}${name === me ? ', your own user' : ''}? Its clients${connected} are disconnected, and its tokens and sessions are deleted.`}
             operation="deleteUser"
             input={{ name }}
             done={() => `${name} is removed.`}

@@ -18,8 +18,8 @@ export function UsersPage(): JSX.Element {
           <>
             {items.length === 0 && (
               <p class="sub">
-                The broker has no users: any client that reaches it may do everything. When you add the first one, every
-                client has to log in from then on.
+                The broker has no users, so any client that reaches it has full access. Once you add a user, every
+                client must log in.
               </p>
             )}
             {items.length > 0 && (
@@ -31,7 +31,7 @@ export function UsersPage(): JSX.Element {
                   { head: 'User', cell: ({ name }) => name },
                   { head: 'Login', cell: ({ login }) => login },
                   { head: 'Roles', cell: ({ roles: names }) => names.join(' ') || '–' },
-                  { head: 'May', cell: (user) => <Rights of={user} /> },
+                  { head: 'Permissions', cell: (user) => <Rights of={user} /> },
                 ]}
               />
             )}
@@ -55,7 +55,7 @@ export function UsersPage(): JSX.Element {
             keyOf={({ name }) => name}
             columns={[
               { head: 'Role', cell: ({ name }) => name },
-              { head: 'May', cell: (role) => <Rights of={role} /> },
+              { head: 'Permissions', cell: (role) => <Rights of={role} /> },
             ]}
           />
         </>
@@ -80,7 +80,7 @@ export function UsersPage(): JSX.Element {
                   <Change
                     label="Revoke"
                     about={name}
-                    question={`Refuse the token ${name} of ${user} from now on?`}
+                    question={`Revoke the token ${name} of ${user}?`}
                     operation="revokeToken"
                     input={{ user, name }}
                     done={() => `The token ${name} is revoked.`}
@@ -100,7 +100,7 @@ function Rights({ of: { publish, subscribe, administer, deny = [] } }: { readonl
   const lines = Object.entries({ publish, subscribe, administer, 'not use': deny }).filter(
     ([, topics]) => topics.length > 0,
   )
-  if (lines.length === 0) return <span class="dim">nothing by itself</span>
+  if (lines.length === 0) return <span class="dim">no direct permissions</span>
   return (
     <>
       {lines.map(([verb, topics]) => (

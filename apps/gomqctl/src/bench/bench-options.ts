@@ -11,10 +11,7 @@ const WINDOW_MAX = 1_000_000
 /** The options of a benchmark. */
 export function benchOptions(kind: BenchKind): Option[] {
   const from = new Option('-f, --from <start>', FROM_HELP).argParser(parseFrom).default('new')
-  const precise = new Option(
-    '--precise',
-    'watch the clock, to send messages exactly on time; uses a whole core of this machine',
-  )
+  const precise = new Option('--precise', 'busy-wait to send messages exactly on time; uses a whole core')
   return [
     ...(kind === 'sub' ? [from] : []),
     ...lengthOptions(),
@@ -27,8 +24,8 @@ export function benchOptions(kind: BenchKind): Option[] {
 
 function lengthOptions(): Option[] {
   return [
-    new Option('-n, --messages <n>', 'end after this many messages of all producers').argParser(parseCount),
-    new Option('--duration <time>', 'end after this time: 500ms, 10s, 2m (default: 10s)').argParser(parseDurationMs),
+    new Option('-n, --messages <n>', 'stop after this many messages in total').argParser(parseCount),
+    new Option('--duration <time>', 'stop after this time: 500ms, 10s, 2m (default: 10s)').argParser(parseDurationMs),
   ]
 }
 
@@ -39,10 +36,10 @@ function producerOptions(rate: number): Option[] {
     new Option('--topics <n>', 'topics that each producer publishes to in turn; several are <topic>/0, <topic>/1, ...')
       .argParser(countUpTo(TOPICS_MAX))
       .default(1),
-    new Option('--rate <n>', 'messages a second of all producers together; 0: as fast as they are acknowledged')
+    new Option('--rate <n>', 'total messages per second; 0: as fast as they are acknowledged')
       .argParser(parseRate)
       .default(rate),
-    new Option('--window <n>', 'unacknowledged messages of a producer')
+    new Option('--window <n>', 'maximum unacknowledged messages per producer')
       .argParser(countUpTo(WINDOW_MAX))
       .default(10_000),
   ]

@@ -10,8 +10,8 @@ import { addAdminCommand } from '../program/command.js'
 export function addArchive(program: Command): void {
   addAdminCommand(program, 'archive', {
     operation: 'getArchive',
-    summary: 'print how far the archive is',
-    description: 'print up to which offset and time the log is in the archive, and why it is behind',
+    summary: 'print the status of the archive',
+    description: 'print the last archived offset and time, the lag, and any error',
     help: `
 Examples:
   gomqctl archive

@@ -33,18 +33,22 @@ import { isCluster } from './cluster.js'
 /** Adds `bench`. */
 export function addBench(program: Command): void {
   const parent = addCommand(program, 'bench', {
-    description: 'measure a broker on this machine with your settings',
+    description: "measure a broker's throughput and latency for messages",
     needs: null,
     help: `
 Examples:
-  gomqctl bench pub                                       acknowledged messages a second, for 10 s
+  gomqctl bench pub                                       acknowledged messages per second, for 10 s
   gomqctl bench latency --rate 2000 --json
 
-QoS is 1 unless --qos says otherwise. Producers and consumers share one process and one core, which
-may limit the rate: start several benchmarks at once to measure more. Without --topic the messages
-go to a new topic below bench/. They stay in the broker's log until a policy removes them. gomqctl
-publishes no retained messages, and removes its durable subscriptions at the end. Ctrl-C prints the
-measurements so far.
+This measures messages, not jobs. Compare results only on the same machine and at the same level of
+acknowledgement (none, synced or replicated). The default QoS is 1. Without --rate, latency is
+mostly time spent behind other messages; use 'bench latency' to see the broker's own delay.
+gomqctl uses one core. If that is saturated, run several benchmarks at once and add up the rates.
+Ctrl-C prints the results so far.
+
+Without --topic, messages go to a new topic under bench/. They stay in the log until you delete the
+topic or set a policy: gomqctl policy set 'bench/#' --max-age 1h. Subscriptions are removed at the
+end, or expire after an hour if gomqctl is killed.
 `,
   })
   const add = (kind: BenchKind, about: About) => {

@@ -23,16 +23,16 @@ const RESIZE_AGAIN_MS = 1000
 export function addCluster(program: Command): void {
   const cluster = addAdminCommand(program, 'cluster', {
     operation: 'getCluster',
-    description: 'print the brokers of the cluster and how far each is behind; asks any of them',
+    description: 'print the brokers of the cluster and their lag',
     summary: 'the state of the broker or the cluster',
     help: `
 Examples:
-  gomqctl cluster --connect b2:9000                       any broker: members ask the leader
+  gomqctl cluster --connect b2:9000                       any broker: followers ask the leader
   gomqctl cluster --json | jq -r .leaderId
   gomqctl pub -c b1:9000,b2:9000,b3:9000 -t t hello       finds the leader by itself
 
 LAG: offsets behind the end of the leader's log. IN SYNC: this broker has all acknowledged messages
-and may lead. EPOCH and HIGH WATERMARK are those of the cluster. stderr says what needs you, such as
+and may lead. EPOCH and HIGH WATERMARK are those of the cluster. stderr lists alerts, such as
 a stuck cluster or a queue without a worker. Exits with 75 if no publish is stored.
 `,
     action: async (run, { strict }: { strict?: boolean }) => {
@@ -44,13 +44,13 @@ a stuck cluster or a queue without a worker. Exits with 75 if no publish is stor
   }).option('--strict', 'also exit with 75 if a broker or a member of etcd is missing, or etcd has an alarm')
   addAdminCommand(cluster, 'set', {
     operation: 'resizeCluster',
-    description: 'change how many brokers keep the log, while the cluster works',
+    description: 'change the number of replicas without downtime',
     help: `
 Examples:
   gomqctl cluster set --replicas 5
   gomqctl cluster set --replicas 5 --wait 30m             while the new brokers start and copy
 
-Start the new brokers first, and wait until each has the LAG 0. If fewer brokers should keep
+Start the new brokers first, and wait until their LAG is 0. If fewer brokers should keep
 the log, stop the extra brokers afterwards.
 `,
     action: async (run, { replicas, wait }: { replicas: number; wait?: number }) => {
@@ -63,7 +63,7 @@ the log, stop the extra brokers afterwards.
         .argParser(parseCount)
         .makeOptionMandatory(),
     )
-    .option('--wait <duration>', 'try again for this long while the cluster is not ready for it', parseAgeMs)
+    .option('--wait <duration>', 'keep retrying for this long if the cluster is not ready', parseAgeMs)
   addScrub(cluster)
 }
 
@@ -127,7 +127,7 @@ async function warnOfTroubles({ trouble }: ClusterInfo, { globals, notes }: Admi
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     // Brokers before 0.5.0 have no such route.
-    if (error.code !== 'INVALID_ARGUMENT') notes.warn(`the troubles are not known: ${printable(error.message)}`)
+    if (error.code !== 'INVALID_ARGUMENT') notes.warn(`the alerts are not known: ${printable(error.message)}`)
     return false
   }
 }

@@ -14,7 +14,7 @@ type Shell = (typeof SHELLS)[number]
 /** Adds `completion`. */
 export function addCompletion(program: Command): void {
   addCommand(program, 'completion', {
-    description: 'print the script that completes commands and options in a shell',
+    description: 'print a shell completion script',
     needs: null,
     help: `
 Examples:

@@ -40,7 +40,7 @@ context with --context. gomqctl sends the user and password of a context only to
   }
   addCommand(context, 'add', {
     topicOption: 'used',
-    description: 'store the given options as a context, also a password; only you can read the file',
+    description: 'store the given options, including any password, in a file that only you can read',
     needs: null,
     help: `
 Example:

@@ -33,7 +33,7 @@ export function addDelayed(program: Command): void {
       'the topic that they were published to',
       parseTopicName,
     )
-  add('list', 'print the offsets of the messages that wait, and when each is delivered')
+  add('list', 'print the offsets and due times of delayed messages')
     .alias('ls')
     .addOption(jobIdsOption())
     .action((topic: string, options: JobIdsOptions) => {

@@ -39,7 +39,7 @@ export function addDisk(program: Command): void {
     operation: 'getDiskUsage',
     description: 'print what fills the disk: the largest topics, what keeps their messages, and how to free the space',
     summary: 'print what fills the disk',
-    rightRemark: 'it shows what you may read',
+    rightRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl disk                                            the 20 largest topics
@@ -67,7 +67,7 @@ only show what would be removed, where they can; 'jobs remove' removes at once.
       if (!usage.isComplete) notes.report('a part of the log is not counted yet; if it is large, run the command again')
     },
   })
-    .option('--top <count>', 'how many lines, up to 1000; 20 by default', parseCount)
+    .option('--top <count>', 'number of lines, up to 1000 (default: 20)', parseCount)
     .option('--sum', 'sum the topics that are kept for the same reason')
 }
 

@@ -30,7 +30,7 @@ export function addErase(topics: Command): void {
   addAdminCommand(topics, 'erase', {
     operation: 'eraseMessages',
     summary: 'erase single messages',
-    description: 'erase messages for good, with their dead letters, delayed copies and recorded errors',
+    description: 'erase messages permanently, with their dead letters, delayed copies and recorded errors',
     help: `
 Examples:
   gomqctl topics erase 'orders/#' --key customer-7 --dry-run   count the messages with this key
@@ -39,10 +39,10 @@ Examples:
   gomqctl topics erase --queue emails --key customer-7         jobs, with their results
   gomqctl topics erase --queue emails 5f0c9e2b7a41d38c6e90b1a4  one job, by its id
 
-No reader gets the messages from its first step on. The command ends when the files of all brokers
+Consumers stop getting the messages at once. The command ends when the files of all brokers
 and the archive no longer have them, and fails if it could not reach one of these.
 Backups keep them.
-A terminal shows its progress. It goes on without the command: see 'gomqctl topics erasures'.
+A terminal shows its progress. If interrupted, the erasure continues: see 'gomqctl topics erasures'.
 `,
     action: async (
       { call, report, globals, notes },
@@ -72,14 +72,14 @@ A terminal shows its progress. It goes on without the command: see 'gomqctl topi
   })
     .argument('[filter]', 'the topics of the messages', parseFilter)
     .argument('[offsets...]', 'the offsets of the messages, or the ids of jobs', parseEach(parseOffsetOrJob))
-    .option('--queue <name>', 'in place of a filter: the jobs of this queue', parseQueueName)
+    .option('--queue <name>', 'instead of a filter: the jobs of this queue', parseQueueName)
     .option('--key <key>', 'erase all messages with this key; bytes in base64')
     .option('--dry-run', 'count the messages, and change nothing')
 
   addAdminCommand(topics, 'erasures', {
     operation: 'listErasures',
-    summary: 'how far erasures are',
-    description: 'print the erasures that are under way, and the last 100 that have ended',
+    summary: 'print the progress of erasures',
+    description: 'print running erasures and the last 100 finished ones',
     help: `
 Examples:
   gomqctl topics erasures                                      the newest first
@@ -129,14 +129,14 @@ function followErasure(globals: GlobalOptions, filter: string, tell: (text: stri
 export function addScrub(cluster: Command): void {
   addAdminCommand(cluster, 'scrub', {
     operation: 'startScrub',
-    summary: 'get removed messages out of the files',
-    description: 'get removed and erased messages out of the files of all brokers now',
+    summary: 'wipe removed messages from disk',
+    description: 'wipe removed and erased messages from the files of all brokers now',
     help: `
 Examples:
   gomqctl cluster scrub --wait                                 ends when all brokers are done
-  gomqctl cluster scrub --status                               how far the last scrub is
+  gomqctl cluster scrub --status                               progress of the last scrub
 
-It removes no message that a reader can still get. A broker that is off does it when it is back.
+Readable messages are not affected. A broker that is down scrubs its files when it returns.
 `,
     action: async ({ call, report, globals, notes }, { wait, status }: { wait?: boolean; status?: boolean }) => {
       let answer = status ? await ask(globals, 'getScrub', {}) : await call({})
@@ -145,7 +145,7 @@ It removes no message that a reader can still get. A broker that is off does it 
     },
   })
     .option('--wait', 'wait until all brokers are done')
-    .option('--status', 'only print how far the last scrub is; needs only the right to monitor')
+    .option('--status', 'only print the progress of the last scrub; the role monitor is enough')
 }
 
 async function whenDone(

@@ -111,7 +111,7 @@ function optionOf(setting: GroupSetting): Option {
     case 'choice':
       return option('what').choices(setting.choices)
     case 'retry':
-      return option('delays', ': 1s..10m doubles from 1s to 10m, 1s,1m,1h is each in turn').argParser(parseRetry)
+      return option('delays', ': 1s..10m doubles from 1s to 10m, 1s,1m,1h lists each delay').argParser(parseRetry)
     case 'priorities':
       return option('list', '; each from 0 to 9, such as 9,0').argParser(parsePriorities)
     case 'topic':
@@ -119,7 +119,7 @@ function optionOf(setting: GroupSetting): Option {
     case 'rate':
       return option('rate', ', such as 30/1m, or 100/1h+20 with a burst of 20; or none').argParser(parseRateOption)
     case 'tenants':
-      return option('how', `, all in one, such as ${TENANTS_EXAMPLES}`).argParser(
+      return option('how', `, such as ${TENANTS_EXAMPLES}`).argParser(
         (text) => parseTenants(text) ?? refuse(`Use, for example, ${TENANTS_EXAMPLES}.`),
       )
     case 'keep':

@@ -31,11 +31,11 @@ export function addTenants(groups: Command): void {
     help: `
 Examples:
   gomqctl groups tenants exporter
-  gomqctl groups tenants exporter acme                    this one, also if it has no messages
+  gomqctl groups tenants exporter acme                    this one, even if it has no messages
   gomqctl groups tenants '$queues/imports' --paused
   gomqctl groups tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
 
-QUEUED counts messages that wait for their turn, without those that wait for the time of a retry.
+QUEUED counts messages that wait for their turn, excluding retries that are not due yet.
 `,
     action: async ({ call, globals, notes }, name: string, tenant: string | undefined, options: ListOptions) => {
       const { items, total } = await call({ name, tenant, ...options })
@@ -66,11 +66,11 @@ QUEUED counts messages that wait for their turn, without those that wait for the
     .argument('[tenant]', 'name of a tenant')
     .option('--contains <text>', 'only tenants with this text in their name')
     .option('--paused', 'only paused tenants')
-    .option('--limit <n>', 'the most tenants, up to 1000 (default: 100)', parseCount)
+    .option('--limit <n>', 'maximum number of tenants, up to 1000 (default: 100)', parseCount)
 
   const set = addAdminCommand(groups, 'set-tenant', {
     operation: 'setTenant',
-    description: "give one tenant other limits than its group's, or pause it",
+    description: "override the group's limits for one tenant, or pause the tenant",
     help: `
 Examples:
   gomqctl groups set-tenant exporter acme --in-work-max 20 --rate 300/1h
@@ -91,18 +91,12 @@ The change applies to the tenant's next message, and stays when a worker changes
     .argument('<tenant>', "name of the tenant; '' for messages without one")
     .option(
       '--in-work-max <n>',
-      `its messages that all consumers work on at a time; 0: any number; or ${AS_GROUP}`,
+      `the tenant's concurrency across all consumers; 0: no limit; or ${AS_GROUP}`,
       orGroup(parseLimit),
     )
-    .option(
-      '--rate <rate>',
-      `its messages delivered in a time, such as 30/1m; none; or ${AS_GROUP}`,
-      orGroup(parseRateOption),
-    )
-    .option('--pause', 'deliver none of its messages')
-  set.addOption(
-    set.createOption('--resume', 'end its pause, also one that a consumer has asked for').conflicts('pause'),
-  )
+    .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${AS_GROUP}`, orGroup(parseRateOption))
+    .option('--pause', "stop delivering the tenant's messages")
+  set.addOption(set.createOption('--resume', 'resume the tenant, even if a consumer paused it').conflicts('pause'))
 }
 
 function orGroup<T>(parse: (text: string) => T): (text: string) => T | typeof AS_GROUP {
@@ -118,5 +112,7 @@ function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChan
 }
 
 function stateText(tenant: TenantInfo): string | undefined {
-  return tenantHoldText(tenant, timeText) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
+  return (
+    tenantHoldText(tenant, timeText, !process.stdout.isTTY) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
+  )
 }

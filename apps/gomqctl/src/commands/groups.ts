@@ -31,16 +31,16 @@ export function addGroups(program: Command): void {
   const groups = addListedNoun(program, {
     noun: 'groups',
     operation: 'listGroups',
-    description: 'print the consumer groups and how far each is',
+    description: 'print the consumer groups and their lag',
     summary: 'consumer groups: lag, settings, retries and dead letters',
-    rightRemark: 'it shows those of topics that you may read',
+    rightRemark: 'results are limited to topics that you may read',
     help: `
 Examples:
   gomqctl groups                                          which groups lag, and by how much
   gomqctl groups --json | jq 'select(.lagSec > 60) | .name'
   gomqctl groups show billing
 
-MEMBERS counts consumers, IN WORK messages in progress, WAITING retries, and DEAD dead letters.
+MEMBERS counts consumers, IN WORK running messages, WAITING retries, and DEAD dead letters.
 LAG counts messages of its topics that were not delivered yet, BEHIND is the age of the oldest.
 'up to' (JSON: isLagExact is false): upper bounds, since counting would cost too much. STATE is
 open, paused, or full: so many messages are unfinished that no new one is delivered.
@@ -79,7 +79,7 @@ open, paused, or full: so many messages are unfinished that no new one is delive
 Example:
   gomqctl groups delete billing
 
-Ends with 75 if it has consumers, and with 65 if there is no such group.
+Exits with 75 if it has consumers, and with 65 if there is no such group.
 `,
     action: async ({ call, report }, name: string) =>
       report(`the group ${name} is removed; its messages stay in their topics`, await call({ name })),
@@ -107,8 +107,8 @@ export async function showGroup(
 function addSettings(groups: Command): void {
   addVerb(groups, 'show', {
     operation: 'listGroups',
-    description: 'print what a group does, its consumers, and messages that they have or that wait for a retry',
-    rightRemark: 'it shows those of topics that you may read, with messages',
+    description: "print a group's settings, consumers, running messages and pending retries",
+    rightRemark: 'results are limited to topics that you may read, with messages',
     help: `
 Examples:
   gomqctl groups show billing                             settings, consumers and messages
@@ -117,24 +117,24 @@ Examples:
 
 It lists the first 100 messages that consumers have, and the first 100 that wait for a retry.
 
-Ends with 65 if there is none.
+Exits with 65 if there is no such group.
 `,
     action: showGroup,
   }).addOption(jobIdsOption())
   const set = addVerb(groups, 'set', {
     operation: 'setGroup',
     aliases: ['create'],
-    description: 'make a group, or change the given settings of a group',
+    description: 'create a group, or change the given settings of a group',
     help: `
 Examples:
-  gomqctl groups set billing 'orders/#'                   make it, before its workers start
+  gomqctl groups set billing 'orders/#'                   create it before its workers start
   gomqctl groups set billing 'orders/#' --from earliest   including the stored messages
   gomqctl groups set billing --max-attempts 3 --retry 10s,1m,1h
   gomqctl groups set mail mail/urgent 'mail/#' --priorities 9,0
   gomqctl groups set exporter 'exports/+' --tenants topic-level=2,in-work-max=5
 
-Other settings do not change. --from counts only when the group is made. A worker that starts
-and names other settings changes the group again.
+Other settings do not change. --from applies only to a new group. A worker that starts
+with different settings changes the group again.
 `,
     action: async ({ call, report, notes }, name: string, filters: string[], options: { from?: LogPosition }) => {
       const group = await call({ name, ...settingsIn(options, filters), from: options.from })
@@ -162,7 +162,7 @@ Example:
   })
   addVerb(groups, 'resume', {
     operation: 'setGroup',
-    description: 'continue delivering messages, also after a pause that a consumer has asked for',
+    description: 'resume delivery, even if a consumer paused the group',
     help: `
 Example:
   gomqctl groups resume billing
@@ -172,14 +172,14 @@ Example:
   })
   addVerb(groups, 'seek', {
     operation: 'seekGroup',
-    description: 'set the position of a group: every message from there on is delivered, even if it was before',
+    description: 'move a group to a position, and deliver every message from there on, even finished ones',
     help: `
 Examples:
   gomqctl groups seek billing 1h --dry-run                how many messages would come again
   gomqctl groups seek billing 2026-01-31T12:00:00Z
   gomqctl groups seek billing new                         skip the stored messages
 
-Retries and dead letters from there on begin anew; earlier retries are dropped. Answers of
+Retries and dead letters from there on start over; earlier retries are dropped. Answers from
 consumers for messages that they still hold are ignored.
 `,
     action: async ({ call, report }, name: string, to: LogPosition, { dryRun }: DryRun) => {
@@ -190,19 +190,18 @@ consumers for messages that they still hold are ignored.
     },
   })
     .argument('<start>', FROM_OR_JOB_HELP, parseFromOrJob)
-    .option('--dry-run', 'say how many messages that would be, and change nothing')
+    .option('--dry-run', 'count the messages that would be delivered, and change nothing')
   addVerb(groups, 'purge', {
     topicOption: 'refused',
     operation: 'purgeGroup',
-    description:
-      'drop all unfinished messages of a group: its lag, its retries, those in progress and all its open jobs',
+    description: 'drop all unfinished messages and jobs of a group, including running ones',
     help: `
 Examples:
   gomqctl groups purge billing --dry-run                  how many there are, and how many run
   gomqctl groups purge billing
-  gomqctl groups purge '$queues/emails'                   all open jobs of a queue
+  gomqctl groups purge '$queues/emails'                   all unfinished jobs of a queue
 
-Dead letters stay, and so do delayed messages that are no jobs. The messages stay in their
+Dead letters stay, and so do delayed messages that are not jobs. The messages stay in their
 topics for other readers, and a seek brings back those that retention still keeps.
 `,
     action: async ({ call, report }, name: string, { dryRun }: DryRun) => {
@@ -212,7 +211,7 @@ topics for other readers, and a seek brings back those that retention still keep
       const text = dryRun && what ? `nothing is changed; ${what} would be purged` : undefined
       await report(text ?? countText({ name, dryRun }, purged, 'purged', isExact), answer)
     },
-  }).option('--dry-run', 'say how many there are, and change nothing')
+  }).option('--dry-run', 'count them, and change nothing')
 }
 
 function addFailures(groups: Command): void {
@@ -246,14 +245,14 @@ Time, topic, key, attempts and cause are empty if the dead letter is gone.
   }).addOption(jobIdsOption())
   addMessageVerb(groups, 'retry', {
     operation: 'retryNow',
-    description: 'retry failed messages now instead of after their delay; all of them without offsets',
+    description: 'retry failed messages now; by default all of them',
     help: `
 Examples:
   gomqctl groups retry billing --dry-run                  how many wait for a retry
   gomqctl groups retry billing                            all of them
   gomqctl groups retry billing 812 815                    these two
 
-The attempt counts as any other.
+The attempt counts like any other.
 `,
     action: async ({ call, report }, selection: MessageSelection) => {
       const answer = await call(selection)
@@ -262,7 +261,7 @@ The attempt counts as any other.
   })
   addMessageVerb(groups, 'cancel', {
     operation: 'cancelRetries',
-    description: 'cancel messages that the group has not begun; without offsets, all that wait for a retry',
+    description: 'cancel messages that have not started; by default all pending retries',
     help: `
 Examples:
   gomqctl groups cancel billing --dry-run                 how many wait for a retry
@@ -281,7 +280,7 @@ For the group they are done: they are not delivered again, and do not become dea
   })
   addMessageVerb(groups, 'redrive', {
     operation: 'redrive',
-    description: 'deliver dead letters again, as if they were new; all of them without offsets',
+    description: 'deliver dead letters again as if they were new; by default all of them',
     help: `
 Examples:
   gomqctl groups redrive billing --dry-run                how many there are
@@ -300,7 +299,7 @@ The dead-letter topic keeps its copies.
   addMessageVerb(groups, 'discard', {
     topicOption: 'refused',
     operation: 'discard',
-    description: 'discard dead letters permanently; all of them without offsets',
+    description: 'discard dead letters permanently; by default all of them',
     help: `
 Examples:
   gomqctl groups discard billing --dry-run                how many there are
@@ -335,7 +334,7 @@ function addMessageVerb<Name extends OperationName>(groups: Command, verb: strin
       'offsets of messages or ids of jobs, as show and dead print them',
       parseEach(parseOffsetOrJob),
     )
-    .option('--dry-run', 'say how many there are, and change nothing')
+    .option('--dry-run', 'count them, and change nothing')
 }
 
 /** `2 messages of billing are discarded`. */

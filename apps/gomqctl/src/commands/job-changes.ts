@@ -17,7 +17,7 @@ const CHANGES = [
     field: 'retried',
     done: 'queued again',
     aliases: [],
-    description: 'open dead jobs again, with all their attempts',
+    description: 'retry dead jobs, and reset their attempts',
     examples: ['welcome-ann', '--state dead', '--kind welcome --error timeout --dry-run'],
   },
   {
@@ -27,7 +27,7 @@ const CHANGES = [
     field: 'hurried',
     done: 'due now',
     aliases: [],
-    description: 'end the wait of delayed and retrying jobs',
+    description: 'run delayed and retrying jobs now',
     examples: ['welcome-ann', '--state retrying --tenant acme'],
   },
   {
@@ -67,6 +67,8 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
         for (const [i, job] of unique.entries())
           await forJob(job, options, (choice) => ask(globals, one, choice)).catch((error) => {
             if (unique.length > 1) notes.report(`${textOf(i)}; the command has stopped at ${JSON.stringify(job)}`)
+            // The broker's advice names the client's method.
+            if (error.code === 'WRONG_JOB_STATE') error.message = error.message.replace('runNow', "'gomqctl jobs run'")
             throw error
           })
         const answer =
@@ -81,6 +83,6 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
     })
     addQueryOptions(command)
       .argument('[jobs...]', `each by ${JOB_HELP}`)
-      .option('--dry-run', 'say how many jobs match, and change nothing')
+      .option('--dry-run', 'count the matching jobs, and change nothing')
   }
 }

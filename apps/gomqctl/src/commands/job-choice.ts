@@ -19,7 +19,7 @@ export function addOwnerOptions(command: Command): Command {
   return command
     .option('--queue <name>', 'the queue', parseQueueName)
     .addOption(
-      new Option('--group <group>', 'the group, in place of a queue').argParser(parseGroupName).conflicts('queue'),
+      new Option('--group <group>', 'the group, instead of a queue').argParser(parseGroupName).conflicts('queue'),
     )
 }
 
@@ -27,7 +27,10 @@ export function addOwnerOptions(command: Command): Command {
 export function addQueryOptions(command: Command): Command {
   return addFilterOptions(command)
     .option('--error <text>', 'only jobs with this text in their error')
-    .option('--error-kind <error>', 'only jobs with this whole error, with # for ids, addresses, times and amounts')
+    .option(
+      '--error-kind <error>',
+      'only jobs with exactly this error, where # stands for ids, addresses, times and amounts',
+    )
 }
 
 /** Like {@link addQueryOptions}, without those that need the errors. */
@@ -37,7 +40,7 @@ export function addFilterOptions(command: Command): Command {
     .option('--kind <kind>', 'only jobs of this kind')
     .option('--tenant <tenant>', 'only jobs of this tenant')
     .option('--since <time>', 'only jobs that finished or were queued since: 2027-03-01T09:00:00Z, 12h', parseTime)
-    .option('--until <time>', 'the same, before this time', parseTime)
+    .option('--until <time>', 'only jobs that finished or were queued before this time', parseTime)
 }
 
 /** @throws GomqError  the options name no queue and no group, and there is no parent */

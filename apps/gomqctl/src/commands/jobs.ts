@@ -72,12 +72,12 @@ interface AddOptions extends JobTraits {
 /** Adds `jobs`. */
 export function addJobs(program: Command): void {
   const jobs = addCommand(program, 'jobs', {
-    description: 'add, list, show, update, retry, cancel or remove jobs',
+    description: 'enqueue, list, show, update, retry, cancel or remove jobs',
     needs: null,
   })
   addAdminCommand(jobs, 'add', {
     operation: 'addJob',
-    description: 'add a job, or one for each line, and print the ids',
+    description: 'enqueue a job, or one per line, and print the ids',
     help: `
 Examples:
   gomqctl jobs add --queue emails --kind welcome --json-value '{"to": "ann@example.com"}'
@@ -87,7 +87,7 @@ Examples:
 
 Without --queue the first two words are the group that works on the job, and the topic.
 --lines first reads and checks all lines, up to 64 MiB, and skips blank ones.
-Then it adds up to 1,000 in each call.
+Then it enqueues up to 1,000 in each call.
 `,
     action: async ({ call, globals, notes }, given: string[], options: AddOptions) => {
       const { queue, kind, priority, tenant, maxAttempts, retry, uniqueWhile } = options
@@ -116,35 +116,39 @@ Then it adds up to 1,000 in each call.
     },
   })
     .usage('[options] (--queue <name> | <group> <topic>) <words...>')
-    .argument('[words...]', 'its value, with spaces between the words; -: all of standard input')
-    .option('--queue <name>', 'the queue, which is made if it is missing', parseQueueName)
-    .option('--kind <kind>', 'with --queue: what sort of job it is')
-    .option('--priority <n>', 'with --queue: 0 to 9; a higher one goes first', parseLimit)
-    .option('--tenant <tenant>', 'with --queue: whose job it is')
-    .option('--max-attempts <n>', "with --queue: in place of the queue's setting", parseCount)
+    .argument('[words...]', 'the payload, joined with spaces; -: read standard input')
+    .option('--queue <name>', 'the queue, created if needed', parseQueueName)
+    .option('--kind <kind>', 'with --queue: the kind of job')
+    .option('--priority <n>', 'with --queue: 0 to 9; higher priorities run first', parseLimit)
+    .option('--tenant <tenant>', "with --queue: the job's tenant")
+    .option('--max-attempts <n>', "with --queue: overrides the queue's setting", parseCount)
     .option('--attempt-timeout <time>', 'with --queue: an attempt fails after this time: 10s, 2m', parseDurationMs)
-    .option('--retry <delays>', "with --queue: in place of the queue's setting: 1s..10m, or 1s,1m,1h", parseRetry)
+    .option('--retry <delays>', "with --queue: overrides the queue's setting: 1s..10m, or 1s,1m,1h", parseRetry)
     .addOption(new Option('-l, --lines', 'with --queue: a job for each line of standard input').conflicts('unique'))
-    .option('--json-value', 'parse the value as JSON: an object, a number, ...')
+    .option('--json-value', 'parse the payload as JSON: an object, a number, ...')
     .option('-k, --key <key>', 'the key of its message')
     .option('-H, --header <name=value>', 'a header of its message, may be repeated', parseHeader)
-    .option('--unique <name>', 'add none while a job with this name has not finished')
+    .option('--unique <name>', 'skip the job if an unfinished job has this name')
     .addOption(
-      new Option('--unique-while <state>', 'waiting: a job that runs does not hold its name').choices([
+      new Option('--unique-while <state>', 'waiting: release the unique name when the job starts').choices([
         'open',
         'waiting',
       ]),
     )
-    .option('--keep <duration>', 'how long it is kept after its end: 1h, or as its queue says', parseAgeMs)
+    .option(
+      '--keep <duration>',
+      "how long to keep the finished job (default: the queue's setting, or 1h in a group)",
+      parseAgeMs,
+    )
     .option('--ttl <time>', 'do not deliver it after this time: 500ms, 12h, 7d', parseTtlMs)
     .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
-    .option('--after <id>', 'a job that must end first; can be repeated', parseEach(String))
+    .option('--after <id>', 'a job that must finish first; can be repeated', parseEach(String))
   addList(jobs)
   addCounts(jobs)
   const show = addAdminCommand(jobs, 'show', {
     operation: 'getJob',
-    description: 'print the state, value, times, attempts, log and result of a job, and its children by state',
+    description: 'print the state, payload, times, attempts, log and result of a job, and its children by state',
     action: async ({ call, globals }, job: string, owner: JobOwner) => {
       const found = await forJob(job, owner, call)
       if (globals.json) return print(`${JSON.stringify(found)}\n`)
@@ -180,7 +184,7 @@ Then it adds up to 1,000 in each call.
 function addUpdate(jobs: Command): void {
   const update = addAdminCommand(jobs, 'update', {
     operation: 'updateJob',
-    description: 'change the value, time or priority of a job that is waiting or dead',
+    description: 'change the payload, due time or priority of a waiting or dead job',
     help: `
 Examples:
   gomqctl jobs update --queue emails welcome-ann --json-value '{"to": "ann@example.org"}'
@@ -195,9 +199,9 @@ Examples:
   })
   addOwnerOptions(update)
     .argument('<job>', JOB_HELP)
-    .argument('[words...]', 'its new value; -: all of standard input')
-    .option('--json-value', 'parse the value as JSON')
-    .option('--priority <n>', '0 to 9; a higher one goes first', parseLimit)
+    .argument('[words...]', 'the new payload; -: read standard input')
+    .option('--json-value', 'parse the payload as JSON')
+    .option('--priority <n>', '0 to 9; higher priorities run first', parseLimit)
     .option('--delay <time>', 'make it due after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'make it due at this time: 2027-03-01T09:00:00Z')
 }
@@ -221,7 +225,7 @@ Examples:
       )
     },
   })
-  addFilterOptions(counts).option('--wait', 'first wait until none of these jobs is open')
+  addFilterOptions(counts).option('--wait', 'first wait until all these jobs have finished')
 }
 
 function addList(jobs: Command): void {
@@ -248,15 +252,15 @@ Examples:
   })
   addQueryOptions(list)
     .addOption(
-      new Option('--parent <id>', 'in place of a queue: the children of this job, the open ones first').conflicts([
+      new Option('--parent <id>', "list this job's children instead, unfinished ones first").conflicts([
         'queue',
         'group',
         'newest',
       ]),
     )
     .option('--newest', 'print the newest first')
-    .option('--skip <n>', 'leave out this many jobs first', parseLimit)
-    .option('-n, --count <n>', 'end after this many jobs', parseCount)
+    .option('--skip <n>', 'skip this many jobs', parseLimit)
+    .option('-n, --count <n>', 'stop after this many jobs', parseCount)
 }
 
 /** A queue that does not exist yet has no jobs, which is no error. But its name is probably misspelt. */

@@ -86,7 +86,7 @@ Examples:
   gomqctl log dump gomq-data --batches --live | cut -f 1,2,11
   gomqctl log dump gomq-data --control --json
 
-Prints all messages in the files, also those that were not delivered. Fields of a message: offset,
+Prints all messages in the files, including undelivered ones. Fields of a message: offset,
 time, topic, key, value. Fields of a batch: base and end offset, append time, epoch, records, bytes,
 attributes, producer, file, position, topic.
 `,
@@ -115,7 +115,7 @@ Examples:
   gomqctl log export s3://shop-backups/gomq -t 'orders/#' --from 2025-01-01 --to 2025-02-01
 
 Prints one JSON object for each message. Times refer to when the broker stored a message.
-Messages are there until cleaning removes them, also if a policy no longer shows them.
+Messages are there until cleaning removes them, even if a policy no longer shows them.
 A delayed message that still waits has its time in 'deliverAt'. Cancelled ones are left out.
 An archive also has what cleaning has removed, but gives delayed messages only once they were due.
 `,
@@ -137,7 +137,7 @@ An archive also has what cleaning has removed, but gives delayed messages only o
     )
   addCommand(log, 'import', {
     topicOption: 'used',
-    description: 'publish the messages that export has printed',
+    description: "publish the output of 'log export'",
     needs: 'publish to the topics',
     help: `
 Examples:
@@ -185,16 +185,12 @@ the command exits with 65.
     .argument('<directory>', '', userPath)
     .argument('<target>', 'a new directory, or an empty one; with --keep the directory of all backups', userPath)
     .option('--verify', 'read the whole backup again at the end')
-    .option(
-      '--keep <count>',
-      'make a new folder in the target, copy only what the backup before does not have, and remove the oldest backups beyond this number',
-      parseCount,
-    )
+    .option('--keep <count>', 'add an incremental backup to the target, and keep only this many backups', parseCount)
     .action((directory: string, target: string, flags: BackupFlags) =>
       run(undefined, (options, notes) => backup({ directory, target, ...flags }, options, notes)),
     )
   addCommand(log, 'backups', {
-    description: 'print the backups in a directory, and what is wrong with them',
+    description: 'print the backups in a directory, and any problems',
     needs: null,
     help: `
 Examples:
@@ -211,7 +207,7 @@ be restored. Fields in a pipe: name, time, first offset, end, bytes, problem.
       run(undefined, (options, notes) => backups({ directory, ...flags }, options, notes)),
     )
   addCommand(log, 'restore', {
-    description: 'make a data directory from a backup or an archive, under a new identity',
+    description: 'create a data directory from a backup or an archive, under a new identity',
     needs: null,
     help: `
 Examples:

@@ -50,7 +50,7 @@ const PREVIEW_COLUMNS: Columns<PolicyPreview> = [
   ['BEFORE', ({ before }) => before],
 ]
 
-const SHOWS_READABLE = 'it shows those of topics that you may read'
+const SHOWS_READABLE = 'results are limited to topics that you may read'
 
 /** Adds `policy`. */
 export function addPolicy(program: Command): void {
@@ -64,7 +64,7 @@ Examples:
   gomqctl policy set 'jobs/#' --keep-acked 7d
 
 Only the policy with the most specific filter applies to a topic; policies are never combined.
-Without a policy the broker keeps messages for ever.
+Without a policy the broker keeps messages forever.
 `,
   })
   addListCommand(policy, 'list', {
@@ -120,14 +120,14 @@ Messages that the broker has removed do not come back. Exits with 65 if there is
 function addSet(policy: Command): void {
   const set: Command = addAdminCommand(policy, 'set', {
     operation: 'setPolicy',
-    description: 'set the policy of a filter, and replace an older one; without a limit messages stay for ever',
+    description: 'create or replace the policy of a filter; without limits, messages are kept forever',
     help: `
 Examples:
   gomqctl policy set 'metrics/#' --max-age 7d --max-bytes 1GiB
   gomqctl policy set 'metrics/#' --max-age 1d --dry-run   what it would remove
   gomqctl policy set 'jobs/#' --keep-acked 7d             a work queue: finished jobs stay a week
   gomqctl policy set 'users/+' --compact --tombstone 48h  the last value of each key
-  gomqctl policy set 'metrics/kept'                       kept for ever, whatever metrics/# says
+  gomqctl policy set 'metrics/kept'                       kept forever, whatever metrics/# says
 
 A dry run prints how many bytes the policy would remove, how many would stay, and the offset.
 It warns of the unfinished messages that groups would lose.

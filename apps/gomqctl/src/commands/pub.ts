@@ -59,7 +59,7 @@ Examples:
   gomqctl -t A -q 1 pub hello world                       one message, 'hello world', stored
   gomqctl pub orders/eu hello -q 1                        the topic as the first word
   gomqctl -t A -q 1 pub --each one two                    two messages
-  gomqctl -t A -q 1 pub --json-value '{"id":7}'           an object, as programs publish it
+  gomqctl -t A -q 1 pub --json-value '{"id":7}'           an object, as applications publish it
   gomqctl -t A -q 1 pub -- -1                             a message that begins with -
   journalctl -f | gomqctl -t logs -q 1 pub --lines        each line as it arrives
   gomqctl -t image -q 1 pub - < photo.jpg                 a whole file as one message

@@ -18,14 +18,14 @@ export function addQueues(program: Command): void {
     operation: 'listQueues',
     description: 'print the queues, with the number of their jobs in each state',
     summary: 'queues: counts, settings, pause and resume',
-    rightRemark: 'it shows those that you may read',
+    rightRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl queues
   gomqctl queues --json | jq 'select(.workers == 0 and .counts.queued > 0) | .name'
   gomqctl jobs list --queue emails --state dead
 
-The commands of 'gomqctl groups' know the queue emails as '$queues/emails'.
+In 'gomqctl groups', the queue emails is called '$queues/emails'.
 `,
     lineColumns: [
       ['NAME', ({ name }) => name],
@@ -53,7 +53,7 @@ The commands of 'gomqctl groups' know the queue emails as '$queues/emails'.
   })
   addVerb(queues, 'why', {
     operation: 'listGroups',
-    description: 'print what the jobs of a queue wait for, for how long, and what to do',
+    description: "print why a queue's jobs are waiting, for how long, and what to do",
     help: `
 Example:
   gomqctl queues why emails
@@ -77,14 +77,14 @@ Example:
   const set = addVerb(queues, 'set', {
     operation: 'setGroup',
     aliases: ['create'],
-    description: 'make a queue, or change the given settings of a queue',
+    description: 'create a queue, or change the given settings of a queue',
     help: `
 Examples:
   gomqctl queues set emails --max-attempts 3 --retry 10s,1m,1h
   gomqctl queues set emails --keep done=1000,dead=7d
 
 Other settings do not change, nor do the limits that --keep leaves out; '--keep none' resets them.
-A worker that starts and names other settings changes them again.
+A worker that starts with different settings changes them again.
 `,
     action: async ({ call, report }, name: string, options: object) => {
       const group = await call({ name, ...settingsIn(options, []) })
@@ -92,8 +92,8 @@ A worker that starts and names other settings changes them again.
     },
   })
   addQueueSettingOptions(set)
-  addPausing(queues, 'pause', 'let no worker get a job; running jobs finish, and jobs can still be added')
-  addPausing(queues, 'resume', 'end a pause, also one that a worker has asked for')
+  addPausing(queues, 'pause', 'stop starting jobs; running jobs finish, and jobs can still be enqueued')
+  addPausing(queues, 'resume', 'resume a queue, even if a worker paused it')
   addVerb(queues, 'delete', {
     operation: 'deleteGroup',
     aliases: ['rm', 'remove'],
@@ -103,8 +103,8 @@ Examples:
   gomqctl queues delete emails --dry-run
   gomqctl queues delete emails
 
-On a terminal it asks before it removes open or dead jobs.
-Ends with 75 if it has workers, and with 65 if there is no such queue.
+On a terminal it asks before it removes unfinished or dead jobs.
+Exits with 75 if it has workers, and with 65 if there is no such queue.
 `,
     action: deleteQueue,
   })

@@ -5,7 +5,7 @@ import { PERMISSION_COLUMNS, type PermissionOptions, permissionsOf, withPermissi
 /** Adds `roles`. */
 export function addRoles(program: Command): void {
   const roles = addCommand(program, 'roles', {
-    description: 'give permissions a name, for several users',
+    description: 'manage roles: named sets of permissions',
     needs: null,
     help: `
 Examples:
@@ -20,7 +20,7 @@ Examples:
     operation: 'listRoles',
     aliases: ['ls'],
     description: 'print the roles',
-    rightRemark: 'it shows your own, and all to an administrator',
+    rightRemark: 'only administrators see roles other than their own',
     columns: [['ROLE', ({ name }) => name], ...PERMISSION_COLUMNS],
   })
   const set = addAdminCommand(roles, 'set', {

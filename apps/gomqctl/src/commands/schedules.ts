@@ -50,8 +50,8 @@ export function addSchedules(program: Command): void {
     noun: 'schedules',
     operation: 'listSchedules',
     description: 'print the schedules, when each runs next, and how its last runs ended',
-    summary: 'add jobs or publish, by cron or at an interval',
-    rightRemark: 'it shows those of topics that you may read or publish to',
+    summary: 'enqueue jobs or publish, by cron or at an interval',
+    rightRemark: 'results are limited to topics that you may read or publish to',
     help: `
 Examples:
   gomqctl schedules                                       what runs when
@@ -59,7 +59,7 @@ Examples:
   gomqctl schedules --json | jq 'select(.isPaused) | .name'
 
 LAST RUNS, on a terminal: how the last ten ended, the newest first. --json has their times and jobs.
-Programs make schedules with mq.schedule().
+Applications create schedules with mq.schedule().
 `,
     warnings: ({ items }) => items.flatMap(({ name, warning }) => (warning ? `${name}: ${warning}` : [])),
     columns: [
@@ -81,13 +81,13 @@ Programs make schedules with mq.schedule().
 Example:
   gomqctl schedules pause nightly
 
-A deployment that makes the schedule again does not resume it.
+A deployment that declares the schedule again does not resume it.
 `,
     action: async (run, name: string) => reportNext(run, await run.call({ name })),
   })
   addVerb(schedules, 'resume', {
     operation: 'resumeSchedule',
-    description: 'continue with the next run after now; runs that were due during the pause are skipped',
+    description: 'resume a schedule; runs that were due during the pause are skipped',
     help: `
 Example:
   gomqctl schedules resume nightly
@@ -96,7 +96,7 @@ Example:
   })
   addVerb(schedules, 'run', {
     operation: 'runSchedule',
-    description: 'publish the message of a schedule now; its next run does not change',
+    description: 'run a schedule now; its next run does not change',
     help: `
 Example:
   gomqctl schedules run nightly
@@ -147,7 +147,7 @@ function outcomesText(runs: ScheduleDetails['lastRuns'] = []): string | undefine
 function addSet(schedules: Command): void {
   const set: Command = addVerb(schedules, 'set', {
     operation: 'setSchedule',
-    description: 'make a schedule, or replace its settings and its message',
+    description: 'create a schedule, or replace its settings and its message',
     help: `
 Examples:
   gomqctl schedules set nightly --queue reports full --cron '0 2 * * *' --time-zone Europe/Berlin
@@ -177,11 +177,11 @@ Options that you leave out get their defaults. A paused schedule stays paused.
     .argument('[topic]', 'where it publishes; leave it out with --queue', (text) =>
       set.opts<QueueOption>().queue === undefined ? parseTopicName(text) : text,
     )
-    .argument('[text]', 'the value of its messages or jobs (default: empty)')
+    .argument('[text]', 'the payload of its messages or jobs (default: empty)')
     .option('--kind <name>', 'with --queue: the kind of its jobs')
     .option('--cron <expression>', "minute, hour, day of month, month and day of week, such as '0 2 * * *'")
     .option('--time-zone <name>', 'time zone of --cron, such as Europe/Berlin (default: UTC)')
-    .option('--every <time>', 'an interval in place of --cron: 10s, 5m, 1h', parseMaxAgeMs)
+    .option('--every <time>', 'an interval instead of --cron: 10s, 5m, 1h', parseMaxAgeMs)
     .addOption(
       new Option('--missed <what>', 'which missed runs are published late (default: last)').choices([
         'last',
@@ -189,10 +189,10 @@ Options that you leave out get their defaults. A paused schedule stays paused.
         'all',
       ]),
     )
-    .option('--skip-while-open <name>', 'leave a run out while this queue or group has an earlier one open')
+    .option('--skip-while-open <name>', 'skip a run while an earlier one is unfinished in this queue or group')
     .option('--start-at <time>', 'no run before this time: 2027-03-01T09:00:00Z')
     .option('--end-at <time>', 'no run after this time')
-    .option('--max-runs <n>', 'end after this many runs', parseCount)
+    .option('--max-runs <n>', 'stop after this many runs', parseCount)
     .option('-k, --key <key>', 'key of its messages (default: the name of the schedule)')
     .option('-H, --header <name=value>', 'header of its messages; may be given several times', parseHeader)
     .option('--ttl <time>', 'do not deliver a message after this time: 12h, 7d', parseTtlMs)
@@ -217,7 +217,7 @@ function addVerb<Name extends ScheduleChange>(schedules: Command, verb: string, 
   })
   return command
     .argument('<name>', 'name of the schedule')
-    .option('--queue <name>', 'the queue to which the schedule adds jobs', parseQueueName)
+    .option('--queue <name>', 'the queue in which the schedule enqueues jobs', parseQueueName)
 }
 
 type Reporter = Omit<AdminRun<ScheduleChange>, 'call'>

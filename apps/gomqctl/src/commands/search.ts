@@ -60,18 +60,18 @@ Examples:
   gomqctl --topic 'orders/#' search --key c42 --count 1   the last one with this key
   gomqctl search --offset 48213                           of which topic is this message?
 
-The broker searches from the newest message backwards. When the time is over, stderr says how far it
+The broker searches from the newest message backwards. On a timeout, stderr says how far it
 got. 'gomqctl why' tells what has happened to a message.
 `,
     action: search,
   })
-    .argument('[text]', 'text in the value, the key or a header, in any case; or the id or unique name of a job')
+    .argument('[text]', "case-insensitive text in the payload, key or headers; or a job's id or unique name")
     .option('-k, --key <key>', 'only messages with this key')
     .option('-H, --header <name[=value]>', 'only messages with this header')
     .option('--offset <offset>', 'the message with this offset, or the job with this id', parseOffsetOrJob)
     .option('--before <offset>', 'only messages below this offset, or before this job', parseOffsetOrJob)
-    .option('-n, --count <n>', 'end after this many messages (default: 100)', parseCount)
-    .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m (default: 30s)', parseDurationMs)
+    .option('-n, --count <n>', 'stop after this many messages (default: 100)', parseCount)
+    .option('-W, --timeout <time>', 'stop after this time: 500ms, 10s, 2m (default: 30s)', parseDurationMs)
     .addOption(jobIdsOption())
 }
 
@@ -103,7 +103,11 @@ async function search(
     } while (before !== undefined && left > 0 && Date.now() < endMs)
   }
   const columns = showsJobIds(options) ? [...COLUMNS, ...JOB_COLUMNS] : COLUMNS
-  await printPages(pages(), { columns, emptyHint: 'no such message was found' }, globals)
+  await printPages(
+    pages(),
+    { columns, emptyHint: 'no such message was found in the topics that you may read' },
+    globals,
+  )
   if (last?.next !== undefined)
     notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
 }

@@ -8,7 +8,7 @@ import { addAdminCommand, addListedNoun } from '../program/command.js'
 /** Left out for brokers without users, because scripts count the columns. */
 const OWNER: Columns<ClientOwner> = [['USER', ({ user }) => user, ({ user }) => user !== undefined]]
 
-const SHOWS_OWN = 'it shows your own, and all to monitors and administrators'
+const SHOWS_OWN = 'only monitors and administrators see those of other users'
 const REMOVES_OWN = "only an administrator may remove another user's"
 
 /** Adds `sessions`. */
@@ -43,7 +43,7 @@ Examples:
 Example:
   gomqctl sessions delete billing-1
 
-End the client first. If its will was not published yet, the broker publishes it now.
+Stop the client first. If its will was not published yet, the broker publishes it now.
 `,
     action: async ({ call, report }, clientId: string) =>
       report(`the session and the durable subscriptions of ${clientId} are removed`, await call({ clientId })),
@@ -55,17 +55,16 @@ export function addSubscriptions(program: Command): void {
   const subscriptions = addListedNoun(program, {
     noun: 'subscriptions',
     operation: 'listSubscriptions',
-    description: 'print the durable subscriptions and how far each is behind',
+    description: 'print the durable subscriptions and their lag',
     summary: 'list or delete durable subscriptions',
     rightRemark: SHOWS_OWN,
     help: `
 Examples:
-  gomqctl subscriptions                                   all, with how far each is behind
+  gomqctl subscriptions                                   all, with their lag
   gomqctl subscriptions --json | jq 'select(.lag > 1000)'
 
 LAG: messages of its topics that are still to come. 'up to' (JSON: isLagExact is false) marks an
 upper bound, which counts the messages of all topics: an exact count would cost too much.
-@gomq/broker 0.1.0 always sends the upper bound.
 UNACKED: messages delivered and not yet acknowledged.
 `,
     columns: [

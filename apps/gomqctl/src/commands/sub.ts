@@ -51,15 +51,15 @@ Examples:
   gomqctl -t A sub --client-id bill --name bills          continues after the last printed message
   gomqctl sub --group billing                             shares the messages with other consumers
 
-Exits with 75 if --timeout is over before --count messages have arrived. gomqctl acknowledges a
+Exits with 75 if --timeout expires before --count messages have arrived. gomqctl acknowledges a
 message of a durable subscription or of a group after it has printed it.
 `,
   })
     .addArgument(filtersArgument())
     .option('-f, --from <start>', FROM_OR_JOB_HELP, parseFromOrJob, 'new')
-    .option('-n, --count <n>', 'end after this many messages', parseCount)
-    .option('-W, --timeout <time>', 'end after this time: 500ms, 10s, 2m', parseDurationMs)
-    .option('--exit-at-end', 'end when all messages that are stored now are printed')
+    .option('-n, --count <n>', 'stop after this many messages', parseCount)
+    .option('-W, --timeout <time>', 'stop after this time: 500ms, 10s, 2m', parseDurationMs)
+    .option('--exit-at-end', 'stop when all messages that are stored now are printed')
     .addOption(
       new Option(
         '-F, --format <format>',
@@ -70,7 +70,7 @@ message of a durable subscription or of a group after it has printed it.
     .option('--name <name>', 'durable subscription: continues where it stopped; needs --client-id')
     .option(
       '--group <name>',
-      'consumer group: each message goes to one of its consumers; --from counts when it is made',
+      'consumer group: each message goes to one of its consumers; --from applies only to a new group',
       parseGroupName,
     )
     .action((filters: string[], options: SubOptions, command: Command) =>

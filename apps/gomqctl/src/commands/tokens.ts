@@ -7,7 +7,7 @@ import { parseAgeMs } from '../program/options.js'
 /** Adds `tokens`. */
 export function addTokens(program: Command): void {
   const tokens = addCommand(program, 'tokens', {
-    description: 'let programs log in over HTTP without a password',
+    description: 'let applications log in over HTTP without a password',
     needs: null,
     help: `
 Examples:
@@ -21,7 +21,7 @@ Examples:
     operation: 'listTokens',
     aliases: ['ls'],
     description: 'print the tokens by name',
-    rightRemark: 'it shows your own, and all to an administrator',
+    rightRemark: 'only administrators see the tokens of other users',
     columns: [
       ['USER', ({ user }) => user],
       ['TOKEN', ({ name }) => name],
@@ -30,7 +30,7 @@ Examples:
   })
   addAdminCommand(tokens, 'add', {
     operation: 'addToken',
-    description: 'make a token and print it, this once',
+    description: 'create a token and print it; it cannot be shown again',
     action: async ({ call, report, globals }, name: string, { user, expires }: { user?: string; expires?: number }) => {
       const made = await call({ name, user, lifetimeMs: expires })
       const text = `the token ${name} is made; any program that has it can act as ${made.user}, and it is shown only this once`
@@ -38,13 +38,13 @@ Examples:
       if (!globals.json) await print(`${made.token}\n`)
     },
   })
-    .argument('<token>', 'what it is for')
+    .argument('<token>', 'a name for the token')
     .addOption(ownerOption())
-    .option('--expires <time>', 'time after which it ends: 12h, 90d', parseAgeMs)
+    .option('--expires <time>', 'lifetime of the token: 12h, 90d', parseAgeMs)
   addAdminCommand(tokens, 'revoke', {
     operation: 'revokeToken',
     aliases: ['rm', 'remove', 'delete'],
-    description: 'revoke a token, which can no longer be used',
+    description: 'revoke a token',
     rightRemark: "only an administrator may revoke another user's",
     action: async ({ call, report }, name: string, { user }: { user?: string }) =>
       report(`the token ${name} is revoked`, await call({ name, user })),

@@ -5,7 +5,7 @@ import { type GlobalOptions, parseEach, parseFilter } from '../program/options.j
 
 /** The argument of a command that takes its topic filters in place of `--topic`. */
 export function filtersArgument(): Argument {
-  return new Argument('[filters...]', 'topic filters, in place of --topic').argParser(parseEach(parseFilter))
+  return new Argument('[filters...]', 'topic filters, instead of --topic').argParser(parseEach(parseFilter))
 }
 
 /** The global options, with the filters as topics. @throws CommanderError  an option gives topics, too */

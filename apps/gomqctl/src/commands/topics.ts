@@ -40,7 +40,7 @@ export function addTopics(program: Command): void {
     operation: 'listTopics',
     description: 'print the topics that the broker knows',
     summary: 'list or delete topics, or erase single messages',
-    rightRemark: 'it shows what you may read',
+    rightRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl topics                                          topic, offset of its retained message
@@ -57,7 +57,7 @@ stay in the list for a while after its messages were removed.
   addAdminCommand(topics, 'tree', {
     operation: 'listTopicLevels',
     description: 'print one level of the topics with their messages, bytes and rate, summed for each branch',
-    rightRemark: 'it shows what you may read',
+    rightRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl topics tree                                     the first level
@@ -71,7 +71,7 @@ A name that ends with a slash is a branch. CONSUMERS counts groups and durable s
       const emptyHint = under === undefined ? 'the broker has no topics' : `no topic begins with ${under}`
       return printPages(pages, { columns: TREE_COLUMNS, emptyHint }, globals)
     },
-  }).argument('[branch]', 'the beginning of the names, such as orders/')
+  }).argument('[branch]', 'a topic prefix, such as orders/')
   addAdminCommand(topics, 'delete', {
     operation: 'deleteTopic',
     aliases: ['rm', 'remove'],

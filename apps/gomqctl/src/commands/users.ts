@@ -43,7 +43,7 @@ Examples:
   gomqctl users add device-7 --generate --publish 'devices/%u/#'
   gomqctl users list
 
-From the first user on every client must log in: with --username and --password-file, or with
+Once there is a user, every client must log in: with --username and --password-file, or with
 GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
 `,
   })
@@ -52,7 +52,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
     operation: 'listUsers',
     aliases: ['ls'],
     description: 'print the users',
-    rightRemark: 'it shows you, and all to an administrator',
+    rightRemark: 'only administrators see other users',
     columns: [
       ['USER', ({ name }) => name],
       ['LOGIN', ({ login }) => login],
@@ -63,7 +63,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
   addListCommand(users, 'anonymous', {
     noun: 'anonymous clients',
     operation: 'listAnonymousClients',
-    description: 'print the connected clients that name no user',
+    description: 'print the connected anonymous clients',
     columns: [
       ['CLIENT', ({ clientId }) => clientId],
       ['ADDRESS', ({ remote }) => remote],
@@ -79,7 +79,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
   }).argument('<user>')
   const importing = addAdminCommand(users, 'import', {
     operation: 'addUser',
-    description: "add the users of one of Mosquitto's password files, with their passwords",
+    description: 'import users and passwords from a Mosquitto password file',
     help: `
 Example:
   gomqctl users import /etc/mosquitto/passwd --role device
@@ -100,7 +100,7 @@ Examples:
   gomqctl users add ann --admin
   gomqctl users add ann --admin --keep-anonymous          clients without a user can still connect
   gomqctl users add billing --subscribe 'orders/#' --publish 'invoices/#' < password.txt
-  gomqctl users add device-7 --generate --role device     prints the password that it made
+  gomqctl users add device-7 --generate --role device     prints the generated password
   gomqctl users add gateway --certificate --publish '#'   logs in with its certificate only
 
 The password is asked for, or read from standard input.
@@ -121,10 +121,7 @@ The password is asked for, or read from standard input.
   withPermissionOptions(withLoginOptions(add))
     .argument('<user>')
     .option('--admin', ADMIN_HELP)
-    .option(
-      '--keep-anonymous',
-      'clients that name no user can connect as before, until you remove the user anonymous, which is added too',
-    )
+    .option('--keep-anonymous', 'also add the user anonymous, so that clients can still connect without logging in')
     .addOption(roleOption())
 }
 
@@ -148,16 +145,15 @@ Removing a permission takes effect within a second.
     .argument('<user>')
     // Added before `--no-role`. Otherwise commander would make the value true when neither option is given.
     .addOption(roleOption())
-    .option('--no-publish', 'it may publish only what its roles allow')
-    .option('--no-subscribe', 'it may read only what its roles allow')
-    .option('--no-administer', 'it may administer only what its roles allow')
-    .option('--no-deny', 'only its roles deny it topics')
-    .option('--no-role', 'it has no roles any more')
+    .option('--no-publish', "remove the user's own publish permissions; roles still apply")
+    .option('--no-subscribe', "remove the user's own subscribe permissions; roles still apply")
+    .option('--no-administer', "remove the user's own administer permissions; roles still apply")
+    .option('--no-deny', "remove the user's own deny rules; roles still apply")
+    .option('--no-role', "remove all of the user's roles")
     .option('--admin', ADMIN_HELP)
   const passwd = addAdminCommand(users, 'passwd', {
     operation: 'changeUser',
-    description:
-      'change the password of a user, your own too; clients that used the old one are disconnected, and the tokens of the user end',
+    description: "change a password, revoke the user's tokens, and disconnect clients that used the old password",
     help: `
 Examples:
   gomqctl users passwd ann
@@ -173,15 +169,15 @@ Examples:
     .argument('<user>')
     .option(
       '--keep-old <time>',
-      'time for which the old password is accepted, too: 24h; connected clients stay',
+      'keep accepting the old password for this long: 24h; clients stay connected',
       parseAgeMs,
     )
 }
 
 function withLoginOptions(command: Command): Command {
   return command
-    .option('--new-password-file <file>', 'file with the new password, in place of a prompt or standard input')
-    .option('--generate', 'let the broker make a password and print it: best for devices')
+    .option('--new-password-file <file>', 'file with the new password, instead of a prompt or standard input')
+    .option('--generate', 'generate a password and print it; best for devices')
     .option('--certificate', 'no password: the user logs in with a certificate that has its name')
 }
 

@@ -19,7 +19,7 @@ export function addVersion(program: Command): void {
 Example:
   gomqctl version --json
 
-Exits with 0 also if no broker answers.
+Exits with 0 even if no broker answers.
 `,
   }).action(async () => {
     const globals = globalsOf(program)

@@ -1,7 +1,7 @@
 import type { FailureDetails } from '@gomq/protocol'
 import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
 import { tenantHoldText } from '@gomq/protocol/api/internal'
-import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { isOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { printable, shellWord, timeText } from '../output/format.js'
@@ -34,12 +34,11 @@ Examples:
         at === undefined ? await ask(globals, 'getJob', { id: given }) : { topic: given, offset: at }
       const history = await call({ topic, offset })
       // The job of a queue has no other reader, so a person needs only the job.
-      if (history.job?.wait && process.stdout.isTTY && !globals.json)
-        return print(
-          `${jobLines(await ask(globals, 'getJob', { id: history.job.id }))
-            .map(printable)
-            .join('\n')}\n`,
-        )
+      if (history.job && isOfQueue(history.job.group) && process.stdout.isTTY && !globals.json) {
+        const job = await ask(globals, 'getJob', { id: history.job.id })
+        const advice = job.state === 'dead' ? [`  gomqctl jobs retry ${job.id}   runs it again`] : []
+        return print(`${[...jobLines(job), ...advice].map(printable).join('\n')}\n`)
+      }
       await print(`${globals.json ? JSON.stringify(history) : historyText(history, Date.now())}\n`)
     },
   })
@@ -163,7 +162,7 @@ function* aboutGroup(group: MessageInGroup, { offset, gone }: MessageHistory, no
   const hold =
     group.tenant?.waitsFor === 'key'
       ? undefined
-      : group.tenant && tenantHoldText(group.tenant, (atMs) => momentText(atMs, nowMs))
+      : group.tenant && tenantHoldText(group.tenant, (atMs) => momentText(atMs, nowMs), !process.stdout.isTTY)
   if (hold !== undefined) yield `  waits: tenant ${group.tenant!.name || '(none)'} ${hold}`
   if (isPaused) yield `${command('resume', '')}  the group is paused`
   else if (group.pausedUntil !== undefined)

@@ -34,9 +34,9 @@ Examples:
   gomqctl work --group thumbs --concurrency 4 -- ./make-thumb.sh
   gomqctl work --group mail -t 'mail/#' -- python3 send.py       creates the group if it is new
 
---topic must name all topics of a group that exists. GOMQ_TOPIC and the context name none here.
+--topic must name all topics of a group that exists. GOMQ_TOPIC and the context's topic are ignored.
 
-The program gets the value on standard input, an object as JSON. It gets these variables:
+The program gets the payload on standard input, an object as JSON. It gets these variables:
 GOMQ_MESSAGE_TOPIC, GOMQ_MESSAGE_KEY, GOMQ_MESSAGE_KEY_BASE64, GOMQ_MESSAGE_ATTEMPT,
 GOMQ_MESSAGE_OFFSET, GOMQ_JOB_ID and GOMQ_JOB_KIND. No shell reads its arguments.
 
@@ -50,7 +50,7 @@ messages and lets the programs finish. It passes Ctrl-C on to them. A second sig
     .option('--group <name>', 'the consumer group; --topic and --from create it if it is new', parseGroupName)
     .option('--concurrency <n>', 'how many programs run at a time', parseCount, 1)
     .option('-f, --from <start>', FROM_OR_JOB_HELP, parseFromOrJob, 'new')
-    .option('-n, --count <n>', 'end after this many runs', parseCount)
+    .option('-n, --count <n>', 'stop after this many runs', parseCount)
     .option('-W, --timeout <time>', 'stop a program that runs longer: 500ms, 10s, 2m', parseDurationMs)
     .option('--json-result', 'parse the standard output of a job as JSON')
     .action((words: string[], options: WorkOptions) => {

@@ -43,7 +43,7 @@ const ABOUT = new WeakMap<Command, About>()
 /** Adds a command. The caller adds its arguments, options and action. */
 export function addCommand(parent: Command, name: string, about: About): Command {
   const { description, summary = '', aliases = [], help = '', needs } = about
-  const right = needs === null ? '' : `\nWith users it needs: ${needs}.\n`
+  const right = needs === null ? '' : `\nRequired permission: ${needs}.\n`
   const command = parent.command(name).description(description).summary(summary).aliases(aliases)
   ABOUT.set(command, about)
   return command.allowExcessArguments(false).addHelpText('after', GLOBAL_OPTIONS_HELP + help + right)
@@ -150,6 +150,6 @@ const RIGHTS: Readonly<Record<RequiredRight, string>> = {
   manage: 'administer the topics',
   administer: 'administer #',
   monitor: 'the role monitor, or administer #',
-  login: 'to be that user, or an administrator',
+  login: 'be that user, or an administrator',
   users: 'administer #',
 }

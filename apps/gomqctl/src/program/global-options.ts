@@ -19,14 +19,11 @@ import { userPath } from './user-path.js'
  */
 export function globalOptions(): readonly Option[] {
   const options = [
-    new Option('--context <name>', "context with the options that you do not give; '' for none"),
-    new Option(
-      '-c, --connect <host:port>',
-      'address of the broker; several, with commas between them, are tried in turn',
-    )
+    new Option('--context <name>', "context that supplies default options; '' for none"),
+    new Option('-c, --connect <host:port>', 'broker address, or a comma-separated list to try in turn')
       .argParser(parseAddresses)
       .default(parseAddresses(DEFAULT_ADDRESS), DEFAULT_ADDRESS),
-    new Option('--http <host:port>', "the broker's HTTP address; needed to administer a broker before 0.4.0")
+    new Option('--http <host:port>', "the broker's HTTP address; needed only to administer older brokers")
       .argParser(parseHttpAddress)
       .default(parseHttpAddress(DEFAULT_HTTP_ADDRESS), DEFAULT_HTTP_ADDRESS),
     new Option(
@@ -52,13 +49,10 @@ function connectionOptions(): readonly Option[] {
     new Option('--username <name>', 'name of the user, for a broker that asks for one'),
     new Option('--password <password>', 'password of the user; others may see it in the list of processes'),
     new Option('--password-file <file>', 'file with the password; a line end after it is ignored').argParser(userPath),
-    new Option(
-      '--ca <file>',
-      'authority that signed the certificate of the broker, for gomqs:// and https://',
-    ).argParser(userPath),
-    new Option('--cert <file>', 'certificate of this client, for a broker that asks').argParser(userPath),
+    new Option('--ca <file>', "CA that signed the broker's certificate, for gomqs:// and https://").argParser(userPath),
+    new Option('--cert <file>', 'client certificate, if the broker requires one').argParser(userPath),
     new Option('--cert-key <file>', 'its key, if that is not in the same file').argParser(userPath),
-    new Option('--keep-alive <s>', 'seconds between signs of life; 0: an hour (default: 10)').argParser(parseKeepAlive),
+    new Option('--keep-alive <s>', 'seconds between heartbeats; 0: an hour (default: 10)').argParser(parseKeepAlive),
     new Option(
       '--clean-session <0|1>',
       '1: discard the session of this client; 0: keep it, with the position of sub, with or without --name',
@@ -86,6 +80,6 @@ function connectionOptions(): readonly Option[] {
 export function addGlobalOptions(program: Command): void {
   for (const option of globalOptions()) program.addOption(option)
   program
-    .option('--json', 'results as JSON, one object a line')
+    .option('--json', 'results as JSON, one object per line')
     .option('--quiet', 'print no summaries and hints on stderr, only errors')
 }

@@ -10,7 +10,7 @@ test('the script for fish has commands and options with their context, values an
   expect(lines).toContain(
     "complete -c gomqctl -n '__gomqctl_is \\'\\'' -a pub -d 'publish a message; without words, each line of standard input is one'",
   )
-  expect(lines).toContain(`${ofSub} -l exit-at-end -d 'end when all messages that are stored now are printed'`)
+  expect(lines).toContain(`${ofSub} -l exit-at-end -d 'stop when all messages that are stored now are printed'`)
   expect(lines.find((line) => line.startsWith(`${ofSub} -s F -l format`))).toContain(
     " -x -a 'text raw json screen' -d ",
   )

@@ -93,7 +93,7 @@ test('the steps of the tutorial find the dead job in the console, and run it aga
   await using browser = await launchBrowser()
   const page = await browser.newPage()
   await page.goto(broker.httpUrl!)
-  await page.getByRole('heading', { name: 'One queue needs you.' }).waitFor()
+  await page.getByRole('heading', { name: 'One queue needs attention.' }).waitFor()
   await page.getByText(/no such file/).waitFor()
   await page.getByLabel('Find', { exact: true }).fill('user-7')
   await page.keyboard.press('Enter')

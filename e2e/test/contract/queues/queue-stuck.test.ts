@@ -116,3 +116,26 @@ test('a monitor learns no tenant and no id, and a reader no worker', async () =>
   expect(await seenBy('watcher', { roles: ['monitor'] })).toEqual([false, false, true])
   expect(await seenBy('reader', { subscribe: ['q'] })).toEqual([true, true, false])
 })
+
+test('on a terminal, why speaks of the job and not of the group behind its queue', async () => {
+  const { mq, ctl } = await world()
+  const queue = mq.queue('sms', { maxAttempts: 1 })
+  const job = await queue.add(1)
+  const why = async () => (await ctl(`why ${job.id}`, true)).stdout
+  expect(await why()).toMatch(/^job \w+ of queue sms: queued(?!.*group)/s)
+  queue.work(() => Promise.reject(new Error('down')))
+  await reaches(job, { state: 'dead' })
+  expect(await why()).toMatch(/^job \w+ of queue sms: dead(?!.*group \$queues).*gomqctl jobs retry/s)
+})
+
+test('the lag of a group has the age of the oldest message behind a key, not of the one that holds it', async () => {
+  const { broker, mq } = await world()
+  const options = { group: 'g', orderBy: 'key', retry: { delaysMs: [9 * HOUR_MS] } } as const
+  await mq.worker('t', options, () => Promise.reject(new Error('down'))).ready
+  for (const lag of [0, 1, 2]) {
+    await mq.publish('t', lag, { key: 'k' })
+    await expect.poll(() => admin(mq).groups.get('g')).toMatchObject({ waiting: 1, lag })
+    await broker.moveClock(HOUR_MS)
+    expect(Math.round((await admin(mq).groups.get('g')).lagSec / 3600)).toBe(lag)
+  }
+})

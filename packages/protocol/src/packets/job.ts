@@ -189,7 +189,7 @@ export interface ListedJob {
   readonly id: string
   readonly group: string
   readonly topic: string
-  /** Of its message. It changes when a delayed or blocked job is published. */
+  /** The offset of its message. It changes when a delayed or blocked job is published. */
   readonly offset: number
   readonly state: JobState
   /** The number of the running or last attempt; 0 before the first. */

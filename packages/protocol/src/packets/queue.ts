@@ -145,7 +145,7 @@ export interface QueuerespPacket {
   readonly unapplied?: UnappliedSettings[] | null | undefined
   /** For `list`: the end of the log when its first page was asked for. Jobs that were added later are left out. */
   readonly before?: number | null | undefined
-  /** For `counts`: whether the group is paused, also if a handler has asked for that. */
+  /** For `counts`: whether the group is paused, even if a handler has asked for that. */
   readonly isPaused?: boolean | null | undefined
   /** For `logs`, the oldest first. */
   readonly lines?: LoggedLine[] | null | undefined

@@ -71,7 +71,7 @@ function fields<T>(description: string, table: { readonly [K in keyof T]-?: Fiel
 }
 
 const change = fields<TenantChange>(
-  `[paused or nil, most messages in work, rate: ${rate.description}]; a limit that is nil stays, and one that is true is the group's`,
+  `[paused or nil, concurrency limit, rate: ${rate.description}]; a limit that is nil stays, and one that is true is the group's`,
   {
     isPaused: {
       description: bool.description,
@@ -86,7 +86,7 @@ const change = fields<TenantChange>(
 const waitsFor = oneOf('pause', 'limit', 'rate', 'key', 'consumer')
 
 const tenant = fields<TenantInfo>(
-  `[name, in work, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, most in work, rate or nil, has own limits, paused, end of a pause or nil]`,
+  `[name, running, queued, time of the oldest or nil, what they wait for (${waitsFor.description}) or nil, concurrency limit, rate or nil, has own limits, paused, end of a pause or nil]`,
   {
     name,
     inWork: counter,

@@ -62,7 +62,7 @@ function tableOption(name: TableName, what: string, schema: Schema<number> = int
   return {
     placeholder: 'count|auto',
     fallback: 'auto',
-    description: `${what} auto is what fits into the memory${Number.isFinite(countMax) ? `, up to ${countMax}` : ''}.`,
+    description: `${what} auto is what fits in memory${Number.isFinite(countMax) ? `, up to ${countMax}` : ''}.`,
     schema,
     auto: ({ budgetBytes }) => defaultCountMax(TABLES[name], budgetBytes),
   }
@@ -76,14 +76,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   dataDir: {
     placeholder: 'directory',
     fallback: './gomq-data',
-    description: 'Directory of the log and the snapshots. The broker makes it if it does not exist.',
+    description: 'Directory for the log and snapshots; created if needed.',
     schema: path,
   },
   groupRead: {
     placeholder: undefined,
     fallback: 'false',
-    description:
-      "Lets the group of the broker's account read new files of the data directory, for backups by another account. Without it only the broker's account can.",
+    description: 'Makes new files in the data directory group-readable, so that another account can back them up.',
     schema: boolean,
   },
   tcp: {
@@ -108,13 +107,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   httpHosts: {
     placeholder: 'names',
     description:
-      'Host names, with commas between them, that HTTP requests may be addressed to, beside localhost and IP addresses. The broker refuses other names, which stops DNS rebinding.',
+      'Comma-separated host names that HTTP requests may use, besides localhost and IP addresses. Other names are refused to prevent DNS rebinding.',
     schema: hostNames,
   },
   websocketOrigins: {
     placeholder: 'origins',
     description:
-      'Origins of web pages, such as https://app.example, with commas between them, that may connect with MQTT over WebSocket. The broker refuses pages of other origins than these and its own.',
+      "Comma-separated origins, such as https://app.example, that may connect with MQTT over WebSocket, besides the broker's own.",
     schema: origins,
   },
   tlsCert: {
@@ -130,12 +129,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   },
   tlsCa: {
     placeholder: 'file',
-    description: 'Authorities in PEM. The broker accepts only clients with a certificate that one of them has signed.',
+    description: 'CA certificates in PEM. Clients must present a certificate signed by one of them.',
     schema: pathOrNone,
   },
   mqttPlain: {
     placeholder: 'addresses',
-    description: 'Further addresses for MQTT clients, without TLS: host:port, with commas between them.',
+    description: 'Further addresses for MQTT clients, without TLS: host:port, separated by commas.',
     schema: endpoints,
   },
   tcpPlain: {
@@ -151,7 +150,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   proxyFrom: {
     placeholder: 'addresses',
     description:
-      'Load balancers that begin each connection with a header of the PROXY protocol, version 1 or 2: addresses or networks such as 10.0.0.0/8, with commas between them. Limits, logs and permissions then see the address of the client.',
+      'Load balancers that begin each connection with a header of the PROXY protocol, version 1 or 2: addresses or networks such as 10.0.0.0/8, separated by commas. Limits, logs and permissions then see the address of the client.',
     schema: networks,
   },
   nodeId: {
@@ -163,7 +162,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   messageBytesMax: {
     placeholder: 'size',
     fallback: '4MiB',
-    description: 'Maximum size of the value of one message, up to 64MiB.',
+    description: 'Maximum payload size, up to 64MiB.',
     schema: sizeBytes(1, MESSAGE_BYTES_LIMIT),
   },
   memoryBytes: {
@@ -173,32 +172,39 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
       "Memory that the broker's process may use. The limits of its tables and buffers follow from it. auto is the limit of the container or machine, and at most twice the heap of Node.js.",
     schema: sizeBytesOrAuto(MEMORY_BYTES_MIN, 4096 * GIB),
   },
-  jobsMax: tableOption('jobs', 'Jobs that are open or kept at a time.', integer(1, 20_000_000)),
-  delayedMax: tableOption('delays', 'Delayed messages and jobs that wait at a time.', integer(1, 50_000_000)),
-  retainedTopicsMax: tableOption('retained', 'Topics that may have a retained message.', integer(0, 100_000_000)),
+  jobsMax: tableOption(
+    'jobs',
+    'Maximum number of jobs, including finished ones that are kept.',
+    integer(1, 20_000_000),
+  ),
+  delayedMax: tableOption('delays', 'Maximum number of delayed messages and jobs.', integer(1, 50_000_000)),
+  retainedTopicsMax: tableOption('retained', 'Maximum number of retained messages.', integer(0, 100_000_000)),
   subscriptionsPerClientMax: {
     placeholder: 'count',
     fallback: '10000',
-    description: 'Topic filters that one client may subscribe to.',
+    description: 'Maximum number of topic filters per client.',
     schema: integer(1, 1_000_000),
   },
   dedupeIdsMax: tableOption(
     'ids',
-    'Ids of messages (dedupeId) that are remembered at a time.',
+    'Maximum number of remembered deduplication ids (dedupeId).',
     integer(1, DEDUPE_IDS_LIMIT),
   ),
-  sessionsMax: tableOption('sessions', 'Stored sessions: those with a will or a durable subscription.'),
-  producersMax: tableOption('producers', 'Native clients that publish within an hour.'),
-  idempotencyKeysMax: tableOption('keys', 'Idempotency keys of messages that are published over HTTP within an hour.'),
-  groupsMax: tableOption('groups', 'Groups and queues.'),
+  sessionsMax: tableOption(
+    'sessions',
+    'Maximum number of stored sessions: those with a will or a durable subscription.',
+  ),
+  producersMax: tableOption('producers', 'Maximum number of native clients that publish within an hour.'),
+  idempotencyKeysMax: tableOption('keys', 'Maximum number of idempotency keys of HTTP publishes within an hour.'),
+  groupsMax: tableOption('groups', 'Maximum number of groups and queues.'),
   schedulesMax: tableOption('schedules', 'Schedules.'),
-  subscriptionsMax: tableOption('subscriptions', 'Open subscriptions of all clients.'),
-  jobWaitsMax: tableOption('waits', 'Callers that wait for jobs at a time.'),
+  subscriptionsMax: tableOption('subscriptions', 'Maximum number of open subscriptions across all clients.'),
+  jobWaitsMax: tableOption('waits', 'Maximum number of callers waiting for jobs.'),
   notesBytesMax: {
     placeholder: 'size|auto',
     fallback: 'auto',
     description:
-      'Memory for the answers to calls that may be repeated, errors of attempts, progress of jobs and names of publishers. Beyond it the oldest are forgotten. auto follows the memory.',
+      'Memory for cached answers to repeatable calls, attempt errors, job progress and publisher names. The oldest are evicted first. auto scales with memory.',
     schema: sizeBytes(MIB, 64 * GIB),
     auto: (plan) => plan.notesBytesMax,
   },
@@ -206,7 +212,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     placeholder: 'level',
     fallback: `${FEATURE_LEVEL_MAX}`,
     description:
-      'Holds the feature level of the log, so that you can go back to an older release. What needs a higher level is refused with UNSUPPORTED_FEATURE. In a cluster the lowest value counts.',
+      "Caps the log's feature level, so that you can roll back to an older release. Newer features are refused with UNSUPPORTED_FEATURE. In a cluster the lowest value applies.",
     schema: integer(FEATURE_LEVEL_MIN, FEATURE_LEVEL_MAX),
   },
   segmentBytes: {
@@ -219,7 +225,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     placeholder: 'size|auto',
     fallback: 'auto',
     description:
-      'Size of the newest part of the log that stays in memory, so that live readers do not use the disk. auto follows the memory, up to 32MiB.',
+      'Size of the newest part of the log that stays in memory, so that live readers do not use the disk. auto scales with memory, up to 32MiB.',
     schema: sizeBytes(0, 4 * GIB),
     auto: (plan) => plan.tailCacheBytes,
   },
@@ -233,19 +239,19 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   cleanIntervalMs: {
     placeholder: 'milliseconds',
     fallback: '10000',
-    description: 'Time between two searches of the log for messages that the retention policies remove.',
+    description: 'Interval at which retention policies are applied.',
     schema: durationMs(10, 86_400_000),
   },
   scrubWithinMs: {
     placeholder: 'milliseconds',
     fallback: String(SCRUB_WITHIN_MS_DEFAULT),
-    description: "Time within which a message that was removed or erased leaves all of this broker's files.",
+    description: "Deadline for wiping a removed or erased message from this broker's files.",
     schema: durationMs(1_000, 365 * 86_400_000),
   },
   archive: {
     placeholder: 's3://bucket/prefix|folder',
     description:
-      "Where the log is copied to continuously. Credentials, region and endpoint are found as by AWS's tools. The same for all brokers of a cluster.",
+      'Bucket or folder to which the log is continuously copied. Uses the standard AWS settings for credentials, region and endpoint. Must be the same on all brokers of a cluster.',
     schema: pathOrNone,
   },
   archiveIntervalMs: {
@@ -257,14 +263,15 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   archiveKeep: {
     placeholder: 'time|forever',
     fallback: 'forever',
-    description: 'How long the archive keeps history, such as 400d. What the newest restore needs always stays.',
+    description:
+      'How long the archive keeps history, such as 400d. Data needed to restore the latest state is always kept.',
     schema: durationOrForever,
   },
   unsyncedBytesMax: {
     placeholder: 'size|auto',
     fallback: 'auto',
     description:
-      'Bytes of all clients that are published and not yet on disk. Above it the broker stops reading from publishers. auto follows the memory, up to 64MiB.',
+      'Limit on published bytes that are not yet on disk. Above it the broker stops reading from publishers. auto scales with memory, up to 64MiB.',
     schema: sizeBytes(MIB, 4 * GIB),
     auto: (plan) => plan.unsyncedBytesMax,
   },
@@ -276,19 +283,19 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     schema: sizeBytesOrAuto(0, 1024 * GIB),
   },
   connectionsMax: {
-    ...tableOption('connections', 'Connections of clients at a time.', integer(1, 1_000_000)),
+    ...tableOption('connections', 'Maximum number of client connections.', integer(1, 1_000_000)),
     auto: ({ budgetBytes }, hasTls) => defaultCountMax(hasTls ? TLS_CONNECTIONS : TABLES.connections, budgetBytes),
   },
   connectionsPerAddressMax: {
     placeholder: 'count',
     fallback: '200',
-    description: 'TCP connections at a time from one address; loopback is exempt.',
+    description: 'Maximum number of TCP connections from one address; loopback is exempt.',
     schema: integer(1, 1_000_000),
   },
   httpConnectionsMax: {
     placeholder: 'count|auto',
     fallback: 'auto',
-    description: `HTTP connections at a time. auto is ${HTTP_CONNECTIONS_MAX}, or with TLS what fits into the memory. Requests that wait may take 7/8 of them, and event streams and waits for jobs half. Give all brokers of a cluster the same number.`,
+    description: `Maximum number of HTTP connections. auto is ${HTTP_CONNECTIONS_MAX}, or with TLS what fits in memory. Waiting requests may use 7/8 of them; event streams and job waits may use half. Give all brokers of a cluster the same number.`,
     schema: integer(64, 1_000_000),
     auto: ({ budgetBytes }, hasTls) =>
       hasTls ? defaultCountMax(HTTPS_CONNECTIONS, budgetBytes) : HTTP_CONNECTIONS_MAX,
@@ -296,13 +303,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   shutdownTimeoutMs: {
     placeholder: 'milliseconds',
     fallback: '10000',
-    description: 'Time that an orderly stop may take. Then the broker cuts the remaining connections off.',
+    description: 'Time allowed for a graceful shutdown, after which remaining connections are closed.',
     schema: durationMs(0, 600_000),
   },
   etcd: {
     placeholder: 'urls',
     description:
-      'Addresses of etcd, with commas between them. With them the broker is part of a cluster. Without them it works alone and needs no etcd.',
+      'Comma-separated etcd addresses, which make the broker part of a cluster. A single broker needs no etcd.',
     schema: urls,
   },
   cluster: {
@@ -340,17 +347,17 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   clusterCa: {
     placeholder: 'file',
     description:
-      "Authority in PEM that signed the certificates of the cluster's brokers, if it is neither --tls-ca nor a public one.",
+      "CA in PEM that signed the certificates of the cluster's brokers, if it is neither --tls-ca nor a public one.",
     schema: pathOrNone,
   },
   etcdCa: {
     placeholder: 'file',
-    description: "Authority in PEM that signed etcd's certificate, for https addresses in --etcd.",
+    description: "CA in PEM that signed etcd's certificate, for https addresses in --etcd.",
     schema: pathOrNone,
   },
   etcdCert: {
     placeholder: 'file',
-    description: 'Certificate in PEM that the broker shows to etcd.',
+    description: 'Client certificate for etcd, in PEM.',
     schema: pathOrNone,
   },
   etcdKey: {
@@ -360,7 +367,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   },
   etcdUser: {
     placeholder: 'name',
-    description: 'User of the broker in etcd, where etcd asks for one.',
+    description: 'User name for etcd, if it requires one.',
     schema: nameOrNone,
   },
   etcdPassword: {
@@ -377,19 +384,19 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   replicaLagMs: {
     placeholder: 'milliseconds',
     fallback: '3000',
-    description: 'Time that a member may be behind. Then acknowledgements no longer wait for it.',
+    description: 'How long a follower may lag before acknowledgements stop waiting for it.',
     schema: durationMs(500, 60_000),
   },
   preStopTimeoutMs: {
     placeholder: 'milliseconds',
     fallback: '300000',
-    description: 'Longest time that gomq-pre-stop waits for the other brokers to be a majority in sync.',
+    description: 'How long gomq-pre-stop waits for the other brokers to form an in-sync majority.',
     schema: durationMs(0, 86_400_000),
   },
   bootstrapNode: {
     placeholder: 'name',
     description:
-      'The --node-id of the only broker that may begin the cluster; the same at all brokers. If its data directory was restored, or is that of a single broker, the cluster begins with these messages.',
+      'The --node-id of the only broker that may bootstrap the cluster; the same on all brokers. If its data directory was restored, or is that of a single broker, the cluster begins with these messages.',
     schema: nameOrNone,
   },
   recoverAt: {
@@ -406,12 +413,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   tcpInside: {
     placeholder: 'host:port',
     description:
-      "A second address for native clients in the brokers' own network, such as other containers, which cannot use the address for all others.",
+      "A second address for native clients on the brokers' internal network, such as containers that cannot reach the public address.",
     schema: endpointOrNone,
   },
   advertiseTcpInside: {
     placeholder: 'host:port',
-    description: 'Address at which clients of --tcp-inside reach this broker, if it differs from that.',
+    description: 'Address at which clients of --tcp-inside reach this broker, if it differs from --tcp-inside.',
     schema: endpointOrNone,
   },
   advertiseHttp: {
@@ -433,7 +440,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   countTopics: {
     placeholder: 'filters',
     description:
-      'Topic filters with commas between them, such as orders/#,payments/+, whose published messages and bytes have metrics of their own. At most 50.',
+      'Up to 50 comma-separated topic filters, such as orders/#,payments/+, that get their own metrics for published messages and bytes.',
     schema: topicFilters,
   },
   logLevel: {
@@ -445,7 +452,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   logFormat: {
     placeholder: 'format',
     fallback: 'auto',
-    description: 'Format of the log: json, text for people, or auto: text on a terminal and else json.',
+    description: 'Log format: json, text, or auto (text on a terminal, otherwise json).',
     schema: oneOf('auto', 'json', 'text'),
   },
   adminPasswordFile: {
@@ -464,7 +471,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     placeholder: undefined,
     fallback: 'false',
     description:
-      'Serves other machines while there are no users: any program that reaches the port can read and write everything. With users it changes nothing.',
+      'Accepts remote clients while there are no users: anyone who reaches the port can read and write everything. Ignored once there are users.',
     schema: boolean,
   },
 }

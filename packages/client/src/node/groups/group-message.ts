@@ -139,7 +139,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /**
-   * The number of this attempt: 1 the first time. An attempt counts once a consumer has started on the message, also
+   * The number of this attempt: 1 the first time. An attempt counts once a consumer has started on the message, even
    * if that consumer's process then died.
    */
   get attempt(): number {

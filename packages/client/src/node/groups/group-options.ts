@@ -103,7 +103,7 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
    */
   readonly rate?: Rate | false
   /**
-   * Gives the next free consumer a message of the tenant that has the fewest in progress, within the limits of each
+   * Gives the next free consumer a message of the tenant that has the fewest running, within the limits of each
    * tenant: `{ by: 'key', inWorkMax: 5 }`, or `{ by: { topicLevel: 2 } }`. `false` removes the tenants.
    */
   readonly tenants?: TenantSettings | false

@@ -56,7 +56,7 @@ const LIST_RULES = optionRules<GroupListOptions>(
 
 /** Options of `group.tenants`. */
 export interface TenantListOptions {
-  /** Lists only this tenant, also if it has no messages. */
+  /** Lists only this tenant, even if it has no messages. */
   readonly tenant?: string
   /** The most tenants in the list, 1 to 1,000; 100 by default. */
   readonly limit?: number
@@ -167,7 +167,7 @@ export class Group {
   }
 
   /**
-   * Finds the newest job of the group with this `unique` name, also after its end. Await the result for the job, or
+   * Finds the newest job of the group with this `unique` name, even a finished one. Await the result for the job, or
    * call a method of the job on it directly.
    *
    *     const { state } = await reports.find('sales-1').status()
@@ -209,7 +209,7 @@ export class Group {
 
   /**
    * Removes the jobs in some states as `job.remove` does, and resolves with their number. It skips running jobs,
-   * those that your user may not cancel, and ended ones that a parent still needs. It works in portions, the newest
+   * those that your user may not cancel, and ended ones that a parent still needs. It works in batches, the newest
    * first; if it fails, some may be removed.
    *
    *     await reports.remove({ states: ['done', 'dead'] })
@@ -284,7 +284,7 @@ export class Group {
   }
 
   /**
-   * Gives one tenant other limits than the group's, or pauses it. Resolves when the broker has stored the change. It
+   * Overrides the group's limits for one tenant, or pauses it. Resolves when the broker has stored the change. It
    * applies to the tenant's next message, stops no running one, and stays when a program changes the group.
    *
    *     await exporter.setTenant('acme', { inWorkMax: 20 })

@@ -59,7 +59,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
   readonly host?: string
   /** The id of its process there. */
   readonly pid?: number
-  /** What its handler has last passed to `progress`, also after the end. */
+  /** What its handler has last passed to `progress`, even after the job finished. */
   readonly progress: Progress | undefined
   /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
   readonly error: string | null

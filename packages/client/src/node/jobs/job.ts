@@ -183,7 +183,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   /**
    * Waits until the job has ended, and resolves with what its handler returned. The wait goes on over reconnects and
-   * changes of the leader. Any number of callers may wait, also after the end, until `keepMs` has passed.
+   * changes of the leader. Any number of callers may wait, even after the job finished, until `keepMs` has passed.
    *
    * @throws GomqError JOB_DEAD       the last attempt has failed. `cause` has the handler's message and `code`
    * @throws GomqError JOB_CANCELLED  the job was cancelled or removed; the message says why
@@ -277,7 +277,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /**
-   * Opens a dead job again, with all its attempts. Resolves when the broker has stored that.
+   * Retries a dead job, with all its attempts. Resolves when the broker has stored that.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is not dead
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}

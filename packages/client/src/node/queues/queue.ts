@@ -174,7 +174,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return this.#group.job(id) as Job<Result, unknown, Input>
   }
 
-  /** Finds the newest job with this `unique` name, also after its end. See `group.find`. */
+  /** Finds the newest job with this `unique` name, even after it has finished. See `group.find`. */
   find(name: string): FoundJob<Result, unknown, Input> {
     return this.#group.find(name) as FoundJob<Result, unknown, Input>
   }
@@ -216,7 +216,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return pageOfJobs(this.#port, this.target.group, options)
   }
 
-  /** Opens the dead jobs that match again, as `job.retry` does, and resolves with their number. */
+  /** Retries the matching dead jobs, as `job.retry` does, and resolves with their number. */
   retry(filter: JobFilter = {}): Promise<number> {
     return changeJobs(this.#port, this.target.group, 'retry', filter)
   }
@@ -226,7 +226,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return this.#group.remove(options)
   }
 
-  /** Lets no worker get a job until {@link resume}, also over restarts. Jobs can still be added. */
+  /** Starts no jobs until {@link resume}, even across restarts. Jobs can still be added. */
   async pause(): Promise<void> {
     await askAboutQueue(this.#port, this.target.group, { action: 'pause', settings: this.target.settings })
   }
@@ -251,7 +251,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     })
   }
 
-  /** Gives one tenant other limits than the queue's, or pauses it. See `group.setTenant`. */
+  /** Overrides the queue's limits for one tenant, or pauses it. See `group.setTenant`. */
   async setTenant(tenant: string, change: TenantChange): Promise<void> {
     await askAboutQueue(this.#port, this.target.group, { action: 'create', settings: this.target.settings })
     return this.#group.setTenant(tenant, change)

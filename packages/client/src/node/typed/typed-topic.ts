@@ -94,7 +94,7 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /**
-   * Checks a value and publishes it. Typed publishes of a client to one topic keep the order of the calls, also if the
+   * Checks a value and publishes it. Typed publishes of a client to one topic keep the order of the calls, even if the
    * schema is async. `client.publish` and `client.close` do not wait for an async schema.
    *
    * @throws InvalidValueError  the value does not match the schema; nothing was sent. Its code is INVALID_ARGUMENT

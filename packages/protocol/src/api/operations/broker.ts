@@ -61,7 +61,7 @@ export interface ClusterInfo {
 
 const BROKER = object<BrokerInfo>({
   id: string(),
-  storeId: string('Identity of its data directory: another one after the disk was emptied.'),
+  storeId: string('Identity of its data directory, which changes if the disk is wiped.'),
   role: literal([...ROLES, 'gone']),
   addresses: nullable(
     object<NonNullable<BrokerInfo['addresses']>>(
@@ -83,13 +83,13 @@ const BROKER = object<BrokerInfo>({
 })
 
 const CLUSTER = object<ClusterInfo>({
-  id: string('Of the broker that answers.'),
+  id: string('Id of the broker that answers.'),
   clusterUuid: string('Empty until it belongs to a cluster, and for a broker without a cluster.'),
   replicas: integer(),
   epoch: integer(),
   role: literal(ROLES),
   leaderId: nullable(string()),
-  highWatermark: integer('End of what has committed, exclusive.'),
+  highWatermark: integer('End of the committed records, exclusive.'),
   featureLevel: nullable(
     count(
       'Feature level of the log: brokers that read only lower levels cannot use it. Null while the broker does not know.',
@@ -99,7 +99,7 @@ const CLUSTER = object<ClusterInfo>({
     ['taken', 'refused', 'waiting'],
     'Whether publishes are stored; `waiting`: publishers get no answer until they can be stored.',
   ),
-  trouble: nullable(string('Why they are not, or what else is wrong; null if all is well.')),
+  trouble: nullable(string('Why publishes are not stored, or another problem; null if there is none.')),
   brokers: list(BROKER),
 })
 
@@ -109,7 +109,7 @@ export const getCluster: Operation<{ readonly local?: boolean | undefined }, Clu
   right: 'monitor',
   summary:
     'The cluster as its leader sees it, or this broker if there is no leader. A broker without a cluster describes itself.',
-  input: { local: flag('Whether this broker answers for itself, also while another leads.') },
+  input: { local: flag('Whether this broker answers for itself, even while another leads.') },
   answer: {
     description: 'The leader, the brokers in sync, and the progress of each, as far as this broker knows.',
     shape: CLUSTER,
@@ -120,7 +120,7 @@ export const resizeCluster: Operation<{ readonly replicas: number }, ClusterInfo
   method: 'PUT',
   path: '/v1/cluster',
   right: 'administer',
-  summary: 'Changes how many brokers keep the log, while the cluster works. Answers when the change is committed.',
+  summary: 'Changes the number of replicas without downtime. Answers when the change is committed.',
   input: {
     replicas: required(
       wholeNumber(1, REPLICAS_MAX, 'How many brokers keep the log. More than half of them must have a message.'),
@@ -161,23 +161,23 @@ export const getStats: Operation<
   method: 'GET',
   path: '/v1/stats',
   right: 'monitor',
-  summary: 'Rates, lag and resources of the last quarter of an hour, or of the last day.',
+  summary: 'Rates, lag and resources of the last 15 minutes, or of the last day.',
   input: {
     last: oneOf(
       ['15m', '24h'],
-      'The last quarter of an hour, in steps of two seconds, or the last day, in minutes that have ended.',
+      'The last 15 minutes in steps of two seconds, or the last day in whole minutes.',
       '15m',
     ),
     after: digits(
       0,
       Number.MAX_SAFE_INTEGER,
-      'Only what is later than this time: the last one of `times` you have; 0 by default.',
+      'Only samples after this time, such as the last of `times` that you have; 0 by default.',
     ),
   },
   answer: {
     description: 'The values over time.',
     shape: object<BrokerStats>({
-      id: string('Of the broker that answers: each has a history of its own.'),
+      id: string('Id of the broker that answers. Each broker has its own history.'),
       times: list(
         integer(),
         'When the broker measured, ms since 1970; oldest first. The history starts again when the broker starts.',
@@ -196,9 +196,9 @@ export const getStats: Operation<
           publishMs: series('Mean time from the arrival of a batch of messages until it was stored and acknowledged.'),
           refusedPerSec: series('Requests and connections that were refused.'),
           diskFreeBytes: series('Free space of the disk.'),
-          eventLoopDelayMs: series('The longest time for which the broker could do nothing else.'),
+          eventLoopDelayMs: series('The longest event loop delay.'),
         },
-        'For each of `times` a value; null: not known, such as rates while another broker led. For a minute it is the mean, or the worst value: the most connections and the longest delays, the least free space.',
+        'One value for each of `times`; null if unknown, as rates are on a follower. A minute has the mean, except for connections, delays and free space, which have the worst value.',
       ),
     }),
   },

@@ -28,8 +28,8 @@ export const listClients: Listing<NoInput, ClientInfo> = {
       object<ClientInfo>({
         clientId: string(),
         user: optional(string('Missing: the client has no user.')),
-        remote: string('Address of the other end.'),
-        connectedAt: count('When it has connected, ms since 1970.'),
+        remote: string('Remote address.'),
+        connectedAt: count('When it connected, ms since 1970.'),
         subscriptions: count('Subscriptions of the connection, without consumer groups.'),
         consumers: optional(count('Its consumers in groups, such as workers.')),
       }),
@@ -44,7 +44,7 @@ export interface SessionInfo extends ClientOwner {
   readonly expirySec: number
   /**
    * When the last connection ended, in milliseconds since 1970; null while connected. With a native durable
-   * subscription it moves forward by the time in which no broker ran.
+   * subscription the broker's downtime is added.
    */
   readonly closedAt: number | null
   /** Number of its durable subscriptions. */
@@ -67,7 +67,7 @@ export const listSessions: Listing<NoInput, SessionInfo> = {
         expirySec: count('Seconds that the session outlives its connection; 4294967295: until it is deleted.'),
         closedAt: nullable(
           count(
-            'When the last connection ended, ms since 1970; null while connected. With a native durable subscription it moves forward by the time in which no broker ran.',
+            "When the last connection ended, ms since 1970; null while connected. With a native durable subscription the broker's downtime is added.",
           ),
         ),
         subscriptions: count('Durable subscriptions.'),
@@ -92,7 +92,7 @@ export const deleteSession: Operation<ClientInput, { readonly clientId: string }
   right: 'user',
   summary: 'Removes the state of a client that is not connected: its session and durable subscriptions.',
   input: { clientId: CLIENT_ID, user: USER },
-  answer: { description: 'They are gone.', shape: object({ clientId: string() }) },
+  answer: { description: 'The session is removed.', shape: object({ clientId: string() }) },
   problems: [404, 409, 507],
 }
 
@@ -134,7 +134,7 @@ export const listSubscriptions: Listing<NoInput, SubscriptionInfo> = {
         isLagExact: boolean(
           'False: `lag` is an upper bound, as counting would cost too much; it counts the offsets of all topics. It is 0 then if you may no longer read the topics.',
         ),
-        attached: boolean('Whether a connection has it.'),
+        attached: boolean('Whether a client is attached.'),
       }),
     ),
   },
@@ -147,12 +147,12 @@ export const deleteSubscription: Operation<
   method: 'DELETE',
   path: '/v1/subscriptions',
   right: 'user',
-  summary: 'Removes a durable subscription that no connection has.',
+  summary: 'Removes a durable subscription that has no client attached.',
   input: {
     clientId: CLIENT_ID,
     name: required(text(NAME_LENGTH_MAX, 'Name of the durable subscription.')),
     user: USER,
   },
-  answer: { description: 'It is gone.', shape: object({ clientId: string(), name: string() }) },
+  answer: { description: 'The subscription is removed.', shape: object({ clientId: string(), name: string() }) },
   problems: [404, 409, 507],
 }

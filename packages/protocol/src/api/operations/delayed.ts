@@ -44,8 +44,7 @@ export const getNextDelayed: Operation<NoInput, NextDelayed> = {
   method: 'GET',
   path: '/v1/delayed/next',
   right: 'user',
-  summary:
-    'Of the 100 delayed messages that are due first, those whose topics the user may read. Jobs of queues are left out.',
+  summary: 'The next 100 delayed messages, filtered to topics that the user may read. Excludes the jobs of queues.',
   input: {},
   answer: {
     description: 'The messages, the next one due first.',
@@ -73,7 +72,7 @@ const CHANGE = {
   answer: {
     description: 'How many messages were affected.',
     shape: object<{ readonly count: number }>({
-      count: literal<number>([0, 1], '0: no such message waits. It was delivered or cancelled before.'),
+      count: literal<number>([0, 1], '0: the message was already delivered or cancelled, or does not exist.'),
     }),
   },
 } as const

@@ -57,12 +57,12 @@ export const eraseMessages: Operation<ErasureQuery & DryRunInput, ErasureResult>
   path: '/v1/messages/erase',
   right: 'manage',
   summary:
-    'Erases messages with their dead letters, delayed copies and recorded errors. Answers when no file of a broker and no archive has them.',
+    "Erases messages with their dead letters, delayed copies and recorded errors. Answers when they are gone from all brokers' files and the archive.",
   input: {
     filter: required(FILTER),
     offsets: OFFSETS,
     key: text(KEY_LENGTH_MAX, 'Erases all messages with this key; bytes in base64.'),
-    dryRun: flag('Whether to say only what would be erased.'),
+    dryRun: flag('Only reports what would be erased.'),
   },
   example: '{"filter": "orders/#", "key": "customer-7"}',
   answer: {
@@ -93,7 +93,7 @@ export const listErasures: Operation<NoInput, { readonly items: readonly Erasure
   method: 'GET',
   path: '/v1/erasures',
   right: 'monitor',
-  summary: 'The erasures that are under way, and the last 100 that have ended.',
+  summary: 'Running erasures and the last 100 finished ones.',
   input: {},
   answer: {
     description: 'The newest first.',
@@ -102,7 +102,7 @@ export const listErasures: Operation<NoInput, { readonly items: readonly Erasure
         object<Erasure>({
           id: string(),
           filter: string('The topics of the messages.'),
-          askedAt: count('When it was asked for, ms since 1970.'),
+          askedAt: count('When it was requested, ms since 1970.'),
           stage: literal(
             ['log', 'archive', 'objects', 'disks', 'done', 'incomplete'],
             'It erases in the `log`, searches the `archive`, writes its `objects` again, and scrubs the `disks`. It ends as `done` or `incomplete`.',
@@ -110,7 +110,7 @@ export const listErasures: Operation<NoInput, { readonly items: readonly Erasure
           messages: count('Messages that are erased so far.'),
           copies: count('Their copies that are erased so far.'),
           missing: list(count('A given offset at which no message is stored.')),
-          unreached: list(string('A place that it could not reach, as text for people.')),
+          unreached: list(string('A place that it could not reach, in words.')),
         }),
       ),
     }),
@@ -128,12 +128,12 @@ export interface ScrubStatus {
 }
 
 const STATUS = object<ScrubStatus>({
-  isRequested: boolean('Whether a scrub was ever asked for.'),
-  isDone: boolean('Whether no broker has a message in its files that was removed before the last request.'),
+  isRequested: boolean('Whether a scrub was ever requested.'),
+  isDone: boolean('Whether all brokers have wiped the messages that were removed before the last request.'),
   brokers: list(
     object<ScrubStatus['brokers'][number]>({
       id: string(),
-      isDone: boolean('False also for a broker that does not run.'),
+      isDone: boolean('False while the broker is scrubbing or down.'),
     }),
   ),
 })
@@ -143,9 +143,9 @@ export const startScrub: Operation<NoInput, ScrubStatus> = {
   path: '/v1/scrub',
   isBodiless: true,
   right: 'administer',
-  summary: 'Asks all brokers to get removed and erased messages out of their files now. Answers before they are done.',
+  summary: 'Starts wiping removed and erased messages from the files of all brokers. Does not wait for the result.',
   input: {},
-  answer: { description: 'How far the brokers are.', shape: STATUS },
+  answer: { description: 'The progress of each broker.', shape: STATUS },
   problems: [507],
 }
 
@@ -153,7 +153,7 @@ export const getScrub: Operation<NoInput, ScrubStatus> = {
   method: 'GET',
   path: '/v1/scrub',
   right: 'monitor',
-  summary: 'Which brokers have carried out the last request for a scrub.',
+  summary: 'Which brokers have finished the last scrub.',
   input: {},
-  answer: { description: 'How far the brokers are.', shape: STATUS },
+  answer: { description: 'The progress of each broker.', shape: STATUS },
 }

@@ -49,7 +49,7 @@ export interface MessageInProgress extends MessagePlace {
 export const listInProgress: MessageList<MessageInProgress> = {
   ...MESSAGE_LIST,
   path: '/v1/groups/in-work',
-  summary: 'Messages that the consumers of a group have, by offset.',
+  summary: 'The running messages of a group, by offset.',
   answer: {
     description: 'A page of messages.',
     shape: page(
@@ -60,7 +60,7 @@ export const listInProgress: MessageList<MessageInProgress> = {
         ),
         remote: nullable(string('Address of the consumer.')),
         since: count('When the consumer got it, ms since 1970.'),
-        attempt: count('How often it was delivered, this time included.'),
+        attempt: count('How many times it was delivered, this time included.'),
       }),
     ),
   },
@@ -84,9 +84,9 @@ export const listWaiting: MessageList<WaitingMessageInfo> = {
     shape: page(
       object<WaitingMessageInfo>({
         ...PLACE,
-        attempts: count('How often it was delivered.'),
+        attempts: count('How many times it was delivered.'),
         dueAt: count('When it is retried, ms since 1970.'),
-        error: nullable(string('Why it failed last; null: the broker does not know that any more.')),
+        error: nullable(string('The last error; null if it is no longer known.')),
       }),
     ),
   },
@@ -116,7 +116,7 @@ const DEAD_LETTER = object<DeadLetterInfo>({
     string('Topic of the message. Null here and below: the dead letter is gone, or you may not read the topic.'),
   ),
   cause: nullable(string('Why the last delivery failed.')),
-  attempts: nullable(count('How often it was delivered.')),
+  attempts: nullable(count('How many times it was delivered.')),
   diedAt: nullable(count('When it became a dead letter, ms since 1970.')),
   details: FAILURE_DETAILS,
 })
@@ -225,10 +225,10 @@ function messageChange<Answer>(path: string, summary: string, shapes: Shapes<Ans
     input: {
       name: ONE_GROUP,
       offsets: OFFSETS,
-      dryRun: flag('Whether to say only how many messages there are, and change nothing.'),
+      dryRun: flag('Only counts the messages, and changes nothing.'),
     },
     example: '{"name": "billing"}',
-    answer: { description: 'How many there are.', shape: object<Answer>(shapes) },
+    answer: { description: 'The number affected.', shape: object<Answer>(shapes) },
     problems: [404, 507],
   } as const
 }
@@ -281,7 +281,7 @@ export interface CancelResult extends MessageCount<'cancelled'> {
 
 export const cancelRetries: Operation<MessageSelection, CancelResult> = messageChange<CancelResult>(
   '/v1/groups/cancel',
-  'Cancels the given messages that a consumer group has not begun, or else all that wait for a retry. They are not delivered again, and do not become dead letters. A dry run counts only retries.',
+  'Cancels the given messages if they have not started; by default, all pending retries of the group. They are not delivered again, and do not become dead letters. A dry run counts only retries.',
   {
     name: string(),
     cancelled: count('Messages that are cancelled, or would be.'),
@@ -298,7 +298,7 @@ export const cancelRetries: Operation<MessageSelection, CancelResult> = messageC
 export interface PurgeResult extends MessageCount<'purged'> {
   /** False: counting takes too long, and `purged` is an upper bound. */
   readonly isExact: boolean
-  /** The same number with its queue, and how many run; empty if it is 0. Brokers before 0.5.0 do not say. */
+  /** The purged work by queue, with how much was running; empty if it is 0. Brokers before 0.5.0 do not say. */
   readonly unfinished?: readonly Unfinished[]
 }
 
@@ -307,11 +307,11 @@ export const purgeGroup: Operation<{ readonly name: string } & DryRunInput, Purg
   path: '/v1/groups/purge',
   right: 'manage',
   summary:
-    'Drops all unfinished messages of a consumer group: its lag, its retries, the messages in progress, and its delayed and blocked jobs. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
-  input: { name: ONE_GROUP, dryRun: flag('Whether to say only how many messages there are, and change nothing.') },
+    'Drops all unfinished messages of a consumer group: its lag, its retries, its running messages, and its delayed and blocked jobs. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
+  input: { name: ONE_GROUP, dryRun: flag('Only counts the messages, and changes nothing.') },
   example: '{"name": "billing"}',
   answer: {
-    description: 'How many there are.',
+    description: 'The number affected.',
     shape: object<PurgeResult>({
       name: string(),
       purged: count('Messages that were unfinished when the request began.'),

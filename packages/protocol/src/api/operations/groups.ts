@@ -21,13 +21,13 @@ import type { LogPosition } from '../units.js'
 export interface GroupInfo extends GroupSettings, Backlog {
   readonly name: string
   readonly isPaused: boolean
-  /** When the pause ends that a consumer has asked for. Missing: there is none. */
+  /** The end of a pause requested by a consumer. Missing: there is none. */
   readonly pausedUntil?: number
   /** Number of connected consumers. */
   readonly members: number
-  /** Number of messages in progress. */
+  /** Number of running messages. */
   readonly inWork: number
-  /** When a consumer received the oldest message in progress. */
+  /** When a consumer received the oldest running message. */
   readonly inWorkSince: number | null
   /** Number of messages that wait for a retry. */
   readonly waiting: number
@@ -69,26 +69,24 @@ export interface ConsumerInfo extends WorkerProcess {
 
 const GROUP = object<GroupInfo>({
   name: string(),
-  isPaused: boolean('Whether nothing is delivered.'),
-  pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
+  isPaused: boolean('Whether delivery is paused.'),
+  pausedUntil: optional(count('End of a pause requested by a consumer, ms since 1970. Missing: none.')),
   members: count('Consumers that are connected.'),
   ...BACKLOG,
-  inWork: count('Messages in progress.'),
-  inWorkSince: nullable(count('When a consumer received the first of them, ms since 1970; null without any.')),
+  inWork: count('Running messages.'),
+  inWorkSince: nullable(count('When the oldest running message was delivered, ms since 1970; null if there is none.')),
   waiting: count('Messages that failed and wait for a retry.'),
   failedInRow: optional(
-    count(
-      'Attempts that have failed since a message was last done. Missing: no attempt has ended since this broker began to lead.',
-    ),
+    count('Consecutive failed attempts. Missing if no attempt has finished under the current leader.'),
   ),
   dead: count('Dead letters that can be redriven.'),
   missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
   missedAt: optional(count('When that last happened, ms since 1970.')),
   isAtRisk: optional(
-    boolean('True if a message that was not delivered yet is past half of a limit of its policy; otherwise missing.'),
+    boolean('True if an undelivered message is more than halfway to a retention limit; otherwise missing.'),
   ),
   waits: QUEUE_WAITS,
-  isWindowFull: boolean('Whether nothing new is delivered because too many messages are not done.'),
+  isWindowFull: boolean('Whether delivery has stopped because too many messages are unfinished.'),
   position: count(
     'Every message of its topics below this offset was delivered; with priorities, the lowest of their positions.',
   ),
@@ -99,7 +97,7 @@ const GROUP = object<GroupInfo>({
   change: nullable(string('What was changed.')),
   passedOver: nullable(
     count(
-      'Offset of the first message of its topics that was stored when the group was made, and that it skipped; null: there was none, or there was a seek since.',
+      'Offset of the first stored message that the group skipped when it was created; null if there was none, or after a seek.',
     ),
   ),
   mayChange: boolean('Whether you may change the group and redrive its messages.'),
@@ -108,11 +106,11 @@ const GROUP = object<GroupInfo>({
     list(
       object<ConsumerInfo>({
         clientId: string(),
-        remote: string('Address of the other end.'),
+        remote: string('Remote address.'),
         ...PROCESS_SHAPES,
-        inWork: count('Messages that it has.'),
+        inWork: count('Its running messages.'),
       }),
-      'Present if the request names a group: its consumers, 1000 at most; without the right to administer its topics, only your own.',
+      'Present if the request names a group: its consumers, 1000 at most; without permission to administer its topics, only your own.',
     ),
   ),
 })
@@ -136,7 +134,7 @@ export const listGroups: Operation<GroupChoice & PageInput, GroupPage, GroupChoi
   method: 'GET',
   path: '/v1/groups',
   right: 'user',
-  summary: 'Consumer groups and how far each is, by name; or the one with a name.',
+  summary: 'Consumer groups and their lag, sorted by name; or one named group.',
   input: { ...PAGE_BY_NAME, name: groupName('The group with exactly this name, with its consumers.') },
   answer: {
     description: 'A page of groups.',
@@ -144,7 +142,7 @@ export const listGroups: Operation<GroupChoice & PageInput, GroupPage, GroupChoi
       ...pageShapes(GROUP),
       missing: optional(
         list(
-          object<MissingGroup>({ name: string(), jobs: count('Its open jobs.') }),
+          object<MissingGroup>({ name: string(), jobs: count('Its unfinished jobs.') }),
           'On the first page: up to 100 names of groups that do not exist, and for which jobs wait. Missing: none.',
         ),
       ),
@@ -171,7 +169,7 @@ export const getGroupStats: Operation<
   path: '/v1/groups/stats',
   right: 'user',
   summary:
-    'The charts of a queue or a consumer group. Those of 200 queues are stored for a week. The leader keeps a day of 200 groups or further queues in memory: those that were asked for last.',
+    'Chart data of a queue or consumer group. A week is stored for up to 200 queues. For the 200 most recently requested groups or other queues, the leader keeps a day in memory.',
   input: {
     name: ONE_GROUP,
     last: oneOf(
@@ -186,15 +184,15 @@ export const getGroupStats: Operation<
       times: list(count('Milliseconds since 1970.'), 'When each sample was taken, oldest first.'),
       series: object<GroupStats['series']>(
         {
-          addedPerSec: series('Jobs that were added.'),
+          addedPerSec: series('Jobs that were enqueued.'),
           donePerSec: series('Messages that consumers were done with.'),
           failedPerSec: series('Deliveries that failed.'),
           lag: series('Messages that were not delivered yet; an upper bound where counting would cost too much.'),
-          workMs: series('Mean time for which a consumer had a message that is done.'),
+          workMs: series('Mean processing time of successful messages.'),
           waitMs: series('Mean time for which a job was queued before its first start.'),
-          runMs: series('Mean time of an attempt of a job, also of one that failed.'),
+          runMs: series('Mean run time of job attempts, including failed ones.'),
         },
-        'For each of `times` a value; null: not known.',
+        'One value for each of `times`; null if unknown.',
       ),
     }),
   },
@@ -213,16 +211,16 @@ export const setGroup: Operation<GroupChange, GroupInfo> = {
   method: 'PUT',
   path: '/v1/groups',
   right: 'manage',
-  summary: 'Makes a consumer group, or changes the given settings of one. Answers when the change is committed.',
+  summary: 'Creates a consumer group, or changes the given settings of one. Answers when the change is committed.',
   input: {
     name: ONE_GROUP,
     ...GROUP_SETTINGS_FIELDS,
     isPaused: oneOf(
       [true, false],
-      'Whether nothing is delivered. False also ends a pause that a consumer has asked for.',
+      'Pauses or resumes delivery. False resumes even if a consumer paused the group.',
       false,
     ),
-    from: logPosition('Where a new group begins; counts only when the group is made.', 'new'),
+    from: logPosition('Where a new group starts. Ignored if the group exists.', 'new'),
   },
   example: '{"name": ..., "filters": [...]}',
   answer: { description: 'The group as it is now.', shape: GROUP },
@@ -252,11 +250,11 @@ export const seekGroup: Operation<{ readonly name: string; readonly to: LogPosit
   path: '/v1/groups/seek',
   right: 'manage',
   summary:
-    'Moves a consumer group to another place: every message from there on is delivered, even if it was delivered before. Answers when the change is committed.',
+    'Moves a consumer group to another position: every message from there on is delivered, even if it was delivered before. Answers when the change is committed.',
   input: {
     name: ONE_GROUP,
     to: required(logPosition('Where the group continues.')),
-    dryRun: flag('Whether to say only where the group would continue.'),
+    dryRun: flag('Only reports where the group would continue.'),
   },
   example: '{"name": "billing", "to": "earliest"}',
   answer: {

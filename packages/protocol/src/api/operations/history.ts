@@ -58,7 +58,7 @@ export interface MessageInGroup {
     | 'missed'
     | 'unknown'
   readonly isPaused: boolean
-  /** When the pause ends that a consumer has asked for. Missing: there is none. */
+  /** The end of a pause requested by a consumer. Missing: there is none. */
   readonly pausedUntil?: number
   /** The tenant of a message that waits for its turn, if the group has tenants. */
   readonly tenant?: TenantInfo
@@ -99,10 +99,10 @@ const IN_GROUP = object<MessageInGroup>({
   group: string(),
   state: literal(
     ['ahead', 'inWork', 'waiting', 'returned', 'dead', 'cancelled', 'done', 'passedOver', 'missed', 'unknown'],
-    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it or its job was cancelled, an operator has discarded it and it is no job, or a seek or a purge has dropped it unfinished. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it. `unknown`: it is done or cancelled; a group remembers its last 100,000 ranges of cancelled messages, and 10,000 of those that one seek drops.',
+    '`ahead`: the group has not reached the message. `inWork`: a consumer has it. `waiting`: it comes again at `dueAt`, because it failed, or was postponed if `attempts` is 0. `returned`: the next free consumer gets it. `cancelled`: it or its job was cancelled, an operator has discarded it and it is not a job, or a seek or a purge has dropped it unfinished. `done`: no consumer gets it again; if it has expired, perhaps none ever got it. `passedOver`: the group started after the message, or a seek skipped it. `missed`: a retention policy removed it before the group delivered it. `unknown`: it is done or cancelled; a group remembers its last 100,000 ranges of cancelled messages, and 10,000 of those that one seek drops.',
   ),
-  isPaused: boolean('Whether the group delivers nothing.'),
-  pausedUntil: optional(count('When the pause ends that a consumer has asked for, ms since 1970. Missing: none.')),
+  isPaused: boolean('Whether the group is paused.'),
+  pausedUntil: optional(count('End of a pause requested by a consumer, ms since 1970. Missing: none.')),
   tenant: optional(TENANT),
   waitsFor: optional(count('Offset of an earlier message with the same key, for which this one waits.')),
   waitsForJob: optional(
@@ -116,7 +116,7 @@ const IN_GROUP = object<MessageInGroup>({
   ),
   members: count('Consumers of the group that are connected.'),
   attempts: optional(
-    nullable(count('How often it was delivered, this time included. Missing here and below: it does not apply.')),
+    nullable(count('How many times it was delivered, this time included. Missing here and below: it does not apply.')),
   ),
   since: optional(time('When the consumer got it, or when it became a dead letter or was cancelled, ms since 1970.')),
   dueAt: optional(count('When it is retried, ms since 1970.')),
@@ -175,10 +175,10 @@ export const getMessageHistory: Operation<{ readonly topic: string; readonly off
       clientId: nullable(string('Client that published it; null: unknown, or you are not a monitor.')),
       schedule: nullable(string('Schedule that published it; null: none.')),
       mayChange: boolean('Whether you may cancel the message while it is delayed.'),
-      groups: list(IN_GROUP, 'Consumer groups that the topic is for.'),
+      groups: list(IN_GROUP, 'Consumer groups that read the topic.'),
       subscriptions: list(
         IN_SUBSCRIPTION,
-        'Durable subscriptions that the topic is for: your own, or those of all clients for monitors. Of 100 clients at most.',
+        'Durable subscriptions that read the topic, for up to 100 clients. Only monitors see those of other users.',
       ),
       hasMoreSubscriptions: boolean('Whether there are more of them.'),
     }),

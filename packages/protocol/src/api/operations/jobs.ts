@@ -62,9 +62,9 @@ const { qos: _, topic, ...times } = TOPIC_FIELDS
 const { default: __, ...retrySchema } = GROUP_SETTINGS_FIELDS.retry.schema
 
 const TRAIT_FIELDS: Fields<JobTraits> = {
-  kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: what sort of job it is, for its worker and for lists.'),
-  priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: a job with a higher one goes first; 0 by default.'),
-  tenant: text(TENANT_BYTES_MAX, 'With `queue`: whose job it is; without `/`, `+` and `#`.'),
+  kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: the kind of job.'),
+  priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'With `queue`: higher priorities run first; 0 by default.'),
+  tenant: text(TENANT_BYTES_MAX, "With `queue`: the job's tenant, without `/`, `+` and `#`."),
   maxAttempts: wholeNumber(1, GROUP_ATTEMPTS_MAX, "With `queue`: replaces the queue's `maxAttempts` for this job."),
   attemptTimeoutMs: wholeNumber(
     1,
@@ -81,31 +81,34 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
   method: 'POST',
   path: '/v1/jobs',
   right: 'publish',
-  summary: 'Adds a job to a queue or a group: a message with an id, a state and a result.',
+  summary: 'Enqueues a job in a queue or a group: a message with an id, a state and a result.',
   input: {
-    queue: queueName('The queue, which is made if it is missing. Give this, or `group` and `topic`.'),
+    queue: queueName('The queue, created if needed. Give this, or `group` and `topic`.'),
     group: groupName('The group that works on it.'),
     topic: { ...topic, isRequired: false, schema: { ...topic.schema, description: 'With `group`: a topic name.' } },
     ...TRAIT_FIELDS,
     ...times,
     ...CONTENT_FIELDS,
     ...DEDUPE_FIELDS,
-    unique: text(JOB_NAME_BYTES_MAX, 'While a job of the group with this name has not ended, no second one is added.'),
-    uniqueWhile: oneOf(['open', 'waiting'], 'With `waiting`, a job that runs does not hold its `unique` name.', 'open'),
+    unique: text(
+      JOB_NAME_BYTES_MAX,
+      'The job is not enqueued if an unfinished job of the queue or group has this name.',
+    ),
+    uniqueWhile: oneOf(['open', 'waiting'], 'With `waiting`, a job releases its `unique` name when it starts.', 'open'),
     keepMs: milliseconds(
       JOB_KEEP_MS_MIN,
       JOB_KEEP_MS_MAX,
-      'Milliseconds that its state and result are kept after its end: an hour by default, or as its queue says. Outside a queue, its value stays in the log.',
+      "Milliseconds to keep the finished job and its result; by default the queue's setting, or an hour in a group. In a group, the payload stays in the log.",
     ),
-    after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must end first.'),
+    after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first.'),
   },
   example: '{"queue": ..., "body": ...}',
   answer: {
-    description: 'The job is safe.',
+    description: 'The job is stored durably.',
     shape: object<AddedJob>({
       id: string(),
       isDuplicate: boolean('Whether `id` is that of an earlier job with the same `unique` or `dedupeId`.'),
-      warning: optional(string('Set if the job has made a queue whose name seems mistyped.')),
+      warning: optional(string('Set if the job created a queue whose name seems mistyped.')),
     }),
   },
   problems: [403, 404, 507],
@@ -124,14 +127,13 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
   method: 'POST',
   path: '/v1/jobs/add-all',
   right: 'publish',
-  summary:
-    'Adds many jobs to a queue: all, or none. The error for a malformed job begins with its index, as `jobs[0]`.',
+  summary: 'Enqueues many jobs atomically. The error for a malformed job begins with its index, as `jobs[0]`.',
   input: {
-    queue: required(queueName('The queue, which is made if it is missing.')),
+    queue: required(queueName('The queue, created if needed.')),
     jobs: required({
       schema: {
         ...{ type: 'array', minItems: 1, maxItems: TRANSACTION_BATCHES_MAX, items: bodySchema(JOB_FIELDS) },
-        description: `1 to ${TRANSACTION_BATCHES_MAX} jobs, each with the fields of \`POST /v1/jobs\`. Together they may have as many bytes as one job may.`,
+        description: `1 to ${TRANSACTION_BATCHES_MAX} jobs, each with the fields of \`POST /v1/jobs\`. The size limit of one job applies to their total.`,
       },
       parse: (value, name) =>
         Array.isArray(value) && value.length > 0 && value.length <= TRANSACTION_BATCHES_MAX
@@ -145,7 +147,7 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
   },
   example: '{"queue": ..., "jobs": [{"body": ...}]}',
   answer: {
-    description: 'The jobs are safe.',
+    description: 'The jobs are stored durably.',
     shape: object({ jobs: list(addJob.answer.shape, 'In the order of the request.') }),
   },
   problems: [403, 404, 507],
@@ -162,12 +164,17 @@ export const getJob: Operation<
   method: 'GET',
   path: '/v1/jobs',
   right: 'user',
-  summary: 'The state, value, progress and result of a job that the user has added, or whose topic the user may read.',
+  summary:
+    'The state, payload, progress and result of a job that the user has enqueued, or whose topic the user may read.',
   input: {
     ...CHOICE_FIELDS,
-    waitMs: digits(0, JOB_WAIT_MS_MAX, 'Milliseconds to wait for the end of the job. Then it is answered as it is.'),
+    waitMs: digits(
+      0,
+      JOB_WAIT_MS_MAX,
+      'Milliseconds to wait for the job to finish before returning its current state.',
+    ),
     valueLength: VALUE_LENGTH,
-    raw: flag('Whether to give a value that is not text as its bytes in base64, so that a copy keeps its types.'),
+    raw: flag('Returns a payload that is not text in base64, so that a copy keeps its types.'),
   },
   answer: { description: 'The job.', shape: JOB_SHAPE },
   problems: [403, 404],
@@ -177,11 +184,13 @@ export const cancelJob: Operation<JobChoice, { readonly isCancelled: boolean }> 
   method: 'DELETE',
   path: '/v1/jobs',
   right: 'user',
-  summary: 'Cancels a job that the user has added, or whose topic the user may administer.',
+  summary: 'Cancels a job that the user has enqueued, or whose topic the user may administer.',
   input: CHOICE_FIELDS,
   answer: {
-    description: 'The job has ended.',
-    shape: object<{ readonly isCancelled: boolean }>({ isCancelled: boolean('False: it had ended before.') }),
+    description: 'The job has finished.',
+    shape: object<{ readonly isCancelled: boolean }>({
+      isCancelled: boolean('False if the job had already finished.'),
+    }),
   },
   problems: [403, 404],
 }

@@ -28,10 +28,14 @@ export const readMessages: Operation<PageQuery, MessagePage, Defaulted<PageQuery
   path: '/v1/messages',
   formerPath: '/messages',
   right: 'subscribe',
-  summary: 'Stored messages of one topic, oldest first. A page may hold fewer than `limit`, also none.',
+  summary: 'Stored messages of one topic, oldest first. A page may hold fewer than `limit`, or none.',
   input: {
     topic: topicName('A topic name, no wildcards.'),
-    from: digits(0, Number.MAX_SAFE_INTEGER, 'First offset; below the log, and by default, the oldest stored message.'),
+    from: digits(
+      0,
+      Number.MAX_SAFE_INTEGER,
+      'First offset. If it is omitted or no longer in the log, the page starts at the oldest stored message.',
+    ),
     limit: withDefault(digits(1, 10_000, 'Messages; an answer also ends after about 8 MiB.'), 100),
     valueLength: digits(1, Number.MAX_SAFE_INTEGER, 'Longer values are cut to this many characters.'),
   },
@@ -122,7 +126,7 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
     state: oneOf(JOB_STATES, 'Only jobs in this state.'),
     text: text(
       TEXT_LENGTH_MAX,
-      'Text in the value, the key or a header, in upper or lower case. A space between words also finds punctuation: `order 7` finds `order-7`. JSON may be indented. Of a value, the first MiB is searched.',
+      'Text in the value, the key or a header, ignoring case. A space between words also finds punctuation: `order 7` finds `order-7`. JSON may be indented. Of a value, the first MiB is searched.',
     ),
     match: oneOf(
       ['whole', 'part'],

@@ -19,17 +19,19 @@ export interface PolicyInfo extends RetentionPolicy {
 
 const POLICY = object<PolicyInfo>({
   filter: string(),
-  maxAgeMs: nullable(count('Milliseconds that messages are kept; null: no bound.')),
-  maxBytes: nullable(count('Bytes kept; null: no bound.')),
-  maxCount: nullable(count('Messages kept; null: no bound.')),
+  maxAgeMs: nullable(count('Milliseconds that messages are kept; null: no limit.')),
+  maxBytes: nullable(count('Bytes kept; null: no limit.')),
+  maxCount: nullable(count('Messages kept; null: no limit.')),
   isAckedRemoved: boolean(),
-  keepAckedMs: optional(count('Age in milliseconds up to which acknowledged messages are kept. Missing: not at all.')),
+  keepAckedMs: optional(
+    count('Milliseconds to keep acknowledged messages, counted from when they were stored. Missing: not set.'),
+  ),
   isCompacted: boolean(),
   tombstoneMs: count('Milliseconds that the empty last message of a key is kept at least.'),
   before: count('Batches of its topics that end at this offset or below are removed, unless they are retained.'),
   keptFor: optional(
     string(
-      'A group without consumers that has messages to deliver, and so keeps messages that `isAckedRemoved` would remove. Missing: there is none.',
+      'A group without consumers whose backlog prevents `isAckedRemoved` from removing messages, if there is one.',
     ),
   ),
   mayChange: optional(boolean('Whether you may change the policy; only in a list.')),
@@ -41,7 +43,7 @@ export const listPolicies: Listing<{ readonly filter?: string | undefined }, Pol
   method: 'GET',
   path: '/v1/policies',
   right: 'user',
-  summary: 'Retention policies with their floors, by filter; or the one with a filter.',
+  summary: 'Retention policies with their floors, by filter; or only the one with the given filter.',
   input: { ...PAGE_BY_NAME, filter: FILTER },
   answer: { description: 'A page of policies.', shape: page(POLICY) },
   problems: [404],
@@ -128,7 +130,7 @@ export const setPolicy: Operation<
       "a duration such as '24h', or milliseconds",
       `Time that the empty last message of a key is kept at least; ${TOMBSTONE_MS_DEFAULT} by default.`,
     ),
-    dryRun: flag('Whether to say only what the policy would remove.'),
+    dryRun: flag('Only reports what the policy would remove.'),
   },
   example: '{"filter": ..., "maxAgeMs": "7d"}',
   answer: {

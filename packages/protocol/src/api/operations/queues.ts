@@ -26,13 +26,13 @@ import { boolean, count, literal, object, type Shape, type Shapes, string } from
 export type JobCounts = Readonly<Record<JobState, number>>
 
 const COUNTS: Shape<JobCounts> = object<JobCounts>({
-  delayed: count('Jobs that wait for their time.'),
+  delayed: count('Jobs that are not due yet.'),
   blocked: count('Jobs that wait for other jobs.'),
   queued: count('Jobs that wait for a worker.'),
-  inWork: count('Jobs that run.'),
+  inWork: count('Running jobs.'),
   retrying: count('Jobs that have failed, and will run again.'),
   done: count('Jobs that are done, and still kept.'),
-  dead: count('Jobs that have failed for good, and are still kept.'),
+  dead: count('Jobs that have failed permanently, and are still kept.'),
   cancelled: count('Jobs that were cancelled, and are still kept.'),
 })
 
@@ -62,9 +62,9 @@ export const listQueues: Listing<NoInput, QueueInfo> = {
     shape: page(
       object<QueueInfo>({
         name: string(),
-        group: string('The name under which the routes of groups pause, change and delete it.'),
-        isPaused: boolean('Whether its workers get no jobs, also if one of them has asked for the pause.'),
-        workers: count('Workers that are connected. One over HTTP counts while it waits or has jobs.'),
+        group: string("The queue's name in the group routes, which pause, change and delete it."),
+        isPaused: boolean('Whether an operator or a worker has paused the queue.'),
+        workers: count('Connected workers. An HTTP worker counts while it polls or holds jobs.'),
         counts: COUNTS,
         waits: QUEUE_WAITS,
         mayChange: boolean('Whether you may pause it, and change all its jobs.'),
@@ -79,7 +79,7 @@ export interface JobParent {
   readonly parent?: string | undefined
 }
 
-const parent = text(JOB_NAME_BYTES_MAX, 'In place of `queue`: the id of a job. Its children are meant.')
+const parent = text(JOB_NAME_BYTES_MAX, 'Selects the children of the job with this id, instead of a `queue`.')
 
 /** Some jobs of a queue or a group. */
 export interface JobQuery extends JobOwner {
@@ -107,10 +107,7 @@ const states: Field<readonly JobState[]> = {
   },
 }
 
-const errorText = text(
-  ERROR_KIND_LENGTH_MAX,
-  'Only jobs with this text in their error or its causes, in upper or lower case.',
-)
+const errorText = text(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error or its causes, ignoring case.')
 
 /** Every error has the empty text, so a change would take more jobs than its caller means. */
 const error: Field<string> = {
@@ -124,7 +121,7 @@ function time(relation: string): Field<number | string> {
   return {
     schema: {
       type: ['string', 'integer'],
-      description: `Only jobs that finished, or were last added or queued, ${relation} this time: ${forms}.`,
+      description: `Only jobs that finished, or were last enqueued or queued again, ${relation} this time: ${forms}.`,
     },
     parse: (value, name) => {
       const given = typeof value === 'number' || typeof value === 'string' ? String(value) : ''
@@ -158,15 +155,11 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
   path: '/v1/jobs/counts',
   right: 'user',
   summary:
-    'The exact number of jobs in each state, of a queue or a group that the user may read or add to, or of the children of a job.',
+    "Exact job counts by state, for a queue, a group or a job's children. The user needs permission to read or enqueue.",
   input: {
     ...FILTER_FIELDS,
     parent,
-    waitMs: digits(
-      0,
-      JOB_WAIT_MS_MAX,
-      'Milliseconds to wait until none of these jobs is open. Then they are counted as they are.',
-    ),
+    waitMs: digits(0, JOB_WAIT_MS_MAX, 'Milliseconds to wait for all these jobs to finish before counting them.'),
   },
   answer: { description: 'The counts. A queue that does not exist has no jobs.', shape: COUNTS },
   problems: [403, 404],
@@ -191,13 +184,13 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
   method: 'GET',
   path: '/v1/jobs/list',
   right: 'user',
-  summary: 'The jobs of a queue or a group, or the children of a job, that the user has added or may read.',
+  summary: 'The jobs of a queue or a group, or the children of a job, that the user has enqueued or may read.',
   input: {
     ...QUERY_FIELDS,
     parent,
     order: oneOf(
       ['oldest', 'newest'],
-      'Which come first, by when they were added. Children always come by state, the open ones first.',
+      'Sort order, by enqueue time. Children are always sorted by state, unfinished ones first.',
       'oldest',
     ),
     skip: digits(
@@ -211,7 +204,7 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
       schema: {
         type: 'integer',
         minimum: 0,
-        description: '`next` of the page before. Jobs that were added after the first page are left out.',
+        description: '`next` of the page before. Jobs that were enqueued after the first page are left out.',
       },
       parse: (text, name) =>
         typeof text === 'string' && /^\d{1,35}$/.test(text)
@@ -229,19 +222,19 @@ const jobChange = (path: string, summary: string): JobChange => ({
   method: 'PUT',
   path,
   right: 'user',
-  summary: `${summary} The user must have added it, or be allowed to administer it.`,
+  summary: `${summary} The user must have enqueued it, or be allowed to administer it.`,
   input: CHOICE_FIELDS,
   example: '{"id": ...}',
   answer: {
-    description: 'The change is safe.',
+    description: 'The change is stored durably.',
     shape: object<{ readonly isChanged: true }>({ isChanged: literal([true]) }),
   },
   problems: [403, 404, 409, 507],
 })
 
-export const retryJob: JobChange = jobChange('/v1/jobs/retry', 'Opens a dead job again, with all its attempts.')
+export const retryJob: JobChange = jobChange('/v1/jobs/retry', 'Retries a dead job, and resets its attempts.')
 
-export const runJob: JobChange = jobChange('/v1/jobs/run', 'Ends the wait of a delayed or retrying job.')
+export const runJob: JobChange = jobChange('/v1/jobs/run', 'Runs a delayed or retrying job now.')
 
 export const removeJob: JobChange = jobChange('/v1/jobs/remove', 'Removes a job that is not running, with its result.')
 
@@ -253,7 +246,7 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
 }
 
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
-  ...jobChange('/v1/jobs/update', 'Changes the value, time or priority of a waiting or dead job of a queue.'),
+  ...jobChange('/v1/jobs/update', 'Changes the payload, due time or priority of a waiting or dead job of a queue.'),
   input: {
     ...CHOICE_FIELDS,
     body: { ...CONTENT_FIELDS.body, isRequired: false },
@@ -267,7 +260,7 @@ export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChang
     },
     delayMs: TOPIC_FIELDS.delayMs as Field<number | string>,
     deliverAt: TOPIC_FIELDS.deliverAt as Field<number | string>,
-    priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'A job with a higher one goes first.'),
+    priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'Higher priorities run first.'),
   },
   example: '{"id": ..., "body": ...}',
 }
@@ -290,7 +283,7 @@ export type JobsChanged<Count extends string> = { readonly [_ in Count]: number 
 }
 
 const CHANGED = {
-  before: count('Pass that of a dry run to the change, to leave out jobs that were added since.'),
+  before: count("Pass a dry run's `before` to the real request, to exclude jobs enqueued in between."),
   dryRun: DRY_RUN,
 }
 
@@ -299,29 +292,29 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
     method: 'PUT',
     path,
     right: 'user',
-    summary: `${summary} It skips jobs in other states, and those that the user has not added and may not administer.`,
+    summary: `${summary} It skips jobs in other states, and those that the user has not enqueued and may not administer.`,
     input: {
       ...QUERY_FIELDS,
       ids: jobIds(IDS_MAX, 'Only the jobs with these ids.'),
-      before: wholeNumber(0, Number.MAX_SAFE_INTEGER, 'Only jobs that were added below this offset.'),
-      dryRun: flag('Whether to say only how many jobs there are, and change nothing.'),
+      before: wholeNumber(0, Number.MAX_SAFE_INTEGER, 'Only jobs that were enqueued below this offset.'),
+      dryRun: flag('Only counts the jobs, and changes nothing.'),
     },
     example: '{"queue": ..., "states": ["dead"], "kind": ...}',
-    answer: { description: 'How many there are. The change is safe.', shape: object<Answer>(shapes) },
+    answer: { description: 'The number affected. The change is stored durably.', shape: object<Answer>(shapes) },
     problems: [403, 404, 507],
   } as const
 }
 
 export const retryJobs: Operation<JobsToChange, JobsChanged<'retried'>> = bulkChange<JobsChanged<'retried'>>(
   '/v1/jobs/retry-all',
-  'Opens the dead jobs that match again, with all their attempts.',
-  { retried: count('Jobs that are open again, or would be.'), ...CHANGED },
+  'Retries the matching dead jobs, and resets their attempts.',
+  { retried: count('Jobs that are retried, or would be.'), ...CHANGED },
 )
 
 export const runJobs: Operation<JobsToChange, JobsChanged<'hurried'>> = bulkChange<JobsChanged<'hurried'>>(
   '/v1/jobs/run-all',
-  'Ends the wait of the delayed and retrying jobs that match.',
-  { hurried: count('Jobs whose wait has ended, or would end.'), ...CHANGED },
+  'Runs the matching delayed and retrying jobs now.',
+  { hurried: count('Jobs that are promoted to run now, or would be.'), ...CHANGED },
 )
 
 export const removeJobs: Operation<JobsToChange, JobsChanged<'removed'>> = bulkChange<JobsChanged<'removed'>>(

@@ -43,7 +43,7 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly lastOffset: number | null
   /** Its last ten runs, the newest first. Brokers before 0.5.0 leave them out. */
   readonly lastRuns?: readonly ScheduleRunInfo[]
-  /** What has no effect: this change, because of its `version`, or `skipWhileOpen`. */
+  /** Warns of an outdated `version`, or of a `skipWhileOpen` without effect. */
   readonly warning: string | null
   /** True in the answer to a `set` if nothing was changed, because the stored `version` is higher. */
   readonly isIgnored?: boolean
@@ -53,7 +53,7 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly message?: MessageJson
 }
 
-const MAX_RUNS = count('It ends after this many runs. Skipped runs and runs by hand do not count.')
+const MAX_RUNS = count('It ends after this many runs. Skipped and manual runs do not count.')
 
 const SETTINGS: Shapes<ScheduleSettings> = {
   cron: nullable(
@@ -67,9 +67,7 @@ const SETTINGS: Shapes<ScheduleSettings> = {
     ['last', 'skip', 'all'],
     'What happens to runs that were due while no broker could publish them: `last` publishes only the last one late, `skip` publishes none, and `all` publishes each, up to 1,000. `last` by default.',
   ),
-  skipWhileOpen: nullable(
-    string('A run is left out while this queue or consumer group is not done with the message of an earlier run.'),
-  ),
+  skipWhileOpen: nullable(string('Skips a run while an earlier one is unfinished in this queue or consumer group.')),
   version: count('A request with a lower version than the last one changes nothing; 0 by default.'),
   startAt: optional(count('No run is due before this time, ms since 1970.')),
   endAt: optional(count('No run is due after this time, ms since 1970.')),
@@ -82,15 +80,15 @@ const RUN = object<ScheduleRunInfo>({
     RUN_OUTCOMES,
     'The first four are for a job of a queue. `published`: a message of a topic. `skipped`: left out by `skipWhileOpen` or `missed`.',
   ),
-  endedAt: nullable(count('When its job ended, ms since 1970; null: it has none, or that is open.')),
+  endedAt: nullable(count('When its job finished, ms since 1970; null if there is no finished job.')),
   offset: nullable(count('Offset of its message; null: it was skipped.')),
-  jobId: nullable(string('Null: it is no job, the job is no longer kept, or you may not read the queue.')),
+  jobId: nullable(string('Null: it is not a job, the job is no longer kept, or you may not read the queue.')),
 })
 
 const SCHEDULE = object<ScheduleDetails>({
   name: string(),
   topic: string(),
-  queue: optional(string('Present if it adds jobs to a queue.')),
+  queue: optional(string('Present if it enqueues jobs.')),
   ...SETTINGS,
   isPaused: boolean(),
   nextRunAt: nullable(count('When it runs next, ms since 1970; null: it is paused, or has ended.')),
@@ -100,7 +98,7 @@ const SCHEDULE = object<ScheduleDetails>({
   lastRuns: optional(list(RUN, 'Its last ten runs, the newest first. They stay when their jobs are gone.')),
   warning: nullable(
     string(
-      'What has no effect: this change, because of its `version`; `skipWhileOpen`; or a schedule that ends before its first run, or has the name of a queue as its topic. Null: all is well.',
+      "Warns of an outdated `version`, a `skipWhileOpen` without effect, an end before the first run, or a topic that is a queue's name. Otherwise null.",
     ),
   ),
   isIgnored: optional(
@@ -121,7 +119,7 @@ export const listSchedules: Listing<
   method: 'GET',
   path: '/v1/schedules',
   right: 'user',
-  summary: 'Schedules of topics that the user may see, by name; or the one with a name.',
+  summary: 'Schedules of topics that the user may see, by name; or only the one with the given name.',
   input: {
     ...PAGE_BY_NAME,
     name: NAME,
@@ -180,7 +178,7 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
   path: '/v1/schedules',
   right: 'publish',
   summary:
-    'Makes a schedule, which publishes a message again and again, or changes it. Answers when the change is committed. If the stored `version` is higher, nothing changes and the answer has `isIgnored`; `PUT /v1/schedules/edit` corrects a schedule of any version.',
+    'Creates or replaces a schedule. Answers when the change is committed. If the stored `version` is higher, nothing changes and the answer has `isIgnored`; `PUT /v1/schedules/edit` corrects a schedule of any version.',
   input: {
     name: required(NAME),
     cron: setting(SETTINGS.cron),
@@ -195,7 +193,7 @@ export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<Sch
     ...TARGET_FIELDS,
     topic: { ...TARGET_FIELDS.topic, isRequired: false },
     queue: queueName(
-      'In place of `topic`: each run adds a job to this queue, which is made if it is missing. The schedule is then named `queue#name`.',
+      'Instead of `topic`: each run enqueues a job in this queue, created if needed. The schedule is then named `queue#name`.',
     ),
     kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: the kind of the jobs.'),
     ...CONTENT_FIELDS,
@@ -221,7 +219,7 @@ export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<Sche
   path: '/v1/schedules/edit',
   right: 'publish',
   summary:
-    'Changes the given settings of a schedule, or the value of its message. Everything else stays exactly as it is, also key, headers and version. `null` removes `startAt`, `endAt` or `maxRuns`.',
+    'Changes the given settings of a schedule, or its payload. Everything else is kept, including key, headers and version. `null` removes `startAt`, `endAt` or `maxRuns`.',
   input: {
     name,
     cron,
@@ -276,5 +274,5 @@ export const runSchedule: ScheduleAction = {
   ...ACTION,
   method: 'POST',
   path: '/v1/schedules/run',
-  summary: 'Publishes the message of a schedule now. The next run does not change.',
+  summary: 'Runs a schedule now. The next run does not change.',
 }

@@ -32,16 +32,16 @@ export const listTenants: Operation<TenantsInput, TenantPage, Defaulted<TenantsI
   summary: 'The tenants of a group that have messages, limits of their own or a pause, and what each waits for.',
   input: {
     name: ONE_GROUP,
-    tenant: text(NAME_LENGTH_MAX, 'Only this tenant, also if it has no messages.'),
-    contains: text(NAME_LENGTH_MAX, 'Only tenants with this text in their name, in upper or lower case.'),
+    tenant: text(NAME_LENGTH_MAX, 'Only this tenant, even if it has no messages.'),
+    contains: text(NAME_LENGTH_MAX, 'Only tenants with this text in their name, ignoring case.'),
     paused: flag('Whether to list only tenants that an operator or a consumer has paused.'),
-    limit: withDefault(digits(1, TENANTS_LISTED_MAX, 'The most tenants.'), TENANTS_LISTED),
+    limit: withDefault(digits(1, TENANTS_LISTED_MAX, 'Maximum number of tenants.'), TENANTS_LISTED),
   },
   answer: {
     description: 'Those with the most messages first.',
     shape: object<TenantPage>({
       items: list(TENANT),
-      total: count('Number of all tenants that match, also beyond `limit`.'),
+      total: count('Number of matching tenants, regardless of `limit`.'),
     }),
   },
   problems: [403, 404],
@@ -51,17 +51,12 @@ export const setTenant: Operation<{ readonly name: string; readonly tenant: stri
   method: 'PUT',
   path: '/v1/groups/tenants',
   right: 'manage',
-  summary: "Gives one tenant other limits than its group's, or pauses it. What is left out stays as it is.",
+  summary: "Overrides the group's limits for one tenant, or pauses the tenant. Omitted fields do not change.",
   input: {
     name: ONE_GROUP,
     tenant: required(text(NAME_LENGTH_MAX, 'Name of the tenant; empty for messages without one.')),
-    isPaused: oneOf(
-      [true, false],
-      'Whether it gets no messages. False also ends a pause that a consumer has asked for.',
-    ),
-    inWorkMax: orNull(
-      wholeNumber(0, GROUP_IN_WORK_MAX, 'Its messages that all consumers work on at a time; 0: any number.'),
-    ),
+    isPaused: oneOf([true, false], 'Pauses or resumes the tenant. False resumes even if a consumer paused it.'),
+    inWorkMax: orNull(wholeNumber(0, GROUP_IN_WORK_MAX, "The tenant's concurrency across all consumers; 0: no limit.")),
     rate: orNull(RATE_FIELD),
   },
   example: '{"name": "exporter", "tenant": "acme", "inWorkMax": 20}',

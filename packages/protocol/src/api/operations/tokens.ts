@@ -6,7 +6,7 @@ import { accountName } from '../parts/permissions.js'
 import { count, nullable, object, optional, string } from '../shape.js'
 import { parseDuration } from '../units.js'
 
-/** A token, with which HTTP requests have the rights of a user. */
+/** A token, with which HTTP requests have a user's permissions. */
 export interface TokenInfo {
   readonly user: string
   readonly name: string
@@ -46,10 +46,10 @@ export const addToken: Operation<NewToken, TokenInfo, Converted<NewToken, 'lifet
   method: 'POST',
   path: '/v1/tokens',
   right: 'login',
-  summary: 'Makes a token, with which HTTP requests have the rights of a user.',
+  summary: "Creates a token that gives HTTP requests a user's permissions.",
   input: {
     name: accountName('What the token is for; it is revoked by this name.'),
-    user: text(1024, 'The user whose rights the token has; by default the user that makes it.'),
+    user: text(1024, "The token's user; by default the caller."),
     lifetimeMs: amount(
       1,
       parseDuration,

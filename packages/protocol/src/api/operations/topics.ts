@@ -17,7 +17,7 @@ export const listTopics: Listing<{ readonly contains?: string | undefined }, Top
   path: '/v1/topics',
   right: 'user',
   summary: 'Topics that have stored messages, by name.',
-  input: { ...PAGE_BY_NAME, contains: text(NAME_LENGTH_MAX, 'Only names with this text, in upper or lower case.') },
+  input: { ...PAGE_BY_NAME, contains: text(NAME_LENGTH_MAX, 'Only names with this text, ignoring case.') },
   answer: {
     description: 'A page of topics.',
     shape: page(
@@ -57,7 +57,7 @@ const NUMBERS = object<TopicNumbers>({
   topics: count('Topics that have bytes on the disk.'),
   messages: count('Stored messages, without removed and delayed ones. An expired message counts until it is cleaned.'),
   isExact: boolean('False: the numbers are estimates, because the log was cleaned or is not counted to its end.'),
-  bytes: count('Bytes on the disk, also of delayed messages and of removed ones that are not cleaned yet.'),
+  bytes: count('Bytes on disk, including delayed messages and removed ones that are not cleaned yet.'),
   perMinute: count('Messages that were stored in the last minute.'),
   lastAt: nullable(count('When the last message that is on the disk was stored, ms since 1970.')),
   policies: list(string(), 'Filters of the policies that apply and that you may see, at most five.'),
@@ -231,7 +231,7 @@ export const deleteTopic: Operation<{ readonly topic: string } & DryRunInput, De
   path: '/v1/topics',
   right: 'manage',
   summary: 'Removes all stored messages of a topic, for every reader at once. Answers when they are gone.',
-  input: { topic: topicName('The topic, no wildcards.'), dryRun: flag('Whether to say only what would be removed.') },
+  input: { topic: topicName('The topic, no wildcards.'), dryRun: flag('Only reports what would be removed.') },
   answer: {
     description: 'What is removed, or would be. Only a dry run counts the unfinished work.',
     shape: object<DeletedTopic>({

@@ -8,9 +8,9 @@ export interface Trouble {
   readonly kind: string
   /** `critical`: publishes are not stored, or messages were lost. */
   readonly severity: 'critical' | 'warning'
-  /** What it is about. `missingGroup`: a name that jobs have as their group, and no group has. */
+  /** What it is about. `missingGroup`: jobs are waiting for a group that does not exist. */
   readonly subject: 'broker' | 'cluster' | 'disk' | 'archive' | 'queue' | 'group' | 'missingGroup'
-  /** The name of the group, also of a queue's; null for the other subjects. */
+  /** The name of the group, or of the queue's group; null for the other subjects. */
   readonly group: string | null
   /** A sentence for people. */
   readonly text: string
@@ -18,13 +18,13 @@ export interface Trouble {
   readonly alert: string
 }
 
-/** What needs an operator now. */
+/** The active alerts. */
 export interface Troubles {
   /** The worst first; 1,000 at most. */
   readonly troubles: readonly Trouble[]
-  /** Number of all troubles that you may see. */
+  /** Number of all alerts that you may see. */
   readonly count: number
-  /** Whether you may see only some troubles: those of your groups, and that no publish is stored. */
+  /** Whether you may see only some alerts: those of your groups, and that no publish is stored. */
   readonly isLimited: boolean
 }
 
@@ -33,26 +33,27 @@ const TROUBLE = object<Trouble>({
   severity: literal(['critical', 'warning'], '`critical`: publishes are not stored, or messages were lost.'),
   subject: literal(
     ['broker', 'cluster', 'disk', 'archive', 'queue', 'group', 'missingGroup'],
-    'What it is about. `missingGroup`: a name that jobs have as their group, and no group has.',
+    'What the alert is about. `missingGroup`: jobs are waiting for a group that does not exist.',
   ),
-  group: nullable(string("The name of the group, also of a queue's; null for the other subjects.")),
-  text: string('A sentence for people.'),
-  alert: string('The alert for the same rule.'),
+  group: nullable(string("The name of the group, or of the queue's group; null for other subjects.")),
+  text: string('A human-readable description.'),
+  alert: string('The name of the matching Prometheus alert.'),
 })
 
 export const getTroubles: Operation<{ readonly group?: string | undefined }, Troubles> = {
   method: 'GET',
   path: '/v1/troubles',
   right: 'user',
-  summary:
-    'What needs an operator now, by the rules of the alerts. If no broker leads, the broker that is asked answers for itself.',
-  input: { group: groupName('Only the troubles of this group.') },
+  summary: 'The active alerts. If there is no leader, the broker reports only its own.',
+  input: { group: groupName('Only the alerts of this group.') },
   answer: {
-    description: 'All is well if there is no trouble and the answer is not limited.',
+    description: 'The alerts that you may see.',
     shape: object<Troubles>({
       troubles: list(TROUBLE, 'The worst first; 1,000 at most.'),
-      count: count('Number of all troubles that you may see.'),
-      isLimited: boolean('True without the role `monitor`: you see only your groups, and that no publish is stored.'),
+      count: count('Number of all alerts that you may see.'),
+      isLimited: boolean(
+        'True without the role `monitor`: you see only write outages and the alerts of your own groups.',
+      ),
     }),
   },
 }

@@ -41,9 +41,11 @@ const USER = object<UserInfo>({
   oldPasswordUntil: optional(
     count('Present while the previous password is still accepted: the time when that ends, ms since 1970.'),
   ),
-  password: optional(string('The password that the broker made; it is shown only this once.')),
+  password: optional(string('The generated password; it is shown only this once.')),
   mayChange: optional(boolean('Whether you may add, change and remove users; only in a list.')),
-  isManager: optional(boolean('Whether the user may administer some topics, also by a role; only in a list.')),
+  isManager: optional(
+    boolean('Whether the user may administer some topics, directly or through a role; only in a list.'),
+  ),
 })
 
 export const listUsers: Listing<NoInput, UserInfo> = {
@@ -72,13 +74,13 @@ const USER_FIELDS: Fields<UserSettings> = {
   name: accountName('Name of the user.'),
   login: oneOf(
     ['password', 'generated', 'certificate'],
-    'How the user logs in: by a password of its own, by one that the broker makes and shows only once, or by a certificate with the name.',
+    "How the user logs in: with a chosen password, a generated one that is shown once, or a certificate in the user's name.",
   ),
   password: {
     schema: {
       type: 'string',
       minLength: PASSWORD_LENGTH_MIN,
-      description: 'The password. Left out: the broker makes one.',
+      description: 'The password; generated if omitted.',
     },
     parse: (value) => {
       if (typeof value !== 'string' || value.includes('\0')) return refuse('password is not text without NUL')
@@ -118,21 +120,21 @@ export const addUser: Operation<NewUser, UserInfo> = {
   path: '/v1/users',
   right: 'users',
   summary:
-    'Adds a user. The first one must be an administrator, and is added from the machine of the broker that leads: from then on every client must log in.',
+    "Adds a user. The first one must be an administrator, and is added from the leader's machine. From then on every client must log in.",
   input: {
     ...USER_FIELDS,
     mosquittoHash: text(
       1024,
-      'In place of a password: its hash from a password file of Mosquitto, such as `$7$101$<salt>$<hash>`.',
+      'Instead of a password: its hash from a password file of Mosquitto, such as `$7$101$<salt>$<hash>`.',
     ),
     keepAnonymous: oneOf(
       [true, false],
-      'Whether clients without a user may still connect. They may until the user `anonymous` is removed, which is added with this one.',
+      'Also adds the user `anonymous`, so that clients can still connect without logging in.',
       false,
     ),
   },
   example: '{"name": ...}',
-  answer: { description: 'The user, with the password if the broker made one.', shape: USER },
+  answer: { description: 'The user, with the password if it was generated.', shape: USER },
   problems: [409, 507],
 }
 
@@ -147,7 +149,7 @@ export const changeUser: Operation<UserUpdate, UserInfo, Converted<UserUpdate, '
   path: '/v1/users',
   right: 'login',
   summary:
-    'Changes the given fields of a user. Users may change their own passwords. Clients that used the old one are disconnected, and the tokens of the user end.',
+    "Changes the given fields of a user. Users may change their own passwords. Clients that used the old one are disconnected, and the user's tokens are revoked.",
   input: {
     ...USER_FIELDS,
     keepOldFor: amount(
@@ -158,7 +160,7 @@ export const changeUser: Operation<UserUpdate, UserInfo, Converted<UserUpdate, '
     ),
   },
   example: '{"name": ...}',
-  answer: { description: 'The user, with the password if the broker made one.', shape: USER },
+  answer: { description: 'The user, with the password if it was generated.', shape: USER },
   problems: [404, 507],
 }
 
@@ -184,10 +186,10 @@ export const listAnonymousClients: Listing<NoInput, AnonymousClient> = {
   path: '/v1/users/anonymous',
   right: 'administer',
   summary:
-    'Native and MQTT clients that are connected and name no user, by address. Requests over HTTP without a user are in the log of the broker.',
+    "Connected anonymous native and MQTT clients, by address. Anonymous HTTP requests appear in the broker's log.",
   input: PAGE_BY_NAME,
   answer: {
     description: 'A page of them.',
-    shape: page(object<AnonymousClient>({ clientId: string(), remote: string('Address of the other end.') })),
+    shape: page(object<AnonymousClient>({ clientId: string(), remote: string('Remote address.') })),
   },
 }

@@ -123,7 +123,7 @@ export interface InvalidItem {
 /** Longer than any receipt. */
 const RECEIPT_LENGTH_MAX = 1_024
 
-const receipt = required(text(RECEIPT_LENGTH_MAX, 'As `POST /v1/groups/take` has given it.'))
+const receipt = required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.'))
 
 const leaseMs = (byDefault: string) =>
   milliseconds(
@@ -177,7 +177,7 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
   reason: cutText(GROUP_REASON_LENGTH_MAX, 'For `retry` and `dead`: why'),
   stack: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: the stack trace of the error'),
   causes: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: its causes, one in each line, the nearest first'),
-  result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is no job.'),
+  result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
 }
 
 const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
@@ -190,7 +190,7 @@ const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
           '`MESSAGE_REASSIGNED`: the receipt no longer holds its message. `JOB_CANCELLED`: stop the work. `INVALID_ARGUMENT`, `MESSAGE_TOO_LARGE`, `NOT_AUTHORIZED`: the item has changed nothing.',
         ) as Shape<ErrorCode>,
       ),
-      detail: optional(string('What has happened, for people.')),
+      detail: optional(string('A human-readable explanation.')),
     }),
     'In the order of the request.',
   ),
@@ -205,11 +205,14 @@ export const takeMessages: Operation<
   path: '/v1/groups/take',
   right: 'subscribe',
   summary:
-    'Takes messages of a group, or jobs of a queue, for a time. No other consumer gets them until they are settled or the time ends.',
+    'Leases messages of a group, or jobs of a queue. No other consumer gets them until they are settled or the lease expires.',
   input: {
     name: groupName('The group. Give this or `queue`.'),
-    queue: queueName('The queue, which is made if it is missing.'),
-    max: withDefault(wholeNumber(1, TAKE_MESSAGES_MAX, 'The most messages; they have 8 MiB at most.'), 1),
+    queue: queueName('The queue, created if needed.'),
+    max: withDefault(
+      wholeNumber(1, TAKE_MESSAGES_MAX, 'Maximum number of messages. An answer holds at most 8 MiB.'),
+      1,
+    ),
     waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
     leaseMs: leaseMs("the group's `ackTimeoutMs`"),
     host: text(HOST_LENGTH_MAX, "The worker's machine or container, for operators; its address by default."),
@@ -217,7 +220,7 @@ export const takeMessages: Operation<
   },
   example: '{"name": ..., "max": 10, "waitMs": 20000}',
   answer: {
-    description: 'The messages, whose leases are safe; none if the wait is over.',
+    description: 'The leased messages; none if the wait timed out.',
     shape: object<{ readonly items: readonly TakenItem[] }>({
       items: list(
         object<TakenItem>({
@@ -225,14 +228,14 @@ export const takeMessages: Operation<
           attempt: count('1 for the first attempt.'),
           leaseMs: count('Milliseconds until the lease ends.'),
           topic: string(),
-          id: optional(string('The id of the job. Missing: the message is no job.')),
+          id: optional(string('The id of the job. Missing: the message is not a job.')),
           kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
           attemptTimeoutMs: optional(
-            count('The time limit of the job, beyond which no lease lasts. Missing: it has none.'),
+            count("The job's attempt timeout, if it has one. No lease can be extended beyond it."),
           ),
           tenant: optional(
             string(
-              'Present if the job of a queue has one. With the setting `tenants` it is empty for a message without one.',
+              "The job's tenant, if it has one. With the setting `tenants`, a message without a tenant has an empty string.",
             ),
           ),
           ...MESSAGE_SHAPES,
@@ -256,12 +259,10 @@ export const extendLeases: Operation<
     receipts: itemList(receipt.schema, 'The receipts.', (value) => ({ receipt: receipt.parse(value, 'the receipt') })),
     leaseMs: leaseMs("the group's `ackTimeoutMs`, or the rest of a lease if that is longer"),
     log,
-    progress: anyValue(
-      `For those messages that are jobs: how far they are, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`,
-    ),
+    progress: anyValue(`The progress of the jobs, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`),
   },
   example: '{"receipts": [...], "leaseMs": 60000}',
-  answer: { description: 'The new leases are safe.', shape: RECEIPT_ANSWERS },
+  answer: { description: 'The new leases are stored durably.', shape: RECEIPT_ANSWERS },
 }
 
 export const settleMessages: Operation<
@@ -275,7 +276,7 @@ export const settleMessages: Operation<
   summary: 'Reports the outcome of messages that were taken. It is safe to send the request again.',
   input: { items: itemList(bodySchema(SETTLE_FIELDS), 'The outcomes.', settleItemOf) },
   example: '{"items": [{"receipt": ..., "outcome": "done"}]}',
-  answer: { description: 'The outcomes are safe.', shape: RECEIPT_ANSWERS },
+  answer: { description: 'The outcomes are stored durably.', shape: RECEIPT_ANSWERS },
 }
 
 function settleItemOf(value: unknown): SettleItem {

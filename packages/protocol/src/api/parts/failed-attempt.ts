@@ -18,7 +18,7 @@ export interface FailedAttempt extends WorkerProcess {
 export const FAILURES: Shape<readonly FailedAttempt[] | undefined> = optional(
   list(
     object<FailedAttempt>({
-      attempt: count('How often the message had been delivered, this time included.'),
+      attempt: count('How many times the message had been delivered, this time included.'),
       startedAt: optional(count('When the attempt of a job started, ms since 1970.')),
       at: count('When it failed, ms since 1970.'),
       clientId: nullable(string('Consumer that had it; null: you may not administer the topics of the group.')),

@@ -12,7 +12,7 @@ export interface JobOwner {
 /** Fields of {@link JobOwner}. */
 export const OWNER_FIELDS: Fields<JobOwner> = {
   queue: queueName('The queue. Give this or `group`.'),
-  group: groupName('The group, in place of `queue`.'),
+  group: groupName('The group, instead of `queue`.'),
 }
 
 /** Names a job: by its id, or by its queue or group and its `unique` name. */
@@ -28,7 +28,7 @@ export const CHOICE_FIELDS: Fields<JobChoice> = {
   id: text(JOB_NAME_BYTES_MAX, 'The id of the job.'),
   queue: queueName('The queue of the job. `name` needs this or `group`.'),
   group: OWNER_FIELDS.group,
-  name: text(JOB_NAME_BYTES_MAX, 'In place of `id`: the newest job of the queue or group with this `unique` name.'),
+  name: text(JOB_NAME_BYTES_MAX, 'Instead of `id`: the newest job of the queue or group with this `unique` name.'),
 }
 
 /** A list of ids of jobs. */

@@ -10,14 +10,14 @@ export interface JobInfo extends WorkerProcess {
   readonly id: string
   readonly group: string
   readonly topic: string
-  /** Of its message. It changes when a delayed or blocked job is published. */
+  /** The offset of its message. It changes when a delayed or blocked job is published. */
   readonly offset: number
   readonly state: JobState
   /** The number of the running or last attempt; 0 before the first. */
   readonly attempt: number
   /** In ms since 1970: when a delayed or retrying job is due, or when the job ended. */
   readonly at: number | null
-  /** What its handler has last reported, as JSON; null unless it is in progress. */
+  /** What its handler has last reported, as JSON; null unless it is running. */
   readonly progress: unknown
   /** What its handler has returned, as JSON; null unless it is done. */
   readonly result: unknown
@@ -45,7 +45,7 @@ export interface JobInfo extends WorkerProcess {
   readonly addedAt?: number
   /** When its running or last attempt began, ms since 1970. */
   readonly begunAt?: number | null
-  /** The client id of that attempt's worker; null also if you may not administer the job. */
+  /** The client id of that attempt's worker; also null if you may not administer the job. */
   readonly worker?: string | null
   /** What its handler has last reported, in any state. */
   readonly lastProgress?: unknown
@@ -53,7 +53,7 @@ export interface JobInfo extends WorkerProcess {
   readonly length?: number
   /** The same for `result`. */
   readonly resultLength?: number
-  /** Of the running attempt so far, or of the last attempt of a job that is done or dead; otherwise null. */
+  /** Duration of the running attempt, or of the last attempt of a job that is done or dead; otherwise null. */
   readonly durationMs?: number | null
   /** Who has cancelled it; null if nobody has, or you may not administer the job. */
   readonly cancelledBy?: string | null
@@ -74,11 +74,11 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   id: string(),
   group: string(),
   topic: string(),
-  offset: count('Of its message. It changes when a delayed or blocked job is published.'),
-  state: literal(JOB_STATES, '`blocked`: it waits for other jobs. `done`, `dead` and `cancelled` are its ends.'),
+  offset: count('Offset of its message. It changes when a delayed or blocked job is published.'),
+  state: literal(JOB_STATES, '`blocked`: it waits for other jobs. `done`, `dead` and `cancelled` are final.'),
   attempt: count('The number of the running or last attempt; 0 before the first.'),
-  at: nullable(count('When a delayed or retrying job is due, or when the job ended, ms since 1970.')),
-  progress: { schema: { description: 'What its handler has last reported; null unless it is in progress.' } },
+  at: nullable(count('When a delayed or retrying job is due, or when the job finished, ms since 1970.')),
+  progress: { schema: { description: 'What its handler has last reported; null unless it is running.' } },
   result: { schema: { description: 'What its handler has returned; null unless it is done.' } },
   error: nullable(string('The last error, why it was cancelled, or why a job that is done has no result.')),
   code: nullable(string('The `code` of that error.')),
@@ -95,8 +95,8 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   encoding: optional(MESSAGE_SHAPES.encoding),
   key: MESSAGE_SHAPES.key,
   headers: MESSAGE_SHAPES.headers,
-  addedAt: optional(integer('When it was added, ms since 1970.')),
-  begunAt: optional(nullable(count('When its running or last attempt began, ms since 1970.'))),
+  addedAt: optional(integer('When it was enqueued, ms since 1970.')),
+  begunAt: optional(nullable(count('When its running or last attempt started, ms since 1970.'))),
   worker: optional(nullable(string("The client id of that attempt's worker, if you may administer the job."))),
   ...PROCESS_SHAPES,
   lastProgress: optional<unknown>({ schema: { description: 'What its handler has last reported, in any state.' } }),
@@ -115,7 +115,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   isStopping: optional(boolean('Set while the handler of a cancelled job still runs.')),
   mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
   failures: FAILURES,
-  maxAttempts: optional(count('Its own, or else that of its queue or group.')),
+  maxAttempts: optional(count("The job's own limit, or else that of its queue or group.")),
   logs: optional(
     list(
       object<NonNullable<JobInfo['logs']>[number]>({

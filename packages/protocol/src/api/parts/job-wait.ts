@@ -60,9 +60,9 @@ export interface QueueWaitInfo extends JobWaitInfo {
 
 const SHAPES: Shapes<JobWaitInfo> = {
   reason: literal(JOB_WAIT_REASONS, 'With `running`, `retry`, `children` and `delay` a job is not due.'),
-  since: count('When it became due, or started; otherwise when it was added or last ran. In ms since 1970.'),
+  since: count('When it became due, or started; otherwise when it was enqueued or last ran. In ms since 1970.'),
   until: optional(count('When the reason ends by itself, ms since 1970.')),
-  tenant: optional(string('Set if the pause, limit or rate is that of this tenant.')),
+  tenant: optional(string("Set if this tenant's pause, concurrency limit or rate limit is the reason.")),
   heldBy: optional(string('The id of the job that it waits for.')),
   worker: optional(string('The worker that has the job, or that is lost.')),
   text: string('The reason for people, to follow "waits for".'),
@@ -71,7 +71,7 @@ const SHAPES: Shapes<JobWaitInfo> = {
 
 /** The wait of a job. */
 export const JOB_WAIT: Shape<JobWaitInfo | undefined> = optional(
-  object<JobWaitInfo>(SHAPES, 'Why an open job of a queue has not finished.'),
+  object<JobWaitInfo>(SHAPES, 'Why a job of a queue has not finished.'),
 )
 
 /** The waits of a queue. */
@@ -83,6 +83,6 @@ export const QUEUE_WAITS: Shape<readonly QueueWaitInfo[] | undefined> = optional
       isExact: boolean('False: `count` and `since` come from a sample of a long queue.'),
       job: optional(string('The id of the job that has waited longest, which the other fields describe.')),
     }),
-    "A queue's open jobs by reason. Due jobs come first, and among them the longest wait.",
+    "A queue's unfinished jobs by reason. Due jobs come first, and among them the longest wait.",
   ),
 )

@@ -23,7 +23,7 @@ export const CONTENT_FIELDS: Fields<MessageContent> = {
     parse: (value) => value,
   },
   encoding: oneOf(['base64'], 'The body is base64 and its bytes are published.'),
-  key: text(RECORD_OVERHEAD_BYTES_MAX, 'What the message is about; consumers see it.'),
+  key: text(RECORD_OVERHEAD_BYTES_MAX, 'The message key.'),
   headers: {
     schema: {
       type: 'object',
@@ -56,6 +56,6 @@ export interface MessageTarget {
 /** Fields of {@link MessageTarget}. */
 export const TARGET_FIELDS: Fields<MessageTarget> = {
   topic: topicName('A topic name.'),
-  qos: oneOf([0, 1, 2], '0 answers at once; 1 and 2 answer when the published messages are safe.', 1),
+  qos: oneOf([0, 1, 2], '0 answers at once; 1 and 2 answer when the published messages are stored durably.', 1),
   ttlMs: milliseconds(1, Number.MAX_SAFE_INTEGER, 'Milliseconds after which it is no longer delivered.'),
 }

@@ -30,7 +30,7 @@ export const TOPIC_FIELDS: typeof TARGET_FIELDS & {
     schema: {
       type: ['string', 'integer'],
       description:
-        'When it is delivered, in place of `delayMs`: a time with its zone such as 2027-03-01T09:00:00Z, or ms since 1970.',
+        'When it is delivered, instead of `delayMs`: a time with its zone such as 2027-03-01T09:00:00Z, or ms since 1970.',
     },
     parse: unchecked,
   },
@@ -45,9 +45,13 @@ export const DEDUPE_FIELDS: {
 } = {
   dedupeId: text(
     DEDUPE_ID_LENGTH_MAX,
-    'Names the message: of those with the same id and topic, only the first within `dedupeMs` is stored.',
+    'Deduplication id. Within `dedupeMs`, only the first message with this id and topic is stored.',
   ),
-  dedupeMs: milliseconds(1, DEDUPE_MS_MAX, `Milliseconds that the id counts; ${DEDUPE_MS_DEFAULT} by default.`),
+  dedupeMs: milliseconds(
+    1,
+    DEDUPE_MS_MAX,
+    `Milliseconds for which the id is remembered; ${DEDUPE_MS_DEFAULT} by default.`,
+  ),
   replace: oneOf(
     [true, false],
     'Whether this delayed message takes the place of one with the same id that still waits.',

@@ -35,7 +35,7 @@ export const MESSAGE_SHAPES: Shapes<MessageJson> = {
   value: {
     schema: {
       description:
-        'As `encoding` says; null if the record cannot be decoded. What JSON has no type for is text: dates in ISO 8601, bytes in base64, integers beyond 2^53 with all their digits, NaN and Infinity.',
+        'As `encoding` says; null if the record cannot be decoded. Types that JSON lacks become text: dates in ISO 8601, bytes in base64, integers beyond 2^53 with all their digits, NaN and Infinity.',
     },
   },
   encoding: literal(['text', 'json', 'base64', 'bad']),

@@ -40,14 +40,19 @@ export function parseTenants(text: string): TenantSettings | false | undefined {
 }
 
 /**
- * Says what holds up a tenant, as a predicate: "has 5 of 5 in work". Undefined: nothing but the lack of a consumer.
+ * Says what holds up a tenant, as a predicate: "has 5 of 5 running". Undefined: nothing but the lack of a consumer.
  * @param timeText  shows a time in ms since 1970
+ * @param isPiped  keeps the released words, which scripts may look for
  */
-export function tenantHoldText(tenant: TenantInfo, timeText: (atMs: number) => string): string | undefined {
+export function tenantHoldText(
+  tenant: TenantInfo,
+  timeText: (atMs: number) => string,
+  isPiped = false,
+): string | undefined {
   const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil } = tenant
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
-  if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} in work`
+  if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
   if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
   return waitsFor === 'key' ? 'waits for earlier messages with the same keys' : undefined
 }

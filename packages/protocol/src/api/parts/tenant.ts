@@ -4,27 +4,27 @@ import { boolean, count, literal, nullable, object, optional, type Shape, string
 /** A tenant of a group. */
 export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
   name: string('Empty for messages without a tenant.'),
-  inWork: count('Its messages in progress.'),
-  queued: count('Its messages that wait for their turn, without those that wait for the time of a retry.'),
+  inWork: count('Its running messages.'),
+  queued: count('Its messages that wait for their turn, excluding retries that are not due yet.'),
   oldestAt: nullable(count('When the oldest of them was stored, ms since 1970.')),
   waitsFor: nullable(
     literal(
       ['pause', 'limit', 'rate', 'key', 'consumer'],
-      'What they wait for: the end of a pause, room below its limit, its rate, earlier messages with their key, or only a free consumer.',
+      'What they wait for: a pause to end, the concurrency limit, the rate limit, earlier messages with the same key, or a free consumer.',
     ),
   ),
-  inWorkMax: count('The limit that applies to it; 0: none.'),
+  inWorkMax: count('Its concurrency limit; 0: none.'),
   rate: nullable(
     object<Rate>(
       {
         count: count('Messages.'),
-        perMs: count('In so many ms.'),
-        burst: optional(count('How many may follow each other at once.')),
+        perMs: count('The period in milliseconds.'),
+        burst: optional(count('Maximum burst size.')),
       },
-      'The rate that applies to it.',
+      'Its rate limit.',
     ),
   ),
-  hasOwnLimits: boolean('Whether one of the two was set for this tenant alone.'),
+  hasOwnLimits: boolean('Whether the tenant overrides either limit of the group.'),
   isPaused: boolean('Whether it is paused until somebody resumes it.'),
-  pausedUntil: nullable(count('When the pause ends that a consumer has asked for, ms since 1970.')),
+  pausedUntil: nullable(count('End of a pause requested by a consumer, ms since 1970.')),
 })

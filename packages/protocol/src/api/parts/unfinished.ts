@@ -25,8 +25,8 @@ export const UNFINISHED: Shape<readonly Unfinished[] | undefined> = optional(
     object<Unfinished>({
       group: nullable(string('Null: all the groups that you may not see.')),
       queue: nullable(string('Null: it is another group.')),
-      count: count('Its unfinished messages that go. Delayed and blocked jobs count too.'),
-      running: count('Those of them that a consumer has begun.'),
+      count: count('Unfinished messages that are dropped, including delayed and blocked jobs.'),
+      running: count('How many of these are running.'),
     }),
     'The queues and groups that lose unfinished work, the largest loss first.',
   ),
@@ -35,7 +35,7 @@ export const UNFINISHED: Shape<readonly Unfinished[] | undefined> = optional(
 /** The fields of {@link LostWork}. */
 export const LOST_WORK: Shapes<LostWork> = {
   unfinished: UNFINISHED,
-  isExact: optional(boolean('False: counting takes too long, and more than `unfinished` may go.')),
+  isExact: optional(boolean('False if counting took too long, so more than `unfinished` may be dropped.')),
 }
 
 /** The sentence for the unfinished work that a policy or a deletion would take; undefined if it takes none. */

@@ -108,7 +108,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     ...{ kind: 'jobsNearLimit', alert: 'GomqJobsNearLimit', subject: 'broker' },
     textOf: ({ stats: { lastingJobs = 0, jobsMax = Number.POSITIVE_INFINITY } }) =>
       lastingJobs / jobsMax >= NEAR_SHARE &&
-      `${counted(lastingJobs, 'job')} are open or dead; at ${countText(jobsMax)} new ones are refused`,
+      `${counted(lastingJobs, 'job')} are unfinished or dead; at ${countText(jobsMax)} new ones are refused`,
   },
   {
     ...{ kind: 'idsNearLimit', alert: 'GomqIdsNearLimit', subject: 'broker' },
@@ -210,7 +210,7 @@ function failingText({ view, attempts }: GroupFacts): string | false {
   if (counts.done + counts.failed === 0)
     return (
       waiting >= RETRIES_MIN &&
-      `has ${counted(waiting, nounOf(view))} to retry, and has finished none since the broker began to lead`
+      `has ${counted(waiting, nounOf(view))} to retry, and has finished none since the broker became the leader`
     )
   if (waiting + inWork === 0) return false
   const [inRow, all] = [counts.failed - counts.failedBeforeDone, attempts.done + attempts.failed]

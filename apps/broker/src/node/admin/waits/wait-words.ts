@@ -25,10 +25,10 @@ export function waitWords(
   const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'inWork,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
   const words: Record<JobWaitReason, Words> = {
-    disk: ['room on the disk', 'Free some space. To see what takes it: gomqctl disk'],
+    disk: ['room on the disk', 'Free some space. To see what uses it: gomqctl disk'],
     pause: [
       `the end of the pause of ${owner}`,
-      `${until === undefined ? '' : 'A worker has asked for it. '}To end it: ${resume}`,
+      `${until === undefined ? '' : 'A worker requested the pause. '}To end it: ${resume}`,
     ],
     lostWorker: [
       `a lost worker${named}`,
@@ -36,7 +36,7 @@ export function waitWords(
     ],
     noWorker: [
       'a worker to connect',
-      "Start a worker. If one runs, it may be frozen; otherwise check its queue's name, its broker and its permissions.",
+      'Start a worker. If one is running, it may be frozen; otherwise check its queue name, broker address and permissions.',
     ],
     key: ['another job with the same key', holder],
     name: ['a running job with the same unique name', holder],

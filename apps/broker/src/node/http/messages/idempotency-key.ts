@@ -30,7 +30,7 @@ export const IDEMPOTENCY_KEY: Field<string> = {
     maxLength: 255,
     pattern: '^[ -~]+$',
     description:
-      'Stores the message once however often the request is sent, for 7 days after the first time; for an hour at least when there are very many keys. Not for QoS 0 without retain.',
+      'Repeated requests with this key store the message only once. Keys are kept for 7 days, or for at least an hour if there are very many. Not for QoS 0 without retain.',
   },
   parse: (value) =>
     typeof value === 'string' && /^[ -~]{1,255}$/.test(value)

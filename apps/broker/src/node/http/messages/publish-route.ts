@@ -69,7 +69,7 @@ export function publishRoute(broker: Broker, messageBytesMax: number): Route {
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },
     body: PUBLISH_FIELDS,
     answers: {
-      200: { description: 'QoS 1 and 2: the message is safe.', schema: STORED_SCHEMA },
+      200: { description: 'QoS 1 and 2: the message is stored durably.', schema: STORED_SCHEMA },
       202: {
         description: 'QoS 0: the broker has taken the message, but does not promise to deliver it.',
         schema: ACCEPTED_SCHEMA,
@@ -99,7 +99,7 @@ export function publishBatchRoute(broker: Broker, messageBytesMax: number): Rout
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },
     body: BATCH_FIELDS,
     answers: {
-      200: { description: 'QoS 1 and 2: the messages are safe.', schema: STORED_BATCH_SCHEMA },
+      200: { description: 'QoS 1 and 2: the messages are stored durably.', schema: STORED_BATCH_SCHEMA },
       202: {
         description: 'QoS 0: the broker has taken the messages, but does not promise to deliver them.',
         schema: ACCEPTED_SCHEMA,
@@ -125,7 +125,7 @@ export function publishCopyRoute(broker: Broker, messageBytesMax: number): Route
       'Publishes the value, key and headers of a stored message again, byte for byte: with QoS 1, not retained, and without a time to live.',
     headers: { 'Idempotency-Key': IDEMPOTENCY_KEY },
     body: COPY_FIELDS,
-    answers: { 200: { description: 'The copy is safe.', schema: STORED_SCHEMA } },
+    answers: { 200: { description: 'The copy is stored durably.', schema: STORED_SCHEMA } },
     problems: [...PROBLEMS, 416],
     handle: async (request) => {
       const publish = await parseCopy(request.body, broker, requesterOf(request))

@@ -76,7 +76,7 @@ export function subscribeRoute(broker: Broker, held: HeldBytes, waiting: Waiting
     headers: { 'Last-Event-ID': LAST_EVENT_ID },
     answers: {
       200: {
-        description: 'Events `message`: the offset is the id, the message the data, which the schema describes.',
+        description: '`message` events. The id is the offset, and the data is the message, as in the schema.',
         contentType: 'text/event-stream',
         schema: EVENT_DATA_SCHEMA,
       },

@@ -26,23 +26,23 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
   {
     name: 'gomq_group_lag',
-    help: 'Messages that were not delivered yet; an upper bound where counting would cost too much.',
+    help: 'Undelivered messages; an upper bound if an exact count would cost too much.',
     numberOf: ({ lag }) => lag,
   },
   {
     name: 'gomq_group_lag_min',
-    help: 'Those of these messages that were counted; fewer only where `gomq_group_lag` is an upper bound.',
+    help: 'Lower bound of undelivered messages. Equals `gomq_group_lag` when that is exact.',
     numberOf: ({ lagMin }) => lagMin,
   },
   {
     name: 'gomq_group_lag_seconds',
-    help: 'Age of the oldest message that was not delivered yet, with the same exception. For a queue: the longest wait of a job that is due.',
+    help: 'Age of the oldest undelivered message, even if it waits for its key; an upper bound if `gomq_group_lag` is one. For a queue: the longest wait of a job that is due.',
     numberOf: ({ lagSec }) => lagSec,
   },
-  { name: 'gomq_group_in_work', help: 'Messages in progress at consumers.', numberOf: ({ view }) => view.inWork },
+  { name: 'gomq_group_in_work', help: 'Messages that consumers are processing.', numberOf: ({ view }) => view.inWork },
   {
     name: 'gomq_group_oldest_in_work_seconds',
-    help: 'For how long a consumer has had the first of these messages; 0 without any.',
+    help: 'How long the oldest running message has been running; 0 if there is none.',
     numberOf: ({ inWorkSec }) => inWorkSec,
   },
   {
@@ -57,7 +57,7 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
   {
     name: 'gomq_group_at_risk',
-    help: '1 while a message that was not delivered yet is past half of a limit of its retention policy.',
+    help: '1 while an undelivered message is more than halfway to a retention limit.',
     numberOf: ({ isAtRisk }) => Number(isAtRisk),
   },
   {
@@ -67,7 +67,7 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
   {
     name: 'gomq_group_window_full',
-    help: '1 while nothing new is delivered because too many messages are not done.',
+    help: '1 while delivery has stopped because too many messages are unfinished.',
     numberOf: ({ view }) => Number(view.isWindowFull),
   },
   {
@@ -82,12 +82,12 @@ export const GROUP_METRICS: readonly GroupMetric[] = [
   },
   {
     name: 'gomq_group_done_total',
-    help: 'Messages that consumers were done with.',
+    help: 'Messages that were processed successfully.',
     numberOf: ({ view }) => view.counts.done,
   },
   {
     name: 'gomq_group_work_seconds_total',
-    help: 'Time for which consumers had these messages, all added up.',
+    help: 'Total processing time of successful messages.',
     numberOf: ({ view }) => view.counts.workMs / 1000,
   },
   {

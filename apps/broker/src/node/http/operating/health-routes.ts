@@ -23,16 +23,14 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
         'Whether the process is alive, with current counts. Once there are users, only those who may read the metrics get the counts.',
       answers: {
         200: {
-          description: 'The process is alive, also while no publish can be stored: a restart would not help.',
+          description: 'The process is alive, even while no publish can be stored: a restart would not help.',
           schema: {
             type: 'object',
             properties: {
               status: { const: 'ok' },
               publishes: { enum: ['refused', 'waiting'], description: 'Present only while no publish is stored.' },
               reason: REASON,
-              troubles: countSchema(
-                'Number of the troubles in `/v1/troubles`; those of groups as of up to ten seconds ago.',
-              ),
+              troubles: countSchema('Number of alerts in `/v1/troubles`. Group alerts may be up to ten seconds old.'),
             },
             required: ['status'],
             additionalProperties: { type: 'integer' },

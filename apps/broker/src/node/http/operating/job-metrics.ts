@@ -12,13 +12,13 @@ export interface MeasuredJobs extends JobsView {
 export const JOB_METRICS: readonly LabelledMetric<MeasuredJobs>[] = [
   {
     name: 'gomq_group_jobs',
-    help: 'Jobs in each state; ended ones as long as they are kept. Missing until a new leader has looked at all jobs.',
+    help: 'Jobs by state, including finished ones that are kept. Missing until a new leader has scanned all jobs.',
     label: 'state',
     valuesOf: ({ counts, isComplete }) => (isComplete ? new Map(Object.entries(counts)) : undefined),
   },
   {
     name: 'gomq_group_open_jobs',
-    help: 'Open jobs of a queue by the reason for which they wait; an estimate for a long queue. Reasons without jobs are missing.',
+    help: 'Unfinished jobs of a queue by wait reason; an estimate for a long queue. Reasons without jobs are omitted.',
     label: 'reason',
     valuesOf: ({ waits }) =>
       waits?.reduce(
@@ -33,24 +33,24 @@ export const JOB_METRICS: readonly LabelledMetric<MeasuredJobs>[] = [
   },
   {
     name: 'gomq_group_jobs_added_total',
-    help: 'Jobs that were added, also by schedules. Duplicates do not count.',
+    help: 'Enqueued jobs, including those from schedules. Duplicates do not count.',
     valuesOf: ({ totals }) => totals.added,
   },
   {
     name: 'gomq_group_jobs_ended_total',
-    help: 'Jobs that have ended as done, dead or cancelled. A dead job that is retried ends again.',
+    help: 'Jobs that finished as done, dead or cancelled. A retried dead job counts again.',
     label: 'state',
     valuesOf: ({ totals }) => new Map(Object.entries(totals.ended)),
   },
   {
     name: 'gomq_group_job_wait_seconds',
-    help: 'Time from the moment when a job is queued until its first start. A delay does not count.',
+    help: 'Wait time from when a job is queued until it first starts, excluding any delay.',
     type: 'histogram',
     valuesOf: ({ totals }) => totals.waited,
   },
   {
     name: 'gomq_group_job_run_seconds',
-    help: 'Time from the start of an attempt until its worker reports its end, also a failure.',
+    help: 'Run time of attempts whose worker reported success or failure.',
     type: 'histogram',
     valuesOf: ({ totals }) => totals.ran,
   },

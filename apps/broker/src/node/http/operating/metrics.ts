@@ -27,33 +27,42 @@ interface StatMetric extends Omit<Metric, 'samples'> {
 export const METRICS: { readonly [stat: string]: StatMetric } = {
   connections: { name: 'gomq_connections', help: 'Clients that are connected.' },
   subscriptions: { name: 'gomq_subscriptions', help: 'Subscriptions of connected clients.' },
-  schedules: { name: 'gomq_schedules', help: 'Schedules that publish messages again and again.' },
-  dedupeIds: { name: 'gomq_dedupe_ids', help: 'Ids by which repeated messages are recognised.' },
-  dedupeIdsMax: { name: 'gomq_dedupe_ids_max', help: 'Number of these ids at which new ones are refused.' },
+  schedules: { name: 'gomq_schedules', help: 'Schedules.' },
+  dedupeIds: { name: 'gomq_dedupe_ids', help: 'Remembered deduplication ids.' },
+  dedupeIdsMax: { name: 'gomq_dedupe_ids_max', help: 'Limit of `gomq_dedupe_ids`, at which new ids are refused.' },
   durableSubscriptions: { name: 'gomq_durable_subscriptions', help: 'Subscriptions that outlive their connection.' },
   sessions: { name: 'gomq_sessions', help: 'Sessions that outlive their connection.' },
   retainedMessages: { name: 'gomq_retained_messages', help: 'Topics with a retained message.' },
-  producers: { name: 'gomq_producers', help: 'Producers whose repeated messages are recognised.' },
+  producers: { name: 'gomq_producers', help: 'Producers tracked for deduplication.' },
   groups: { name: 'gomq_groups', help: 'Consumer groups.' },
   delayedMessages: { name: 'gomq_delayed_messages', help: 'Messages that wait until they are due.' },
-  jobs: { name: 'gomq_jobs', help: 'Jobs that are open, or kept after their end.' },
-  openJobs: { name: 'gomq_open_jobs', help: 'Jobs that have not ended.' },
+  jobs: { name: 'gomq_jobs', help: 'Jobs, including finished ones that are kept.' },
+  openJobs: { name: 'gomq_open_jobs', help: 'Unfinished jobs.' },
   lastingJobs: {
     name: 'gomq_lasting_jobs',
-    help: 'Jobs that do not make room for new ones: the open ones, and the dead ones of queues.',
+    help: 'Non-evictable jobs: unfinished jobs, and the dead jobs of queues.',
   },
-  jobsMax: { name: 'gomq_jobs_max', help: 'Number of these jobs at which new ones are refused.' },
+  jobsMax: { name: 'gomq_jobs_max', help: 'Limit of `gomq_lasting_jobs`, at which new jobs are refused.' },
   jobsDroppedEarly: {
     name: 'gomq_jobs_dropped_early_total',
-    help: 'Finished jobs that were dropped with their results before their time, for lack of room.',
+    help: 'Finished jobs that were evicted early, with their results, to make room.',
   },
-  jobRefusals: { name: 'gomq_job_refusals_total', help: 'Requests to add or update jobs that a full broker refused.' },
+  jobRefusals: {
+    name: 'gomq_job_refusals_total',
+    help: 'Requests to enqueue or update jobs that a full broker refused.',
+  },
   jobNotesDropped: {
     name: 'gomq_job_history_dropped_total',
     help: 'Failed attempts and log lines of jobs that were not stored, for lack of memory.',
   },
-  memoryBudgetBytes: { name: 'gomq_memory_budget_bytes', help: 'Memory for the tables that clients fill.' },
-  memoryUsedBytes: { name: 'gomq_memory_used_bytes', help: 'Memory that these tables take, without ended jobs.' },
+  memoryBudgetBytes: {
+    name: 'gomq_memory_budget_bytes',
+    help: "Memory budget for the broker's tables of jobs, sessions and other client state.",
+  },
+  memoryUsedBytes: {
+    name: 'gomq_memory_used_bytes',
+    help: "Memory used by the broker's tables, excluding finished jobs.",
+  },
   memoryFill: {
     name: 'gomq_memory_fill_ratio',
     help: 'Used share of the memory for all tables, or for the fullest one. At 1 new entries are refused.',
@@ -77,17 +86,17 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   publishedBytes: {
     name: 'gomq_published_bytes_total',
-    help: 'Bytes of these messages, with the headers of their batches.',
+    help: 'Bytes of published messages, including batch headers.',
     isByProtocol: true,
   },
   deliveredMessages: {
     name: 'gomq_messages_delivered_total',
-    help: 'Messages sent to consumers, repetitions included.',
+    help: 'Messages sent to consumers, including redeliveries.',
     isByProtocol: true,
   },
   deliveredBytes: {
     name: 'gomq_delivered_bytes_total',
-    help: 'Bytes of these messages, with the headers of their batches.',
+    help: 'Bytes of delivered messages, including batch headers.',
     isByProtocol: true,
   },
   receivedPackets: { name: 'gomq_received_packets_total', help: 'Packets from clients.' },
@@ -100,7 +109,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   droppedMessages: {
     name: 'gomq_dropped_messages_total',
-    help: 'QoS 0 messages that were refused, because of missing rights or a full disk.',
+    help: 'QoS 0 messages that were refused, because of missing permissions or a full disk.',
   },
   deadLetteredMessages: {
     name: 'gomq_mqtt_refused_messages_total',
@@ -128,7 +137,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   clockAheadSec: {
     name: 'gomq_clock_ahead_seconds',
-    help: "How far the broker's clock is ahead of the machine's, after that was set back.",
+    help: "How far the broker's clock is ahead after the system clock was set back.",
   },
   droppedLogLines: {
     name: 'gomq_dropped_log_lines_total',
@@ -138,7 +147,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   rewrittenBytes: { name: 'gomq_rewritten_bytes_total', help: 'Bytes that cleaning has written.' },
   scrubbedAsOfSeconds: {
     name: 'gomq_scrubbed_timestamp_seconds',
-    help: 'No file of this broker holds a message that was removed or erased before this time.',
+    help: "Messages removed or erased before this time are wiped from this broker's files.",
   },
   isScrubOverdue: {
     name: 'gomq_scrub_overdue',
@@ -146,7 +155,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   },
   archiveLagSeconds: {
     name: 'gomq_archive_lag_seconds',
-    help: 'Age of the oldest committed record that a restore from the archive does not get. Only on the leader.',
+    help: 'Age of the oldest committed record that is not archived yet. Only on the leader.',
   },
   archivedTo: { name: 'gomq_archive_offset', help: 'A restore from the archive gets everything below this offset.' },
   archiveBytes: { name: 'gomq_archive_bytes', help: 'Size of this log in the archive.' },
@@ -158,7 +167,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   logStartOffset: { name: 'gomq_log_start_offset', help: 'First offset of the log.' },
   highWatermark: { name: 'gomq_high_watermark', help: 'End of the committed records, exclusive.' },
   logEndOffset: { name: 'gomq_log_end_offset', help: 'End of the log, exclusive.' },
-  clusterRole: { name: 'gomq_cluster_role', help: '0 joining, 1 member, 2 leader, 3 leader that is suspended.' },
+  clusterRole: { name: 'gomq_cluster_role', help: '0 joining, 1 follower, 2 leader, 3 suspended leader.' },
   epoch: { name: 'gomq_cluster_epoch', help: 'Epoch of the last known leader.' },
   elections: { name: 'gomq_elections_total', help: 'Elections that this broker has won.' },
   replicas: { name: 'gomq_replicas', help: 'Brokers that should have a complete copy of the log.' },
@@ -173,7 +182,7 @@ const LAG = 'lag.'
 /** The metric for the lag of each broker. The label `broker` holds the broker's id. */
 export const LAG_METRIC: Omit<Metric, 'samples'> = {
   name: 'gomq_replica_lag',
-  help: "Offsets that a broker is behind the leader's log, by the leader.",
+  help: 'Replication lag of each broker in offsets, as reported by the leader.',
 }
 
 /** The inputs of the metrics other than `Broker.stats`. */
@@ -204,7 +213,7 @@ export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
   },
   {
     name: 'gomq_troubles',
-    help: 'Troubles by their rule, also of groups without metrics of their own. All is well while each is 0.',
+    help: 'Active alerts by rule, including those of groups without their own metrics.',
     label: 'kind',
     valuesOf: ({ troubles }) => troubles && countsByKind(troubles),
   },
@@ -216,7 +225,7 @@ export const MEASURED_METRICS: readonly LabelledMetric<Measures>[] = [
   },
   {
     name: 'gomq_topic_bytes_total',
-    help: 'Bytes of these messages.',
+    help: 'Bytes published to the topics of each filter of --count-topics.',
     label: 'filter',
     valuesOf: ({ clients }) => topicCounts(clients, 'bytes'),
   },

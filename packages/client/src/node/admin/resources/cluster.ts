@@ -16,7 +16,7 @@ export class ClusterAdmin {
     return this.#calls.call('getCluster', {}, options)
   }
 
-  /** What needs an operator now, the worst first. Without the role `monitor` only for the groups that you may see. */
+  /** The active alerts, the worst first. Without the role `monitor` only for the groups that you may see. */
   troubles(options?: CallOptions): Promise<Troubles> {
     return this.#calls.call('getTroubles', {}, options)
   }
@@ -26,7 +26,7 @@ export class ClusterAdmin {
     return this.#calls.call('resizeCluster', { replicas }, options)
   }
 
-  /** How far the log is copied to the archive, and why it is behind. Needs the role `monitor`. */
+  /** The status of the archive, and why it is behind. Needs the role `monitor`. */
   archive(options?: CallOptions): Promise<ArchiveStatus> {
     return this.#calls.call('getArchive', {}, options)
   }

@@ -37,7 +37,7 @@ export interface MessageSelectionOptions extends DryRunOptions {
 
 /** The tenants to list. */
 export interface TenantsOptions extends CallOptions {
-  /** Only this tenant, also if it has no messages. */
+  /** Only this tenant, even if it has no messages. */
   readonly tenant?: string | undefined
   /** Only tenants with this text in their name. */
   readonly contains?: string | undefined
@@ -89,7 +89,7 @@ export class GroupsAdmin {
   }
 
   /**
-   * Drops all unfinished messages of a group: its lag, its retries, and the messages in progress, whose handlers get
+   * Drops all unfinished messages of a group: its lag, its retries, and the running messages, whose handlers get
    * their signal. A handler that ignores it may run beside the next job of its key. Dead letters stay, and so do
    * delayed messages that are not due yet.
    */
@@ -125,7 +125,7 @@ export class GroupsAdmin {
     return (await this.#calls.call('listTenants', { name }, options)).items
   }
 
-  /** Gives one tenant other limits than the group's, or pauses it. Returns the tenant as it is now. */
+  /** Overrides the group's limits for one tenant, or pauses it. Returns the tenant as it is now. */
   async setTenant(name: string, tenant: string, change: TenantChange & CallOptions): Promise<TenantInfo> {
     // JSON would turn Infinity into null, which has a meaning.
     validateTenantChange({ inWorkMax: change?.inWorkMax })

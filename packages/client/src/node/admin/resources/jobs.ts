@@ -70,7 +70,7 @@ export class JobsAdmin {
     await this.#calls.call('updateJob', choiceOf(job), withBase64(change))
   }
 
-  /** Opens a dead job again, with all its attempts. */
+  /** Retries a dead job, with all its attempts. */
   async retry(job: string | JobChoice, options?: CallOptions): Promise<void> {
     await this.#calls.call('retryJob', choiceOf(job), options)
   }
@@ -85,7 +85,7 @@ export class JobsAdmin {
     await this.#calls.call('removeJob', choiceOf(job), options)
   }
 
-  /** Opens the dead jobs of a queue or a group again: all, or those with some `ids`, `kind`, `tenant` or `error`. */
+  /** Retries the dead jobs of a queue or a group: all, or those with some `ids`, `kind`, `tenant` or `error`. */
   retryAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'retried'>> {
     return this.#calls.call('retryJobs', {}, jobs)
   }

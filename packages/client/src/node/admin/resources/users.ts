@@ -75,7 +75,7 @@ export class RolesAdmin {
   }
 }
 
-/** Tokens, with which HTTP requests and `admin` have the rights of a user. */
+/** Tokens, with which HTTP requests and `admin` have a user's permissions. */
 export class TokensAdmin {
   readonly #calls: AdminCalls
 
