@@ -13,6 +13,7 @@ for (let round = 0; round < 2; round++) {
   await (await mq.group('g').add('t', 1, { maxAttempts: 1 })).result()
   await mq.publish('other', 1, { unique: 'one' })
   await mq.subscribe('other', { concurrency: 2 })
+  await mq.queue('q').schedule('s', { cron: '@daily', limit: 3 })
 }
 await worker.close()
 await mq.close()`
@@ -25,6 +26,7 @@ test('each call warns once of an option of another call, and still does its work
     'ack ignores the option wholeGroup; it is an option of postpone',
     'add ignores the option maxAttempts; it is an option of subscribe with a group, worker',
     'publish ignores the option unique; it is an option of add',
+    'schedule ignores the option limit; write maxRuns to limit the number of runs',
     'subscribe without a group ignores the option concurrency; it is an option of worker',
     'worker ignores the option keepMs; it is an option of add',
   ])

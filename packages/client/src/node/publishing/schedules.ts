@@ -106,6 +106,7 @@ const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>(
     maxRuns: unchecked,
   },
   'schedule (second argument)',
+  ['limit'],
 )
 
 const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMessageOptions>(
@@ -166,6 +167,7 @@ export class Schedules {
   ): Promise<Schedule> {
     validateScheduleName(name)
     const checked = checkOptions(when, SCHEDULE_RULES)
+    warnOfIgnored('schedule', checked, ['limit'], 'write maxRuns to limit the number of runs')
     const msOf = (name: 'startAt' | 'endAt') => (checked[name] == null ? null : timeOf(name, checked[name]))
     // The options may be inherited, or getters of a class.
     const said = Object.fromEntries(Object.keys(SCHEDULE_RULES).map((name) => [name, Reflect.get(checked, name)]))
