@@ -53,7 +53,7 @@ importers:
         specifier: 0.4.1
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.4.0
+        specifier: 0.5.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.6.0
