@@ -499,6 +499,13 @@ const SCHEDULES: Record<string, Check> = {
     broker.moveClock(60_000)
     await untilCounts(queue, { queued: 1 })
   },
+  '{ startDate, endDate, limit }': async (row, { queue, broker }) => {
+    const [startDate, endDate] = [5, 7].map((hours) => new Date(Date.now() + hours * HOUR_MS))
+    for (const limit of [2, 9])
+      await queue.schedule(`up-to-${limit}`, { everyMs: HOUR_MS, ...row.run({ startDate, endDate, limit }) })
+    await broker.moveClock(24 * HOUR_MS)
+    await untilCounts(queue, { queued: 2 + 3 })
+  },
   "queue.getJobSchedulers(), queue.removeJobScheduler('nightly')": async (row, { queue }) => {
     await queue.schedule('nightly', { cron: '@daily' }, data)
     expect(await row.run({ queue })).toMatchObject([{ name: 'nightly' }])

@@ -226,7 +226,9 @@ test("a handler's thread obeys --import, as loaders need it, and its errors have
   expect(ran).toEqual(printed('the loader has run (gomq-thread.js\n'))
 })
 
-describe.each([['bun'], ['deno', 'run', '--allow-all', '--no-lock']])('%s', (runtime, ...flags) => {
+const DENO_PERMISSIONS = GUIDE.match(/--allow-\w+/g)!
+
+describe.each([['bun'], ['deno', 'run', ...DENO_PERMISSIONS, '--no-lock']])('%s', (runtime, ...flags) => {
   const { status, stdout: version } = spawnSync(runtime, ['--version'], { encoding: 'utf8' })
   // Bun 1.3 sometimes crashes after it has ended a thread, so there the handler is a function.
   const hasThreads = runtime !== 'bun' || !/^1\.[0-3]\./.test(version)
