@@ -29,9 +29,12 @@ function anchorsOf(markdown: string): Set<string> {
   )
 }
 
-test('every test file that the promises name by its path exists', () => {
-  const text = readFileSync(new URL('docs/promises.md', root), 'utf8')
-  const paths = [...text.matchAll(/`((?:apps|packages|e2e|sim|tools)\/[\w./-]+\.test\.ts)`/g)].map((match) => match[1]!)
-  expect(paths.length).toBeGreaterThan(50)
-  expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([])
+// The test above checks that the linked files exist.
+test('each guarantee has a row that links to its tests', () => {
+  const numbersOf = (path: string, pattern: RegExp) =>
+    [...readFileSync(new URL(path, root), 'utf8').matchAll(pattern)].map((match) => match[1])
+  const guarantees = numbersOf('docs/promises.md', /^(\d+)\. \*\*/gm)
+  expect(guarantees).not.toEqual([])
+  expect(pages).toContain('docs/internals/promise-tests.md')
+  expect(numbersOf('docs/internals/promise-tests.md', /^\| (\d+)\. .*\.test\.ts\)/gm)).toEqual(guarantees)
 })
