@@ -26,7 +26,7 @@ test('each call warns once of an option of another call, and still does its work
     'ack ignores the option wholeGroup; it is an option of postpone',
     'add ignores the option maxAttempts; it is an option of subscribe with a group, worker',
     'publish ignores the option unique; it is an option of add',
-    'schedule ignores the option limit; write maxRuns to limit the number of runs',
+    'schedule (second argument) ignores the option limit; write maxRuns to limit the number of runs',
     'subscribe without a group ignores the option concurrency; it is an option of worker',
     'worker ignores the option keepMs; it is an option of add',
   ])

@@ -92,6 +92,8 @@ export interface Schedule {
   readonly warning?: string
 }
 
+const TIMES_CALL = 'schedule (second argument)'
+
 // `completeScheduleSettings` checks the values.
 const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>(
   {
@@ -105,8 +107,7 @@ const SCHEDULE_RULES: RulesOf<ScheduleOptions> = optionRules<ScheduleOptions>(
     endAt: unchecked,
     maxRuns: unchecked,
   },
-  'schedule (second argument)',
-  ['limit'],
+  TIMES_CALL,
 )
 
 const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMessageOptions>(
@@ -166,8 +167,9 @@ export class Schedules {
     given: ScheduledMessageOptions,
   ): Promise<Schedule> {
     validateScheduleName(name)
+    // BullMQ's name. A call warns once of each option, so this replaces the general warning below.
+    warnOfIgnored(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
     const checked = checkOptions(when, SCHEDULE_RULES)
-    warnOfIgnored('schedule', checked, ['limit'], 'write maxRuns to limit the number of runs')
     const msOf = (name: 'startAt' | 'endAt') => (checked[name] == null ? null : timeOf(name, checked[name]))
     // The options may be inherited, or getters of a class.
     const said = Object.fromEntries(Object.keys(SCHEDULE_RULES).map((name) => [name, Reflect.get(checked, name)]))
