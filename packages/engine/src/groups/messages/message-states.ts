@@ -620,12 +620,11 @@ export class MessageStates {
   }
 
   /**
-   * In a queue, holds the keys of messages that end until the next record has committed. If the next job of a key
+   * Holds the keys of messages that end until the next record has committed. If the next message of a key
    * began earlier, a crash could repeat this one after it.
    */
   holdKeysUntilStored(ranges: readonly number[]): void {
-    if (this.jobs.rules.ownsMessages && this.#keys?.order.isEmpty === false)
-      this.#keyHolds.at(-1)!.push(this.holdKeys(ranges))
+    if (this.#keys?.order.isEmpty === false) this.#keyHolds.at(-1)!.push(this.holdKeys(ranges))
   }
 
   /** Whether keys wait for the next record. */

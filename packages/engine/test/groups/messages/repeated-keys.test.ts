@@ -88,3 +88,14 @@ test('another worker gets the next job of a key after the sync, and an only work
   shared.commitAll()
   expect([alone.takeHanded(1), shared.takeHanded(2)].map(texts)).toEqual([['job 2'], ['job 2']])
 })
+
+test('with several members, the next message of a key starts only when the end of the last one is stored', () => {
+  const bench = new GroupBench()
+  bench.join(1, 'g', { settings: SETTINGS, member: 1, messages: 1 })
+  bench.publishFrom('jobs/a', ['a1', 'a2'], { keys: ['a', 'a'] })
+  bench.join(2, 'g', { settings: {}, member: 2 })
+  bench.sendSettle(1, bench.takeHanded(1))
+  while (bench.reads.length > 0) bench.answerRead()
+  expect(bench.takeHanded(2)).toEqual([])
+  expect(finishAll(bench, 2)).toEqual(['a2'])
+})
