@@ -156,6 +156,7 @@ export class Engine extends DeprecatedEngineMethods {
       jobs,
       jobPort: {
         of: (group) => new GroupReports(jobs, group),
+        isNearlyFull: () => this.#jobs.isNearlyFull,
         withNewValues: (...given) => updatedReads.apply(...given),
         notes: jobs,
       },

@@ -37,6 +37,7 @@ export {
   jobTraitsOf,
   shortTopicOf,
   validateJobTopic,
+  withTopPriority,
 } from './job-topics.js'
 export { jobUpdateOf } from './job-update.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'

@@ -76,6 +76,12 @@ export function shortTopicOf(topic: string): string {
   return topic.slice(0, topic.indexOf('/$', topic.indexOf(QUEUES_PREFIX)) + '/$0'.length)
 }
 
+/** A long topic with the highest priority, also below `$delayed/`. */
+export function withTopPriority(topic: string): string {
+  const end = shortTopicOf(topic).length
+  return `${topic.slice(0, end - 1)}${GROUP_PRIORITY_MAX}${topic.slice(end)}`
+}
+
 /** The traits in a topic that {@link jobTopicOf} has made; none for any other topic. */
 export function jobTraitsOf(topic: string): JobTraits {
   if (!isOfQueue(topic)) return NO_TRAITS

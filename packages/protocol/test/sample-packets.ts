@@ -324,6 +324,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       interruptions: null,
       topics: null,
       turns: null,
+      isNearlyFull: null,
     },
   ],
   [
@@ -341,6 +342,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         [0, 1],
       ],
       turns: [2, 0],
+      isNearlyFull: null,
     },
   ],
   [
@@ -355,6 +357,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       interruptions: null,
       topics: null,
       turns: null,
+      isNearlyFull: null,
     },
   ],
   ['join-worker', { ...rejoin, requestId: 37, consumer: 'worker' }],

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
 
-test('a job whose follow-up job finds no room waits without losing an attempt, unless it may run only once', async () => {
+test('a job whose follow-up job finds no room in time is postponed without losing an attempt, unless it may run only once', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 2 }), mq.queue('emails')]
   const [order, once] = await orders.addAll([{ value: 1 }, { value: 2, maxAttempts: 1 }])
   await emails.addAll(Array.from({ length: 8 }, (_, value) => ({ value })))
   orders.work(async ({ attempt }) => {
-    await emails.add('thanks').catch((cause) => Promise.reject(new Error('no email', { cause })))
+    await emails.add('thanks', { timeoutMs: 4_000 }).catch((cause) => Promise.reject(new Error('no email', { cause })))
     return attempt
   })
   await expect(once!.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
@@ -20,7 +20,7 @@ test('a job that throws the error of a job that has died for lack of room dies, 
   const { mq } = await queueWorld({ options: { 'jobs-max': '2' } })
   const [parts, wholes] = [mq.queue('parts', { maxAttempts: 1 }), mq.queue('wholes')]
   const [part, whole] = [await parts.add(1), await wholes.add(1, { maxAttempts: 2, retry: { delaysMs: [1] } })]
-  parts.work(() => parts.add(2))
+  parts.work(() => parts.add(2, { key: 'k' }))
   wholes.work(() => part.result())
   await expect(whole.result()).rejects.toThrow('no room for more jobs')
 })
@@ -47,4 +47,43 @@ test.for(['add', 'addAll'])('a handler can %s jobs to a full queue that its own 
   goOn!()
   await expect(pages.add(1)).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' })
   expect(await first!.result()).toBe('added')
+})
+
+test.for(['its own', 'another'])(
+  'a full queue drains if each job adds three to %s queue, and all run once',
+  async (target) => {
+    const { mq } = await queueWorld({ options: { 'jobs-max': '640' } })
+    const orders = mq.queue<string>('orders', { maxAttempts: 1 })
+    const emails = target === 'another' ? mq.queue<string>('emails') : orders
+    await orders.addAll(Array.from({ length: 640 }, (_, i) => ({ value: `${i}` })))
+    const sent: string[] = []
+    for (const queue of new Set([orders, emails]))
+      queue.work(
+        async ({ value }) => {
+          if (value.includes('.')) sent.push(value)
+          else for (let i = 0; i < 3; i++) await emails.add(`${value}.${i}`)
+        },
+        { concurrency: 2 },
+      )
+    await orders.whenEmpty()
+    await emails.whenEmpty()
+    expect([sent.length, new Set(sent).size]).toEqual([1920, 1920])
+  },
+)
+
+test("a handler's jobs wait for room in another queue, and keep their order", async () => {
+  const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
+  const [orders, emails] = [mq.queue('orders', { maxAttempts: 1 }), mq.queue<number>('emails')]
+  const order = await orders.add(1)
+  await emails.addAll(Array.from({ length: 9 }, (_, value) => ({ value, key: 'ann' })))
+  const sent: number[] = []
+  orders.work(async () => {
+    const adding = [9, 10].map((value) => emails.addAll([{ value, key: 'ann' }]))
+    await orders.counts()
+    emails.work(({ value }) => void sent.push(value))
+    await Promise.all(adding)
+  })
+  await order.result()
+  await emails.whenEmpty()
+  expect(sent).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
 })

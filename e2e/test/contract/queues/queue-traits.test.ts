@@ -135,3 +135,16 @@ test('a broker that holds feature level 5 stores jobs that differ under their lo
   mq.queue('q').work(({ kind }) => kind)
   expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(['k0', 'k1', 'k1'])
 })
+
+test('no job passes earlier ones that must be sent again under their long topics', async () => {
+  const { mq } = await queueWorld({ options: { 'feature-level-max': '5' } })
+  const queue = mq.queue<string>('q')
+  await Promise.all([
+    queue.addAll([...'ab'].map((value) => ({ value, kind: value, key: 'k' }))),
+    queue.addAll([{ value: 'c', key: 'k' }]),
+  ])
+  let order = ''
+  queue.work(({ value }) => (order += value))
+  await queue.whenEmpty()
+  expect(order).toBe('abc')
+})

@@ -7,6 +7,7 @@ import {
   type Headers,
   MESSAGE_BYTES_LIMIT,
   NO_OFFSET,
+  PacketType,
   randomIdentity,
   topicOf,
 } from '@gomq/protocol'
@@ -44,7 +45,7 @@ import { thisProcess } from './groups/this-process.js'
 import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
 import type { BatchOptions } from './groups/worker-batch.js'
 import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
-import { followUps } from './jobs/follow-ups.js'
+import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
 import { JobAdder } from './jobs/job-adder.js'
 import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
@@ -173,7 +174,7 @@ export class GomqClient {
       crc32,
       random: systemRandom,
       keepsOrder: options.keepsOrder,
-      commit: (content, timeoutMs) => this.#transact(content, [], timeoutMs),
+      commit: (content, runningGroup, timeoutMs) => this.#transact(content, [], runningGroup, timeoutMs),
     })
     this.schedules = new Schedules({
       crc32,
@@ -219,7 +220,10 @@ export class GomqClient {
       { ...options, addresses, random: systemRandom },
       {
         handleOpen: () => this.#session.handleOpen(this.#clock.nowMs()),
-        handlePacket: (packet) => this.#session.handlePacket(packet, this.#clock.nowMs()),
+        handlePacket: (packet) => {
+          if (packet.type === PacketType.HANDOUT && packet.isNearlyFull) followUps.handleNearlyFull()
+          this.#session.handlePacket(packet, this.#clock.nowMs())
+        },
         handleProgress: () => this.#session.handleProgress(this.#clock.nowMs()),
         handlePause: () => {
           // Sends batches now, so the broker is not idle while the program handles the answers that have just arrived.
@@ -905,18 +909,19 @@ export class GomqClient {
   /** Commits a transaction of the program, after the jobs that it added before. */
   async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<Transacted> {
     for (const batch of content.batches) this.#adder.sendBefore(topicOf(batch))
-    return this.#transact({ ...content, isFollowUp: followUps.isInHandler }, done)
+    return this.#transact(content, done, followUps.runningGroup)
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, isFollowUp }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics, promoted }: TransactionContent,
     done: readonly TransactedMessage[],
+    runningGroup: string | undefined,
     timeoutMs?: number,
   ): Promise<Transacted> {
     return new Promise((answer, fail) => {
       this.#assertOpen()
       const reject = (cause: unknown) => {
-        followUps.handleRefusal(cause)
+        if (lacksRoom(cause)) followUps.handleNearlyFull()
         // A refused login is the reason why nothing was sent.
         const error = (this.#session.connack === undefined && this.#fatal) || cause
         const isOfQueues = jobs?.[0]?.settings !== undefined && jobs.every((each) => each && isOfQueue(each.group))
@@ -934,7 +939,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        isFollowUp,
+        runningGroup === undefined ? undefined : { group: runningGroup, promoted },
       )
     })
   }

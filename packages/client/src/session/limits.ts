@@ -236,3 +236,6 @@ export const UNSORTED_BATCHES_MAX = 8
 
 /** Milliseconds for which jobs are sent under their long topics after a broker has refused their columns. */
 export const LONG_TOPICS_MS = 60_000
+
+/** Milliseconds for which a worker fetches nothing ahead after its follow-up jobs were promoted. */
+export const PROMOTED_EXACT_MS = 5_000

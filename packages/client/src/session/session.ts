@@ -116,6 +116,7 @@ export class ClientSession {
       nextMemberKey: () => randomIdentity(options.random),
       send: (packet) => this.#send(packet),
       expectAnswer: (withinMs) => this.#keepAlive.expect(this.#nowMs + withinMs),
+      handlePromoted: (group) => this.#memberships.handlePromoted(group, this.#nowMs),
       holdInOrder: (topics, onDue) => this.producer.holdInOrder(topics, onDue),
       isReceiver: (receiver) => this.#receivers.has(receiver),
       isJoining: (receiver) => receiver instanceof Membership && this.#memberships.isJoining(receiver),
@@ -285,7 +286,7 @@ export class ClientSession {
     timeoutMs?: number,
     fence?: number,
     withLongTopics?: TransactOptions['withLongTopics'],
-    isFollowUp?: boolean,
+    followUp?: TransactOptions['followUp'],
   ): void {
     this.#nowMs = nowMs
     if (done.length > 0) this.#memberships.flushProgress()
@@ -295,7 +296,7 @@ export class ClientSession {
       timeoutMs,
       fence,
       withLongTopics,
-      isFollowUp,
+      followUp,
     })
   }
 

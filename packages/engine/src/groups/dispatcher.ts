@@ -33,6 +33,7 @@ export class Dispatcher {
   readonly #authorizer: Authorizer
   readonly #readable: ReadableBatches | undefined
   readonly #memberSet: MemberSet
+  readonly #isNearlyFull: () => boolean
   readonly #rounds = new Map<Member, Round>()
   #unloggedCount = 0
 
@@ -41,7 +42,9 @@ export class Dispatcher {
     authorizer: Authorizer,
     readable: ReadableBatches | undefined,
     memberSet: MemberSet,
+    isNearlyFull: () => boolean,
   ) {
+    this.#isNearlyFull = isNearlyFull
     this.#outbox = outbox
     this.#authorizer = authorizer
     this.#readable = readable
@@ -137,8 +140,14 @@ export class Dispatcher {
   }
 
   #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
-    if (member instanceof Taker) member.receive(handout)
-    else this.#outbox.send(member.connection.id, { type: PacketType.HANDOUT, subscriptionId: member.id, ...handout })
+    if (member instanceof Taker) return member.receive(handout)
+    const isNearlyFull = (member.connection.knowsLevel6 && this.#isNearlyFull()) || undefined
+    this.#outbox.send(member.connection.id, {
+      type: PacketType.HANDOUT,
+      subscriptionId: member.id,
+      ...handout,
+      isNearlyFull,
+    })
   }
 }
 

@@ -197,7 +197,13 @@ export class GroupWork {
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     this.#leases = new LeaseWatch(this.#memberSet, perTurn)
-    this.#dispatcher = new Dispatcher(context.options.outbox, context.authorizer, readable, this.#memberSet)
+    this.#dispatcher = new Dispatcher(
+      context.options.outbox,
+      context.authorizer,
+      readable,
+      this.#memberSet,
+      context.jobPort.isNearlyFull,
+    )
     this.#reads = new GroupReads({
       read: port.read,
       handleTaken: () => this.handOut(context.delivery.nowMs),

@@ -8,6 +8,8 @@ import type { JobRules } from '../state/jobs/job-rules.js'
 export interface JobPort {
   /** The jobs that name a group, which need not exist. */
   of(group: string): JobsOfGroup
+  /** Whether the largest backlog may soon be refused. */
+  isNearlyFull(): boolean
   /**
    * Puts the new values of updated jobs into a read that began at `from`. The read may get shorter.
    * @param then  called at once if it has no such job

@@ -96,6 +96,10 @@ export class JobService {
     return { jobsMax: this.#room.countMax, jobsDroppedEarly: this.#sweep.droppedEarly, ...this.#room.counts }
   }
 
+  get isNearlyFull(): boolean {
+    return this.#room.isNearlyFull
+  }
+
   /** Called when this broker becomes the leader. */
   start(): void {
     this.#context.state.jobs.watcher = (given) => {

@@ -16,6 +16,7 @@ class RoomBench extends QueueBench {
   last = 0
   refusal = ''
   isInHandler = false
+  priority = 0
   readonly #working = new Set<number>()
 
   constructor(init: ConstructorParameters<typeof JobBench>[0] = { jobsMax: JOBS_MAX }) {
@@ -27,7 +28,11 @@ class RoomBench extends QueueBench {
   }
 
   send(queue: number, count = 1, from = CALLER): number {
-    const job = { group: groupOf(queue), topic: jobTopicOf(groupOf(queue), {}), keepMs: KEEP_MS }
+    const job = {
+      group: groupOf(queue),
+      topic: jobTopicOf(groupOf(queue), { priority: this.priority }),
+      keepMs: KEEP_MS,
+    }
     return this.sendAdd(
       Array.from({ length: count }, () => ({ ...job, number: ++this.last })),
       from,
@@ -136,8 +141,8 @@ test('a handler may use another connection, and gets its room again if a produce
   const bench = new RoomBench()
   bench.fill(1)
   bench.begin(1, 1)
-  expect([bench.fill(1), bench.fill(1, 1)]).toEqual([1, 8])
-  for (const number of [11, 12, 13, 14, 15, 16]) bench.cancel(number)
+  expect([bench.fill(1), bench.fill(1, 1)]).toEqual([1, 3])
+  for (const number of [11]) bench.cancel(number)
   const later = () => {
     bench.pass(5_000)
     return bench.fill(1)
@@ -173,13 +178,15 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
   expect([isTold(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
 })
 
-test('producers leave room to workers, and these to handlers, all within the reserve', () => {
+test('producers leave room to workers, these to handlers, and these to promoted jobs, all within the reserve', () => {
   const bench = new RoomBench()
   bench.fill(1)
   bench.begin(1, 100)
-  expect([bench.fill(1), bench.fill(1, 1)]).toEqual([5, 5])
+  expect([bench.fill(1), bench.fill(1, 1)]).toEqual([2, 3])
   bench.isInHandler = true
-  expect(bench.fill(1, 1)).toBe(5)
+  expect(bench.fill(1, 1)).toBe(2)
+  bench.priority = 9
+  expect(bench.fill(1, 1)).toBe(8)
 })
 
 test('the queue with the most results drops them first', () => {

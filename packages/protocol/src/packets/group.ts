@@ -208,6 +208,8 @@ export interface HandoutPacket {
    * and so on.
    */
   readonly turns?: number[] | null | undefined
+  /** With the feature `job-rows`: the broker may soon refuse jobs, so handlers should set `isFollowUp` in TRANSACT. */
+  readonly isNearlyFull?: boolean | null | undefined
 }
 
 /**
@@ -307,7 +309,7 @@ export interface TransactPacket {
   readonly results?: JobResult[] | null | undefined
   /** The token of a FENCEREQ, which must still hold. */
   readonly fence?: number | null | undefined
-  /** Whether the handler of a running job adds the jobs. A full queue keeps room for them. */
+  /** Whether the handler of a running job adds the jobs. A full queue keeps room for them, most for priority 9. */
   readonly isFollowUp?: boolean | null | undefined
 }
 
@@ -446,6 +448,7 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     interruptions: addedLater(u32),
     topics: addedLater(topicsField),
     turns: addedLater(list(u32, BATCH_RECORDS_MAX)),
+    isNearlyFull: addedLater(bool),
   },
 }
 

@@ -18,7 +18,7 @@ export class FrameWriter {
     const endsInPayload =
       packet.type === PacketType.DELIVER ||
       (packet.type === PacketType.HANDOUT &&
-        (packet.afterCrash ?? packet.interruptions ?? packet.topics ?? packet.turns) == null)
+        (packet.afterCrash ?? packet.interruptions ?? packet.topics ?? packet.turns ?? packet.isNearlyFull) == null)
     if (!endsInPayload) {
       this.#small.push(encodeFrame(packet))
       return

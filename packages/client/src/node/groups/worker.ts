@@ -574,7 +574,7 @@ export class Worker<T = unknown> {
   #handle(work: Work<T>): unknown {
     try {
       const limitMs = this.#isQueue ? this.#timeoutMsOf(work) : this.#timeoutMs
-      if (followUps.isTracking) return followUps.track(() => this.#calls.run(work, limitMs))
+      if (followUps.isTracking) return followUps.track(this.#group, () => this.#calls.run(work, limitMs))
       return this.#calls.run(work, limitMs)
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That

@@ -3,28 +3,27 @@ import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
 import { causesOf, reasonOf } from '../thrown-value.js'
 
-/** Milliseconds after the last refusal for which handlers are tracked. */
-const TRACKED_MS = 60_000
+/** Milliseconds after the last sign of a full broker for which handlers are tracked. A long one adds its jobs late. */
+const TRACKED_MS = 3_600_000
 
 /**
  * Tells the jobs that handlers add from those of producers, because a full broker keeps room for the former. Tracking
- * slows all promises of a process down, so it is on only while a broker refuses jobs.
+ * slows all promises of a process down, so it is on only while a broker is nearly full.
  */
 class FollowUps {
-  readonly #inHandler = new AsyncLocalStorage<true>()
+  readonly #inHandler = new AsyncLocalStorage<string>()
   #timer: NodeJS.Timeout | undefined
 
   get isTracking(): boolean {
     return this.#timer !== undefined
   }
 
-  get isInHandler(): boolean {
-    return this.isTracking && this.#inHandler.getStore() === true
+  /** The group of the job whose handler asks; undefined: the caller is not known to be a handler. */
+  get runningGroup(): string | undefined {
+    return this.isTracking ? this.#inHandler.getStore() : undefined
   }
 
-  /** Called with the error of each failed transaction. */
-  handleRefusal(error: unknown): void {
-    if (!lacksRoom(error)) return
+  handleNearlyFull(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined
       this.#inHandler.disable()
@@ -32,8 +31,8 @@ class FollowUps {
     this.#timer.refresh()
   }
 
-  track<T>(handler: () => T): T {
-    return this.#inHandler.run(true, handler)
+  track<T>(group: string, handler: () => T): T {
+    return this.#inHandler.run(group, handler)
   }
 }
 

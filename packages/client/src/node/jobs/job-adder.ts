@@ -30,7 +30,7 @@ export interface JobAdderPort extends JobPort {
   /** Whether messages of different topics keep their order. */
   readonly keepsOrder: boolean
   /** Hands a transaction to the session before it returns. */
-  commit(content: TransactionContent, timeoutMs: number): Promise<TransactedPacket>
+  commit(content: TransactionContent, runningGroup: string | undefined, timeoutMs: number): Promise<TransactedPacket>
 }
 
 /** Jobs of one group and topic, or of one queue, that share a transaction. */
@@ -41,7 +41,8 @@ interface Gathering {
   readonly timeoutMs: number
   /** An older broker refuses jobs with a time limit, and must not refuse others with them. */
   readonly hasTimeLimits: boolean
-  readonly isFollowUp: boolean
+  /** See `followUps.runningGroup`. */
+  readonly runningGroup: string | undefined
   readonly openedMs: number
   readonly batches: TransactionBatches
   readonly jobs: Job[]
@@ -113,11 +114,11 @@ export class JobAdder {
       other?.group === group && other.timeoutMs === timeoutMs
     const open = this.#open.get(topic)
     const hasTimeLimits = !this.#takesTimeLimits && hasTimeLimit(request.topic)
-    const isFollowUp = followUps.isInHandler
+    const { runningGroup } = followUps
     if (
       isAlike(open) &&
       open.hasTimeLimits === hasTimeLimits &&
-      open.isFollowUp === isFollowUp &&
+      open.runningGroup === runningGroup &&
       hasRoom(open, bytes, nowMs)
     )
       return open
@@ -130,7 +131,7 @@ export class JobAdder {
       group,
       timeoutMs,
       hasTimeLimits,
-      isFollowUp,
+      runningGroup,
       openedMs: nowMs,
       batches,
       jobs: [],
@@ -154,10 +155,10 @@ export class JobAdder {
   }
 
   async #commit(gathering: Gathering): Promise<void> {
-    const { topic, batches, jobs, timeoutMs, openedMs, isFollowUp } = gathering
+    const { topic, batches, jobs, timeoutMs, openedMs, runningGroup } = gathering
     try {
       const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
-      Job.handleStored(jobs, await this.#port.commit({ ...batches.finish(), isFollowUp }, leftMs))
+      Job.handleStored(jobs, await this.#port.commit(batches.finish(), runningGroup, leftMs))
       this.#takesTimeLimits ||= gathering.hasTimeLimits
     } finally {
       this.#count -= jobs.length

@@ -1,5 +1,6 @@
 import { type Crc32, DeliveredRecords, type Random, TRANSACTION_BATCHES_MAX, topicOfDelayed } from '@gomq/protocol'
-import { isOfQueue, laneOf, shortTopicOf } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, shortTopicOf, withTopPriority } from '@gomq/protocol/internal'
+import type { FollowUp } from '../../session/publishing/follow-up.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactionForm } from '../../session/publishing/transaction-form.js'
 import type { JobRequest } from '../jobs/job-options.js'
@@ -9,10 +10,7 @@ import { type BatchEntry, type EntryRecord, OpenBatch } from './open-batch.js'
 export interface TransactionContent extends TransactionForm {
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
-  /** See `TransactPacket.isFollowUp`. */
-  readonly isFollowUp?: boolean | undefined
-  /** Set if batches have columns: the same messages for a broker that takes none. */
-  readonly withLongTopics?: (() => TransactionForm) | undefined
+  readonly promoted?: FollowUp['promoted'] | undefined
 }
 
 /** What {@link TransactionBatches} needs from the client. */
@@ -34,6 +32,8 @@ export class TransactionBatches {
   readonly #open: OpenBatch[] = []
   /** By each name of {@link lanesOf}: the last batch with such a message. */
   readonly #lastOf = new Map<string, number>()
+  /** False if a job has a key, or is not of a queue. */
+  #mayPromote = true
 
   /**
    * @param unsortedMax  number of batches from which jobs join earlier ones
@@ -64,12 +64,15 @@ export class TransactionBatches {
     const withLongTopics = jobs.some((each) => each?.columns)
       ? () => this.#again(batches, Number.POSITIVE_INFINITY, false)
       : undefined
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics }
+    const promoted = () =>
+      this.#mayPromote ? this.#again(batches, this.#unsortedMax, this.#hasColumns, promote) : undefined
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
   #add(entry: BatchEntry, record: EntryRecord): void {
     const { job } = entry
+    if (job !== undefined && (record.key !== null || !isOfQueue(job.group))) this.#mayPromote = false
     const isMixing = this.#hasColumns && job !== undefined && isOfQueue(job.group)
     const lanes = this.#open.length < this.#unsortedMax ? undefined : lanesOf(entry, record.key, isMixing)
     const own = lanes && job && this.#lastOf.get(lanes[0]!)
@@ -81,11 +84,16 @@ export class TransactionBatches {
   }
 
   /** Builds the finished batches again in another way. */
-  #again(batches: readonly Uint8Array[], unsortedMax: number, hasColumns: boolean): TransactionContent {
+  #again(
+    batches: readonly Uint8Array[],
+    unsortedMax: number,
+    hasColumns: boolean,
+    change = (entry: BatchEntry) => entry,
+  ): TransactionContent {
     const again = new TransactionBatches(this.#tools, unsortedMax, hasColumns)
     for (const [at, batch] of batches.entries()) {
       const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
-      for (const [i, entry] of this.#open[at]!.entries.entries()) again.#add(entry, records.record(i))
+      for (const [i, entry] of this.#open[at]!.entries.entries()) again.#add(change(entry), records.record(i))
     }
     return again.finish()
   }
@@ -98,6 +106,10 @@ function lanesOf({ topic, delay, dedupe, job }: BatchEntry, key: EntryRecord['ke
   if (dedupe !== undefined) lanes.push(`id ${laneOf(delay > 0 ? topicOfDelayed(topic) : topic)}\0${dedupe.dedupeId}`)
   if (job?.name != null) lanes.push(`name ${job.group}\0${job.name}`)
   return lanes
+}
+
+function promote(entry: BatchEntry): BatchEntry {
+  return entry.job === undefined ? entry : { ...entry, topic: withTopPriority(entry.topic) }
 }
 
 function unlessEmpty<T>(list: (T | null)[]): (T | null)[] | undefined {

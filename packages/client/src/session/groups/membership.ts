@@ -15,7 +15,7 @@ import {
   type StartPosition,
 } from '@gomq/protocol'
 import { type DescribedJob, diesOfInterruption, errorOfGroup, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
-import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX } from '../limits.js'
+import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { HeldMessages } from './held-messages.js'
 import { type Inbox, PlainInbox } from './inbox.js'
@@ -154,6 +154,7 @@ export class Membership {
   /** Messages and bytes that the broker may still send. */
   #grantedMessages = 0
   #grantedBytes = 0
+  #exactUntilMs = Number.NEGATIVE_INFINITY
   /** Set while the credit is being taken back. */
   #recall: { isSent: boolean; readonly waiting: (() => void)[] } | undefined
   /** Number of loops that wait for a message. */
@@ -376,6 +377,12 @@ export class Membership {
     if (this.#isLeaving || isOutOfTurn) return this.#giveBack()
     this.#waitingSinceMs ??= nowMs
     this.#listener.handleReadable()
+  }
+
+  /** Called when follow-up jobs must run next in a full broker. Jobs that are fetched ahead would add more first. */
+  handlePromoted(nowMs: number): void {
+    if (!this.#isExact) this.#stopFetchingAhead()
+    this.#exactUntilMs = nowMs + PROMOTED_EXACT_MS
   }
 
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
@@ -710,7 +717,7 @@ export class Membership {
    * place of its tenant, or begin at another time than the rate says.
    */
   get #isExact(): boolean {
-    if (this.#settings?.rate != null) return true
+    if (this.#settings?.rate != null || this.#nowMs < this.#exactUntilMs) return true
     return this.#settings?.tenants != null && !this.#shares.mayFetchAhead(this.#nowMs)
   }
 

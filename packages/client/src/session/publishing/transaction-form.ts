@@ -29,6 +29,8 @@ export interface TransactionForm {
   readonly ids: (BatchIds | null)[] | undefined
   /** For each batch, the jobs that its messages are, or null. Undefined if no message is a job. */
   readonly jobs: (BatchJobs | null)[] | undefined
+  /** Set if batches have columns: the same messages for a broker that takes none. */
+  readonly withLongTopics?: (() => TransactionForm) | undefined
 }
 
 /** Why a transaction is too large for a broker with these limits; undefined: it is not. */

@@ -15,6 +15,7 @@ import {
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   laneOf,
+  NO_ROOM_FOR_JOBS,
   QUEUES_FEATURE,
 } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
@@ -22,6 +23,7 @@ import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_TIME_LIMITS } from '../inquiri
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
+import { type FollowUp, RoomWait } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
 import { refusalOfSize, type TransactionForm } from './transaction-form.js'
 
@@ -56,6 +58,8 @@ export interface TransactionsPort {
   nextRequestId(): number
   openCall(): OpenCall
   send(packet: Packet): void
+  /** Called when jobs that a handler of this group adds have got the highest priority. */
+  handlePromoted(group: string): void
   /** See {@link Producer.holdInOrder}. */
   holdInOrder(topics: ReadonlySet<string>, onDue: (release: () => void) => void): void
 }
@@ -69,20 +73,19 @@ export interface TransactOptions extends Partial<Omit<TransactionForm, 'batches'
   readonly timeoutMs?: number | undefined
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
-  /** See `TransactPacket.isFollowUp`. */
-  readonly isFollowUp?: boolean | undefined
-  /** Set if batches have columns: the same messages for a broker that takes none. */
-  readonly withLongTopics?: (() => TransactionForm) | undefined
+  readonly followUp?: FollowUp | undefined
 }
 
 /** A transaction without an answer. */
 interface Pending {
+  /** Once it has lost its columns it does not get them back, so a remembered answer fits its batches. */
   form: TransactionForm
-  /** Undefined once the form has no columns. It never changes back, so a remembered answer fits its batches. */
-  withLongTopics: TransactOptions['withLongTopics']
   readonly done: readonly TransactedMessage[]
   readonly fence: number | undefined
-  readonly isFollowUp: boolean | undefined
+  /** Set for follow-up jobs. */
+  readonly roomWait: RoomWait | undefined
+  /** While the jobs wait for room: when they are sent again. */
+  retryMs: number | undefined
   readonly waiter: Waiter<Transacted>
   readonly topics: ReadonlySet<string>
   /**
@@ -116,6 +119,10 @@ export class Transactions {
   readonly #pending = new Set<Pending>()
   /** Those that were not sent on this connection, in the order of the calls. */
   #unsent = new Set<Pending>()
+  /** Those on their way that are sent again if the broker refuses them. Later ones with the same topic wait. */
+  readonly #repeatable = new Set<Pending>()
+  /** Whether columns were stored. The feature level never falls, so later ones are not refused for them. */
+  #takesColumns = false
   /** Until then new transactions are sent without columns. */
   #longUntilMs = Number.NEGATIVE_INFINITY
 
@@ -133,7 +140,7 @@ export class Transactions {
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    { ids, jobs, timeoutMs, fence, withLongTopics, isFollowUp }: TransactOptions = {},
+    { ids, jobs, timeoutMs, fence, withLongTopics, followUp }: TransactOptions = {},
   ): void {
     const { isEstablished } = this.#port
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
@@ -145,16 +152,16 @@ export class Transactions {
       for (const message of done) if (message.reserve()) message.lose()
       return waiter.reject(new GomqError('CONNECTION_LOST', NO_CONNECTION))
     }
-    const form = { batches, ids, jobs }
+    const form = { batches, ids, jobs, withLongTopics }
     const refusal = isEstablished && withLongTopics === undefined ? this.#whyNotSent({ form, done }) : undefined
     if (refusal !== undefined) return waiter.reject(refusal)
     if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
     const transaction: Pending = {
       form,
-      withLongTopics,
       done,
       fence,
-      isFollowUp,
+      roomWait: followUp && new RoomWait(followUp, nowMs, waitMs),
+      retryMs: undefined,
       waiter,
       isTimed,
       topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
@@ -171,7 +178,7 @@ export class Transactions {
     this.#port.holdInOrder(transaction.topics, (endHold) => {
       if (!this.#pending.has(transaction)) return endHold()
       transaction.endHold = endHold
-      if (this.#unsent.size === 1) this.#trySend(transaction)
+      if (this.#unsent.size === 1) this.flush()
     })
   }
 
@@ -181,11 +188,12 @@ export class Transactions {
    */
   flush(): void {
     if (this.#unsent.size === 0) return
-    const blocked = new Set<string>()
+    const blocked = new Set([...this.#repeatable].flatMap(({ topics }) => [...topics]))
     for (const transaction of this.#unsent) {
       const topics = [...transaction.topics]
       if (!topics.some((topic) => blocked.has(topic))) this.#trySend(transaction)
-      if (this.#unsent.has(transaction)) for (const topic of topics) blocked.add(topic)
+      if (this.#unsent.has(transaction) || this.#repeatable.has(transaction))
+        for (const topic of topics) blocked.add(topic)
     }
   }
 
@@ -195,7 +203,8 @@ export class Transactions {
     if (transaction === undefined) return
     this.#remove(transaction)
     for (const message of transaction.done) message.finish()
-    const { ids } = transaction.form
+    const { ids, withLongTopics } = transaction.form
+    this.#takesColumns ||= withLongTopics !== undefined
     transaction.waiter.resolve(ids === undefined ? packet : { ...packet, ids })
   }
 
@@ -207,20 +216,25 @@ export class Transactions {
   handleRefused(requestId: number, error: GomqError): boolean {
     const transaction = this.#find(requestId)
     if (transaction === undefined) return false
-    if (error.code === 'UNSUPPORTED_FEATURE' && transaction.withLongTopics !== undefined) {
-      // The log cannot have the feature level yet. Later transactions of these queues still wait for this one.
+    if (error.code === 'UNSUPPORTED_FEATURE' && transaction.form.withLongTopics !== undefined) {
+      // The log cannot have the feature level yet.
       this.#longUntilMs = this.#port.nowMs() + LONG_TOPICS_MS
       dropColumns(transaction)
-      transaction.requestId = undefined
-      this.#unsent = new Set([transaction, ...this.#unsent])
-      this.#trySend(transaction)
-    } else this.#reject(transaction, error)
+    } else if (!this.#waitsForRoom(transaction, error)) {
+      this.#reject(transaction, error)
+      return true
+    }
+    this.#repeatable.delete(transaction)
+    transaction.requestId = undefined
+    this.#unsent = new Set([transaction, ...this.#unsent])
+    this.#trySend(transaction)
     return true
   }
 
   /** Called when the connection is lost. Transactions that can be repeated wait for the next one. */
   handleClosed(nowMs: number): void {
     this.#unsent = new Set(this.#pending)
+    this.#repeatable.clear()
     for (const transaction of [...this.#pending]) {
       const { done, requestId } = transaction
       release(transaction)
@@ -232,19 +246,25 @@ export class Transactions {
     }
   }
 
-  /** Gives up transactions that have waited too long. */
+  /** Gives up transactions that have waited too long, and asks for room again. */
   handleTick(nowMs: number): void {
     for (const transaction of [...this.#pending]) {
+      if (nowMs >= (transaction.retryMs ?? Number.POSITIVE_INFINITY)) transaction.retryMs = undefined
       if (nowMs < transaction.deadlineMs) continue
       if (transaction.isTimed) this.#timeOut(transaction)
       else if (transaction.requestId === undefined && !this.#port.isEstablished) this.#giveUp(transaction)
     }
+    this.flush()
   }
 
   /** When {@link handleTick} has something to do; undefined if nothing waits. */
   nextDeadlineMs(): number | undefined {
-    const waiting = [...this.#pending].filter(({ isTimed }) => isTimed || !this.#port.isEstablished)
-    return waiting.length === 0 ? undefined : Math.min(...waiting.map(({ deadlineMs }) => deadlineMs))
+    let nextMs: number | undefined
+    for (const { isTimed, deadlineMs, retryMs } of this.#pending) {
+      const atMs = retryMs ?? (isTimed || !this.#port.isEstablished ? deadlineMs : undefined)
+      if (atMs !== undefined) nextMs = Math.min(atMs, nextMs ?? atMs)
+    }
+    return nextMs
   }
 
   /** Rejects all transactions. Called when the session ends. */
@@ -261,9 +281,22 @@ export class Transactions {
     return done.length === 0 ? this.#port.requestTimeoutMs : Math.min(...done.map(({ keptMs }) => keptMs))
   }
 
+  #waitsForRoom(transaction: Pending, { message }: GomqError): boolean {
+    const { roomWait, form } = transaction
+    if (roomWait === undefined || !message.startsWith(NO_ROOM_FOR_JOBS)) return false
+    // One that may be stored must keep its form, so that a remembered answer fits.
+    const next = roomWait.next(form, this.#port.nowMs(), !transaction.isDoubted)
+    if (next?.form === undefined) transaction.retryMs = next?.atMs
+    else {
+      transaction.form = next.form
+      this.#port.handlePromoted(roomWait.followUp.group)
+    }
+    return next !== undefined
+  }
+
   #trySend(transaction: Pending): void {
     const { done, fence, endHold, isDoubted } = transaction
-    if (!this.#port.isEstablished || endHold === undefined) return
+    if (!this.#port.isEstablished || endHold === undefined || transaction.retryMs !== undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     if (!this.#port.hasFeature(CALLS_FEATURE)) {
       transaction.call?.close()
@@ -280,10 +313,12 @@ export class Transactions {
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
     this.#unsent.delete(transaction)
+    if (transaction.roomWait || (transaction.form.withLongTopics && !this.#takesColumns))
+      this.#repeatable.add(transaction)
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
-    const isFollowUp = transaction.isFollowUp && this.#port.hasFeature(JOB_ROWS_FEATURE)
+    const isFollowUp = transaction.roomWait !== undefined && this.#port.hasFeature(JOB_ROWS_FEATURE)
     const ofJobs = { ...(jobs && { jobs }), ...(isFollowUp && { isFollowUp }), ...(results.length > 0 && { results }) }
     const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs, ...(fence !== undefined && { fence }) }
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
@@ -318,6 +353,7 @@ export class Transactions {
 
   #remove(transaction: Pending): void {
     this.#pending.delete(transaction)
+    this.#repeatable.delete(transaction)
     this.#unsent.delete(transaction)
     transaction.call?.close()
     transaction.endHold?.()
@@ -346,8 +382,7 @@ export class Transactions {
 }
 
 function dropColumns(transaction: Pending): void {
-  transaction.form = transaction.withLongTopics?.() ?? transaction.form
-  transaction.withLongTopics = undefined
+  transaction.form = transaction.form.withLongTopics?.() ?? transaction.form
 }
 
 /**

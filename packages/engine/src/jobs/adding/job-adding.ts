@@ -24,6 +24,7 @@ import {
   shown,
   TRANSACTION_JOBS_MAX,
   valueAt,
+  withTopPriority,
 } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
@@ -136,7 +137,9 @@ export class JobAdding {
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
     const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
-    if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, byGroup })
+    const arePromoted =
+      !!isFollowUp && given.every(({ jobs, topic }) => jobs === null || withTopPriority(topic) === topic)
+    if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, arePromoted, byGroup })
     if (given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.columns))
