@@ -31,7 +31,7 @@ export function withHeadlines(readme: string, results: Results): string {
       const text = figure === undefined ? '-' : roughly(metric.of(figure))
       return [heads[i], figure === best ? `**${text}**` : text]
     })
-    const spread = ['its runs', rangeOf(metric, own)]
+    const spread = ['range', rangeOf(metric, own)]
     return { case: `${title} (${metric.unit})`, ...Object.fromEntries(cells.toSpliced(1, 0, spread)) }
   })
   const memory = results.tables['waiting-memory']
@@ -49,7 +49,7 @@ function memoryRow(measured: Results['tables'][string], systems: readonly string
   const least = Math.min(...all.filter(Number.isFinite))
   const textOf = (bytes: number) => (bytes === least ? `**${roughly(bytes)}**` : bytes ? roughly(bytes) : '-')
   const cells = all.map((bytes, i) => [heads[i], textOf(bytes)])
-  const runs = ['its runs', `one, ${measured[0]!['Node.js']}`]
+  const runs = ['range', `one run, ${measured[0]!['Node.js']}`]
   return { case: 'memory of a waiting job (bytes)', ...Object.fromEntries(cells.toSpliced(1, 0, runs)) }
 }
 

@@ -2,7 +2,7 @@ import type { Comparison } from '../compare.js'
 import { labelOf, measuredCases } from './cases.js'
 import { chartOf } from './chart.js'
 import type { Results } from './results.js'
-import { clusterTable, runsTable, summaryTable } from './summary.js'
+import { clusterTable, summaryTable } from './summary.js'
 import { grouped, markdownTable } from './table.js'
 
 /** Renders the page of benchmarks and its charts. Returns the content of each file, by name. */
@@ -15,15 +15,15 @@ export function renderPage(results: Results): Map<string, string> {
   const page = [
     '<!-- Generated from results.json by `npm run bench -- --reprint`. The words are in bench/src/report/. -->',
     '# Benchmarks',
-    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. All ran in turn on one small machine, which they shared with their clients. Your machine will give other figures: [measure it](../operating/measuring.md).',
+    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. All ran in turn on one small machine, which they shared with their clients. Your machine will give other figures: measure it with `gomqctl bench`.',
     '## Summary',
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
-      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. Both sides keep the ended jobs. With 1,000 callers BullMQ's worker has the best of three concurrencies. _As installed_ is a Redis with its defaults, which does not sync.",
+      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. Both sides keep the finished jobs. With 1,000 callers BullMQ's worker has the best of three concurrencies. _As installed_ is a Redis with its defaults, which does not sync.",
       "- **1,000 callers publish** the same objects, without an id, a state or a result. BullMQ's `add` does more than that, so compare jobs by the rows of `add`.",
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
-      '- **A worker** has a handler that does nothing, and a producer runs beside it. So this is the cost of the queue alone.',
+      '- **A consumer** of a group has a handler that does nothing, and a producer runs beside it. So this is the cost of delivery alone, without the state of a job.',
       '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',
       '- **Memory** is measured some seconds after the start.',
       ...gapsOf(comparisons),
@@ -39,8 +39,6 @@ export function renderPage(results: Results): Map<string, string> {
           'A [cluster](../operating/cluster.md) acknowledges when a message is on the disks of all brokers in sync. Here three brokers and etcd share the cores and the disk of one machine, and the memory is that of all four. Separate machines share neither, but add a round trip on the network.',
           cluster,
         ]),
-    '## Every system and its spread',
-    runsTable(results),
     '## Method',
     ...runsOf(comparisons),
     markdownTable(
@@ -51,7 +49,7 @@ export function renderPage(results: Results): Map<string, string> {
         settings: setup,
       })),
     ),
-    '[The harness](../../bench/README.md) says why the comparison is fair, and has more workloads. [results.json](results.json) has the exact figures, and the CPU time for each message.',
+    '[The harness](../../bench/README.md) says why the comparison is fair, and has more workloads. [results.json](results.json) has every system and run, and the CPU time for each message.',
   ]
   return new Map([...charts.map(({ file, svg }) => [file, svg] as const), ['index.md', `${page.join('\n\n')}\n`]])
 }

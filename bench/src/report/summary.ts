@@ -18,7 +18,7 @@ export function summaryTable(results: Results): string {
       return {
         case: title,
         GoMQ: withUnit(each, own),
-        'its runs': rangeOf(metric, own),
+        range: rangeOf(metric, own),
         'best other that syncs': besideBest(true),
         'best other that does not': besideBest(false),
       }
@@ -33,26 +33,11 @@ export function clusterTable(results: Results): string {
     if (three === undefined) return []
     return {
       case: each.title,
-      'one broker': withUnit(each, each.own),
       'three brokers': withUnit(each, three),
-      'three are': verdictOf(each.metric, three, each.own),
+      'against one broker': verdictOf(each.metric, three, each.own),
     }
   })
   return rows.length === 0 ? '' : markdownTable(rows)
-}
-
-/** A row for each case and system, with the spread of its runs. */
-export function runsTable(results: Results): string {
-  return markdownTable(
-    measuredCases(results).flatMap(({ title, metric, figures }) =>
-      figures.map((figure, i) => ({
-        case: i === 0 ? `${title} (${metric.unit})` : '',
-        system: labelOf(figure.system),
-        median: roughly(metric.of(figure)),
-        runs: rangeOf(metric, figure),
-      })),
-    ),
-  )
 }
 
 function withUnit({ metric }: MeasuredCase, figure: Figure): string {

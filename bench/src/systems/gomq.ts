@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { GomqClient, ConnectOptions as GomqOptions, Group, Job, OutgoingMessage, Queue } from '@gomq/client'
+import type { GomqClient, ConnectOptions as GomqOptions, Job, OutgoingMessage, Queue } from '@gomq/client'
 import { PROFILE_ARGS } from '../profile/server-profile.js'
 import { ServerProcess } from '../servers/server-process.js'
 import { PATIENT } from '../state/fill.js'
@@ -143,15 +143,13 @@ export async function connectGomq(address: string, { clientId, compression }: Co
 }
 
 function isJobVariant(variant: ServiceVariant): variant is JobVariant {
-  return variant === 'queue' || variant === 'group' || variant === 'mix'
+  return variant === 'queue' || variant === 'mix'
 }
 
-/** Makes its queue or group at the first call, because the client of an earlier release may have none. */
+/** Makes its queue at the first call, because the client of an earlier release may have none. */
 function jobAdder(mq: GomqClient): (order: object, variant: JobVariant) => Promise<Job> {
   let queue: Queue | undefined
-  let group: Group | undefined
   return (order, variant) => {
-    if (variant === 'group') return (group ??= mq.group(GROUP)).add(TOPIC, order)
     queue ??= mq.queue(GROUP, { tenants: variant === 'mix' })
     return variant === 'mix' ? queue.add(order, nextTraits()) : queue.add(order)
   }
@@ -167,7 +165,6 @@ function workOnJobs(
     onOrder(value)
     return value.id
   }
-  if (variant === 'group') return mq.worker<Order>(TOPIC, { group: GROUP, concurrency }, handler).ready
   return mq.queue<Order>(GROUP, { tenants: variant === 'mix' }).work(handler, { concurrency }).ready
 }
 

@@ -21,18 +21,17 @@ const BULLMQ = ['bullmq-default', 'bullmq-always']
 /** Jobs with an id, a state and a result. */
 export const add: Workload = {
   name: 'add',
-  about: `1, 10 or 1,000 callers each add a job of ${OBJECT_BYTES} bytes and await that, one after the other, and a worker with concurrency ${CONCURRENCY} returns a small result for each. GoMQ uses queue.add; \`group\` is group.add, and \`publish\` a message that is no job. With 1,000 callers BullMQ has the best of the concurrencies ${BULLMQ_CONCURRENCIES.join(', ')}. Counted are handled jobs a second`,
+  about: `1, 10 or 1,000 callers each add a job of ${OBJECT_BYTES} bytes and await that, one after the other, and a worker with concurrency ${CONCURRENCY} returns a small result for each. GoMQ uses queue.add; \`publish\` is a message that is no job. With 1,000 callers BullMQ has the best of the concurrencies ${BULLMQ_CONCURRENCIES.join(', ')}. Counted are handled jobs a second`,
   by: 'rate',
   systems: ['floor', 'gomq', ...BULLMQ],
   run: async (system, context) => {
     const figures: Figure[] = []
     for (const callers of system.role === 'floor' ? [10, 1] : [1000, 10, 1]) {
       figures.push(await atItsBest(system, context, `add ${callers}`, callers, 'queue'))
-      if (system.role !== 'gomq') continue
-      for (const variant of callers === 1000 ? (['group', 'plain'] as const) : (['group'] as const)) {
-        const name = `add ${callers} ${variant === 'plain' ? 'publish' : variant}`
-        figures.push(await adding(system, context, name, { callers, concurrency: CONCURRENCY, variant }))
-      }
+      if (system.role === 'gomq' && callers === 1000)
+        figures.push(
+          await adding(system, context, 'add 1000 publish', { callers, concurrency: CONCURRENCY, variant: 'plain' }),
+        )
     }
     return figures
   },
@@ -51,25 +50,23 @@ export const mix: Workload = {
 /** Callers that wait for the results of their jobs. */
 export const results: Workload = {
   name: 'results',
-  about: `100 callers or one each add a job of ${OBJECT_BYTES} bytes and await its result, one after the other. GoMQ uses queue.add; \`group\` is group.add. Counted are jobs a second`,
+  about: `100 callers or one each add a job of ${OBJECT_BYTES} bytes and await its result, one after the other. Counted are jobs a second`,
   by: 'rate',
   systems: ['gomq', ...BULLMQ],
   run: async (system, context) => {
     const figures: Figure[] = []
-    for (const callers of [100, 1])
-      for (const variant of system.role === 'gomq' ? (['queue', 'group'] as const) : (['queue'] as const)) {
-        const name = variant === 'queue' ? `results ${callers}` : `results ${callers} ${variant}`
-        const what = caseOf(name, { ...context, messageBytes: OBJECT_BYTES })
-        const figure = await measure(system, context, what, async (stage) => {
-          const caller = await stage.worker({ kind: 'call', callers, variant, sec: context.seconds })
-          await caller.warmUp(WARM_UP_ROUNDS * callers, warmUpSecFor(callers) * Math.min(1, context.seconds))
-          stage.begin()
-          caller.start(0)
-          const done = await caller.done
-          return { figure: done, all: [done], messages: done.messages }
-        })
-        figures.push(figure)
-      }
+    for (const callers of [100, 1]) {
+      const what = caseOf(`results ${callers}`, { ...context, messageBytes: OBJECT_BYTES })
+      const figure = await measure(system, context, what, async (stage) => {
+        const caller = await stage.worker({ kind: 'call', callers, variant: 'queue', sec: context.seconds })
+        await caller.warmUp(WARM_UP_ROUNDS * callers, warmUpSecFor(callers) * Math.min(1, context.seconds))
+        stage.begin()
+        caller.start(0)
+        const done = await caller.done
+        return { figure: done, all: [done], messages: done.messages }
+      })
+      figures.push(figure)
+    }
     return figures
   },
 }

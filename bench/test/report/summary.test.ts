@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { middleOf } from '../../src/compare.js'
-import { clusterTable, runsTable, summaryTable } from '../../src/report/summary.js'
+import { clusterTable, summaryTable } from '../../src/report/summary.js'
 import { summarize } from '../../src/statistics.js'
 import { comparisonOf, figureOf, resultsOf } from '../support/figures.js'
 import { rowsOf } from '../support/table-rows.js'
@@ -24,12 +24,7 @@ test('a higher latency is worse, and each percentile is the median of its own ru
     figureOf(system, 10, { workload: 'latency 1000/s', latency: { ...summarize([p50Us]), p99Us } })
   const own = middleOf([run('gomq', 600, 3000), run('gomq', 900, 2000), run('gomq', 500, 1000)], 'p99')
   const results = resultsOf([comparisonOf('p99', [own, run('fast', 200, 200)])])
-  expect(rowsOf(runsTable(results)).map((row) => row.slice(-3))).toEqual([
-    ['GoMQ', '0.6', '0.5 to 0.9'],
-    ['fast', '0.2', '0.2 to 0.2'],
-    ['GoMQ', '2', '1 to 3'],
-    ['fast', '0.2', '0.2 to 0.2'],
-  ])
+  expect(rowsOf(summaryTable(results))[1]!.slice(1, 3)).toEqual(['2 ms', '1 to 3'])
   expect(rowsOf(summaryTable(results))[0]).toEqual([
     'median latency at 1,000/s',
     '0.6 ms',
@@ -42,7 +37,7 @@ test('a higher latency is worse, and each percentile is the median of its own ru
 test('three brokers stand beside one where both were measured', () => {
   const one = figureOf('gomq', 2000)
   expect(rowsOf(clusterTable(resultsOf([comparisonOf('rate', [one, figureOf('gomq-3', 500)])])))).toEqual([
-    ['publish many at a time', '2,000 messages/s', '500 messages/s', '4 × worse'],
+    ['publish many at a time', '500 messages/s', '4 × worse'],
   ])
   expect(clusterTable(resultsOf([comparisonOf('rate', [one])]))).toBe('')
 })
