@@ -57,7 +57,6 @@ export const LAYERS: readonly string[] = ['requests', 'jobs', 'groups', 'state']
 export const SHARED_DEPENDENCIES: { readonly [dependency: string]: RegExp } = {
   opentelemetry: /^packages\/client\/src\/node\/otel[./]/,
   fastify: /^apps\/broker\/src\/node\/http\//,
-  zod: /^apps\/broker\/src\/node\/configuration\//,
   commander: /^apps\/gomqctl\/src\//,
   nestjs: /^packages\/nestjs\/src\//,
   rxjs: /^packages\/nestjs\/src\//,

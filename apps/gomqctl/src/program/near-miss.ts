@@ -8,7 +8,7 @@ const COMMANDS_ELSEWHERE: ReadonlyMap<string, string> = new Map([
   ...['status', 'health', 'info', 'nodes'].map((word) => [word, 'cluster'] as const),
   ...['send', 'produce'].map((word) => [word, 'pub'] as const),
   ...['consume', 'receive', 'tail', 'watch'].map((word) => [word, 'sub'] as const),
-  ...['queues', 'consumers', 'lag'].map((word) => [word, 'groups'] as const),
+  ...['consumers', 'lag'].map((word) => [word, 'groups'] as const),
   ...['policies', 'retention'].map((word) => [word, 'policy list'] as const),
   ['dlq', 'groups dead'],
 ])
