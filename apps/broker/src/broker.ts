@@ -2,7 +2,7 @@
 // code into this file's chunk, and the dynamic import would deadlock.
 import type { ClusterStatus, Outage, Replication } from '@gomq/cluster'
 import { type Commands, type Listing, type RetentionRules, retentionRulesOf, type Users } from '@gomq/engine'
-import type { StoredErasure } from '@gomq/engine/internal'
+import { countSkipped, type StoredErasure } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
 import type { CountedRecords, Log, ReadRequest, ReadResult } from '@gomq/storage'
 import type { Archiver } from '@gomq/storage/archive/internal'
@@ -212,6 +212,17 @@ export class Broker extends ReleasedCommands {
   /** Returns `offset`, unless it is in a range that a restored log has skipped. Then returns the end of that range. */
   passSkipped(offset: number): number {
     return this.#log.skippedOffsets.find(({ from, to }) => from <= offset && offset < to)?.to ?? offset
+  }
+
+  /** The same for the end of a range that is read backwards. */
+  passSkippedBackwards(end: number): number {
+    return this.#log.skippedOffsets.find(({ from, to }) => from < end && end <= to)?.from ?? end
+  }
+
+  /** Number of committed offsets in the log, without the skipped ones. */
+  get usedOffsets(): number {
+    const { logStartOffset: from, highWatermark: to } = this
+    return to - from - countSkipped(this.#log.skippedOffsets, from, to)
   }
 
   /** Finds the names of topics in old parts of the log, for {@link knownTopics}; see `Log.learnTopics`. */

@@ -62,6 +62,10 @@ test('a connected consumer whose broker is restored from a backup gets every lat
       expect(to).toBe(nextOffset)
     }
   }
+  // Neither a search nor a count takes the skipped offsets for messages.
+  expect((await gomqctl(broker, ['search', 'kept 3'])).stdout).toContain('kept 3')
+  const stored = await gomqctl(broker, ['sub', '-t', '$SYS/broker/messages/stored', '--count', '1'])
+  expect(stored.stdout).toMatch(/^\d{1,3}$/m)
 })
 
 for (const kind of ['an old copy', 'a new volume'] as const) {

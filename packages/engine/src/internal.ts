@@ -41,4 +41,5 @@ export { errorsInBatch, errorsInEntry, type RecordedErrors } from './state/reten
 export { redactedBatch } from './state/retention/redaction.js'
 export { jobsInSnapshot, type SnapshotJob } from './state/retention/snapshot-jobs.js'
 export { redactedEntry } from './state/retention/snapshot-redaction.js'
+export { countSkipped } from './state/skipped-offsets.js'
 export { PACKET_RIGHTS } from './users/packet-rights.js'

@@ -16,7 +16,7 @@ const LOOK_INTERVAL_MS = 1_000
  * uses.
  */
 export class StatusTopics {
-  readonly #broker: Pick<Broker, 'state' | 'stats' | 'tellStatus'>
+  readonly #broker: Pick<Broker, 'state' | 'stats' | 'tellStatus' | 'usedOffsets'>
   readonly #intervalMs: number
   readonly #timer: NodeJS.Timeout
   #averages = new LoadAverages()
@@ -24,7 +24,10 @@ export class StatusTopics {
   #connectionsMax = 0
   #heapBytesMax = 0
 
-  constructor(broker: Pick<Broker, 'state' | 'stats' | 'tellStatus'>, intervalMs: number = INTERVAL_MS) {
+  constructor(
+    broker: Pick<Broker, 'state' | 'stats' | 'tellStatus' | 'usedOffsets'>,
+    intervalMs: number = INTERVAL_MS,
+  ) {
     this.#broker = broker
     this.#intervalMs = intervalMs
     this.#timer = setInterval(() => this.#look(), Math.min(intervalMs, LOOK_INTERVAL_MS)).unref()
@@ -58,7 +61,7 @@ export class StatusTopics {
     const connections = count('connections')
     const sessions = Math.max(count('sessions'), connections)
     this.#connectionsMax = Math.max(this.#connectionsMax, connections)
-    const storedMessages = count('highWatermark') - count('logStartOffset')
+    const storedMessages = this.#broker.usedOffsets
     // `process.memoryUsage()` opens a file, and fails if there is no free descriptor.
     const heapBytes = getHeapStatistics().used_heap_size
     this.#heapBytesMax = Math.max(this.#heapBytesMax, heapBytes)

@@ -134,7 +134,7 @@ class MessageSearch {
         offsets = Math.ceil(offsets / 8)
         continue
       }
-      end = read.from
+      end = this.#broker.passSkippedBackwards(read.from)
       for (const message of read.found.reverse()) {
         items.push(message)
         if (items.length < limit) continue
