@@ -747,8 +747,8 @@ export class GroupWork {
 
   /** Until this time an earlier leader may have used up the rate. */
   get #restedMs(): number {
-    const { rate } = this.#settings
-    return rate === undefined ? 0 : this.inheritedMs + restMsOf(rate)
+    const [count, perMs] = rateOf(this.#settings)
+    return count > 0 ? this.inheritedMs + restMsOf({ count, perMs }) : 0
   }
 
   #reviewFetched(nowMs: number): void {

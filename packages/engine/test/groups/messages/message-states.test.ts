@@ -107,3 +107,16 @@ test('a change of settings does not refill the rate', () => {
   for (const maxAttempts of [2, 3, 4]) change(bench, { maxAttempts })
   expect(bench.takeHanded(1)).toEqual([])
 })
+
+test('a restart does not refill ratePerSec', () => {
+  const bench = new GroupBench()
+  bench.join(1, 'g', { settings: { filters: ['jobs/#'], ratePerSec: 1 } })
+  bench.publishFrom('jobs/a', ['1', '2'])
+  bench.settle(1, bench.takeHanded(1))
+  bench.crash()
+  bench.join(1, 'g', { settings: {} })
+  bench.pass(900)
+  expect(bench.takeHanded(1)).toEqual([])
+  bench.pass(300)
+  expect(bench.takeHanded(1)).toHaveLength(1)
+})
