@@ -115,6 +115,10 @@ export class ClientProcess {
     this.#world.clock.schedule(durationMs, () => this.#clock.resume())
   }
 
+  get isCutOff(): boolean {
+    return this.nowMs() < this.#cutOffUntilMs
+  }
+
   /** Cuts the connection, and makes no other for `durationMs`. The process goes on. */
   cutOff(durationMs: number): void {
     this.#world.trace.add(this.name, `is cut off for ${durationMs} ms`)
@@ -150,7 +154,7 @@ export class ClientProcess {
 
   #connect(): void {
     if (!this.isRunning) return
-    if (this.nowMs() < this.#cutOffUntilMs) return this.schedule(TICK_MS, () => this.#connect())
+    if (this.isCutOff) return this.schedule(TICK_MS, () => this.#connect())
     this.#splitter = new FrameSplitter(CONNECT_FRAME_BYTES_MAX)
     this.#connectedAtMs = this.nowMs()
     const connection = this.#world.network.connect(this.name, this.#world.addresses[this.#addressAt]!, {

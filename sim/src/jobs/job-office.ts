@@ -45,6 +45,10 @@ export class JobOffice implements Employer {
     this.#actLater()
   }
 
+  get isConnected(): boolean {
+    return !this.#workers.some(({ process }) => process.isCutOff)
+  }
+
   get isIdle(): boolean {
     return this.#busy === 0
   }

@@ -40,7 +40,8 @@ export async function endQueue(
   await wait('the recovery', () => site.serving !== undefined && site.isWell)
   await complete('the first census', takeCensus(world, client, history))
   await complete('the call of resume', insist('resume'))
-  await wait('the work', () => office.isIdle)
+  // A cancelled job is kept while its worker may still run it.
+  await wait('the work', () => office.isIdle && office.isConnected)
   site.changeHands()
   await complete(
     'the change of leaders',

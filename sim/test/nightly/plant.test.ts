@@ -32,7 +32,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 9 },
   'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
   'shared-file': {
-    ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 5 },
+    ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 23 },
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
   },
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
