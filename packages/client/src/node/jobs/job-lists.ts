@@ -92,8 +92,8 @@ export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter
 
 /** Programs of 0.5.0 may use `counts` as a callback, which then gets the result of a call such as `add` or `remove`. */
 export function isMeantAsFilter(argument: unknown): boolean {
-  if (Array.isArray(argument)) return argument.some(isMeantAsFilter)
-  return typeof argument === 'string' || (isRecord(argument) && !(argument instanceof Job))
+  // `Promise.all` of several `addAll` gives arrays in an array.
+  return [argument].flat(3).some((each) => typeof each === 'string' || (isRecord(each) && !(each instanceof Job)))
 }
 
 /** Counts a group's jobs until none is open. */
