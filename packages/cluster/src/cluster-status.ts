@@ -94,7 +94,7 @@ function absenceOf(brokers: readonly BrokerStatus[], view: ClusterView | undefin
   const gone = brokers.filter(({ role }) => role === 'gone').map(({ id }) => id)
   const names = gone.length === count ? ` (${gone.join(', ')})` : ''
   const [verb, pronoun] = count === 1 ? ['is', 'it'] : ['are', 'them']
-  return `${count} of ${replicas} brokers ${verb} missing${names}; start or replace ${pronoun}`
+  return `${count} of ${replicas} brokers ${verb} missing${names}; restart or replace ${pronoun}`
 }
 
 /** A warning for operators while publishes still commit. */

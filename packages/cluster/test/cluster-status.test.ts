@@ -14,7 +14,7 @@ test('a dead leader stays in the status of the other brokers until it is back', 
   const disk = leader.crash()
   await clock.run(20_000)
   for (const other of others)
-    expect(absence(other)).toEqual({ gone: [id], trouble: `1 of 3 brokers is missing (${id}); start or replace it` })
+    expect(absence(other)).toEqual({ gone: [id], trouble: `1 of 3 brokers is missing (${id}); restart or replace it` })
   start(id, disk)
   await clock.run(10_000)
   expect(absence(others[0]!)).toEqual({ gone: [], trouble: undefined })
@@ -30,7 +30,7 @@ test('a dead member leaves the status when it is replaced, and is not blamed for
   expect(absence(leader)).toEqual({ gone: [], trouble: undefined })
   others[1]!.crash()
   await clock.run(20_000)
-  expect(absence(leader)).toEqual({ gone: [], trouble: '1 of 3 brokers is missing; start or replace it' })
+  expect(absence(leader)).toEqual({ gone: [], trouble: '1 of 3 brokers is missing; restart or replace it' })
 })
 
 test('a dead member leaves the status when the cluster is made smaller', async () => {
