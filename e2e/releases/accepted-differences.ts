@@ -30,6 +30,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'kept',
+    reason: 'Programs of 0.5.0 rely on its speed. The old test passes only if it asks after the worker has given back.',
+    line: 'A worker of a group with tenants prefetches while no limit applies',
+    releases: ['0.4.0'],
+    shownBy: ['14. a worker holds no more than it works on, also after many quick jobs'],
+  },
+  {
     ground: 'wrong',
     reason: 'The age was 0 while such jobs waited for hours.',
     line: "A queue's `lagSec` and `gomq_group_lag_seconds` now include jobs behind a key and overdue retries.",
