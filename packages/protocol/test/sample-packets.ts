@@ -442,6 +442,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: null,
       fence: null,
       isFollowUp: null,
+      isUrgent: null,
     },
   ],
   [
@@ -591,7 +592,16 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'transact-ids',
     {
       ...{ type: PacketType.TRANSACT, requestId: 40, acks: [], batches: [plainBatch(1), plainBatch(2)] },
-      ...{ isRepeated: null, call: CALL, ids: [null, IDS], jobs: null, results: null, fence: null, isFollowUp: null },
+      ...{
+        isRepeated: null,
+        call: CALL,
+        ids: [null, IDS],
+        jobs: null,
+        results: null,
+        fence: null,
+        isFollowUp: null,
+        isUrgent: null,
+      },
     },
   ],
   [
@@ -624,13 +634,14 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: [{ offset: 100, value: Uint8Array.of(7), code: null, error: null }],
       fence: null,
       isFollowUp: null,
+      isUrgent: null,
     },
   ],
   [
     'transact-fenced',
     {
       ...{ type: PacketType.TRANSACT, requestId: 45, acks: [], batches: [plainBatch(1)], isRepeated: null, call: CALL },
-      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40, isFollowUp: null },
+      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40, isFollowUp: null, isUrgent: null },
     },
   ],
   [

@@ -52,22 +52,27 @@ test.for(['add', 'addAll'])('a handler can %s jobs to a full queue that its own 
 test.for(['its own', 'another'])(
   'a full queue drains if each job adds three to %s queue, and all run once',
   async (target) => {
-    const { mq } = await queueWorld({ options: { 'jobs-max': '640' } })
-    const orders = mq.queue<string>('orders', { maxAttempts: 1 })
+    const { mq } = await queueWorld({ options: { 'jobs-max': '320' } })
+    const orders = mq.queue<string>('orders')
     const emails = target === 'another' ? mq.queue<string>('emails') : orders
-    await orders.addAll(Array.from({ length: 640 }, (_, i) => ({ value: `${i}` })))
+    // The emails of 12 orders exceed the reserve of 20. The jobs behind them only fill the broker.
+    await orders.addAll(
+      Array.from({ length: 320 }, (_, i) => ({ value: i < 12 ? `${i}` : '', maxAttempts: i < 12 ? 1 : 5 })),
+    )
     const sent: string[] = []
-    for (const queue of new Set([orders, emails]))
-      queue.work(
-        async ({ value }) => {
-          if (value.includes('.')) sent.push(value)
-          else for (let i = 0; i < 3; i++) await emails.add(`${value}.${i}`)
-        },
-        { concurrency: 2 },
-      )
+    let added = 0
+    orders.work(async ({ value }) => {
+      if (value === '') return
+      if (value.includes('.')) return void sent.push(value)
+      for (const [i, options] of [{}, {}, { key: value }].entries()) {
+        const adding = emails.add(`${value}.${i}`, options)
+        if (++added === 21 && emails !== orders) emails.work((email) => void sent.push(email.value))
+        await adding
+      }
+    })
     await orders.whenEmpty()
     await emails.whenEmpty()
-    expect([sent.length, new Set(sent).size]).toEqual([1920, 1920])
+    expect([sent.length, new Set(sent).size]).toEqual([36, 36])
   },
 )
 

@@ -913,7 +913,7 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, promoted }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics, promoted, isOrdered }: TransactionContent,
     done: readonly TransactedMessage[],
     runningGroup: string | undefined,
     timeoutMs?: number,
@@ -939,7 +939,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        runningGroup === undefined ? undefined : { group: runningGroup, promoted },
+        runningGroup === undefined ? undefined : { group: runningGroup, promoted, isOrdered },
       )
     })
   }

@@ -26,7 +26,7 @@ const FOLLOW_UPS_PER_JOB = 4
 const MARK_MS = 5_000
 
 /** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves room for the next. */
-const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, promoted: 3 / 4 }
+const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4 }
 
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
@@ -36,14 +36,14 @@ export interface JobSender {
   readonly connection?: Connection | undefined
   /** See `TransactPacket.isFollowUp`. */
   readonly isFollowUp?: boolean | null | undefined
+  /** See `TransactPacket.isUrgent`. */
+  readonly isUrgent?: boolean | null | undefined
 }
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
   readonly user: string | null
   readonly byGroup: ReadonlyMap<string, Holding>
-  /** Whether they are follow-up jobs with the highest priority. They run next, and so free their room again. */
-  readonly arePromoted?: boolean
 }
 
 /**
@@ -177,11 +177,11 @@ export class JobRoom {
    * A handler adds its follow-up job before its own job makes room. Not every client says that a handler sends a job,
    * so any connection gets some room, and that of a worker gets more.
    */
-  #mayFollowUp(group: string, from: JobsToBook, size: Holding, added: Holding, mark: Holding): boolean {
+  #mayFollowUp(group: string, from: JobSender, size: Holding, added: Holding, mark: Holding): boolean {
     const growth = (this.#room.fillOf(sumOf(size, added)) / this.#room.fillOf(mark) - 1) / TABLE_RESERVE_SHARE
     const running = this.#groups.workOf(group)?.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    if (from.arePromoted && running > 0) return growth <= GROWTH_MAX.promoted
+    if (from.isUrgent && running > 0) return growth <= GROWTH_MAX.urgent
     if (from.isFollowUp && held + running > 0) return growth <= GROWTH_MAX.handler
     if (held === 0) return growth <= GROWTH_MAX.anyone && size.count + added.count <= mark.count + running
     return growth <= GROWTH_MAX.worker && size.count < mark.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)

@@ -120,7 +120,17 @@ export class Transacting {
   #check(
     principal: Principal,
     connection: Connection | undefined,
-    { acks, batches, ids, jobs, results, call, fence, isFollowUp }: Omit<TransactPacket, 'type' | 'requestId'>,
+    {
+      acks,
+      batches,
+      ids,
+      jobs,
+      results,
+      call,
+      fence,
+      isFollowUp,
+      isUrgent,
+    }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
   ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
     for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
@@ -147,7 +157,7 @@ export class Transacting {
       }))
     checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
-    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp }
+    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent }
     return { given, checked: this.#adding.check(principal, given, request, nowMs) }
   }
 

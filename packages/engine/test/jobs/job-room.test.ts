@@ -16,7 +16,7 @@ class RoomBench extends QueueBench {
   last = 0
   refusal = ''
   isInHandler = false
-  priority = 0
+  isUrgent = false
   readonly #working = new Set<number>()
 
   constructor(init: ConstructorParameters<typeof JobBench>[0] = { jobsMax: JOBS_MAX }) {
@@ -28,15 +28,12 @@ class RoomBench extends QueueBench {
   }
 
   send(queue: number, count = 1, from = CALLER): number {
-    const job = {
-      group: groupOf(queue),
-      topic: jobTopicOf(groupOf(queue), { priority: this.priority }),
-      keepMs: KEEP_MS,
-    }
+    const job = { group: groupOf(queue), topic: jobTopicOf(groupOf(queue), {}), keepMs: KEEP_MS }
     return this.sendAdd(
       Array.from({ length: count }, () => ({ ...job, number: ++this.last })),
       from,
       this.isInHandler,
+      this.isUrgent,
     )
   }
 
@@ -178,15 +175,24 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
   expect([isTold(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
 })
 
-test('producers leave room to workers, these to handlers, and these to promoted jobs, all within the reserve', () => {
+test('producers leave room to workers, these to handlers, and these to urgent jobs, all within the reserve', () => {
   const bench = new RoomBench()
   bench.fill(1)
   bench.begin(1, 100)
   expect([bench.fill(1), bench.fill(1, 1)]).toEqual([2, 3])
   bench.isInHandler = true
   expect(bench.fill(1, 1)).toBe(2)
-  bench.priority = 9
+  bench.isUrgent = true
   expect(bench.fill(1, 1)).toBe(8)
+})
+
+test('urgent jobs get no more room in a queue in which nothing runs', () => {
+  const bench = new RoomBench()
+  bench.fill(1)
+  bench.takes(2)
+  bench.begin(2, 1)
+  bench.isInHandler = bench.isUrgent = true
+  expect(bench.fill(1, 2)).toBe(7)
 })
 
 test('the queue with the most results drops them first', () => {

@@ -42,10 +42,10 @@ export class JobBench extends GroupBench {
   }
 
   /** Sends one transaction. Nothing commits. */
-  sendAdd(jobs: readonly NewJob[], connectionId = CALLER, isFollowUp?: boolean): number {
+  sendAdd(jobs: readonly NewJob[], connectionId = CALLER, isFollowUp?: boolean, isUrgent?: boolean): number {
     const requestId = this.requestId()
     this.packet(connectionId, {
-      ...{ type: PacketType.TRANSACT, requestId, acks: [], ...(isFollowUp && { isFollowUp }) },
+      ...{ type: PacketType.TRANSACT, requestId, acks: [], ...(isFollowUp && { isFollowUp, isUrgent }) },
       batches: jobs.map(({ number, topic = 'jobs/a', after, ...shape }) =>
         batchOf(topic, [`job ${number}`], { ...(after && { delay: 1 }), ...shape }),
       ),

@@ -309,8 +309,10 @@ export interface TransactPacket {
   readonly results?: JobResult[] | null | undefined
   /** The token of a FENCEREQ, which must still hold. */
   readonly fence?: number | null | undefined
-  /** Whether the handler of a running job adds the jobs. A full queue keeps room for them, most for priority 9. */
+  /** Whether the handler of a running job adds the jobs. A full queue keeps room for them. */
   readonly isFollowUp?: boolean | null | undefined
+  /** Whether these follow-up jobs were refused, and waiting makes no room. They get the last of it. */
+  readonly isUrgent?: boolean | null | undefined
 }
 
 /** The transaction is safe. */
@@ -505,6 +507,7 @@ export const TRANSACT: PacketTable<TransactPacket> = {
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
     fence: addedLater(tokenField),
     isFollowUp: addedLater(bool),
+    isUrgent: addedLater(bool),
   },
 }
 

@@ -7,10 +7,9 @@ import type { JobRequest } from '../jobs/job-options.js'
 import { type BatchEntry, type EntryRecord, OpenBatch } from './open-batch.js'
 
 /** The messages of a transaction, ready to be sent. */
-export interface TransactionContent extends TransactionForm {
+export interface TransactionContent extends TransactionForm, Omit<FollowUp, 'group'> {
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
-  readonly promoted?: FollowUp['promoted'] | undefined
 }
 
 /** What {@link TransactionBatches} needs from the client. */
@@ -32,8 +31,7 @@ export class TransactionBatches {
   readonly #open: OpenBatch[] = []
   /** By each name of {@link lanesOf}: the last batch with such a message. */
   readonly #lastOf = new Map<string, number>()
-  /** False if a job has a key, or is not of a queue. */
-  #mayPromote = true
+  #isOrdered = false
 
   /**
    * @param unsortedMax  number of batches from which jobs join earlier ones
@@ -64,15 +62,15 @@ export class TransactionBatches {
     const withLongTopics = jobs.some((each) => each?.columns)
       ? () => this.#again(batches, Number.POSITIVE_INFINITY, false)
       : undefined
-    const promoted = () =>
-      this.#mayPromote ? this.#again(batches, this.#unsortedMax, this.#hasColumns, promote) : undefined
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted }
+    const promoted = () => this.#again(batches, this.#unsortedMax, this.#hasColumns, promote)
+    const isOrdered = keepsOrder || this.#isOrdered
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, isOrdered }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
   #add(entry: BatchEntry, record: EntryRecord): void {
     const { job } = entry
-    if (job !== undefined && (record.key !== null || !isOfQueue(job.group))) this.#mayPromote = false
+    this.#isOrdered ||= !mayPass(entry, record)
     const isMixing = this.#hasColumns && job !== undefined && isOfQueue(job.group)
     const lanes = this.#open.length < this.#unsortedMax ? undefined : lanesOf(entry, record.key, isMixing)
     const own = lanes && job && this.#lastOf.get(lanes[0]!)
@@ -88,12 +86,15 @@ export class TransactionBatches {
     batches: readonly Uint8Array[],
     unsortedMax: number,
     hasColumns: boolean,
-    change = (entry: BatchEntry) => entry,
+    change: typeof promote = (entry) => entry,
   ): TransactionContent {
     const again = new TransactionBatches(this.#tools, unsortedMax, hasColumns)
     for (const [at, batch] of batches.entries()) {
       const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
-      for (const [i, entry] of this.#open[at]!.entries.entries()) again.#add(change(entry), records.record(i))
+      for (const [i, entry] of this.#open[at]!.entries.entries()) {
+        const record = records.record(i)
+        again.#add(change(entry, record), record)
+      }
     }
     return again.finish()
   }
@@ -108,8 +109,13 @@ function lanesOf({ topic, delay, dedupe, job }: BatchEntry, key: EntryRecord['ke
   return lanes
 }
 
-function promote(entry: BatchEntry): BatchEntry {
-  return entry.job === undefined ? entry : { ...entry, topic: withTopPriority(entry.topic) }
+/** Whether a full broker may take the message out of order. */
+function mayPass({ job }: BatchEntry, { key }: EntryRecord): boolean {
+  return job !== undefined && key === null && isOfQueue(job.group)
+}
+
+function promote(entry: BatchEntry, record: EntryRecord): BatchEntry {
+  return mayPass(entry, record) ? { ...entry, topic: withTopPriority(entry.topic) } : entry
 }
 
 function unlessEmpty<T>(list: (T | null)[]): (T | null)[] | undefined {

@@ -6,12 +6,17 @@ const RETRY_MS = 50
 /** After this time without room, the handlers that wait may be the ones that would have to make it. */
 const DEADLOCK_MS = 2_000
 
+/** For so long after a deadlock, the handlers of that group do not wait for the next. A cycle of queues has many. */
+const DEADLOCK_KEPT_MS = 30_000
+
 /** Jobs that the handler of a running job adds. */
 export interface FollowUp {
   /** The group of the running job. */
   readonly group: string
-  /** The same jobs with the highest priority; undefined if one has a key, whose earlier jobs it must not pass. */
-  readonly promoted: (() => TransactionForm | undefined) | undefined
+  /** The same jobs, of which those without a key have the highest priority. */
+  readonly promoted?: (() => TransactionForm) | undefined
+  /** Whether later transactions must not pass this one, as when a job has a key. */
+  readonly isOrdered?: boolean | undefined
 }
 
 /**
@@ -22,30 +27,34 @@ export class RoomWait {
   readonly followUp: FollowUp
   readonly #sinceMs: number
   readonly #waitMsMax: number
-  #isPromotionTried = false
+  readonly #deadlocks: Map<string, number>
+  #isUrgent = false
 
-  constructor(followUp: FollowUp, nowMs: number, timeoutMs: number) {
+  /** @param deadlocks  shared by the waits of a session: by group, until when its last deadlock counts */
+  constructor(followUp: FollowUp, nowMs: number, timeoutMs: number, deadlocks: Map<string, number>) {
+    this.#deadlocks = deadlocks
     this.followUp = followUp
     this.#sinceMs = nowMs
     // Later calls wait behind this one, and must get their own answer in time.
     this.#waitMsMax = timeoutMs / 2
   }
 
-  /** When to send the jobs again, and in which form if it changes; undefined: the handler gets the refusal. */
-  next(
-    { jobs }: TransactionForm,
-    nowMs: number,
-    mayChange = true,
-  ): { atMs: number; form?: TransactionForm } | undefined {
-    const isOwn = jobs?.some((each) => each?.group === this.followUp.group)
-    const waitedMs = nowMs - this.#sinceMs
-    if (mayChange && !this.#isPromotionTried && (isOwn || waitedMs >= DEADLOCK_MS)) {
-      this.#isPromotionTried = true
-      const form = this.followUp.promoted?.()
-      if (form !== undefined) return { atMs: nowMs, form }
-      if (isOwn) return undefined
+  /** Whether waiting alone makes no room. See `TransactPacket.isUrgent`. */
+  get isUrgent(): boolean {
+    return this.#isUrgent
+  }
+
+  /** When to send the jobs again; 'promote': at once, as urgent ones; undefined: the handler gets the refusal. */
+  next({ jobs }: TransactionForm, nowMs: number): number | 'promote' | undefined {
+    const { group } = this.followUp
+    const isOwn = jobs?.some((each) => each?.group === group)
+    const isDeadlock = nowMs - this.#sinceMs >= DEADLOCK_MS
+    if (isDeadlock) this.#deadlocks.set(group, nowMs + DEADLOCK_KEPT_MS)
+    if (!this.#isUrgent && (isOwn || nowMs < (this.#deadlocks.get(group) ?? nowMs))) {
+      this.#isUrgent = true
+      return 'promote'
     }
     const atMs = nowMs + RETRY_MS
-    return atMs > this.#sinceMs + this.#waitMsMax || (isOwn && waitedMs >= DEADLOCK_MS) ? undefined : { atMs }
+    return atMs > this.#sinceMs + this.#waitMsMax || (isOwn && isDeadlock) ? undefined : atMs
   }
 }

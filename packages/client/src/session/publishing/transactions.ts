@@ -119,8 +119,10 @@ export class Transactions {
   readonly #pending = new Set<Pending>()
   /** Those that were not sent on this connection, in the order of the calls. */
   #unsent = new Set<Pending>()
-  /** Those on their way that are sent again if the broker refuses them. Later ones with the same topic wait. */
+  /** Those on their way that may be sent again, and must keep their place. Later ones with the same topic wait. */
   readonly #repeatable = new Set<Pending>()
+  /** See {@link RoomWait}. */
+  readonly #deadlocks = new Map<string, number>()
   /** Whether columns were stored. The feature level never falls, so later ones are not refused for them. */
   #takesColumns = false
   /** Until then new transactions are sent without columns. */
@@ -160,7 +162,7 @@ export class Transactions {
       form,
       done,
       fence,
-      roomWait: followUp && new RoomWait(followUp, nowMs, waitMs),
+      roomWait: jobs && followUp && new RoomWait(followUp, nowMs, waitMs, this.#deadlocks),
       retryMs: undefined,
       waiter,
       isTimed,
@@ -226,7 +228,7 @@ export class Transactions {
     }
     this.#repeatable.delete(transaction)
     transaction.requestId = undefined
-    this.#unsent = new Set([transaction, ...this.#unsent])
+    this.#unsent = new Set([...this.#pending].filter((each) => each.requestId === undefined))
     this.#trySend(transaction)
     return true
   }
@@ -284,18 +286,18 @@ export class Transactions {
   #waitsForRoom(transaction: Pending, { message }: GomqError): boolean {
     const { roomWait, form } = transaction
     if (roomWait === undefined || !message.startsWith(NO_ROOM_FOR_JOBS)) return false
-    // One that may be stored must keep its form, so that a remembered answer fits.
-    const next = roomWait.next(form, this.#port.nowMs(), !transaction.isDoubted)
-    if (next?.form === undefined) transaction.retryMs = next?.atMs
+    const next = roomWait.next(form, this.#port.nowMs())
+    if (next !== 'promote') transaction.retryMs = next
     else {
-      transaction.form = next.form
+      // One that may be stored must keep its form, so that a remembered answer fits.
+      if (!transaction.isDoubted) transaction.form = roomWait.followUp.promoted?.() ?? form
       this.#port.handlePromoted(roomWait.followUp.group)
     }
     return next !== undefined
   }
 
   #trySend(transaction: Pending): void {
-    const { done, fence, endHold, isDoubted } = transaction
+    const { done, fence, endHold, isDoubted, roomWait } = transaction
     if (!this.#port.isEstablished || endHold === undefined || transaction.retryMs !== undefined) return
     if (done.some(({ receiver }) => this.#port.isJoining(receiver))) return
     if (!this.#port.hasFeature(CALLS_FEATURE)) {
@@ -313,13 +315,14 @@ export class Transactions {
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
     this.#unsent.delete(transaction)
-    if (transaction.roomWait || (transaction.form.withLongTopics && !this.#takesColumns))
+    if (roomWait?.followUp.isOrdered || (transaction.form.withLongTopics && !this.#takesColumns))
       this.#repeatable.add(transaction)
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
-    const isFollowUp = transaction.roomWait !== undefined && this.#port.hasFeature(JOB_ROWS_FEATURE)
-    const ofJobs = { ...(jobs && { jobs }), ...(isFollowUp && { isFollowUp }), ...(results.length > 0 && { results }) }
+    const marks = roomWait &&
+      this.#port.hasFeature(JOB_ROWS_FEATURE) && { isFollowUp: true, isUrgent: roomWait.isUrgent }
+    const ofJobs = { ...(jobs && { jobs }), ...marks, ...(results.length > 0 && { results }) }
     const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs, ...(fence !== undefined && { fence }) }
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
   }

@@ -108,3 +108,15 @@ test.each([0, 1])('a bulk whose frame would be too large is refused, with a step
   expect(refusalAt(byteLength - 1)?.message).toMatch(/300 jobs of \d+ bytes/)
   expect(refusalAt(1.5 * byteLength)).toBeUndefined()
 })
+
+test('a job with a key is never promoted, but the jobs beside it are', () => {
+  const promoted = contentOf([{ key: 'k', priority: 1 }, { priority: 1 }, { kind: 'a' }]).promoted!()
+  expect(promoted.batches.map(topicOf)).toEqual(['$queues/q/$1', '$queues/q/$9'])
+  expect(numbersIn(promoted)).toEqual([[0], [1, 2]])
+  expect(promoted.withLongTopics!().batches.map(topicOf).at(-1)).toBe('$queues/q/$9//a')
+})
+
+test('a transaction is ordered if a job has a key, or if the client keeps all order', () => {
+  const contents = [contentOf([{}]), contentOf([{ key: 'k' }, {}]), contentOf([{}], undefined, true)]
+  expect(contents.map(({ isOrdered }) => isOrdered)).toEqual([false, true, true])
+})

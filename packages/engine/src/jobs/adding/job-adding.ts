@@ -24,7 +24,6 @@ import {
   shown,
   TRANSACTION_JOBS_MAX,
   valueAt,
-  withTopPriority,
 } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
@@ -105,7 +104,7 @@ export class JobAdding {
   check(
     principal: Principal,
     given: readonly JobBatch[],
-    { heldMs, hasAcks, connection, isFollowUp }: { heldMs: number; hasAcks: boolean } & JobSender,
+    { heldMs, hasAcks, connection, isFollowUp, isUrgent }: { heldMs: number; hasAcks: boolean } & JobSender,
     nowMs: number,
   ): CheckedJobs | undefined {
     const earlier = new Set<string>()
@@ -137,9 +136,7 @@ export class JobAdding {
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
     const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
-    const arePromoted =
-      !!isFollowUp && given.every(({ jobs, topic }) => jobs === null || withTopPriority(topic) === topic)
-    if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, arePromoted, byGroup })
+    if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, byGroup })
     if (given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.columns))
