@@ -120,3 +120,11 @@ test('a transaction is ordered if a job has a key, or if the client keeps all or
   const contents = [contentOf([{}]), contentOf([{ key: 'k' }, {}]), contentOf([{}], undefined, true)]
   expect(contents.map(({ isOrdered }) => isOrdered)).toEqual([false, true, true])
 })
+
+test('a promotion leaves the topics of messages, and of the jobs of a group, as they are', () => {
+  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1) })
+  const message = new PublishEncoder(1000).encode('orders/eu', '', { qos: 1 }, 0, true, null)
+  batches.add(message)
+  batches.add(message, { ...queueJobRequest(QUEUE, {}).job, group: 'g' })
+  expect(batches.finish().promoted!().batches.map(topicOf)).toEqual(['orders/eu', 'orders/eu'])
+})

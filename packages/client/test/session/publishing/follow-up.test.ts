@@ -103,3 +103,13 @@ test('jobs that may be stored already become urgent, but keep their priority', (
   expect(handler.sent.map(({ isUrgent }) => isUrgent)).toEqual([false, false, true])
   expect(handler.sent[2]!.batches.map(topicOf)).toEqual([`${OWN}/$0`])
 })
+
+test('refused jobs pause before they are sent again, and later ones stay behind them', () => {
+  const handler = new Handler()
+  for (let i = 0; i < 2; i++) handler.add(OTHER, { isOrdered: true })
+  handler.refuse()
+  handler.transactions.handleTick(49)
+  expect(handler.sent).toHaveLength(1)
+  handler.transactions.handleTick(50)
+  expect(handler.sent.map(({ call }) => call?.number)).toEqual([0, 0])
+})
