@@ -14,7 +14,7 @@ import { jobRulesOf } from '../state/jobs/job-rules.js'
 import type { JobParents } from './flows/job-parents.js'
 
 /** How deep into the reserve these may go. The rest is for the users that hold little. */
-const DEPTH_MAX = { notes: 1 / 8, newMarks: 1 / 4, smallerBacklogs: 1 / 2 }
+const DEPTH_MAX = { notes: 1 / 8, newMarks: 1 / 4, smallerBacklogs: 1 / 2, handlers: 5 / 8 }
 
 /** Share of the table for the newest results of the largest backlog, so that their callers can still read them. */
 const NEWEST_RESULTS_SHARE = 1 / 512
@@ -159,7 +159,7 @@ export class JobRoom {
       this.#isInOwnReserve(group, sumOf(size, added))
     )
       return void this.#marks.delete(backlog)
-    if (this.#mayFollowUp(group, jobs, size, added, this.#markOf(backlog, size, depth))) return
+    if (this.#mayFollowUp(group, jobs, size, added, depth)) return
     this.counts.jobRefusals++
     const why =
       room.depthOf(total) > 0
@@ -177,12 +177,14 @@ export class JobRoom {
    * A handler adds its follow-up job before its own job makes room. Not every client says that a handler sends a job,
    * so any connection gets some room, and that of a worker gets more.
    */
-  #mayFollowUp(group: string, from: JobSender, size: Holding, added: Holding, mark: Holding): boolean {
+  #mayFollowUp(group: string, from: JobSender, size: Holding, added: Holding, depth: number): boolean {
+    const mark = this.#markOf(backlogOf({ group, user: from.user }), size, depth)
     const growth = (this.#room.fillOf(sumOf(size, added)) / this.#room.fillOf(mark) - 1) / TABLE_RESERVE_SHARE
     const running = this.#groups.workOf(group)?.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
     if (from.isUrgent && running > 0) return growth <= GROWTH_MAX.urgent
-    if (from.isFollowUp && held + running > 0) return growth <= GROWTH_MAX.handler
+    // Each new leader measures the growth anew, and these jobs stay long.
+    if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
     if (held === 0) return growth <= GROWTH_MAX.anyone && size.count + added.count <= mark.count + running
     return growth <= GROWTH_MAX.worker && size.count < mark.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
   }

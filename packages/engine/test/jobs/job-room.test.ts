@@ -245,3 +245,17 @@ test.for([256, 257])('workers are warned if the broker is over four fifths full:
   const handout = bench.take(1).find((packet) => packet.type === PacketType.HANDOUT)!
   expect(handout.isNearlyFull ?? false).toBe(count > 256)
 })
+
+test('a full queue does not get its room for follow-up jobs again from each new leader', () => {
+  const bench = new RoomBench({ jobsMax: 1600 })
+  bench.fill(1)
+  bench.isInHandler = true
+  const growth = [1, 2, 3].map(() => {
+    bench.crash()
+    bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
+    bench.pass(3_000)
+    return bench.fill(1, 1)
+  })
+  expect([growth[0], growth[1]]).toEqual([37, 25])
+  expect(growth[2]).toBeLessThan(20)
+})
