@@ -177,7 +177,7 @@ export class JobRoom {
    * A handler adds its follow-up job before its own job makes room. Not every client says that a handler sends a job,
    * so any connection gets some room, and that of a worker gets more.
    */
-  #mayFollowUp(group: string, from: JobSender, size: Holding, added: Holding, depth: number): boolean {
+  #mayFollowUp(group: string, from: JobsToBook, size: Holding, added: Holding, depth: number): boolean {
     const mark = this.#markOf(backlogOf({ group, user: from.user }), size, depth)
     const growth = (this.#room.fillOf(sumOf(size, added)) / this.#room.fillOf(mark) - 1) / TABLE_RESERVE_SHARE
     const running = this.#groups.workOf(group)?.inWork ?? 0
