@@ -71,6 +71,8 @@ export interface JobsOfGroup {
 
   /** The process of the running or last attempt of a job. */
   processAt(offset: number): string | undefined
+  /** The attempt in which a running job was cancelled; 1 for a message that is no job. */
+  attemptAt(offset: number): number
   /**
    * @param run  without a worker: the start is only assumed, or was reported before
    * @param isClaimed  whether the worker has returned with the messages, and so may repeat its report

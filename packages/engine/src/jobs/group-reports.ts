@@ -51,6 +51,10 @@ export class GroupReports implements JobsOfGroup {
     return by === undefined || (job.attempt === by.attempt && (job.finisher ?? by.key) === by.key)
   }
 
+  attemptAt(offset: number): number {
+    return this.#table.ofMessage(this.#name, offset)?.attempt || 1
+  }
+
   processAt(offset: number): string | undefined {
     const job = this.#table.ofMessage(this.#name, offset)
     return job && this.#table.runs.of(job.key)?.process

@@ -243,6 +243,9 @@ class Comparison {
     const row = this.#model.rows.find((each) => each.id === id)
     // A `dedupeId` holds while its job is delayed, unless the broker has forgotten it before.
     if (row?.dedupeId !== undefined && row.queued !== undefined) update = { value: 'c' }
+    // A job keeps its age if its time stays the same to the millisecond, and the model's clock is not that exact.
+    if (update.delayMs && row?.dueMs === this.#model.now.ms + update.delayMs)
+      update = { ...update, delayMs: update.delayMs + ROUND_MS }
     if (!this.#mayExpire) this.#both('update', id, update)
   }
 

@@ -90,3 +90,24 @@ test('the erasure of a retrying job pushes no other job out of keep', () =>
     { retry: { delaysMs: [3 * ROUND_MS] }, keep: { dead: KEEP_ALL, done: { ...KEEP_ALL, count: 1 } } },
     ...[add({}, {}), { does: 'cancel', job: 1 } as const, fail, wait, { does: 'erase', job: 0 } as const],
   ))
+
+test('a retry that is due keeps its age when an update asks for no delay', () =>
+  run({}, add({}), fail, wait, { does: 'update', job: 0, update: { delayMs: 0 } }))
+
+const purge: Deed = { does: 'purge' }
+const log: Deed = { does: 'log', job: 0 }
+
+test('a handler that runs on after a purge logs under its own attempt', () =>
+  run({}, add({}), fail, wait, start, purge, log, crash, log))
+
+test('a purge is the cause for each job that it ends, even one whose time to live is over', () =>
+  run({}, add({ ttlMs: 1_000 }), fail, wait, purge))
+
+const expiring = { key: 'a', ttlMs: 1_000 }
+const settle: Deed = { does: 'settle', job: 0, outcome: { is: 'done', result: null } }
+
+test('a job that has expired behind its key is not the reason why the next one waits', () =>
+  run({}, add({ key: 'a' }, expiring, { key: 'a' }, {}), start, start, wait, settle))
+
+test('a job that has expired behind its key does not hold up one of a higher priority', () =>
+  run({}, add({ key: 'a' }, expiring), start, start, wait, settle, add({ priority: 3 }, { key: 'a', priority: 9 })))

@@ -192,8 +192,8 @@ export class ModelQueue implements QueueCalls {
     const hasOtherPriority = priority !== undefined && priority !== row.priority
     const leftMs = Math.max(0, row.dueMs - this.now.ms)
     if (hasOtherPriority) Object.assign(row, { priority })
-    if (row.state === 'retrying') return this.#wait(row, delayMs)
     const hasOtherTime = delayMs !== undefined && delayMs + leftMs > 0
+    if (row.state === 'retrying') return this.#wait(row, hasOtherTime ? delayMs : undefined)
     if (row.state === 'dead' ? delayMs !== undefined : hasOtherPriority || hasOtherTime)
       this.#requeue(row, delayMs ?? leftMs)
   }
@@ -235,8 +235,7 @@ export class ModelQueue implements QueueCalls {
 
   purge(): void {
     for (const row of this.rows.filter(isEarly)) this.#freeId(row)
-    for (const row of this.rows.filter(isOpen))
-      this.#cancel(row, isWaiting(row) && this.hasExpired(row) ? 'expired' : 'skipped')
+    for (const row of this.rows.filter(isOpen)) this.#cancel(row, 'skipped')
   }
 
   erase(id: number): void {

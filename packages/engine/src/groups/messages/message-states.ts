@@ -831,9 +831,15 @@ export class MessageStates {
       this.#keys?.unknown.unread.add(offset, offset + 1)
       this.#start(offset)
     }
+    for (const offset of offsetsOf(held)) this.attempts.hold(offset, this.jobs.attemptAt(offset) - 1, false)
     this.lease(held, untilMs, 'begun')
     for (const offset of offsetsOf(inherited)) {
-      this.#noteWait(offset, { reason: 'running', failures: 1, dueMs: untilMs, ...NO_CRASHES })
+      this.#noteWait(offset, {
+        reason: 'running',
+        failures: this.jobs.attemptAt(offset),
+        dueMs: untilMs,
+        ...NO_CRASHES,
+      })
       this.#dueTimes.add(offset, untilMs)
       this.inherited.add(offset, true)
     }

@@ -32,7 +32,8 @@ export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowM
   const group = state.groups.get(name)
   if (offset < state.policies.deletedBeforeOf(topic)) return 'topicDeleted'
   const isUnfinished = group !== undefined && (group.open.has(offset) || group.waiting.has(offset))
-  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset)) return 'expired'
+  if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset))
+    return isPurged && !isUnfinished ? 'skipped' : 'expired'
   if (group === undefined) return 'open'
   const topics = topicsOf(group)
   if (nowMs >= topicDeadlineMs(group, topics, job, ledSinceMs)) return 'topicLeft'

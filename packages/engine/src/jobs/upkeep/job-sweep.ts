@@ -377,9 +377,11 @@ export class JobSweep implements Timed, TableWatcher {
     }
     const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.mayBeClaimed(offset, nowMs))
     if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
-    // For the other reasons the group has passed the message, or will.
+    // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
-      ['erased', 'topicDeleted', 'topicLeft'].includes(reason) || (reason === 'skipped' && offset !== key)
+      (reason === 'expired' && work?.messages.isNoted(offset)) ||
+      ['erased', 'topicDeleted', 'topicLeft'].includes(reason) ||
+      (reason === 'skipped' && offset !== key)
     if (isInGroup) cancelling.cancel(job, reason, by)
     else this.#context.jobs.step(job, { type: 'cancel', reason, by })
     return true
