@@ -26,16 +26,20 @@ test('small frames are sent as one chunk, and large payloads without a copy, all
   expect(writer.take()).toEqual([])
 })
 
-test.each([{}, { afterCrash: 'begun' }, { interruptions: 1 }, { topics: [['a'], []] }, { turns: [1, 0] }])(
-  'a handout with %j is read as it was written',
-  (more) => {
-    const writer = new FrameWriter()
-    const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
-    writer.add(packet)
-    const missing = { afterCrash: null, interruptions: null, topics: null, turns: null }
-    expect(decodePacket(concatBytes(writer.take()).subarray(4))).toEqual({ ...missing, ...packet })
-  },
-)
+test.each([
+  {},
+  { afterCrash: 'begun' },
+  { interruptions: 1 },
+  { topics: [['a'], []] },
+  { turns: [1, 0] },
+  { isNearlyFull: true },
+])('a handout with %j is read as it was written', (more) => {
+  const writer = new FrameWriter()
+  const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
+  writer.add(packet)
+  const missing = { afterCrash: null, interruptions: null, topics: null, turns: null, isNearlyFull: null }
+  expect(decodePacket(concatBytes(writer.take()).subarray(4))).toEqual({ ...missing, ...packet })
+})
 
 test('subscribers share the bytes of a delivery, but only if their frames are the same', () => {
   const written = (packet: Packet) => {
