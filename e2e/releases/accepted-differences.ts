@@ -30,6 +30,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'wrong',
+    reason: 'The cause depended on whether the job had been retried when it was dead.',
+    line: 'A job that a purge cancels names the purge as its cause',
+    releases: ['0.5.0'],
+    shownBy: [],
+  },
+  {
     ground: 'kept',
     reason: 'Programs of 0.5.0 rely on its speed. The old test passes only if it asks after the worker has given back.',
     line: 'A worker of a group with tenants prefetches while no limit applies',
