@@ -92,3 +92,22 @@ test("a handler's jobs wait for room in another queue, and keep their order", as
   await emails.whenEmpty()
   expect(sent).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
 })
+
+test('a job does not take the unique name of an earlier one that waits for room', async () => {
+  const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
+  const [orders, emails] = [mq.queue('orders', { maxAttempts: 1 }), mq.queue('emails')]
+  const order = await orders.add(1)
+  await emails.addAll(Array.from({ length: 8 }, (_, value) => ({ value })))
+  orders.work(async () => {
+    const named = { unique: 'ann', delayMs: 3_600_000 }
+    // Only the second call fits.
+    const adding = [
+      emails.addAll([{ value: 'first', ...named }, { value: 8 }]),
+      emails.addAll([{ value: 'second', ...named }]),
+    ]
+    await orders.counts()
+    emails.work(() => {})
+    return (await Promise.all(adding)).map(([job]) => job!.isDuplicate)
+  })
+  expect(await order.result()).toEqual([false, true])
+})

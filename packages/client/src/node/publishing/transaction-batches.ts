@@ -70,7 +70,7 @@ export class TransactionBatches {
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
   #add(entry: BatchEntry, record: EntryRecord): void {
     const { job } = entry
-    this.#isOrdered ||= !mayPass(entry, record)
+    this.#isOrdered ||= !mayPass(entry, record) || entry.dedupe !== undefined || job?.name != null
     const isMixing = this.#hasColumns && job !== undefined && isOfQueue(job.group)
     const lanes = this.#open.length < this.#unsortedMax ? undefined : lanesOf(entry, record.key, isMixing)
     const own = lanes && job && this.#lastOf.get(lanes[0]!)
@@ -109,7 +109,7 @@ function lanesOf({ topic, delay, dedupe, job }: BatchEntry, key: EntryRecord['ke
   return lanes
 }
 
-/** Whether a full broker may take the message out of order. */
+/** Whether the message may run before earlier ones in a full broker. */
 function mayPass({ job }: BatchEntry, { key }: EntryRecord): boolean {
   return job !== undefined && key === null && isOfQueue(job.group)
 }
