@@ -56,6 +56,11 @@ export interface JobsOfGroup {
   readonly counts: { readonly published: number; readonly unpublished: number } | undefined
   /** Whether a message in [from, to) is that of an open job. */
   hasOpen(from: number, to: number): boolean
+  /**
+   * Whether a new message of a queue needs no key, because its job has ended or has another message now.
+   * @param isInherited  whether an earlier leader may have handed it out. Then a cancelled job may still be running
+   */
+  isObsolete(offset: number, isInherited: boolean): boolean
   /** False if it is known that no message of this priority level needs to be read. */
   hasLevel(level: number): boolean
   /** Undefined: the message is no job of a queue. */

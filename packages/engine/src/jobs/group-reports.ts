@@ -3,7 +3,7 @@ import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
-import { type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
+import { cancelReasonOf, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow } from '../state/jobs/transition.js'
@@ -29,6 +29,12 @@ export class GroupReports implements JobsOfGroup {
 
   hasOpen(from: number, to: number): boolean {
     return Boolean(this.#own?.open.countIn(from, to))
+  }
+
+  isObsolete(offset: number, isInherited: boolean): boolean {
+    if (!this.rules.ownsMessages) return false
+    const job = this.#table.ofMessage(this.#name, offset)
+    return isInherited ? job?.stage === 'cancelled' && cancelReasonOf(job) === 'expired' : job?.stage !== 'queued'
   }
 
   hasLevel(level: number): boolean {

@@ -70,8 +70,11 @@ export class KeyBacklogs {
    */
   release(): boolean {
     if (this.#free.size === 0) return false
-    for (const name of this.#free) if (!this.#port.order.has(name)) this.#releaseNext(name)
-    this.#free.clear()
+    for (const name of this.#free) {
+      // A message that ends at once adds its key again.
+      this.#free.delete(name)
+      if (!this.#port.order.has(name)) this.#releaseNext(name)
+    }
     return true
   }
 

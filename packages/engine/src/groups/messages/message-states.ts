@@ -164,6 +164,8 @@ export class MessageStates {
   #hasMore = false
   /** Whether the group reads no further until the next record is taken. */
   #waitsForRecord = false
+  /** Obsolete messages that have left backlogs since the last record. A backlog may hold a million. */
+  #obsoleteCount = 0
   /** The floors of the policies when the backlogs were last compared with them. */
   #floors: Floors | undefined
   /** The positions in the last progress record that has committed. */
@@ -217,7 +219,10 @@ export class MessageStates {
         waitsForRecord: () => this.#needsRecord(),
         handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(this.#keyOf(name)),
         handleInherited: (...range) => {
-          for (const [from, to] of pairsOf(port.hasCancelled(...range) ? this.#withoutAdopted(0, range) : range)) {
+          const open = port.hasCancelled(...range)
+            ? filterRanges(this.#withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
+            : range
+          for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
             this.#notes.open(from, to)
             this.#keys?.unknown.unread.add(from, to)
@@ -383,7 +388,12 @@ export class MessageStates {
         handleReleased: (offset) => {
           this.#port.roster.handleTaken(1)
           this.#notes.open(offset, offset + 1)
-          ready.addAgain(offset, offset + 1)
+          if (!this.jobs.isObsolete(offset, offset < this.#port.inheritedEnd)) return ready.addAgain(offset, offset + 1)
+          if (++this.#obsoleteCount >= this.#port.perTurn) {
+            this.holdKeysUntilStored([offset, offset + 1])
+            this.#port.wake()
+          }
+          this.finish([offset, offset + 1])
         },
       })
       for (const [from, to] of pairsOf(inWork)) order.start(from, to)
@@ -929,6 +939,7 @@ export class MessageStates {
     if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
     this.#leases.handleNotesTaken()
     this.#keyHolds.push([])
+    this.#obsoleteCount = 0
     return this.#notes.take(this.ready.positions)
   }
 
