@@ -64,6 +64,13 @@ test('a member of etcd that hangs or is down, and an alarm, show in the metrics 
   await expectTold('gomq_etcd_alarms 1', 75, 'alarm of etcd (NOSPACE)')
 })
 
+test('a broker that has just started does not report an etcd with an alarm as sound', async () => {
+  await using etcd = await EtcdProcess.start()
+  await ask(etcd, 'maintenance/alarm', { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: '1' })
+  await using broker = await startMember(etcd)
+  expect(await (await fetch(`${broker.httpUrl}/v1/troubles`)).text()).toMatch(/"isEtcdUnknown":true|"etcdAlarm"/)
+})
+
 test('when etcd requires a user, the operator learns it', async () => {
   await using etcd = await EtcdProcess.start()
   await etcd.requireUser('secret')

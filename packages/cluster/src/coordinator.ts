@@ -39,8 +39,8 @@ export interface Coordinator {
    * unknown.
    */
   readonly trouble?: string | undefined
-  /** Undefined while it is not known. */
-  readonly health?: CoordinatorHealth | undefined
+  /** Null while it is not known; undefined if it is not monitored. */
+  readonly health?: CoordinatorHealth | null | undefined
   /** Reads all data of the cluster (linearizable). @throws GomqError COORDINATOR_UNAVAILABLE */
   read(): Promise<ClusterView>
   /** Requests a lease and registers the broker under it. @throws GomqError COORDINATOR_UNAVAILABLE */

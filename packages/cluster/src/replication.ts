@@ -44,8 +44,8 @@ export interface ClusterStatus {
   readonly outage?: Outage | undefined
   /** The most important problem, as text for the operator; undefined if all is well. An outage takes priority. */
   readonly trouble: string | undefined
-  /** Undefined without etcd, and while none of its members answers. */
-  readonly etcd?: CoordinatorHealth | undefined
+  /** Undefined without etcd. Null just after the start, and while none of its members answers. */
+  readonly etcd?: CoordinatorHealth | null | undefined
 }
 
 /** Receives the events of replication, synchronously and in order. The role changes only through these calls. */

@@ -19,6 +19,10 @@ const TROUBLES_MAX = 20
 /** Pause between two attempts of `cluster set --wait`. */
 const RESIZE_AGAIN_MS = 1000
 
+/** How often, and after which pause, `--strict` asks again while the broker does not know the state of etcd. */
+const ETCD_RETRIES_MAX = 60
+const ETCD_AGAIN_MS = 250
+
 /** Adds `cluster`. */
 export function addCluster(program: Command): void {
   const cluster = addAdminCommand(program, 'cluster', {
@@ -38,7 +42,7 @@ a stuck cluster or a queue without a worker. Exits with 75 if no publish is stor
     action: async (run, { strict }: { strict?: boolean }) => {
       const cluster = await run.call({})
       await printCluster(cluster, run)
-      const isSound = await warnOfTroubles(cluster, run)
+      const isSound = await warnOfTroubles(cluster, run, strict)
       if (strict && !isSound) throw new Exit(ExitCode.TEMPORARY)
     },
   }).option('--strict', 'also exit with 75 if a broker or a member of etcd is missing, or etcd has an alarm')
@@ -117,13 +121,23 @@ async function printCluster(
 }
 
 /** @returns whether it is known that no trouble is about the cluster */
-async function warnOfTroubles({ trouble }: ClusterInfo, { globals, notes }: AdminRun<'getCluster'>): Promise<boolean> {
+async function warnOfTroubles(
+  { trouble }: ClusterInfo,
+  { globals, notes }: AdminRun<'getCluster'>,
+  isStrict = false,
+): Promise<boolean> {
   try {
-    const { troubles, count, isLimited } = await ask(globals, 'getTroubles', {})
+    let answer = await ask(globals, 'getTroubles', {})
+    for (let left = ETCD_RETRIES_MAX; isStrict && answer.isEtcdUnknown && left > 0; left--) {
+      await sleep(ETCD_AGAIN_MS)
+      answer = await ask(globals, 'getTroubles', {})
+    }
+    const { troubles, count, isLimited, isEtcdUnknown } = answer
+    if (isStrict && isEtcdUnknown) notes.warn('no member of etcd has told the broker its state; check etcd')
     for (const { kind, text } of troubles.slice(0, TROUBLES_MAX))
       if (kind !== 'cluster' || trouble === null) notes.warn(printable(text))
     if (count > TROUBLES_MAX) notes.warn(`and ${count - TROUBLES_MAX} more; the console lists them`)
-    return !isLimited && !troubles.some(({ subject }) => subject === 'cluster')
+    return !isLimited && !isEtcdUnknown && !troubles.some(({ subject }) => subject === 'cluster')
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     // Brokers before 0.5.0 have no such route.

@@ -77,6 +77,18 @@ test('each trouble goes to stderr once', async () => {
   })
 })
 
+test('only a strict check waits until the broker knows the state of etcd', async () => {
+  const sound = { troubles: [], count: 0 }
+  const early = [CLUSTER, { ...sound, isEtcdUnknown: true }]
+  const down = { troubles: [{ subject: 'cluster', text: 'e3 is down' }], count: 1 }
+  expect(await against('cluster', early)).toMatchObject({ exitCode: 0, stderr: '' })
+  expect(await against('cluster --strict', [...early, sound])).toMatchObject({ exitCode: 0, stderr: '' })
+  expect(await against('cluster --strict', [...early, down])).toMatchObject({
+    exitCode: 75,
+    stderr: 'gomqctl: e3 is down\n',
+  })
+})
+
 test('a cluster without a leader is shown, and the command ends with 75', async () => {
   expect(await against('cluster', [{ ...CLUSTER, leaderId: null }])).toMatchObject({
     exitCode: 75,

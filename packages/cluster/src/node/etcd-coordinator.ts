@@ -108,8 +108,8 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   /** Known some time after {@link monitored}. */
-  get health(): CoordinatorHealth | undefined {
-    return this.#monitor?.health
+  get health(): CoordinatorHealth | null | undefined {
+    return this.#monitor && (this.#monitor.health ?? null)
   }
 
   /** Begins to ask all members, with clients of their own: a member that hangs delays no other call. */

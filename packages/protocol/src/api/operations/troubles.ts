@@ -1,6 +1,6 @@
 import type { Operation } from '../operation.js'
 import { groupName } from '../parts/group-fields.js'
-import { boolean, count, list, literal, nullable, object, string } from '../shape.js'
+import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
 /** Something that needs an operator. */
 export interface Trouble {
@@ -26,6 +26,8 @@ export interface Troubles {
   readonly count: number
   /** Whether you may see only some alerts: those of your groups, and that no publish is stored. */
   readonly isLimited: boolean
+  /** True while alerts about etcd may be missing: just after a start, or if no member of etcd answers. */
+  readonly isEtcdUnknown?: boolean
 }
 
 const TROUBLE = object<Trouble>({
@@ -53,6 +55,9 @@ export const getTroubles: Operation<{ readonly group?: string | undefined }, Tro
       count: count('Number of all alerts that you may see.'),
       isLimited: boolean(
         'True without the role `monitor`: you see only write outages and the alerts of your own groups.',
+      ),
+      isEtcdUnknown: optional(
+        boolean('True while alerts about etcd may be missing: just after a start, or if no member of etcd answers.'),
       ),
     }),
   },

@@ -13,6 +13,7 @@ export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWat
   return async ({ group }, { requester }) => {
     const isLimited = !requester.isMonitor
     const ofBroker = group === undefined ? watch.ofBroker() : []
+    const isEtcdUnknown = !isLimited && broker.cluster.etcd === null
     const all = isLimited ? ofBroker.filter(isCritical).map(withoutReason) : ofBroker
     // Only the leader knows the groups. Another broker refuses, unless it can say that no publish is stored.
     if (broker.state === 'serving' || !all.some(isCritical)) {
@@ -23,7 +24,7 @@ export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWat
       }
     }
     all.sort((a, b) => Number(isCritical(b)) - Number(isCritical(a)))
-    return { troubles: all.slice(0, LISTED_MAX), count: all.length, isLimited }
+    return { troubles: all.slice(0, LISTED_MAX), count: all.length, isLimited, ...(isEtcdUnknown && { isEtcdUnknown }) }
   }
 }
 
