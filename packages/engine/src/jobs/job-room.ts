@@ -13,8 +13,8 @@ import { backlogOf } from '../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import type { JobParents } from './flows/job-parents.js'
 
-/** How deep into the reserve these may go. The rest is for the users that hold little. */
-const DEPTH_MAX = { notes: 1 / 8, newMarks: 1 / 4, smallerBacklogs: 1 / 2, handlers: 5 / 8 }
+/** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
+const DEPTH_MAX = { notes: 1 / 8, newMarks: 1 / 4, smallerBacklogs: 1 / 2, handlers: 5 / 8, urgent: 2 }
 
 /** Share of the table for the newest results of the largest backlog, so that their callers can still read them. */
 const NEWEST_RESULTS_SHARE = 1 / 512
@@ -182,8 +182,9 @@ export class JobRoom {
     const growth = (this.#room.fillOf(sumOf(size, added)) / this.#room.fillOf(mark) - 1) / TABLE_RESERVE_SHARE
     const running = this.#groups.workOf(group)?.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    if (from.isUrgent && running > 0) return growth <= GROWTH_MAX.urgent
-    // Each new leader measures the growth anew, and these jobs stay long.
+    // A lowered limit of jobs leaves the memory that they need to drain.
+    const memoryDepth = Number.isFinite(this.#room.bytesMax) ? reserveDepthOf(this.#room.memoryFill) : depth
+    if (from.isUrgent && running > 0 && memoryDepth <= DEPTH_MAX.urgent) return growth <= GROWTH_MAX.urgent
     if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
     if (held === 0) return growth <= GROWTH_MAX.anyone && size.count + added.count <= mark.count + running
     return growth <= GROWTH_MAX.worker && size.count < mark.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)

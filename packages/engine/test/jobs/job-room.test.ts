@@ -259,3 +259,17 @@ test('a full queue does not get its room for follow-up jobs again from each new 
   expect([growth[0], growth[1]]).toEqual([37, 25])
   expect(growth[2]).toBeLessThan(20)
 })
+
+test.for([{ jobsMax: 320 }, { budgetBytes: 800_000 }])('urgent jobs stop growing under new leaders: %j', (limit) => {
+  const bench = new RoomBench(limit)
+  const full = bench.fill(1)
+  bench.isInHandler = bench.isUrgent = true
+  const growth = [1, 2, 3, 4, 5].map(() => {
+    bench.crash()
+    bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
+    bench.pass(3_000)
+    return bench.fill(1, 1) / full
+  })
+  expect(growth[0]).toBeGreaterThan(0.04)
+  expect(growth[4]).toBeLessThan(0.02)
+})
