@@ -35,9 +35,10 @@ export {
   type JobTraits,
   jobTopicOf,
   jobTraitsOf,
+  promotedTopicOf,
+  type RunningJob,
   shortTopicOf,
   validateJobTopic,
-  withTopPriority,
 } from './job-topics.js'
 export { jobUpdateOf } from './job-update.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'

@@ -76,10 +76,20 @@ export function shortTopicOf(topic: string): string {
   return topic.slice(0, topic.indexOf('/$', topic.indexOf(QUEUES_PREFIX)) + '/$0'.length)
 }
 
-/** A long topic with the highest priority, also below `$delayed/`. */
-export function withTopPriority(topic: string): string {
-  const end = shortTopicOf(topic).length
-  return `${topic.slice(0, end - 1)}${GROUP_PRIORITY_MAX}${topic.slice(end)}`
+/** A job whose handler adds further jobs. */
+export interface RunningJob {
+  readonly group: string
+  readonly priority: number
+}
+
+/**
+ * The long topic of a follow-up job that must run before the backlog of its queue, also below `$delayed/`. In the
+ * running job's queue it gets one priority more than that job, so that a tree of jobs runs depth first.
+ */
+export function promotedTopicOf(group: string, topic: string, running: RunningJob): string {
+  const at = shortTopicOf(topic).length - 1
+  const least = group === running.group ? Math.min(running.priority + 1, GROUP_PRIORITY_MAX) : GROUP_PRIORITY_MAX
+  return `${topic.slice(0, at)}${Math.max(Number(topic[at]), least)}${topic.slice(at + 1)}`
 }
 
 /** The traits in a topic that {@link jobTopicOf} has made; none for any other topic. */

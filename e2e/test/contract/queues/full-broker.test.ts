@@ -1,5 +1,10 @@
+import { writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { expect, test } from 'vitest'
 import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 test('a job whose follow-up job finds no room in time is postponed without losing an attempt, unless it may run only once', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
@@ -110,4 +115,63 @@ test('a job does not take the unique name of an earlier one that waits for room'
     return (await Promise.all(adding)).map(([job]) => job!.isDuplicate)
   })
   expect(await order.result()).toEqual([false, true])
+})
+
+/** A full queue in which only one job is due. That is the root of a tree with 81 leaves, and there is room for 30. */
+async function treeWorld() {
+  const world = await queueWorld({ http: true, options: { 'jobs-max': '640' } })
+  const tree = world.mq.queue<number>('tree', { maxAttempts: 1 })
+  await tree.addAll([{ value: 4 }, ...Array.from({ length: 639 }, () => ({ value: 0, delayMs: 3_600_000 }))])
+  const post = async (path: string, body: object) => {
+    const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    const answer = await fetch(`${world.broker.httpUrl}/v1/${path}`, init)
+    return (await answer.json()) as { id: string; items: { id: string; receipt: string; value: number }[] }
+  }
+  const take = async () => (await post('groups/take', { queue: 'tree', max: 1, waitMs: 0, leaseMs: 600_000 })).items[0]
+  return { ...world, tree, post, take }
+}
+
+test.for(['its client', 'another client', 'a thread'])('a tree of jobs runs in a full queue, from %s', async (door) => {
+  const { broker, other, tree } = await treeWorld()
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(
+    file,
+    `import { connect } from '${pathToFileURL(createRequire(import.meta.url).resolve('@gomq/client'))}'
+    const tree = (await connect('${broker.url}')).queue('tree')
+    export default async ({ value }) => void (value > 0 && (await tree.addAll(Array(3).fill({ value: value - 1 }))))`,
+  )
+  const target = door === 'its client' ? tree : other.queue('tree')
+  const handler = async ({ value }: { value: number }) => {
+    if (value > 0) await target.addAll(Array(3).fill({ value: value - 1 }))
+  }
+  const worker = door === 'a thread' ? tree.work(file) : tree.work(handler)
+  let left = 1 + 3 + 9 + 27 + 81
+  await new Promise((resolve, reject) => {
+    worker.on('completed', () => --left === 0 && resolve(0))
+    worker.on('dead', ({ error }) => reject(error))
+  })
+  await expect.poll(() => tree.counts()).toMatchObject({ queued: 0, inWork: 0, delayed: 639, dead: 0 })
+})
+
+test('a tree of jobs runs in a full queue over HTTP', async () => {
+  const { post, take } = await treeWorld()
+  let count = 0
+  for (let job = await take(); job !== undefined; job = await take(), count++) {
+    const jobs = Array(3).fill({ body: job.value - 1, followUpOf: job.id })
+    if (job.value > 0) await post('jobs/add-all', { queue: 'tree', jobs })
+    await post('groups/settle', { items: [{ receipt: job.receipt, outcome: 'done' }] })
+  }
+  expect(count).toBe(1 + 3 + 9 + 27 + 81)
+})
+
+test('only a running job has follow-up jobs, and a promotion keeps keys and higher priorities', async () => {
+  const { tree, post, take } = await treeWorld()
+  const { id } = (await take())!
+  const add = (fields: object) => post('jobs', { queue: 'tree', body: 0, followUpOf: id, ...fields })
+  const added = []
+  for (const fields of [...Array(16).fill({}), { key: 'k' }, { priority: 5 }]) added.push((await add(fields)).id)
+  const priorities = await Promise.all(added.map(async (each) => (await tree.job(each).get()).priority))
+  expect(priorities).toEqual([...Array(15).fill(0), 1, 0, 5])
+  expect(await add({ followUpOf: added[0] })).toMatchObject({ code: 'LIMIT_EXCEEDED' })
+  expect(await add({ followUpOf: 'receipt' })).toMatchObject({ code: 'INVALID_ARGUMENT' })
 })

@@ -49,6 +49,7 @@ import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
 import { JobAdder } from './jobs/job-adder.js'
 import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
+import type { TrackedJob } from './jobs/tracked-job.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
 import {
   MESSAGE_RULES,
@@ -174,7 +175,7 @@ export class GomqClient {
       crc32,
       random: systemRandom,
       keepsOrder: options.keepsOrder,
-      commit: (content, runningGroup, timeoutMs) => this.#transact(content, [], runningGroup, timeoutMs),
+      commit: (content, running, timeoutMs) => this.#transact(content, [], running, timeoutMs),
     })
     this.schedules = new Schedules({
       crc32,
@@ -909,13 +910,13 @@ export class GomqClient {
   /** Commits a transaction of the program, after the jobs that it added before. */
   async #commit(content: TransactionContent, done: readonly TransactedMessage[]): Promise<Transacted> {
     for (const batch of content.batches) this.#adder.sendBefore(topicOf(batch))
-    return this.#transact(content, done, followUps.runningGroup)
+    return this.#transact(content, done, followUps.running)
   }
 
   #transact(
     { batches, ids, jobs, fence, withLongTopics, promoted, isOrdered }: TransactionContent,
     done: readonly TransactedMessage[],
-    runningGroup: string | undefined,
+    running: TrackedJob | undefined,
     timeoutMs?: number,
   ): Promise<Transacted> {
     return new Promise((answer, fail) => {
@@ -939,7 +940,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        runningGroup === undefined ? undefined : { group: runningGroup, promoted, isOrdered },
+        running && { ...running, promoted: promoted && (() => promoted(running)), isOrdered },
       )
     })
   }

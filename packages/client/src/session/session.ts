@@ -116,7 +116,6 @@ export class ClientSession {
       nextMemberKey: () => randomIdentity(options.random),
       send: (packet) => this.#send(packet),
       expectAnswer: (withinMs) => this.#keepAlive.expect(this.#nowMs + withinMs),
-      handlePromoted: (group) => this.#memberships.handlePromoted(group, this.#nowMs),
       holdInOrder: (topics, onDue) => this.producer.holdInOrder(topics, onDue),
       isReceiver: (receiver) => this.#receivers.has(receiver),
       isJoining: (receiver) => receiver instanceof Membership && this.#memberships.isJoining(receiver),

@@ -95,9 +95,11 @@ export class Transacting {
     added: Omit<JobBatch, 'topic'> | readonly Omit<JobBatch, 'topic'>[],
     nowMs: number,
     reply: Reply<Stored>,
+    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent'> = {},
   ): void {
     const all = [added].flat()
     const request = {
+      ...marks,
       acks: [],
       batches: all.map(({ batch }) => batch),
       ids: all.map(({ ids }) => ids),

@@ -273,6 +273,12 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#owner.flushAfterTurn()
   }
 
+  /** See `Membership.handlePromoted`. @internal */
+  handlePromoted(): void {
+    this.#membership.handlePromoted(this.#owner.nowMs())
+    this.#owner.flushSoon()
+  }
+
   /** Must be called before readers that wait give up. See `Membership.recallCredit`. @internal */
   recallCredit(then: () => void): void {
     this.#membership.recallCredit(then)

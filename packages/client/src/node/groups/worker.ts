@@ -5,6 +5,7 @@ import { onAbort } from '../abort.js'
 import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { followUps } from '../jobs/follow-ups.js'
+import type { TrackedJob } from '../jobs/tracked-job.js'
 import {
   callback,
   checkOptions,
@@ -112,6 +113,8 @@ export class Worker<T = unknown> {
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
+  /** By priority. */
+  readonly #tracked: TrackedJob[] = []
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
   /**
@@ -571,10 +574,20 @@ export class Worker<T = unknown> {
     return jobTraitsOf(('topic' in work ? work : work[0]!).topic).attemptTimeoutMs ?? this.#timeoutMs
   }
 
+  #trackedOf(work: Work<T>): TrackedJob {
+    const priority = Math.max(...('topic' in work ? [work] : work).map(({ topic }) => jobTraitsOf(topic).priority ?? 0))
+    this.#tracked[priority] ??= {
+      group: this.#group,
+      priority,
+      handlePromoted: () => this.#subscription!.handlePromoted(),
+    }
+    return this.#tracked[priority]
+  }
+
   #handle(work: Work<T>): unknown {
     try {
       const limitMs = this.#isQueue ? this.#timeoutMsOf(work) : this.#timeoutMs
-      if (followUps.isTracking) return followUps.track(this.#group, () => this.#calls.run(work, limitMs))
+      if (followUps.isTracking) return followUps.track(this.#trackedOf(work), () => this.#calls.run(work, limitMs))
       return this.#calls.run(work, limitMs)
     } finally {
       // If a handler has awaited something, the event loop was not blocked, and the worker yields without need. That

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
 import { causesOf, reasonOf } from '../thrown-value.js'
+import { handlerThread, type TrackedJob } from './tracked-job.js'
 
 /** Milliseconds after the last sign of a full broker for which handlers are tracked. A long one adds its jobs late. */
 const TRACKED_MS = 3_600_000
@@ -11,16 +12,16 @@ const TRACKED_MS = 3_600_000
  * slows all promises of a process down, so it is on only while a broker is nearly full.
  */
 class FollowUps {
-  readonly #inHandler = new AsyncLocalStorage<string>()
+  readonly #inHandler = new AsyncLocalStorage<TrackedJob>()
   #timer: NodeJS.Timeout | undefined
 
   get isTracking(): boolean {
     return this.#timer !== undefined
   }
 
-  /** The group of the job whose handler asks; undefined: the caller is not known to be a handler. */
-  get runningGroup(): string | undefined {
-    return this.isTracking ? this.#inHandler.getStore() : undefined
+  /** The job whose handler asks; undefined: the caller is not known to be a handler. */
+  get running(): TrackedJob | undefined {
+    return (this.isTracking ? this.#inHandler.getStore() : undefined) ?? handlerThread.running
   }
 
   handleNearlyFull(): void {
@@ -31,8 +32,8 @@ class FollowUps {
     this.#timer.refresh()
   }
 
-  track<T>(group: string, handler: () => T): T {
-    return this.#inHandler.run(group, handler)
+  track<T>(job: TrackedJob, handler: () => T): T {
+    return this.#inHandler.run(job, handler)
   }
 }
 

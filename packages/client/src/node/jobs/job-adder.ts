@@ -22,6 +22,7 @@ import { TransactionBatches, type TransactionContent } from '../publishing/trans
 import { followUps } from './follow-ups.js'
 import { Job, type JobPort } from './job.js'
 import type { JobRequest } from './job-options.js'
+import type { TrackedJob } from './tracked-job.js'
 
 /** What adding jobs needs from the client. */
 export interface JobAdderPort extends JobPort {
@@ -30,7 +31,7 @@ export interface JobAdderPort extends JobPort {
   /** Whether messages of different topics keep their order. */
   readonly keepsOrder: boolean
   /** Hands a transaction to the session before it returns. */
-  commit(content: TransactionContent, runningGroup: string | undefined, timeoutMs: number): Promise<TransactedPacket>
+  commit(content: TransactionContent, running: TrackedJob | undefined, timeoutMs: number): Promise<TransactedPacket>
 }
 
 /** Jobs of one group and topic, or of one queue, that share a transaction. */
@@ -41,8 +42,8 @@ interface Gathering {
   readonly timeoutMs: number
   /** An older broker refuses jobs with a time limit, and must not refuse others with them. */
   readonly hasTimeLimits: boolean
-  /** See `followUps.runningGroup`. */
-  readonly runningGroup: string | undefined
+  /** See `followUps.running`. */
+  readonly running: TrackedJob | undefined
   readonly openedMs: number
   readonly batches: TransactionBatches
   readonly jobs: Job[]
@@ -114,11 +115,11 @@ export class JobAdder {
       other?.group === group && other.timeoutMs === timeoutMs
     const open = this.#open.get(topic)
     const hasTimeLimits = !this.#takesTimeLimits && hasTimeLimit(request.topic)
-    const { runningGroup } = followUps
+    const { running } = followUps
     if (
       isAlike(open) &&
       open.hasTimeLimits === hasTimeLimits &&
-      open.runningGroup === runningGroup &&
+      open.running === running &&
       hasRoom(open, bytes, nowMs)
     )
       return open
@@ -131,7 +132,7 @@ export class JobAdder {
       group,
       timeoutMs,
       hasTimeLimits,
-      runningGroup,
+      running,
       openedMs: nowMs,
       batches,
       jobs: [],
@@ -155,10 +156,10 @@ export class JobAdder {
   }
 
   async #commit(gathering: Gathering): Promise<void> {
-    const { topic, batches, jobs, timeoutMs, openedMs, runningGroup } = gathering
+    const { topic, batches, jobs, timeoutMs, openedMs, running } = gathering
     try {
       const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
-      Job.handleStored(jobs, await this.#port.commit(batches.finish(), runningGroup, leftMs))
+      Job.handleStored(jobs, await this.#port.commit(batches.finish(), running, leftMs))
       this.#takesTimeLimits ||= gathering.hasTimeLimits
     } finally {
       this.#count -= jobs.length

@@ -6,6 +6,8 @@ import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
+import { followUps } from '../jobs/follow-ups.js'
+import type { TrackedJob } from '../jobs/tracked-job.js'
 import type { ReplyOptions } from '../subscribing/message.js'
 import { asError, reasonOf } from '../thrown-value.js'
 import { after } from '../timer.js'
@@ -32,6 +34,7 @@ const PROGRESS_READ_MS = 10
 interface Work {
   readonly id: number
   readonly message: GroupMessage
+  readonly tracked: TrackedJob | undefined
   resolve(result: unknown): void
   reject(error: unknown): void
 }
@@ -124,9 +127,11 @@ export class HandlerThread {
     signal.addEventListener('abort', abort)
     try {
       return await new Promise((resolve, reject) => {
-        this.#work = { id, message, resolve, reject }
+        const tracked = followUps.running
+        const running = tracked && { group: tracked.group, priority: tracked.priority }
+        this.#work = { id, message, tracked, resolve, reject }
         const { attempt, traits, parsesJson, resultBytesMax } = message
-        this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, ...extras }, [
+        this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, running, ...extras }, [
           batch.buffer as ArrayBuffer,
         ])
       })
@@ -160,6 +165,7 @@ export class HandlerThread {
     else if (message.kind === 'progress') this.#readProgressSoon()
     else if (work?.id !== message.id) return
     else if (message.kind === 'log') work.message.logWith(message.line)
+    else if (message.kind === 'promoted') work.tracked?.handlePromoted()
     else if (message.kind === 'threw') work.reject(errorFrom(message.error))
     else {
       work.message.handleReturned(message.packed)

@@ -3,6 +3,7 @@ import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage, GroupMessageOwner, HeldPlace } from '../groups/group-message.js'
+import { handlerThread } from '../jobs/tracked-job.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
@@ -15,7 +16,6 @@ import {
   plainError,
   type ThreadData,
   type ToThread,
-  type WorkExtras,
 } from './thread-messages.js'
 import { inTrace } from './thread-trace.js'
 
@@ -28,6 +28,7 @@ interface Work {
   readonly message: GroupMessage
 }
 
+type Order = Extract<ToThread, { kind: 'work' }>
 type Handler = (message: GroupMessage | TypedGroupMessage<unknown>) => unknown
 
 const port = parentPort!
@@ -52,7 +53,7 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
   return result && { ...result, value: result.value?.slice() ?? null }
 }
 
-function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Extract<ToThread, { kind: 'work' }>): Work {
+function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {
   const held: HeldPlace = {
     handout: { attempt },
     isSettled: false,
@@ -109,7 +110,7 @@ async function load(): Promise<Handler> {
   return handler as Handler
 }
 
-async function run(handler: Handler, work: Work, { traceHeaders, checked }: WorkExtras): Promise<void> {
+async function run(handler: Handler, work: Work, { traceHeaders, checked, running }: Order): Promise<void> {
   const { id, message } = work
   const given =
     checked === undefined
@@ -118,6 +119,7 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked }: Work
         ? message.withValue(checked.value)
         : new TypedGroupMessage(message, checked.value)
   current = work
+  handlerThread.running = running && { ...running, handlePromoted: () => send({ kind: 'promoted', id }) }
   Atomics.store(begunId, 0, id)
   try {
     const result = await inTrace(traceHeaders, () => handler(given))

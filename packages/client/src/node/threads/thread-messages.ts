@@ -1,3 +1,4 @@
+import type { RunningJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupTraits } from '../groups/group-message.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
@@ -31,6 +32,8 @@ export type ToThread =
       readonly parsesJson: boolean
       readonly resultBytesMax: number
       readonly batch: Uint8Array
+      /** See `followUps.running`. */
+      readonly running: RunningJob | undefined
     })
   /** Asks the handler to stop. */
   | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }
@@ -48,6 +51,8 @@ export type FromThread =
   | ThreadCall
   /** The shared memory has new progress. */
   | { readonly kind: 'progress' }
+  /** See `FollowUp.handlePromoted`. */
+  | { readonly kind: 'promoted'; readonly id: number }
   | { readonly kind: 'log'; readonly id: number; readonly line: string }
   /** `packed` is set if the message is a job with a result. */
   | {

@@ -170,12 +170,6 @@ export class Memberships {
       if (this.#entries.get(membership.id)?.isStanding) this.#sendProgress(membership)
   }
 
-  /** See {@link Membership.handlePromoted}. */
-  handlePromoted(group: string, nowMs: number): void {
-    for (const { membership } of this.#entries.values())
-      if (membership.request.group === group) membership.handlePromoted(nowMs)
-  }
-
   /** Sends progress, outcomes, starts and credit. */
   flush(): void {
     if (this.#dirty.size === 0) return

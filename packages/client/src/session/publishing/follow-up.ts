@@ -13,10 +13,12 @@ const DEADLOCK_KEPT_MS = 30_000
 export interface FollowUp {
   /** The group of the running job. */
   readonly group: string
-  /** The same jobs, of which those without a key have the highest priority. */
+  /** The same jobs, of which those without a key run before the backlog. */
   readonly promoted?: (() => TransactionForm) | undefined
   /** Whether later transactions must not pass this one, as when a job has a key. */
   readonly isOrdered?: boolean | undefined
+  /** Tells the worker of the running job that the jobs are promoted. */
+  handlePromoted(): void
 }
 
 /**

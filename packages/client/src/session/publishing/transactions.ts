@@ -58,8 +58,6 @@ export interface TransactionsPort {
   nextRequestId(): number
   openCall(): OpenCall
   send(packet: Packet): void
-  /** Called when jobs that a handler of this group adds have got the highest priority. */
-  handlePromoted(group: string): void
   /** See {@link Producer.holdInOrder}. */
   holdInOrder(topics: ReadonlySet<string>, onDue: (release: () => void) => void): void
 }
@@ -291,7 +289,7 @@ export class Transactions {
     else {
       // One that may be stored must keep its form, so that a remembered answer fits.
       if (!transaction.isDoubted) transaction.form = roomWait.followUp.promoted?.() ?? form
-      this.#port.handlePromoted(roomWait.followUp.group)
+      roomWait.followUp.handlePromoted()
     }
     return next !== undefined
   }

@@ -32,13 +32,13 @@ class Handler {
     openCall: () => this.#calls.open(),
     nextRequestId: () => this.sent.length,
     send: (packet) => void this.sent.push(packet as TransactPacket),
-    handlePromoted: () => void this.promotedMs.push(this.nowMs),
     holdInOrder: (_, onDue) => onDue(() => {}),
   })
 
   add(group: string, { isOrdered = false, hasJobs = true } = {}): void {
     const { batches, jobs } = formOf(group, 0)
-    const followUp = { group: OWN, promoted: () => formOf(group, 9), isOrdered }
+    const handlePromoted = () => void this.promotedMs.push(this.nowMs)
+    const followUp = { group: OWN, promoted: () => formOf(group, 9), isOrdered, handlePromoted }
     const options = { jobs: hasJobs ? jobs : undefined, followUp }
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }

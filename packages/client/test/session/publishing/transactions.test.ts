@@ -22,7 +22,6 @@ function working() {
     openCall: () => expect.unreachable(),
     nextRequestId: () => 7,
     send: (packet) => void sent.push(packet),
-    handlePromoted() {},
     holdInOrder: (_, onDue) => onDue(() => {}),
   })
   const state = new SubscriptionState(1, DURABLE, DEAF)

@@ -3,9 +3,11 @@ import {
   isJobEnd,
   JOB_PROGRESS_BYTES_MAX,
   type JobreqPacket,
+  jobTraitsOf,
   LISTED_JOBS_MAX,
   type ListedJob,
   type ProgressPacket,
+  type RunningJob,
 } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
@@ -95,6 +97,13 @@ export class JobRequests {
     this.#context.jobs.runs.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
     waiters.handleChanged(job.key)
     waiters.answerDue()
+  }
+
+  /** Undefined: no job with this id runs that the user may see. */
+  running(principal: Principal, id: string): RunningJob | undefined {
+    const job = this.#context.jobs.withId(id)
+    if (job?.state !== 'inWork' || refusalToSeeJob(principal, job.kind) !== undefined) return undefined
+    return { group: job.kind.group, priority: jobTraitsOf(job.kind.topic).priority ?? 0 }
   }
 
   /** The id of the job whose message is, or was, at this offset. It checks no rights. */

@@ -12,7 +12,7 @@ import { bodySchema, digits, flag, oneOf, parseFields, refuse, required, text, w
 import type { Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
 import { GROUP_SETTINGS_FIELDS, groupName, queueName } from '../parts/group-fields.js'
-import { CHOICE_FIELDS, type JobChoice, type JobOwner, jobIds, VALUE_LENGTH } from '../parts/job-choice.js'
+import { CHOICE_FIELDS, type JobChoice, type JobOwner, jobId, jobIds, VALUE_LENGTH } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { mapJobs } from '../parts/job-list.js'
 import { CONTENT_FIELDS, type MessageContent } from '../parts/message-fields.js'
@@ -31,6 +31,8 @@ export interface NewJob extends MessageContent {
   readonly keepMs?: number | undefined
   /** The ids of the jobs that must end first. */
   readonly after?: readonly string[] | undefined
+  /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
+  readonly followUpOf?: string | undefined
   readonly ttlMs?: number | undefined
   readonly delayMs?: number | string | undefined
   readonly deliverAt?: number | string | undefined
@@ -101,6 +103,9 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
       "Milliseconds to keep the finished job and its result; by default the queue's setting, or an hour in a group. In a group, the payload stays in the log.",
     ),
     after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first.'),
+    followUpOf: jobId(
+      'The id of the running job whose worker enqueues this one. A full broker keeps room for such jobs, and may raise their priority.',
+    ),
   },
   example: '{"queue": ..., "body": ...}',
   answer: {

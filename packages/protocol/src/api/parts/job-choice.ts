@@ -31,14 +31,25 @@ export const CHOICE_FIELDS: Fields<JobChoice> = {
   name: text(JOB_NAME_BYTES_MAX, 'Instead of `id`: the newest job of the queue or group with this `unique` name.'),
 }
 
+/** The id of a job. */
+export function jobId(description: string): Field<string> {
+  return {
+    schema: { type: 'string', description },
+    parse: (value, name) =>
+      isJobId(value) ? value : refuse(`${name} is not the id of a job, which has 24 hexadecimal digits`),
+  }
+}
+
+function isJobId(value: unknown): value is string {
+  return typeof value === 'string' && JOB_ID_PATTERN.test(value)
+}
+
 /** A list of ids of jobs. */
 export function jobIds(countMax: number, description: string): Field<readonly string[]> {
   return {
     schema: { type: 'array', items: { type: 'string' }, maxItems: countMax, description },
     parse: (value, name) =>
-      Array.isArray(value) &&
-      value.length <= countMax &&
-      value.every((id) => typeof id === 'string' && JOB_ID_PATTERN.test(id))
+      Array.isArray(value) && value.length <= countMax && value.every(isJobId)
         ? value
         : refuse(`${name} is not a list of at most ${countMax} ids of jobs, each of 24 hexadecimal digits`),
   }

@@ -9,8 +9,11 @@ import {
   type JobTraits,
   jobTopicOf,
   NO_PRODUCER,
+  NO_ROOM_FOR_JOBS,
+  promotedTopicOf,
   queueNameWarning,
   queueOf,
+  type RunningJob,
 } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
@@ -53,8 +56,13 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     const children = after?.length ? [...after] : null
     // A job that waits for others is stored as a delayed message.
     const publish = { ...(traced?.(given) ?? given), delay: given.delay ?? (children === null ? undefined : 1) }
-    const batch = toBatch(publish, NO_PRODUCER, broker.nowMs(), messageBytesMax)
-    markPublisher(broker, batch, requester.user)
+    const batchWith = (topic: string) => {
+      const batch = toBatch({ ...publish, topic }, NO_PRODUCER, broker.nowMs(), messageBytesMax)
+      markPublisher(broker, batch, requester.user)
+      return batch
+    }
+    const mayPass = isOfQueue(group) && publish.messages[0]!.key === null
+    const promoted = (running: RunningJob) => batchWith(mayPass ? promotedTopicOf(group, topic, running) : topic)
     const { dedupe } = publish
     const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
     const jobs = {
@@ -65,7 +73,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       after: children,
       isUniqueWhileWaiting: uniqueWhile === 'waiting',
     }
-    return { batch, ids, jobs }
+    return { batch: batchWith(topic), ids, jobs, followUpOf: fields.followUpOf, promoted }
   }
 
   /** Stores jobs of one group as an atomic unit. */
@@ -89,9 +97,17 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
         }))
       return { answer: answerOf(added) }
     }
-    const { answer } = await storedChange(broker, memory, outcomeOf, ({ jobs }, nowMs, reply) =>
-      jobs.add(requester, batches, nowMs, reply),
-    )
+    const { answer } = await storedChange(broker, memory, outcomeOf, ({ jobs }, nowMs, reply) => {
+      const id = batches.find(({ followUpOf }) => followUpOf !== undefined)?.followUpOf
+      const running = id === undefined ? undefined : jobs.running(requester, id)
+      try {
+        jobs.add(requester, batches, nowMs, reply, { isFollowUp: running !== undefined })
+      } catch (error) {
+        if (running === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
+        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(running) }))
+        jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true })
+      }
+    })
     for (const { batch } of batches) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)
     return answer
   }
