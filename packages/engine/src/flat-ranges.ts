@@ -21,6 +21,13 @@ export function countOf(ranges: readonly number[]): number {
   return count
 }
 
+/** Record positions as offsets. `map` would give V8 two kinds of arrays, and every user of ranges is compiled anew. */
+export function shifted(ranges: readonly number[], by: number): number[] {
+  const moved: number[] = []
+  for (let i = 0; i < ranges.length; i++) moved.push(ranges[i]! + by)
+  return moved
+}
+
 /** Whether an offset is in a flat array of half-open ranges. */
 export function isWithin(ranges: readonly number[], offset: number): boolean {
   for (let i = 0; i < ranges.length; i += 2) if (offset >= ranges[i]! && offset < ranges[i + 1]!) return true
@@ -29,7 +36,8 @@ export function isWithin(ranges: readonly number[], offset: number): boolean {
 
 /** The index of the first of these ascending keys that is not below `key`. */
 export function firstFrom(keys: readonly number[], key: number): number {
-  let [low, high] = [0, keys.length]
+  let low = 0
+  let high = keys.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (keys[middle]! < key) low = middle + 1

@@ -15,7 +15,9 @@ export function readU32(bytes: Uint8Array, at: number): number {
  * them.
  */
 export function readU64(bytes: Uint8Array, at: number): number {
-  return readU32(bytes, at) + readU32(bytes, at + 4) * 0x1_0000_0000
+  const high = readU32(bytes, at + 4)
+  // A product would be a float for V8 even if it is 0, and would turn arrays of offsets into arrays of floats.
+  return high === 0 ? readU32(bytes, at) : readU32(bytes, at) + high * 0x1_0000_0000
 }
 
 /** Writes the low 16 bits of `value`. */

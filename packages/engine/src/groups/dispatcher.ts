@@ -12,7 +12,7 @@ import { columnOf, partsByTopic } from '@gomq/protocol/internal'
 import { hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
-import { countOf } from '../flat-ranges.js'
+import { countOf, shifted } from '../flat-ranges.js'
 import { ROUND_MESSAGES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { JobsOfGroup } from './job-port.js'
@@ -87,7 +87,7 @@ export class Dispatcher {
     const count = countOf(ranges)
     member.creditMessages -= count
     for (let i = 0; i < ranges.length; i += 2) member.creditBytes -= recordsBytesOf(batch, ranges[i]!, ranges[i + 1]!)
-    const offsets = ranges.map((position) => base + position)
+    const offsets = shifted(ranges, base)
     if (isInRound) {
       let round = this.#rounds.get(member)
       if (round === undefined) this.#rounds.set(member, (round = new Round()))
@@ -105,7 +105,7 @@ export class Dispatcher {
     const whole = { header: null, ranges: null, payload: batch }
     const parts = own && !topics ? partsByTopic(batch, ranges, own) : [isWhole ? whole : partOfBatch(batch, ranges)]
     for (const part of parts) {
-      const handout = this.#memberSet.hold(member, part.ranges?.map((position) => base + position) ?? offsets)
+      const handout = this.#memberSet.hold(member, part.ranges ? shifted(part.ranges, base) : offsets)
       this.#send(member, { handout, attempt, ...part, afterCrash, interruptions, topics })
     }
     return count
@@ -117,11 +117,7 @@ export class Dispatcher {
       this.#rounds.delete(member)
       for (const { batch, topic, handout, ranges, turns } of round.parts()) {
         const base = baseOffsetOf(batch)
-        const own = longTopicsOf(
-          jobs,
-          ranges.map((position) => base + position),
-          topic,
-        )
+        const own = longTopicsOf(jobs, shifted(ranges, base), topic)
         const { header, payload } = partOfBatch(batch, ranges)
         this.#send(member, { handout, attempt: 1, header, ranges, payload, topics: own && columnOf(own), turns })
       }

@@ -72,10 +72,13 @@ export class Settling {
       throw new GomqError('INVALID_ARGUMENT', `a BEGIN can store the start of at most ${BEGIN_STORED_MAX} messages`)
     const held: number[] = []
     for (let i = 0; i < messages.length; i += 3) {
-      const [handout, from, to] = [messages[i]!, messages[i + 1]!, messages[i + 2]!]
+      const handout = messages[i]!
+      const from = messages[i + 1]!
+      const to = messages[i + 2]!
       if (isStored || requestId === 0) {
         member.begin(handout, from, to, nowMs)
-        const [begun, isClaimed] = [member.heldWithin(handout, from, to), handout < member.claimedBelow]
+        const begun = member.heldWithin(handout, from, to)
+        const isClaimed = handout < member.claimedBelow
         this.#port.messages().jobs.handleBegun(begun, this.runOf(member, nowMs), isClaimed)
       }
       if (isStored || requestId !== 0) for (const bound of member.heldWithin(handout, from, to)) held.push(bound)
@@ -109,7 +112,7 @@ export class Settling {
     const groupMessages = this.#port.messages()
     member.settledMs = nowMs
     const late = new OffsetRanges()
-    const cancelled = new OffsetRanges()
+    const cancelled: number[] = []
     const failed: number[] = []
     const { reserve } = this.#port.context
     const results = packet.results?.length
@@ -118,7 +121,9 @@ export class Settling {
     const isPostponed = outcome === 'returned' && delayMs !== null
     let run: WorkerRun | undefined
     for (let i = 0; i < messages.length; i += 3) {
-      const [handout, from, to] = [messages[i]!, messages[i + 1]!, messages[i + 2]!]
+      const handout = messages[i]!
+      const from = messages[i + 1]!
+      const to = messages[i + 2]!
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(to - from, nowMs)
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, from, to))
@@ -133,7 +138,7 @@ export class Settling {
           for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)]))
             late.remove(at, end)
         }
-        for (const [at, end] of pairsOf(this.#port.cancellations.within(from, to))) cancelled.add(at, end)
+        for (const bound of this.#port.cancellations.within(from, to)) cancelled.push(bound)
       }
       if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
@@ -148,7 +153,7 @@ export class Settling {
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
     }
-    const answer = this.#answerOf(member, requestId, late, cancelled)
+    const answer = this.#answerOf(member, requestId, late, rangeSetOf(cancelled))
     const answerLater = () => {
       if (requestId !== 0) this.#answers.push(outcome === 'done' ? answer : this.#withDying(answer, messages))
       onNoted?.()

@@ -107,7 +107,8 @@ export class GroupReports implements JobsOfGroup {
 
   handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void {
     this.#forEach(ranges, (job) => {
-      const [own, result] = [runOf(job, run), results?.get(job.offset)]
+      const own = runOf(job, run)
+      const result = results?.get(job.offset)
       this.#table.runs.handleEnded(job, own)
       const isDone = this.#step(job, { type: 'finish', attempt: own.attempt, finisher: key ?? KEYLESS_FINISHER })
       if (isDone && result !== undefined) this.#table.results.add(job, result)

@@ -54,7 +54,8 @@ export class JobStates {
   file(job: Job, state: JobState | undefined, dueMs = 0): void {
     const { key, kind } = job
     const row = this.#placeOf(key)
-    const [known, place] = [this.#packed[row]! & STATE_MASK, JOB_STATES.indexOf(state!) + 1]
+    const known = this.#packed[row]! & STATE_MASK
+    const place = JOB_STATES.indexOf(state!) + 1
     if (place === 0) this.#dueMs.delete(key)
     let lists = this.#byGroup.get(kind.group)
     const earliestMs = this.#earliestMsOf(key, job, dueMs)

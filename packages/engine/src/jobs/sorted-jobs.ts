@@ -165,7 +165,8 @@ export class SortedJobs {
 
   /** The last chunk that begins at or below the key, or else the first. */
   #chunkIndexOf(key: number): number {
-    let [low, high] = [0, this.#chunks.length - 1]
+    let low = 0
+    let high = this.#chunks.length - 1
     while (low < high) {
       const middle = (low + high + 1) >> 1
       if (this.#chunks[middle]!.keys[0]! <= key) low = middle

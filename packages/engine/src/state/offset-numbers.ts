@@ -68,7 +68,8 @@ export class OffsetNumbers {
     for (let start = pageStartOf(from); start < to; start += PAGE_OFFSETS) {
       const page = this.#pageOf(start)
       if (page === undefined) continue
-      const [first, end] = [Math.max(from, start), Math.min(to, start + PAGE_OFFSETS)]
+      const first = Math.max(from, start)
+      const end = Math.min(to, start + PAGE_OFFSETS)
       if (end - first === PAGE_OFFSETS) count += page.count
       else for (let offset = first; offset < end; offset++) if (valueIn(page, offset) !== undefined) count++
     }
@@ -81,7 +82,8 @@ export class OffsetNumbers {
     for (let start = pageStartOf(from); start < to; start += PAGE_OFFSETS) {
       const page = this.#pageOf(start)
       if (page === undefined) continue
-      const [first, end] = [Math.max(from, start), Math.min(to, start + PAGE_OFFSETS)]
+      const first = Math.max(from, start)
+      const end = Math.min(to, start + PAGE_OFFSETS)
       if (page.values instanceof Map && page.count < end - first)
         found.push(...ascending(page.values.keys(), first).filter((offset) => offset < end))
       else for (let offset = first; offset < end; offset++) if (valueIn(page, offset) !== undefined) found.push(offset)

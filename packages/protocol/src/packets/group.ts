@@ -341,11 +341,9 @@ const settled: Field<number[]> = {
   decode: (values, where) => {
     if (!Array.isArray(values) || values.length === 0 || values.length % 3 !== 0 || values.length > 3 * ACK_RANGES_MAX)
       refuseField(where, settled.description, values)
-    for (let i = 0; i < values.length; i += 3) {
-      const [handout, from, to] = values.slice(i, i + 3) as unknown[]
-      const isTriple = [handout, from, to].every((one) => Number.isSafeInteger(one) && (one as number) >= 0)
-      if (!isTriple || (to as number) <= (from as number)) refuseField(`${where}[${i}]`, settled.description, to)
-    }
+    for (let i = 0; i < values.length; i++)
+      if (!Number.isSafeInteger(values[i]) || values[i] < (i % 3 === 2 ? values[i - 1] + 1 : 0))
+        refuseField(`${where}[${i}]`, settled.description, values[i])
     return values as number[]
   },
 }

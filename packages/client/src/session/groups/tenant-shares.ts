@@ -75,7 +75,7 @@ export class TenantShares<H> implements Inbox<H> {
   }
 
   get oldest(): H | undefined {
-    const [run] = this.#runs
+    const run = this.#runs[0]
     return run?.messages[run.first]?.handout
   }
 
@@ -109,7 +109,7 @@ export class TenantShares<H> implements Inbox<H> {
   }
 
   advance(nowMs: number): boolean {
-    const [run] = this.#runs
+    const run = this.#runs[0]
     if (run === undefined) return false
     const { messages, counts } = run
     let at = this.isAhead ? fairestIn(run) : run.first

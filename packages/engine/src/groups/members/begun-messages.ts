@@ -21,18 +21,18 @@ export class BegunMessages {
   /** @param ranges  half-open ranges of messages that the member holds */
   add(ranges: readonly number[], nowMs: number): void {
     if (this.#unleased.isEmpty) this.#unleasedSinceMs = nowMs
-    for (const [from, to] of pairsOf(ranges)) {
-      this.#all.add(from, to)
-      this.#unleased.add(from, to)
+    for (let i = 0; i < ranges.length; i += 2) {
+      this.#all.add(ranges[i]!, ranges[i + 1]!)
+      this.#unleased.add(ranges[i]!, ranges[i + 1]!)
     }
   }
 
   /** @param ranges  half-open ranges of messages that the member no longer holds */
   remove(ranges: readonly number[]): void {
     if (this.#all.isEmpty) return
-    for (const [from, to] of pairsOf(ranges)) {
-      this.#all.remove(from, to)
-      this.#unleased.remove(from, to)
+    for (let i = 0; i < ranges.length; i += 2) {
+      this.#all.remove(ranges[i]!, ranges[i + 1]!)
+      this.#unleased.remove(ranges[i]!, ranges[i + 1]!)
     }
   }
 

@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { countOf, pairsOf } from '../../flat-ranges.js'
+import { countOf } from '../../flat-ranges.js'
 
 /** Number of handouts in a page. One map for a million handouts would stop the event loop for 200 ms when it grows. */
 const PAGE_HANDOUTS = 4096
@@ -60,7 +60,7 @@ export class HeldMessages {
     if (offsets === undefined) return []
     const ranges = offsets.within(from, to)
     this.#count -= offsets.remove(from, to)
-    for (const [heldFrom, heldTo] of pairsOf(ranges)) this.#all.remove(heldFrom, heldTo)
+    for (let i = 0; i < ranges.length; i += 2) this.#all.remove(ranges[i]!, ranges[i + 1]!)
     if (offsets.isEmpty) this.#delete(number)
     return ranges
   }

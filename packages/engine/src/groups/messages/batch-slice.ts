@@ -8,6 +8,7 @@ import {
   recordsWithin,
 } from '@gomq/protocol'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
+import { shifted } from '../../flat-ranges.js'
 
 /** The messages of one batch that are still to be handed out, in order. The batch is never copied. */
 export class BatchSlice {
@@ -62,8 +63,7 @@ export class BatchSlice {
 
   /** The messages that are left, as half-open ranges of offsets. */
   get offsets(): number[] {
-    const base = baseOffsetOf(this.#batch)
-    return this.#ranges.slice(this.#at).map((position) => base + position)
+    return shifted(this.#ranges.slice(this.#at), baseOffsetOf(this.#batch))
   }
 
   /** Whether the whole batch is left and is within these limits. */

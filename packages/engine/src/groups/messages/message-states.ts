@@ -3,7 +3,7 @@ import { type AttemptLimits, diesOfFailure, diesOfInterruption, inQueueWords } f
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import type { EngineContext } from '../../engine-context.js'
-import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
 import {
   BACKLOG_QUEUE_RANGES_MAX,
   GROUP_ERRORS_MAX,
@@ -468,10 +468,12 @@ export class MessageStates {
     const ranges = isNew && this.#hasCancelled(batch) ? this.#withoutAdopted(base, given) : given
     const backlogs = isNew ? this.#keys?.backlogs : undefined
     const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
-    for (const [from, to] of pairsOf(taken)) {
-      this.#leases.end(base + from, base + to, this.#port.context.delivery.nowMs)
-      deleteOffsets(this.#givenBack, base + from, base + to)
-      if (isNew) this.#notes.open(base + from, base + to)
+    for (let i = 0; i < taken.length; i += 2) {
+      const from = base + taken[i]!
+      const to = base + taken[i + 1]!
+      this.#leases.end(from, to, this.#port.context.delivery.nowMs)
+      deleteOffsets(this.#givenBack, from, to)
+      if (isNew) this.#notes.open(from, to)
     }
     const free = this.revoked.withhold(base, taken)
     const left = this.#hasCancelled(batch) ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
@@ -551,7 +553,7 @@ export class MessageStates {
     if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
     const taken =
       source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
-    const ranges = taken.map((position) => baseOffsetOf(batch) + position)
+    const ranges = shifted(taken, baseOffsetOf(batch))
     if (ranges.length === 0) return
     for (const [from, to] of pairsOf(ranges)) this.admission.stop(from, to)
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
@@ -607,7 +609,9 @@ export class MessageStates {
 
   /** In work -> done. Also for messages that were taken out of another state. */
   finish(ranges: readonly number[]): void {
-    for (const [from, to] of pairsOf(ranges)) {
+    for (let i = 0; i < ranges.length; i += 2) {
+      const from = ranges[i]!
+      const to = ranges[i + 1]!
       this.#stop(from, to)
       this.#notes.finish(from, to)
       this.#leases.forget(from, to)

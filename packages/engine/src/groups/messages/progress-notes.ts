@@ -1,5 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { countOf, pairsOf } from '../../flat-ranges.js'
+import { countOf } from '../../flat-ranges.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets } from '../../state/groups/groups.js'
@@ -60,7 +60,8 @@ export class ProgressNotes {
 
   /** Notes that the messages in [from, to) are done. */
   finish(from: number, to: number): void {
-    for (const [known, knownTo] of pairsOf(this.#opened.gaps(from, to))) this.#done.add(known, knownTo)
+    const known = this.#opened.gaps(from, to)
+    for (let i = 0; i < known.length; i += 2) this.#done.add(known[i]!, known[i + 1]!)
     this.#opened.remove(from, to)
     deleteOffsets(this.#retries, from, to)
   }

@@ -38,7 +38,7 @@ export class Round {
     for (const [batch, { topic, handout, entries }] of this.#byBatch) {
       const [ranges, turns]: [number[], number[]] = [[], []]
       for (const entry of entries.length > 1 ? new Float64Array(entries).sort() : entries) {
-        const index = Math.floor(entry / TURNS)
+        const index = (entry / TURNS) | 0
         if (ranges[ranges.length - 1] === index) ranges[ranges.length - 1] = index + 1
         else ranges.push(index, index + 1)
         turns.push(entry >>> 0)

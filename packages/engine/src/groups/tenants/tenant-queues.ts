@@ -267,10 +267,11 @@ export class TenantQueues {
    * @returns the messages for the member, as half-open ranges of record positions
    */
   take(turn: TenantTurn, messagesMax: number, bytesMax: number, admit: (index: number) => boolean): number[] {
-    const [{ batch }] = turn.slices
+    const { batch } = turn.slices[0]
     const base = baseOffsetOf(batch)
     const taken: number[] = []
-    let [count, bytes] = [0, 0]
+    let count = 0
+    let bytes = 0
     for (let queue: TenantQueue | undefined = turn.queue; queue !== undefined; ) {
       const offset = firstOf(queue)!
       const index = offset - base
@@ -330,8 +331,8 @@ export class TenantQueues {
   }
 
   /** Whether the first message of a queue can be in one packet with that of the turn, after the message at `last`. */
-  #follows({ slices: [slice], isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
-    const { batch, attempt, afterCrash, interruptions } = slice
+  #follows({ slices, isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
+    const { batch, attempt, afterCrash, interruptions } = slices[0]
     const offset = firstOf(queue)
     if (offset === undefined || offset <= last || this.#buffer.find(offset)?.batch !== batch) return false
     const index = offset - baseOffsetOf(batch)
@@ -460,7 +461,7 @@ export class TenantQueues {
     const wants = (topic: string) => topic !== ''
     this.#port.reads.read(lookup, from, bytesMax, wants, (batches, nextOffset) => {
       const bytes = batches.reduce((sum, { batch }) => sum + batch.byteLength, 0)
-      if (bytes > 0) this.#bytesPerOffset = Math.min(bytes, bytesMax) / (nextOffset - from)
+      if (bytes > 0) this.#bytesPerOffset = Math.ceil(Math.min(bytes, bytesMax) / (nextOffset - from))
       const firsts = lookup.queues.flatMap((waiting) => this.#firstPresent(waiting, batches, from, nextOffset) ?? [])
       const isDense = this.handleBatches(batches, 0, nextOffset, new Set(firsts)) >= DENSE_SHARE * (nextOffset - from)
       const next = isDense ? Math.min(2 * bytesMax, this.#port.readBytesMax()) : bytesMax / 2

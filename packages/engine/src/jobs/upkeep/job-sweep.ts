@@ -248,7 +248,8 @@ export class JobSweep implements Timed, TableWatcher {
     const { jobs, groups } = this.#context.state
     for (let [from, to] of pairsOf(ranges))
       while (from < to) {
-        const [open, group] = [jobs.ofGroup(name)?.open, groups.get(name)]
+        const open = jobs.ofGroup(name)?.open
+        const group = groups.get(name)
         if (to - from > SHORT_RANGE) from = open?.ascendingFrom(from).next().value?.[0] ?? to
         const offsets = open?.keysIn(from, Math.min(to, from + SHORT_RANGE)) ?? []
         from += SHORT_RANGE
