@@ -162,7 +162,8 @@ export class ReadyQueue {
     if (queues === undefined) return false
     const port = this.#port
     const buffered = this.#bufferedCount
-    for (const [index, level] of this.#levels.entries()) {
+    for (let index = 0; index < this.#levels.length; index++) {
+      const level = this.#levels[index]!
       const { redeliveries } = level
       const again: BatchSlice[] = []
       for (; redeliveries.count > 0; redeliveries.dropFirst())
@@ -299,7 +300,7 @@ export class ReadyQueue {
     this.#backlogs = new Backlogs(stored?.table.values() ?? [], positions, port.queueRangesMax)
     this.#reader = new BacklogReader(this.#backlogs, {
       ...port,
-      handleBatches: (...read) => this.#tenantQueues?.handleBatches(...read),
+      handleBatches: (...read) => this.#tenantQueues?.reads.handleBatches(...read),
       handleFilled: (backlog) =>
         backlog.kind === 'key' ? port.handleKeyFilled(backlog.name) : this.#tenantQueues!.handleFilled(backlog),
     })
@@ -309,7 +310,7 @@ export class ReadyQueue {
   /** Drops the buffered messages. They are read again when a member can take them. */
   forgetRead(): void {
     this.#port.reads.forget()
-    this.#tenantQueues?.forgetRead()
+    this.#tenantQueues?.reads.buffer.clear()
     for (const level of this.#levels) {
       level.release(this.#port.highWatermark)
       level.redeliveries.release()
@@ -366,7 +367,7 @@ export class ReadyQueue {
       const level = this.#levels[index]!
       const turn = queues.next(index, demand)
       if (turn !== undefined) return turn
-      if (queues.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
+      if (queues.reads.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
     }
     return undefined
   }

@@ -36,7 +36,8 @@ export class Round {
   /** In the order of their first turns. */
   *parts(): Generator<RoundPart> {
     for (const [batch, { topic, handout, entries }] of this.#byBatch) {
-      const [ranges, turns]: [number[], number[]] = [[], []]
+      const ranges: number[] = []
+      const turns: number[] = []
       for (const entry of entries.length > 1 ? new Float64Array(entries).sort() : entries) {
         const index = (entry / TURNS) | 0
         if (ranges[ranges.length - 1] === index) ranges[ranges.length - 1] = index + 1

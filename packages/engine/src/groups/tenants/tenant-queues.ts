@@ -1,36 +1,23 @@
-import {
-  baseOffsetOf,
-  isHole,
-  nextOffsetOf,
-  OffsetRanges,
-  recordCountOf,
-  recordsBytesOf,
-  topicMatches,
-} from '@gomq/protocol'
+import { baseOffsetOf, nextOffsetOf, OffsetRanges, recordsBytesOf, topicMatches } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN, TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
+import { GROUP_MESSAGES_PER_TURN, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader, BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
 import type { TopicBatch } from '../group-reads.js'
 import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
-import { RecordBuffer, type RecordBuffers } from './record-buffer.js'
-import { Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
+import { TenantReads, type TenantReadsPort } from './tenant-reads.js'
+import { firstOf, Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
-
-/** Reads grow while at least this part of the offsets that they cover is needed, and shrink otherwise. */
-const DENSE_SHARE = 1 / 16
 
 /** What {@link TenantQueues} needs from the group. */
 export interface TenantQueuesPort
   extends EarlierDeliveries,
     TenantsPort,
-    Pick<BacklogReaderPort, 'reads' | 'jobs' | 'open' | 'isGone' | 'topics'> {
-  readonly buffers: RecordBuffers
-  /** Most bytes of one read. */
-  readBytesMax(): number
+    TenantReadsPort,
+    Pick<BacklogReaderPort, 'jobs' | 'isGone'> {
   /** Whether {@link endIfGone} would end redeliveries of the batch. */
   isEnding(batch: TopicBatch): boolean
   /** Ends messages that can no longer be redelivered. */
@@ -73,14 +60,6 @@ export class TenantTurn {
   }
 }
 
-/** A read of the batches of messages whose turn it is. */
-interface Lookup {
-  readonly from: number
-  /** An estimate. */
-  readonly to: number
-  readonly queues: TenantQueue[]
-}
-
 /**
  * The messages of a group with tenants that wait for a member, and which one is next. The queues have only offsets. So
  * a message is read when its turn comes, and a member's place is kept for it meanwhile.
@@ -88,34 +67,29 @@ interface Lookup {
 export class TenantQueues {
   readonly tenants: Tenants
   readonly inWork: TenantsInWork
+  readonly reads: TenantReads
   readonly #backlogs: Backlogs
   readonly #reader: BacklogReader
   readonly #port: TenantQueuesPort
   /** The queue of each redelivery. */
   readonly #again = new Map<number, TenantQueue>()
-  readonly #buffer: RecordBuffer
   readonly #lanes: Lane[] = []
   readonly #asideLanes = new Map<string, AsideLane>()
-  readonly #lookups = new Set<Lookup>()
-  /** Queues that wait for a read, and have a place kept for them. */
-  readonly #reading = new Set<TenantQueue>()
-  /** As in the last read. It tells what a pending read probably covers, so that no other read is begun for that. */
-  #bytesPerOffset = 256
-  #readBytes = TENANT_READ_BYTES_MAX
   #takesNew = true
-  /** Set when all reads are in use, until all have ended. Otherwise each would let only a few messages out. */
-  #waitsForReads = false
 
   constructor(backlogs: Backlogs, reader: BacklogReader, port: TenantQueuesPort) {
     this.#backlogs = backlogs
     this.#reader = reader
     this.#port = port
-    this.#buffer = new RecordBuffer(port.buffers)
     this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
-    this.inWork = new TenantsInWork(this.tenants, {
-      reads: port.reads,
-      tenantAt: (batch, index) => this.#tenantAt(batch, index),
-      pause: port.pause,
+    const tenantAt = (batch: TopicBatch, index: number) => this.#tenantAt(batch, index)
+    this.inWork = new TenantsInWork(this.tenants, { reads: port.reads, tenantAt, pause: port.pause })
+    this.reads = new TenantReads(port, {
+      tenants: this.tenants,
+      table: backlogs.table,
+      again: this.#again,
+      tenantAt,
+      dropMissing: (queue, to) => this.#dropMissing(queue, to),
     })
     const stored = [...backlogs.table.values()].filter(({ kind }) => kind === 'tenant')
     for (const backlog of stored.sort((a, b) => a.from - b.from)) this.handleFilled(backlog)
@@ -131,7 +105,7 @@ export class TenantQueues {
       queue.backlog = backlog
       this.tenants.review(queue.tenant)
     })
-    this.handleBatches([slice], slice.firstOffset, nextOffsetOf(slice.batch))
+    this.reads.handleBatches([slice], slice.firstOffset, nextOffsetOf(slice.batch))
   }
 
   /** Queues the messages of these slices as redeliveries. */
@@ -142,7 +116,7 @@ export class TenantQueues {
       first ??= slice.firstOffset
       // Scattered messages have a slice each, and should share one excerpt.
       if (slices[at + 1]?.batch === slice.batch) continue
-      this.handleBatches([slice], first, slice.offsets.at(-1)!)
+      this.reads.handleBatches([slice], first, slice.offsets.at(-1)!)
       first = undefined
     }
   }
@@ -181,29 +155,8 @@ export class TenantQueues {
   handleFilled(backlog: Backlog): void {
     const queue = this.tenants.queueOf(backlog.name, this.#laneOf(backlog.level))
     queue.backlog = backlog.count > 0 ? backlog : undefined
-    this.#reading.delete(queue)
+    this.reads.waiting.delete(queue)
     this.tenants.review(queue.tenant)
-  }
-
-  /**
-   * Keeps the records in [from, to) of these batches that have their turn soon.
-   * @param awaited  offsets to keep in any case. The tenant of a removed job is not known any more
-   * @returns their number
-   */
-  handleBatches(batches: readonly TopicBatch[], from: number, to: number, awaited?: ReadonlySet<number>): number {
-    this.#buffer.makeRoom()
-    let count = 0
-    for (const found of batches) {
-      const needed = this.#neededIn(found, from, to, awaited)
-      if (needed.length > 0) this.#buffer.add(this.#port.open(found.batch), found.topic, needed)
-      count += needed.length
-    }
-    return count
-  }
-
-  /** Drops the records in memory. */
-  forgetRead(): void {
-    this.#buffer.clear()
   }
 
   /** Must be called when the group's window gets full, or has room again. */
@@ -216,12 +169,6 @@ export class TenantQueues {
   /** Must be called when the limits of all tenants have changed. */
   reviewAll(): void {
     for (const tenant of this.tenants.values()) this.tenants.review(tenant)
-  }
-
-  /** Whether a message of the level has its turn as soon as it is read. */
-  isReading(level: number): boolean {
-    if (this.#reading.size > 0) for (const queue of this.#reading) if (queue.lane.level === level) return true
-    return false
   }
 
   /** The tenant of a redelivery; undefined: it is none, or its tenant is not read yet. */
@@ -239,25 +186,21 @@ export class TenantQueues {
 
   /** The next message of a level; undefined: there is none, or it is being read. */
   next(level: number, { room, takes }: Demand): TenantTurn | undefined {
-    if (this.#lanes[level] === undefined) return undefined
-    // The group forgets its reads when it changes, and a read may fail.
-    for (const lookup of this.#lookups) if (!this.#port.reads.isPending(lookup)) this.#endLookup(lookup)
-    this.#waitsForReads &&= this.#lookups.size > 0
-    if (this.#waitsForReads && this.isReading(level)) return undefined
-    for (let dropped = 0; this.#reading.size < Math.min(room, TENANT_READS_MAX); ) {
+    if (this.#lanes[level] === undefined || this.reads.holdsUp(level)) return undefined
+    for (let dropped = 0; this.reads.waiting.size < Math.min(room, TENANT_READS_MAX); ) {
       const queue = this.#firstOf(level, takes)
       if (queue === undefined) return undefined
       const offset = firstOf(queue)
-      const found = offset === undefined ? undefined : this.#buffer.find(offset)
+      const found = offset === undefined ? undefined : this.reads.buffer.find(offset)
       if (offset === undefined) this.#refill(queue)
       else if (found === undefined && this.#isForgotten(queue, offset) && dropped++ < GROUP_MESSAGES_PER_TURN)
         this.#removeNew(queue, offset + 1)
-      else if (found === undefined) this.#lookUp(queue, offset)
+      else if (found === undefined) this.reads.lookUp(queue, offset)
       else if (!this.#dropIfGone(queue, offset, found))
-        return new TenantTurn(this.#sliceOf(queue, offset, found), queue, room - this.#reading.size)
+        return new TenantTurn(this.#sliceOf(queue, offset, found), queue, room - this.reads.waiting.size)
       this.tenants.review(queue.tenant)
     }
-    this.#waitsForReads = this.#reading.size >= TENANT_READS_MAX
+    this.reads.handleNoPlace()
     return undefined
   }
 
@@ -315,7 +258,7 @@ export class TenantQueues {
       // In a tie the message that was set aside is the older one.
       if (lane.level !== level || lowest === undefined || lowest > (best.lowest ?? lowest)) continue
       // The place that is kept for a read may be the only one that is fit for the lane.
-      const isReading = [...this.#reading].some((queue) => queue.lane === lane)
+      const isReading = [...this.reads.waiting].some((queue) => queue.lane === lane)
       if (!isReading && takes(lane.topic, lane.areSuspects)) best = lane.ranking
     }
     return best.first
@@ -334,7 +277,7 @@ export class TenantQueues {
   #follows({ slices, isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
     const { batch, attempt, afterCrash, interruptions } = slices[0]
     const offset = firstOf(queue)
-    if (offset === undefined || offset <= last || this.#buffer.find(offset)?.batch !== batch) return false
+    if (offset === undefined || offset <= last || this.reads.buffer.find(offset)?.batch !== batch) return false
     const index = offset - baseOffsetOf(batch)
     if (isNew !== (queue.again === undefined)) return false
     if (recordsBytesOf(batch, index, index + 1) > bytesLeft) return false
@@ -348,7 +291,7 @@ export class TenantQueues {
 
   #isOpen(queue: TenantQueue): boolean {
     const { again, backlog } = queue
-    if (this.#reading.has(queue)) return false
+    if (this.reads.waiting.has(queue)) return false
     if (again !== undefined) return true
     return this.#takesNew && backlog !== undefined && !(backlog.queue.isEmpty && this.#reader.isWanted(backlog))
   }
@@ -379,30 +322,6 @@ export class TenantQueues {
     return tenantOf(by, topic, by === 'key' ? keyAt(this.#port.open(batch), index) : null)
   }
 
-  /** The records of a batch that are not buffered, and are among the next ones of their tenants. */
-  #neededIn(found: TopicBatch, from: number, to: number, awaited: ReadonlySet<number> | undefined): number[] {
-    const { batch, topic } = found
-    const { table } = this.#backlogs
-    const [base, count, level] = [baseOffsetOf(batch), recordCountOf(batch), this.#port.topics().levelOf(topic)]
-    if (level < 0 && this.#again.size === 0) return []
-    const depth = this.#buffer.depthFor(table.sizeOf('tenant'), recordsBytesOf(batch, 0, count) / count)
-    const ends = new Map<OffsetRanges, number>()
-    const endOf = (queue: OffsetRanges) => ends.get(queue) ?? ends.set(queue, queue.after(depth)).get(queue)!
-    const isNear = (offset: number) => {
-      if (isHole(batch, offset - base)) return false
-      const again = this.#again.get(offset)?.again
-      if (again !== undefined) return offset < endOf(again)
-      const backlog = table.get(level, 'tenant', this.#tenantAt(found, offset - base))
-      if (backlog === undefined || offset < backlog.from || offset >= backlog.readTo) return false
-      return backlog.count <= depth || offset < endOf(backlog.queue)
-    }
-    const needed: number[] = []
-    for (let offset = Math.max(base, from); offset < Math.min(base + count, to); offset++)
-      if (this.#buffer.find(offset) === undefined && (awaited?.has(offset) || isNear(offset)))
-        needed.push(offset - base)
-    return needed
-  }
-
   #sliceOf({ again }: TenantQueue, offset: number, { batch, topic }: TopicBatch): BatchSlice {
     const index = offset - baseOffsetOf(batch)
     if (again === undefined) return new BatchSlice(batch, topic, [index, index + 1], 1)
@@ -413,7 +332,7 @@ export class TenantQueues {
 
   /** Removes a redelivery, or the first new message. */
   #removeFirst(queue: TenantQueue, offset: number): void {
-    this.#buffer.delete(offset)
+    this.reads.buffer.delete(offset)
     if (queue.again === undefined) return this.#removeNew(queue, offset + 1)
     this.#again.delete(offset)
     queue.again.remove(offset, offset + 1)
@@ -437,7 +356,6 @@ export class TenantQueues {
     return true
   }
 
-  /** Removes the first messages of the queue, which are no longer in the log up to `to`. */
   #dropMissing(queue: TenantQueue, to: number): void {
     if (queue.again === undefined) return this.#removeNew(queue, to)
     const missing = queue.again.within(0, to)
@@ -446,40 +364,8 @@ export class TenantQueues {
   }
 
   #refill(queue: TenantQueue): void {
-    if (!queue.backlog!.isSparse) this.#reading.add(queue)
+    if (!queue.backlog!.isSparse) this.reads.waiting.add(queue)
     this.#reader.want(queue.backlog!)
-  }
-
-  #lookUp(queue: TenantQueue, from: number): void {
-    this.#reading.add(queue)
-    for (const pending of this.#lookups)
-      if (from >= pending.from && from < pending.to) return void pending.queues.push(queue)
-    const bytesMax = this.#readBytes
-    const lookup = { from, to: from + bytesMax / this.#bytesPerOffset, queues: [queue] }
-    this.#lookups.add(lookup)
-    // A redelivery may have a topic that the group no longer has.
-    const wants = (topic: string) => topic !== ''
-    this.#port.reads.read(lookup, from, bytesMax, wants, (batches, nextOffset) => {
-      const bytes = batches.reduce((sum, { batch }) => sum + batch.byteLength, 0)
-      if (bytes > 0) this.#bytesPerOffset = Math.ceil(Math.min(bytes, bytesMax) / (nextOffset - from))
-      const firsts = lookup.queues.flatMap((waiting) => this.#firstPresent(waiting, batches, from, nextOffset) ?? [])
-      const isDense = this.handleBatches(batches, 0, nextOffset, new Set(firsts)) >= DENSE_SHARE * (nextOffset - from)
-      const next = isDense ? Math.min(2 * bytesMax, this.#port.readBytesMax()) : bytesMax / 2
-      this.#readBytes = Math.max(TENANT_READ_BYTES_MAX, Math.floor(next))
-      this.#endLookup(lookup)
-    })
-  }
-
-  /** Drops the first messages of a queue that a read of [from, to) has not found. @returns the offset of the next */
-  #firstPresent(queue: TenantQueue, batches: readonly TopicBatch[], from: number, to: number): number | undefined {
-    for (;;) {
-      const first = firstOf(queue)
-      if (first === undefined || first < from || first >= to) return undefined
-      const next = batches.find(({ batch }) => nextOffsetOf(batch) > first)?.batch
-      const base = next === undefined ? to : baseOffsetOf(next)
-      if (first >= base && !isHole(next!, first - base)) return first
-      this.#dropMissing(queue, Math.max(base, first + 1))
-    }
   }
 
   /** Whether the first message of a queue is that of a removed job, which has no tenant and never runs. */
@@ -487,14 +373,4 @@ export class TenantQueues {
     const { jobs } = this.#port
     return again === undefined && jobs.rules.ownsMessages && jobs.traitsAt(offset) === undefined
   }
-
-  #endLookup(lookup: Lookup): void {
-    this.#lookups.delete(lookup)
-    for (const queue of lookup.queues) if (this.#reading.delete(queue)) this.tenants.review(queue.tenant)
-  }
-}
-
-/** The offset of the next message of a queue; undefined: there is none, or it is not known yet. */
-function firstOf({ again, backlog }: TenantQueue): number | undefined {
-  return again?.min ?? backlog?.queue.min
 }

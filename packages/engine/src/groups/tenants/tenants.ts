@@ -204,3 +204,8 @@ export class Tenants {
     return limitsOf(this.#port.settings().tenants!, this.#port.ownLimitsOf(name))
   }
 }
+
+/** The offset of the next message of a queue; undefined: there is none, or it is not known yet. */
+export function firstOf({ again, backlog }: TenantQueue): number | undefined {
+  return again?.min ?? backlog?.queue.min
+}

@@ -196,7 +196,11 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   handlePassed(group: string, ranges: readonly number[], level?: number): void {
-    if (ranges.length > 0) this.#sweeps.set(ranges, this.#openKeys(group, ranges, level))
+    const open = this.#context.state.jobs.ofGroup(group)?.open
+    // Mostly the jobs have ended, and need no sweep.
+    for (let i = 0; open !== undefined && i < ranges.length; i += 2)
+      if (ranges[i + 1]! - ranges[i]! > SHORT_RANGE || open.countIn(ranges[i]!, ranges[i + 1]!) > 0)
+        return void this.#sweeps.set(ranges, this.#openKeys(group, ranges, level))
   }
 
   /** Forgets a job that has ended, or whose end is noted. */

@@ -52,8 +52,10 @@ export class JobHoldings extends Holdings {
     use.count += by
     invariant(use.count >= 0, 'only a counted job is taken back')
     if (use.count === 0) this.#kinds.delete(kind)
-    this.add(kind.user, by, by * bytes)
-    this.backlogs.add(use.backlog, by, by * bytes)
+    // A product could be -0, which V8 stores as a float.
+    const change = by === 1 ? bytes : 0 - bytes
+    this.add(kind.user, by, change)
+    this.backlogs.add(use.backlog, by, change)
   }
 
   /** @internal Adds to the memory of a counted job. */
