@@ -263,7 +263,8 @@ export class ConsumerGroups {
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     if (canWait && !work.messages.holdsKeys) this.records.putOff(work)
-    work.handOut(nowMs)
+    if (packet.type === PacketType.BEGIN) work.review(nowMs)
+    else work.handOut(nowMs)
     if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
     else this.records.flushIfIdle(nowMs)
   }

@@ -627,6 +627,11 @@ export class GroupWork {
     if (this.#window.isFull) this.#checkWindow()
     this.#handOut(nowMs)
     this.#dispatcher.endRounds(this.#messages.jobs)
+    this.review(nowMs)
+  }
+
+  /** Replaces {@link handOut} after an input that has freed neither a message nor a member. */
+  review(nowMs: number): void {
     // The end of a catch-up is recorded at once, because a broker that knows no floors would repeat it.
     if (this.#topics.isBehind(this.#group.positions) && !this.#topics.isBehind(this.positions))
       this.#port.handleProgress(this)

@@ -71,17 +71,15 @@ export class Settling {
     if (isStored && countOf(named) > BEGIN_STORED_MAX)
       throw new GomqError('INVALID_ARGUMENT', `a BEGIN can store the start of at most ${BEGIN_STORED_MAX} messages`)
     const held: number[] = []
+    const run = isStored || requestId === 0 ? this.runOf(member, nowMs) : undefined
     for (let i = 0; i < messages.length; i += 3) {
       const handout = messages[i]!
-      const from = messages[i + 1]!
-      const to = messages[i + 2]!
-      if (isStored || requestId === 0) {
-        member.begin(handout, from, to, nowMs)
-        const begun = member.heldWithin(handout, from, to)
-        const isClaimed = handout < member.claimedBelow
-        this.#port.messages().jobs.handleBegun(begun, this.runOf(member, nowMs), isClaimed)
+      const ranges = member.heldWithin(handout, messages[i + 1]!, messages[i + 2]!)
+      if (run !== undefined) {
+        member.begin(handout, messages[i + 1]!, messages[i + 2]!, nowMs)
+        this.#port.messages().jobs.handleBegun(ranges, run, handout < member.claimedBelow)
       }
-      if (isStored || requestId !== 0) for (const bound of member.heldWithin(handout, from, to)) held.push(bound)
+      for (const bound of ranges) held.push(bound)
     }
     leases.watch(member)
     if (isStored) {
@@ -120,25 +118,19 @@ export class Settling {
       : undefined
     const isPostponed = outcome === 'returned' && delayMs !== null
     let run: WorkerRun | undefined
-    for (let i = 0; i < messages.length; i += 3) {
-      const handout = messages[i]!
-      const from = messages[i + 1]!
-      const to = messages[i + 2]!
+    for (const { handout, named } of byHandout(messages)) {
       const handedMs = member.handedMsOf(handout)
-      member.pace?.handleSettled(to - from, nowMs)
-      const ranges = groupMessages.endRevoked(memberSet.release(member, handout, from, to))
+      member.pace?.handleSettled(countOf(named), nowMs)
+      const ranges = groupMessages.endRevoked(memberSet.release(member, handout, named))
       if ((outcome !== 'returned' || isPostponed) && run?.begunMs !== handedMs) run = this.runOf(member, handedMs)
       if (run !== undefined) member.handleProcessed(handout, ranges)
       if (outcome === 'done') groupMessages.jobs.handleDone(ranges, run!, member.key, results)
       else groupMessages.jobs.handleLeft(ranges, run)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
-        if (!late.isEmpty || countOf(ranges) < to - from) {
-          late.add(from, to)
-          for (const [at, end] of pairsOf([...ranges, ...member.answeredWithin(handout, from, to)]))
-            late.remove(at, end)
-        }
-        for (const bound of this.#port.cancellations.within(from, to)) cancelled.push(bound)
+        if (!late.isEmpty || countOf(ranges) < countOf(named)) noteLate(late, member, handout, named, ranges)
+        for (let i = 0; i < named.length; i += 2)
+          for (const bound of this.#port.cancellations.within(named[i]!, named[i + 1]!)) cancelled.push(bound)
       }
       if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
@@ -242,4 +234,30 @@ export class Settling {
       if (other.deadLetterTopic === deadLetterTopic && other.filters.some(isHidden)) return true
     return false
   }
+}
+
+/** Joins neighbouring triples of one handout into ascending half-open ranges. With tenants, each job is a triple. */
+function byHandout(triples: readonly number[]): { readonly handout: number; readonly named: number[] }[] {
+  const parts: ReturnType<typeof byHandout> = []
+  for (let i = 0; i < triples.length; i += 3) {
+    const follows = i > 0 && triples[i] === triples[i - 3] && triples[i + 1]! >= triples[i - 1]!
+    if (!follows) parts.push({ handout: triples[i]!, named: [] })
+    parts.at(-1)!.named.push(triples[i + 1]!, triples[i + 2]!)
+  }
+  return parts
+}
+
+/** Adds the named messages that the member has settled neither now nor on an earlier connection. */
+function noteLate(
+  late: OffsetRanges,
+  member: Member,
+  handout: number,
+  named: number[],
+  settled: readonly number[],
+): void {
+  for (const [from, to] of pairsOf(named)) {
+    late.add(from, to)
+    for (const [at, end] of pairsOf(member.answeredWithin(handout, from, to))) late.remove(at, end)
+  }
+  for (const [from, to] of pairsOf(settled)) late.remove(from, to)
 }

@@ -156,7 +156,7 @@ export class Attempts {
 
   /** Called when a progress record has committed. @param leased  the messages to which this leader has given a lease */
   handleCommitted({ done, dead, retries, reasons }: GroupProgress, leased: Pick<ReadonlySet<number>, 'has'>): void {
-    for (const [from, to] of pairsOf(done)) this.#finished.remove(from, to)
+    for (let i = 0; i < done.length; i += 2) this.#finished.remove(done[i]!, done[i + 1]!)
     for (const [offset] of pairsOf(dead)) this.#finished.remove(offset, offset + 1)
     for (let i = 0; i < retries.length; i += 3) {
       const offset = retries[i]!

@@ -262,7 +262,7 @@ export class AwayMembers {
     for (const other of [...this.#memberSet.members, ...this.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
-        const free = this.#memberSet.release(other, handout, offset, offset + 1)
+        const free = this.#memberSet.release(other, handout, [offset, offset + 1])
         if (free.length === 0) continue
         other.handleAnswered(handout, offset)
         messages.giveBack(free, nowMs)

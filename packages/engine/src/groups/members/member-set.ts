@@ -84,9 +84,11 @@ export class MemberSet {
     return handout
   }
 
-  /** Takes the offsets in [from, to) of a handout from the member. @returns those that it held, as half-open ranges */
-  release(member: Member, handout: number, from: number, to: number): number[] {
-    const ranges = member.release(handout, from, to)
+  /** Takes half-open ranges of a handout from the member. @returns those that it held */
+  release(member: Member, handout: number, named: readonly number[]): number[] {
+    const ranges: number[] = []
+    for (let i = 0; i < named.length; i += 2)
+      for (const bound of member.release(handout, named[i]!, named[i + 1]!)) ranges.push(bound)
     this.inWork -= countOf(ranges)
     this.update(member)
     return ranges

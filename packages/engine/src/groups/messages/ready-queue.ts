@@ -367,7 +367,7 @@ export class ReadyQueue {
       const level = this.#levels[index]!
       const turn = queues.next(index, demand)
       if (turn !== undefined) return turn
-      if (queues.reads.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
+      if (queues.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
     }
     return undefined
   }

@@ -322,7 +322,7 @@ export class TakenLeases {
   }
 
   #release({ taker, handout, offset }: Lease): number[] {
-    return this.#port.memberSet.release(taker, handout, offset, offset + 1)
+    return this.#port.memberSet.release(taker, handout, [offset, offset + 1])
   }
 
   /** Ends a message that was cancelled or erased. */

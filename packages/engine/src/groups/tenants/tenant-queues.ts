@@ -171,6 +171,11 @@ export class TenantQueues {
     for (const tenant of this.tenants.values()) this.tenants.review(tenant)
   }
 
+  /** See {@link TenantReads.isReading}. */
+  isReading(level: number): boolean {
+    return this.#lanes[level] !== undefined && this.reads.isReading(level)
+  }
+
   /** The tenant of a redelivery; undefined: it is none, or its tenant is not read yet. */
   tenantOfAgain(offset: number): Tenant | undefined {
     return this.#again.get(offset)?.tenant

@@ -22,8 +22,15 @@ export function backlogFields({ level, kind, name, from, to, count }: StoredBack
 }
 
 /** The reverse of {@link backlogFields}. */
-export function fromBacklogFields([level, isOfKey, name, from, to, count]: readonly never[]): StoredBacklog {
-  return { level: level!, kind: isOfKey ? 'key' : 'tenant', name: name!, from: from!, to: to!, count: count! }
+export function fromBacklogFields(fields: readonly never[]): StoredBacklog {
+  return {
+    level: fields[0]!,
+    kind: fields[1] ? 'key' : 'tenant',
+    name: fields[2]!,
+    from: fields[3]!,
+    to: fields[4]!,
+    count: fields[5]!,
+  }
 }
 
 /** The backlogs of a group, by level, kind and name. */

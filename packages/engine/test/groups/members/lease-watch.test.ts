@@ -24,7 +24,7 @@ function workQuickly(key: number | null, ackTimeoutMs: number): number[] {
     leases.handleServed(member, nowMs)
     // If the member still remembered earlier handouts, their lease would be due by now.
     expect(member.nextLeaseMs(LEASE_AFTER_MS)).toBeGreaterThan(nowMs)
-    memberSet.release(member, handout, nowMs, nowMs + 1)
+    memberSet.release(member, handout, [nowMs, nowMs + 1])
   }
   return named
 }

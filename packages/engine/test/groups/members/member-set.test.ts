@@ -33,7 +33,7 @@ test('the next member is the one with the fewest messages, and of several the on
   // All members are quick and have finished their messages, so they take turns.
   for (const member of members) memberSet.releaseAll(member)
   expect([4, 5, 6].map((offset) => serve(memberSet, offset))).toEqual([b, c, a])
-  memberSet.release(c, 2, 5, 6)
+  memberSet.release(c, 2, [5, 6])
   expect(serve(memberSet, 7)).toBe(c)
   expect(memberSet.inWork).toBe(3)
 })
@@ -60,7 +60,7 @@ test('choosing a member does not need a look at all of ten thousand', () => {
   const looks = vi.spyOn(Member.prototype, 'isReady', 'get')
   for (let offset = 0; offset < MEMBERS; offset++) {
     const member = serve(memberSet, offset)!
-    memberSet.release(member, 1, offset, offset + 1)
+    memberSet.release(member, 1, [offset, offset + 1])
   }
   expect(looks.mock.calls.length).toBeLessThanOrEqual(3 * MEMBERS)
 })
