@@ -265,7 +265,7 @@ export class Engine extends DeprecatedEngineMethods {
         ask: (...given) => requests.ask(...given),
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
-        running: (...given) => requests.running(...given),
+        runningPriority: (...given) => requests.runningPriority(...given),
       },
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,

@@ -36,7 +36,6 @@ export {
   jobTopicOf,
   jobTraitsOf,
   promotedTopicOf,
-  type RunningJob,
   shortTopicOf,
   validateJobTopic,
 } from './job-topics.js'

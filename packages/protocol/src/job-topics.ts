@@ -76,19 +76,13 @@ export function shortTopicOf(topic: string): string {
   return topic.slice(0, topic.indexOf('/$', topic.indexOf(QUEUES_PREFIX)) + '/$0'.length)
 }
 
-/** A job whose handler adds further jobs. */
-export interface RunningJob {
-  readonly group: string
-  readonly priority: number
-}
-
 /**
- * The long topic of a follow-up job that must run before the backlog of its queue, also below `$delayed/`. In the
- * running job's queue it gets one priority more than that job, so that a tree of jobs runs depth first.
+ * The long topic of a follow-up job that must run before the backlog, also below `$delayed/`. It gets one priority more
+ * than the running job, so that a tree of jobs runs depth first.
  */
-export function promotedTopicOf(group: string, topic: string, running: RunningJob): string {
+export function promotedTopicOf(topic: string, runningPriority: number): string {
   const at = shortTopicOf(topic).length - 1
-  const least = group === running.group ? Math.min(running.priority + 1, GROUP_PRIORITY_MAX) : GROUP_PRIORITY_MAX
+  const least = Math.min(runningPriority + 1, GROUP_PRIORITY_MAX)
   return `${topic.slice(0, at)}${Math.max(Number(topic[at]), least)}${topic.slice(at + 1)}`
 }
 

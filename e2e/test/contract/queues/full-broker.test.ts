@@ -25,7 +25,7 @@ test('a job that throws the error of a job that has died for lack of room dies, 
   const { mq } = await queueWorld({ options: { 'jobs-max': '2' } })
   const [parts, wholes] = [mq.queue('parts', { maxAttempts: 1 }), mq.queue('wholes')]
   const [part, whole] = [await parts.add(1), await wholes.add(1, { maxAttempts: 2, retry: { delaysMs: [1] } })]
-  parts.work(() => parts.add(2, { key: 'k' }))
+  parts.work(() => mq.queue('idle').add(2, { timeoutMs: 4_000 }))
   wholes.work(() => part.result())
   await expect(whole.result()).rejects.toThrow('no room for more jobs')
 })
@@ -117,11 +117,11 @@ test('a job does not take the unique name of an earlier one that waits for room'
   expect(await order.result()).toEqual([false, true])
 })
 
-/** A full queue in which only one job is due. That is the root of a tree with 81 leaves, and there is room for 30. */
+/** A full queue in which only one job is due. That is the root of a tree with 216 leaves, and there is room for 115. */
 async function treeWorld() {
   const world = await queueWorld({ http: true, options: { 'jobs-max': '640' } })
   const tree = world.mq.queue<number>('tree', { maxAttempts: 1 })
-  await tree.addAll([{ value: 4 }, ...Array.from({ length: 639 }, () => ({ value: 0, delayMs: 3_600_000 }))])
+  await tree.addAll([{ value: 3 }, ...Array.from({ length: 639 }, () => ({ value: 0, delayMs: 3_600_000 }))])
   const post = async (path: string, body: object) => {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
     const answer = await fetch(`${world.broker.httpUrl}/v1/${path}`, init)
@@ -138,14 +138,14 @@ test.for(['its client', 'another client', 'a thread'])('a tree of jobs runs in a
     file,
     `import { connect } from '${pathToFileURL(createRequire(import.meta.url).resolve('@gomq/client'))}'
     const tree = (await connect('${broker.url}')).queue('tree')
-    export default async ({ value }) => void (value > 0 && (await tree.addAll(Array(3).fill({ value: value - 1 }))))`,
+    export default async ({ value }) => void (value > 0 && (await tree.addAll(Array(6).fill({ value: value - 1 }))))`,
   )
   const target = door === 'its client' ? tree : other.queue('tree')
   const handler = async ({ value }: { value: number }) => {
-    if (value > 0) await target.addAll(Array(3).fill({ value: value - 1 }))
+    if (value > 0) await target.addAll(Array(6).fill({ value: value - 1 }))
   }
   const worker = door === 'a thread' ? tree.work(file) : tree.work(handler)
-  let left = 1 + 3 + 9 + 27 + 81
+  let left = 1 + 6 + 36 + 216
   await new Promise((resolve, reject) => {
     worker.on('completed', () => --left === 0 && resolve(0))
     worker.on('dead', ({ error }) => reject(error))
@@ -157,11 +157,11 @@ test('a tree of jobs runs in a full queue over HTTP', async () => {
   const { post, take } = await treeWorld()
   let count = 0
   for (let job = await take(); job !== undefined; job = await take(), count++) {
-    const jobs = Array(3).fill({ body: job.value - 1, followUpOf: job.id })
+    const jobs = Array(6).fill({ body: job.value - 1, followUpOf: job.id })
     if (job.value > 0) await post('jobs/add-all', { queue: 'tree', jobs })
     await post('groups/settle', { items: [{ receipt: job.receipt, outcome: 'done' }] })
   }
-  expect(count).toBe(1 + 3 + 9 + 27 + 81)
+  expect(count).toBe(1 + 6 + 36 + 216)
 })
 
 test('only a running job has follow-up jobs, and a promotion keeps keys and higher priorities', async () => {

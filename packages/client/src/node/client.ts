@@ -940,7 +940,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        running && { ...running, promoted: promoted && (() => promoted(running)), isOrdered },
+        running && { ...running, promoted: promoted && (() => promoted(running.priority)), isOrdered },
       )
     })
   }

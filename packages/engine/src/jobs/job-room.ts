@@ -22,6 +22,9 @@ const NEWEST_RESULTS_SHARE = 1 / 512
 /** Follow-up jobs that a worker's connection may add to a full backlog, for each job that it holds. */
 const FOLLOW_UPS_PER_JOB = 4
 
+/** Urgent jobs that a full backlog may have for each running job, even beyond the reserve. A tree runs depth first. */
+const URGENT_PER_JOB = 100
+
 /** A producer may have taken the room for follow-up jobs. After so many milliseconds a backlog gets it anew. */
 const MARK_MS = 5_000
 
@@ -86,8 +89,7 @@ export class JobRoom {
   }
 
   get isNearlyFull(): boolean {
-    const { count, extraBytes } = this.#room.held
-    const soon = { count: WARNING_GROWTH * count, extraBytes: WARNING_GROWTH * extraBytes }
+    const soon = times(this.#room.held, WARNING_GROWTH)
     return (
       this.#room.depthOf(sumOf(soon, soon)) > 0 &&
       this.#room.depthOf(sumOf(soon, this.#protectedOf(this.#endedBeside(this.#reserve.largest), soon))) > 0
@@ -129,7 +131,8 @@ export class JobRoom {
     const depth = budget.keptJobs.depthOf(total)
     if (depth <= 0) return false
     const endedFill = this.#room.fillOf(restOf(total, this.#room.held))
-    if (endedFill > this.#room.fill || (depth > 1 && endedFill > TABLE_RESERVE_SHARE / 2)) return true
+    const isBeyond = depth > 1 && budget.keptJobs.depthOf(restOf(total, this.#lent)) > 1
+    if (endedFill > this.#room.fill || (isBeyond && endedFill > TABLE_RESERVE_SHARE / 2)) return true
     const own = state.jobs.kept.backlogs.of(backlog)
     const ownEnded = restOf(own, state.jobs.lasting.backlogs.of(backlog))
     return this.#room.fillOf(own) >= this.#reserve.largestSize() && this.#room.fillOf(ownEnded) > NEWEST_RESULTS_SHARE
@@ -179,15 +182,31 @@ export class JobRoom {
    */
   #mayFollowUp(group: string, from: JobsToBook, size: Holding, added: Holding, depth: number): boolean {
     const mark = this.#markOf(backlogOf({ group, user: from.user }), size, depth)
-    const growth = (this.#room.fillOf(sumOf(size, added)) / this.#room.fillOf(mark) - 1) / TABLE_RESERVE_SHARE
+    const growthOf = (now: Holding) => reserveDepthOf(this.#room.fillOf(now) / this.#room.fillOf(mark))
+    const growth = growthOf(sumOf(size, added))
     const running = this.#groups.workOf(group)?.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    // A lowered limit of jobs leaves the memory that they need to drain.
-    const memoryDepth = Number.isFinite(this.#room.bytesMax) ? reserveDepthOf(this.#room.memoryFill) : depth
-    if (from.isUrgent && running > 0 && memoryDepth <= DEPTH_MAX.urgent) return growth <= GROWTH_MAX.urgent
+    if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
+      const rest = { count: size.count + added.count - URGENT_PER_JOB * running, extraBytes: mark.extraBytes }
+      return growth <= GROWTH_MAX.urgent || growthOf(rest) <= GROWTH_MAX.handler
+    }
     if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
     if (held === 0) return growth <= GROWTH_MAX.anyone && size.count + added.count <= mark.count + running
     return growth <= GROWTH_MAX.worker && size.count < mark.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
+  }
+
+  #hasMemoryForUrgent(added: Holding): boolean {
+    const { keptJobs } = this.#context.budget
+    return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
+  }
+
+  /** The urgent jobs beyond the reserve. They push out no results of other queues. */
+  get #lent(): Holding {
+    const { backlogs } = this.#context.state.jobs.lasting
+    let lent = NOTHING
+    for (const [backlog, { size }] of this.#marks)
+      lent = sumOf(lent, restOf(backlogs.of(backlog), times(size, 1 + GROWTH_MAX.urgent * TABLE_RESERVE_SHARE)))
+    return lent
   }
 
   #markOf(backlog: string, size: Holding, depth: number): Holding {
@@ -216,6 +235,10 @@ export class JobRoom {
       this.#coming.add(backlogOf({ group, user }), by * count, by * extraBytes)
     }
   }
+}
+
+function times({ count, extraBytes }: Holding, factor: number): Holding {
+  return { count: factor * count, extraBytes: factor * extraBytes }
 }
 
 function restOf(all: Holding, part: Holding): Holding {

@@ -133,7 +133,16 @@ export class Room {
 
   /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */
   depthOf(total: Holding): number {
-    const own = reserveDepthOf(this.fillOf(total))
+    return this.#depthOf(total, this.fillOf(total))
+  }
+
+  /** Like {@link depthOf}, but ignores a limit of entries that is lower than the memory allows. */
+  memoryDepthOf(total: Holding): number {
+    return Number.isFinite(this.bytesMax) ? this.#depthOf(total, this.#memoryFillOf(total)) : this.depthOf(total)
+  }
+
+  #depthOf(total: Holding, fill: number): number {
+    const own = reserveDepthOf(fill)
     const bytes = this.#sharedOf(total)
     if (bytes <= TABLE_FLOOR_SHARE * (this.bytesMax - this.#ownBytes)) return own
     return Math.max(own, this.#port.depthWith(bytes - this.#sharedOf(this.#held)))

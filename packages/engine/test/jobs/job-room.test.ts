@@ -175,7 +175,7 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
   expect([isTold(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
 })
 
-test('producers leave room to workers, these to handlers, and these to urgent jobs, all within the reserve', () => {
+test('producers leave room to workers, these to handlers, and these to urgent jobs', () => {
   const bench = new RoomBench()
   bench.fill(1)
   bench.begin(1, 100)
@@ -183,8 +183,22 @@ test('producers leave room to workers, these to handlers, and these to urgent jo
   bench.isInHandler = true
   expect(bench.fill(1, 1)).toBe(2)
   bench.isUrgent = true
-  expect(bench.fill(1, 1)).toBe(8)
+  expect(bench.fill(1, 1)).toBe(JOBS_MAX / 8 - 7)
 })
+
+test.for([1, 3])(
+  'spare memory takes 100 urgent jobs for each of %i running, and other queues keep their results',
+  (running) => {
+    const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+    bench.run(2, 100)
+    bench.fill(1)
+    bench.begin(1, running)
+    bench.isInHandler = true
+    bench.fill(1, 1)
+    bench.isUrgent = true
+    expect([bench.fill(1, 1), bench.countOf(2)]).toEqual([100 * running, 100])
+  },
+)
 
 test('urgent jobs get no more room in a queue in which nothing runs', () => {
   const bench = new RoomBench()

@@ -1,8 +1,9 @@
-import type { RunningJob } from '@gomq/protocol/internal'
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 
 /** A job that runs while its broker is nearly full. Those of one worker and priority share one object. */
-export type TrackedJob = RunningJob & Pick<FollowUp, 'handlePromoted'>
+export interface TrackedJob extends Pick<FollowUp, 'group' | 'handlePromoted'> {
+  readonly priority: number
+}
 
 const KEY = Symbol.for('gomq.handlerThread')
 const shared = globalThis as { [KEY]?: object }

@@ -1,5 +1,5 @@
 import { type Crc32, DeliveredRecords, type Random, TRANSACTION_BATCHES_MAX, topicOfDelayed } from '@gomq/protocol'
-import { isOfQueue, laneOf, promotedTopicOf, type RunningJob, shortTopicOf } from '@gomq/protocol/internal'
+import { isOfQueue, laneOf, promotedTopicOf, shortTopicOf } from '@gomq/protocol/internal'
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactionForm } from '../../session/publishing/transaction-form.js'
@@ -9,7 +9,7 @@ import { type BatchEntry, type EntryRecord, OpenBatch } from './open-batch.js'
 /** The messages of a transaction, ready to be sent. */
 export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'isOrdered'> {
   /** See {@link FollowUp.promoted}. */
-  readonly promoted?: ((running: RunningJob) => TransactionForm) | undefined
+  readonly promoted?: ((runningPriority: number) => TransactionForm) | undefined
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
 }
@@ -64,7 +64,8 @@ export class TransactionBatches {
     const withLongTopics = jobs.some((each) => each?.columns)
       ? () => this.#again(batches, Number.POSITIVE_INFINITY, false)
       : undefined
-    const promoted = (running: RunningJob) => this.#again(batches, this.#unsortedMax, this.#hasColumns, running)
+    const promoted = (runningPriority: number) =>
+      this.#again(batches, this.#unsortedMax, this.#hasColumns, runningPriority)
     const isOrdered = keepsOrder || this.#isOrdered
     return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, isOrdered }
   }
@@ -88,14 +89,15 @@ export class TransactionBatches {
     batches: readonly Uint8Array[],
     unsortedMax: number,
     hasColumns: boolean,
-    promotedAbove?: RunningJob,
+    promotedAbove?: number,
   ): TransactionContent {
     const again = new TransactionBatches(this.#tools, unsortedMax, hasColumns)
     for (const [at, batch] of batches.entries()) {
       const records = DeliveredRecords.ofBatch(batch, this.#tools.crc32)
       for (const [i, entry] of this.#open[at]!.entries.entries()) {
         const record = records.record(i)
-        again.#add(promotedAbove && mayPass(entry, record) ? promote(entry, promotedAbove) : entry, record)
+        const isPromoted = promotedAbove !== undefined && mayPass(entry, record)
+        again.#add(isPromoted ? { ...entry, topic: promotedTopicOf(entry.topic, promotedAbove) } : entry, record)
       }
     }
     return again.finish()
@@ -114,10 +116,6 @@ function lanesOf({ topic, delay, dedupe, job }: BatchEntry, key: EntryRecord['ke
 /** Whether the message may run before earlier ones in a full broker. */
 function mayPass({ job }: BatchEntry, { key }: EntryRecord): boolean {
   return job !== undefined && key === null && isOfQueue(job.group)
-}
-
-function promote(entry: BatchEntry, running: RunningJob): BatchEntry {
-  return { ...entry, topic: promotedTopicOf(entry.job!.group, entry.topic, running) }
 }
 
 function unlessEmpty<T>(list: (T | null)[]): (T | null)[] | undefined {

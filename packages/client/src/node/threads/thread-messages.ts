@@ -1,6 +1,6 @@
-import type { RunningJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupTraits } from '../groups/group-message.js'
+import type { TrackedJob } from '../jobs/tracked-job.js'
 import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 
 /** What a thread gets when it starts. */
@@ -33,7 +33,7 @@ export type ToThread =
       readonly resultBytesMax: number
       readonly batch: Uint8Array
       /** See `followUps.running`. */
-      readonly running: RunningJob | undefined
+      readonly running: Omit<TrackedJob, 'handlePromoted'> | undefined
     })
   /** Asks the handler to stop. */
   | { readonly kind: 'abort'; readonly id: number; readonly isLost: boolean; readonly reason: PlainError }

@@ -110,7 +110,7 @@ test.each([0, 1])('a bulk whose frame would be too large is refused, with a step
 })
 
 test('a job with a key is never promoted, but the jobs beside it are', () => {
-  const promoted = contentOf([{ key: 'k', priority: 1 }, { priority: 1 }, { kind: 'a' }]).promoted!()
+  const promoted = contentOf([{ key: 'k', priority: 1 }, { priority: 1 }, { kind: 'a' }]).promoted!(9)
   expect(promoted.batches.map(topicOf)).toEqual(['$queues/q/$1', '$queues/q/$9'])
   expect(numbersIn(promoted)).toEqual([[0], [1, 2]])
   expect(promoted.withLongTopics!().batches.map(topicOf).at(-1)).toBe('$queues/q/$9//a')
@@ -126,5 +126,5 @@ test('a promotion leaves the topics of messages, and of the jobs of a group, as 
   const message = new PublishEncoder(1000).encode('orders/eu', '', { qos: 1 }, 0, true, null)
   batches.add(message)
   batches.add(message, { ...queueJobRequest(QUEUE, {}).job, group: 'g' })
-  expect(batches.finish().promoted!().batches.map(topicOf)).toEqual(['orders/eu', 'orders/eu'])
+  expect(batches.finish().promoted!(9).batches.map(topicOf)).toEqual(['orders/eu', 'orders/eu'])
 })

@@ -7,7 +7,6 @@ import {
   LISTED_JOBS_MAX,
   type ListedJob,
   type ProgressPacket,
-  type RunningJob,
 } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
@@ -100,10 +99,10 @@ export class JobRequests {
   }
 
   /** Undefined: no job with this id runs that the user may see. */
-  running(principal: Principal, id: string): RunningJob | undefined {
+  runningPriority(principal: Principal, id: string): number | undefined {
     const job = this.#context.jobs.withId(id)
     if (job?.state !== 'inWork' || refusalToSeeJob(principal, job.kind) !== undefined) return undefined
-    return { group: job.kind.group, priority: jobTraitsOf(job.kind.topic).priority ?? 0 }
+    return jobTraitsOf(job.kind.topic).priority ?? 0
   }
 
   /** The id of the job whose message is, or was, at this offset. It checks no rights. */

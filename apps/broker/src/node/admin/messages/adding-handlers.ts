@@ -13,7 +13,6 @@ import {
   promotedTopicOf,
   queueNameWarning,
   queueOf,
-  type RunningJob,
 } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
@@ -62,7 +61,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       return batch
     }
     const mayPass = isOfQueue(group) && publish.messages[0]!.key === null
-    const promoted = (running: RunningJob) => batchWith(mayPass ? promotedTopicOf(group, topic, running) : topic)
+    const promoted = (above: number) => batchWith(mayPass ? promotedTopicOf(topic, above) : topic)
     const { dedupe } = publish
     const ids = dedupe === undefined ? null : { ...dedupe, ids: [dedupe.dedupeId], callId: randomInt(1, 2 ** 48) }
     const jobs = {
@@ -99,12 +98,12 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     }
     const { answer } = await storedChange(broker, memory, outcomeOf, ({ jobs }, nowMs, reply) => {
       const id = batches.find(({ followUpOf }) => followUpOf !== undefined)?.followUpOf
-      const running = id === undefined ? undefined : jobs.running(requester, id)
+      const above = id === undefined ? undefined : jobs.runningPriority(requester, id)
       try {
-        jobs.add(requester, batches, nowMs, reply, { isFollowUp: running !== undefined })
+        jobs.add(requester, batches, nowMs, reply, { isFollowUp: above !== undefined })
       } catch (error) {
-        if (running === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
-        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(running) }))
+        if (above === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
+        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(above) }))
         jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true })
       }
     })
