@@ -112,7 +112,7 @@ export class BatchBuilder {
 
   /** Adds a record and returns its size in bytes. A batch can have at most 65,536 records. */
   append(record: RecordInput): number {
-    invariant(this.#count < BATCH_RECORDS_MAX, 'a batch holds at most 65536 records')
+    if (this.#count >= BATCH_RECORDS_MAX) invariant(false, `a batch holds at most ${BATCH_RECORDS_MAX} records`)
     const start = this.#recordsBytes
     const needed = start + recordBytesBound(record) + END_BYTES * (this.#count + 1)
     if (needed > this.#bufferBytes) this.#grow(needed)

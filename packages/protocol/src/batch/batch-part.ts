@@ -54,7 +54,8 @@ export function partOfBatch(batch: Uint8Array, ranges: number[]): BatchPart {
   for (let i = 0; i < ranges.length; i += 2) {
     const from = ranges[i]!
     const to = ranges[i + 1]!
-    invariant(from >= 0 && from < to && to <= recordCount, 'a range is outside the records of the batch')
+    if (!(from >= 0 && from < to && to <= recordCount))
+      invariant(false, `range ${from} to ${to} is outside the ${recordCount} records of the batch`)
     count += to - from
     bytes += readU32(batch, table + 4 * (to - 1)) - startOf(batch, table, from)
   }

@@ -182,7 +182,7 @@ export class DeliveredRecords {
    * Offset of the record at `index`, which must be below `count`. {@link NO_OFFSET} for messages that are not in a log.
    */
   offsetAt(index: number): Offset {
-    invariant(index >= 0 && index < this.count, 'a record is outside those that were delivered')
+    this.#checkIndex(index)
     if (this.#baseOffset === NO_OFFSET) return NO_OFFSET
     return (this.#baseOffset + this.#positionInBatch(index)) as Offset
   }
@@ -231,9 +231,14 @@ export class DeliveredRecords {
     return this.#records
   }
 
+  #checkIndex(index: number): void {
+    if (index >= 0 && index < this.count) return
+    invariant(false, `record ${index} is outside the ${this.count} that were delivered`)
+  }
+
   #positionInTable(index: number): number {
     if (!this.#isTableWhole) return index
-    invariant(index >= 0 && index < this.count, 'a record is outside those that were delivered')
+    this.#checkIndex(index)
     return this.#positionInBatch(index)
   }
 
