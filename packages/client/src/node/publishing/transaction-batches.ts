@@ -7,7 +7,7 @@ import type { JobRequest } from '../jobs/job-options.js'
 import { type BatchEntry, type EntryRecord, OpenBatch } from './open-batch.js'
 
 /** The messages of a transaction, ready to be sent. */
-export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'isOrdered'> {
+export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'isOrdered' | 'orderNames'> {
   /** See {@link FollowUp.promoted}. */
   readonly promoted?: ((runningPriority: number) => TransactionForm) | undefined
   /** The token of a FENCEREQ. */
@@ -33,7 +33,7 @@ export class TransactionBatches {
   readonly #open: OpenBatch[] = []
   /** By each name of {@link lanesOf}: the last batch with such a message. */
   readonly #lastOf = new Map<string, number>()
-  #isOrdered = false
+  #orderNames: string[] | undefined = []
 
   /**
    * @param unsortedMax  number of batches from which jobs join earlier ones
@@ -66,14 +66,15 @@ export class TransactionBatches {
       : undefined
     const promoted = (runningPriority: number) =>
       this.#again(batches, this.#unsortedMax, this.#hasColumns, runningPriority)
-    const isOrdered = keepsOrder || this.#isOrdered
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, isOrdered }
+    const orderNames = keepsOrder ? undefined : this.#orderNames
+    const isOrdered = orderNames?.length !== 0
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, isOrdered, orderNames }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
   #add(entry: BatchEntry, record: EntryRecord): void {
     const { job } = entry
-    this.#isOrdered ||= !mayPass(entry, record) || entry.dedupe !== undefined || job?.name != null
+    this.#noteOrder(entry, record)
     const isMixing = this.#hasColumns && job !== undefined && isOfQueue(job.group)
     const lanes = this.#open.length < this.#unsortedMax ? undefined : lanesOf(entry, record.key, isMixing)
     const own = lanes && job && this.#lastOf.get(lanes[0]!)
@@ -82,6 +83,13 @@ export class TransactionBatches {
     if (!this.#open[at]?.takes(entry, record)) at = this.#open.push(new OpenBatch(entry, isMixing)) - 1
     this.#open[at]!.add(entry, record)
     if (lanes !== undefined) for (const lane of lanes) this.#lastOf.set(lane, at)
+  }
+
+  #noteOrder({ job, dedupe }: BatchEntry, { key }: EntryRecord): void {
+    if (job === undefined || !isOfQueue(job.group) || job.after !== null) this.#orderNames = undefined
+    if (key !== null) this.#orderNames?.push(typeof key === 'string' ? key : Buffer.from(key).toString())
+    if (dedupe !== undefined) this.#orderNames?.push(dedupe.dedupeId)
+    if (job?.name != null) this.#orderNames?.push(job.name)
   }
 
   /** Builds the finished batches again in another way. */

@@ -17,6 +17,8 @@ export interface FollowUp {
   readonly promoted?: (() => TransactionForm) | undefined
   /** Whether later transactions must not pass this one, as when a job has a key. */
   readonly isOrdered?: boolean | undefined
+  /** The keys, `unique` names and ids of the jobs. If both have such a list, only a common name orders two calls. */
+  readonly orderNames?: readonly string[] | undefined
   /** Tells the worker of the running job that the jobs are promoted. */
   handlePromoted(): void
 }

@@ -23,6 +23,7 @@ import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_TIME_LIMITS } from '../inquiri
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
+import { CallsAhead } from './calls-ahead.js'
 import { type FollowUp, RoomWait } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
 import { refusalOfSize, type TransactionForm } from './transaction-form.js'
@@ -117,7 +118,7 @@ export class Transactions {
   readonly #pending = new Set<Pending>()
   /** Those that were not sent on this connection, in the order of the calls. */
   #unsent = new Set<Pending>()
-  /** Those on their way that may be sent again, and must keep their place. Later ones with the same topic wait. */
+  /** Those on their way that may be sent again, and must keep their place. */
   readonly #repeatable = new Set<Pending>()
   /** See {@link RoomWait}. */
   readonly #deadlocks = new Map<string, number>()
@@ -188,12 +189,15 @@ export class Transactions {
    */
   flush(): void {
     if (this.#unsent.size === 0) return
-    const blocked = new Set([...this.#repeatable].flatMap(({ topics }) => [...topics]))
+    const ahead = new CallsAhead()
+    // One that may lose its columns is not ordered by names alone.
+    const namesOf = ({ roomWait, form }: Pending) =>
+      form.withLongTopics && !this.#takesColumns ? undefined : roomWait?.followUp.orderNames
+    for (const transaction of this.#repeatable) ahead.add(transaction.topics, namesOf(transaction))
     for (const transaction of this.#unsent) {
-      const topics = [...transaction.topics]
-      if (!topics.some((topic) => blocked.has(topic))) this.#trySend(transaction)
-      if (this.#unsent.has(transaction) || this.#repeatable.has(transaction))
-        for (const topic of topics) blocked.add(topic)
+      if (!ahead.holdUp(transaction.topics, namesOf(transaction))) this.#trySend(transaction)
+      if (this.#unsent.has(transaction)) ahead.add(transaction.topics, undefined)
+      else if (this.#repeatable.has(transaction)) ahead.add(transaction.topics, namesOf(transaction))
     }
   }
 

@@ -128,3 +128,8 @@ test('a promotion leaves the topics of messages, and of the jobs of a group, as 
   batches.add(message, { ...queueJobRequest(QUEUE, {}).job, group: 'g' })
   expect(batches.finish().promoted!(9).batches.map(topicOf)).toEqual(['orders/eu', 'orders/eu'])
 })
+
+test('keys, ids and unique names order a transaction, and a key may be given as bytes', () => {
+  const content = contentOf([{ key: 'ä' }, { key: Buffer.from('ä') }, { dedupeId: 'id' }, { unique: 'name' }, {}])
+  expect(content.orderNames).toEqual(['ä', 'ä', 'id', 'name'])
+})

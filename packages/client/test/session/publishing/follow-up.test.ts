@@ -35,10 +35,10 @@ class Handler {
     holdInOrder: (_, onDue) => onDue(() => {}),
   })
 
-  add(group: string, { isOrdered = false, hasJobs = true } = {}): void {
+  add(group: string, { isOrdered = false, hasJobs = true } = {}, orderNames?: string[]): void {
     const { batches, jobs } = formOf(group, 0)
     const handlePromoted = () => void this.promotedMs.push(this.nowMs)
-    const followUp = { group: OWN, promoted: () => formOf(group, 9), isOrdered, handlePromoted }
+    const followUp = { group: OWN, promoted: () => formOf(group, 9), isOrdered, orderNames, handlePromoted }
     const options = { jobs: hasJobs ? jobs : undefined, followUp }
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }
@@ -112,4 +112,16 @@ test('refused jobs pause before they are sent again, and later ones stay behind 
   expect(handler.sent).toHaveLength(1)
   handler.transactions.handleTick(50)
   expect(handler.sent.map(({ call }) => call?.number)).toEqual([0, 0])
+})
+
+test.each([
+  { names: [['a'], ['b'], []], sends: 3 },
+  { names: [['a'], ['b', 'a'], ['c']], sends: 1 },
+  { names: [['a'], undefined], sends: 1 },
+  { names: [undefined, ['a']], sends: 1 },
+])('follow-up jobs with different keys do not wait for each other: %j', ({ names, sends }) => {
+  const handler = new Handler()
+  for (const each of names) handler.add(OWN, { isOrdered: true }, each)
+  handler.transactions.flush()
+  expect(handler.sent).toHaveLength(sends)
 })
