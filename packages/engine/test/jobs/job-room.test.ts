@@ -287,3 +287,13 @@ test.for([{ jobsMax: 320 }, { budgetBytes: 800_000 }])('urgent jobs stop growing
   expect(growth[0]).toBeGreaterThan(0.04)
   expect(growth[4]).toBeLessThan(0.02)
 })
+
+test('uncommitted urgent jobs count for their limit', () => {
+  const bench = new RoomBench()
+  bench.fill(1)
+  bench.begin(1, 1)
+  bench.isInHandler = bench.isUrgent = true
+  for (let i = 0; i < 10; i++) bench.send(1, 10, 1)
+  bench.commitAll()
+  expect(bench.countOf(1)).toBe((9 / 8) * JOBS_MAX)
+})

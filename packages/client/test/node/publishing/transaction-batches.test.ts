@@ -133,3 +133,14 @@ test('keys, ids and unique names order a transaction, and a key may be given as 
   const content = contentOf([{ key: 'ä' }, { key: Buffer.from('ä') }, { dedupeId: 'id' }, { unique: 'name' }, {}])
   expect(content.orderNames).toEqual(['ä', 'ä', 'id', 'name'])
 })
+
+test('a promoted job gets one priority more than the running one, unless it has a higher one', () => {
+  const { batches } = contentOf([{}, { priority: 5 }]).promoted!(2)
+  expect(batches.map(topicOf)).toEqual(['$queues/q/$3', '$queues/q/$5'])
+})
+
+test('no transaction passes one with a plain message', () => {
+  const batches = new TransactionBatches({ crc32, random: new SeededRandom(1) })
+  batches.add(new PublishEncoder(1000).encode('orders/eu', '', { qos: 1 }, 0, true, null))
+  expect(batches.finish()).toMatchObject({ isOrdered: true, orderNames: undefined })
+})
