@@ -79,7 +79,7 @@ export class Settling {
         member.begin(handout, messages[i + 1]!, messages[i + 2]!, nowMs)
         this.#port.messages().jobs.handleBegun(ranges, run, handout < member.claimedBelow)
       }
-      for (const bound of ranges) held.push(bound)
+      if (isStored || requestId !== 0) for (const bound of ranges) held.push(bound)
     }
     leases.watch(member)
     if (isStored) {

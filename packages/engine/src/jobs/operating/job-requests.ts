@@ -19,7 +19,7 @@ import { READ_BYTES_MAX } from '../../limits.js'
 import { type Job, needsChildren } from '../../state/jobs/job.js'
 import { allows } from '../../state/jobs/transition.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import { checkChangesJob, checkSeesJob, maySeeChild, refusalToSeeJob } from './job-access.js'
+import { checkChangesJob, checkSeesJob, maySeeChild, maySeeJob, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
 import type { JobWaiters } from './job-waiters.js'
@@ -101,7 +101,7 @@ export class JobRequests {
   /** Undefined: no job with this id runs that the user may see. */
   runningPriority(principal: Principal, id: string): number | undefined {
     const job = this.#context.jobs.withId(id)
-    if (job?.state !== 'inWork' || refusalToSeeJob(principal, job.kind) !== undefined) return undefined
+    if (job?.state !== 'inWork' || !maySeeJob(principal, job.kind)) return undefined
     return jobTraitsOf(job.kind.topic).priority ?? 0
   }
 
