@@ -4,6 +4,7 @@ import { roundDurationText } from '../output/units.js'
 
 const LABELS: Partial<Record<JobWaitReason, string>> = {
   disk: 'full disk',
+  memory: 'full broker',
   lostWorker: 'lost worker',
   noWorker: 'no worker',
   name: 'unique name',

@@ -117,6 +117,24 @@ test('a job does not take the unique name of an earlier one that waits for room'
   expect(await order.result()).toEqual([false, true])
 })
 
+test('a queue whose keyed jobs outgrow the broker says so, and runs each once and in order with more room', async () => {
+  const options = { 'jobs-max': '320' }
+  const { mq, broker } = await queueWorld({ options, http: true })
+  const steps = mq.queue<number>('steps', { maxAttempts: 2 })
+  const jobsOf = (from: number, length: number) => Array.from({ length }, (_, i) => ({ value: from + i, key: 'ann' }))
+  await steps.addAll([...jobsOf(0, 2), ...Array(318).fill({ value: -1, delayMs: 3_600_000 })])
+  const done: number[] = []
+  steps.work(async ({ value }) => {
+    if (value === 0) await steps.addAll(jobsOf(2, 150))
+    done.push(value)
+  })
+  await expect.poll(async () => (await fetch(`${broker.httpUrl}/v1/queues`)).text()).toContain('"reason":"memory"')
+  await broker.stop()
+  options['jobs-max'] = '470'
+  await broker.start()
+  await expect.poll(() => done).toEqual(jobsOf(0, 152).map(({ value }) => value))
+})
+
 /** A full queue in which only one job is due. That is the root of a tree with 216 leaves, and there is room for 115. */
 async function treeWorld() {
   const world = await queueWorld({ http: true, options: { 'jobs-max': '640' } })

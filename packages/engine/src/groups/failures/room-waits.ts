@@ -8,6 +8,11 @@ export class RoomWaits {
   /** The first such failure since a message was last done. */
   #sinceMs: number | undefined
 
+  /** Whether a message was postponed for lack of room, and none was done since. */
+  get isStalled(): boolean {
+    return this.#sinceMs !== undefined
+  }
+
   handleDone(): void {
     this.#sinceMs = undefined
   }

@@ -79,7 +79,9 @@ export class JobReasons {
     if (pause !== undefined) return pause
     if (work === undefined) return { reason: 'noWorker' }
     if (work.messages.isWithAbsent(job.offset)) return { reason: 'lostWorker' }
-    const cause = this.#missingWorkers ?? this.#otherJobOf(job, work)
+    if (this.#missingWorkers !== undefined) return this.#missingWorkers
+    if (work.messages.roomWaits.isStalled && this.#context.jobPort.isNearlyFull()) return { reason: 'memory' }
+    const cause = this.#otherJobOf(job, work)
     if (cause !== undefined) return cause
     if (isNew && work.isWindowFull) return { reason: 'window' }
     const known = work.messages.ready.tenantQueues?.tenants

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'
@@ -65,6 +66,23 @@ test('a full disk holds up a job whose delay has ended', () => {
   bench.pass(5_000)
   expect(waitsOf(bench)).toMatchObject([{ reason: 'disk', since: until }])
 })
+
+test.for(['a job is done', 'there is room'])(
+  'a full broker holds up jobs whose handlers it refuses, until %s',
+  (end) => {
+    const bench = new QueueBench({ jobsMax: 10 })
+    bench.add(...Array.from({ length: 10 }, (_, i) => queueJob(i + 1)))
+    bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+    const [first, second] = bench.takeHanded(1)
+    const isHeld = () => waitsOf(bench).some(({ reason }) => reason === 'memory')
+    expect(isHeld()).toBe(false)
+    bench.settle(1, [first!], 'retry', { reason: NO_ROOM_FOR_JOBS })
+    expect(isHeld()).toBe(true)
+    if (end === 'a job is done') bench.settle(1, [second!])
+    else for (const number of [8, 9, 10]) bench.cancel(number)
+    expect(isHeld()).toBe(false)
+  },
+)
 
 test('a full window holds up new jobs', () => {
   const bench = busyQueue()

@@ -6,6 +6,7 @@ export const JOB_WAIT_REASONS = [
   'pause',
   'lostWorker',
   'noWorker',
+  'memory',
   'key',
   'name',
   'window',

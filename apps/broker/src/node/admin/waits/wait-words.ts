@@ -25,6 +25,10 @@ export function waitWords(
   const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'inWork,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
   const words: Record<JobWaitReason, Words> = {
+    memory: [
+      'room for follow-up jobs',
+      'The broker is full, and refuses the jobs that handlers enqueue. Drain or remove jobs, or give it more memory or a higher --jobs-max.',
+    ],
     disk: ['room on the disk', 'Free some space. To see what uses it: gomqctl disk'],
     pause: [
       `the end of the pause of ${owner}`,
