@@ -1,47 +1,26 @@
 import { GomqError } from '@gomq/protocol'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
-import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { tableFull } from '../fenced-request.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
-import { type Holding, Holdings, NOTHING, sumOf } from '../state/holdings.js'
+import { type Holding, Holdings, NOTHING, restOf, sumOf, times } from '../state/holdings.js'
 import type { JobKind } from '../state/jobs/job.js'
 import { backlogOf } from '../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import type { JobParents } from './flows/job-parents.js'
+import { FollowUpRoom, type JobSender } from './follow-up-room.js'
 
-/** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
-const DEPTH_MAX = { notes: 1 / 8, newMarks: 1 / 4, smallerBacklogs: 1 / 2, handlers: 5 / 8, urgent: 2 }
+/** How deep into the reserve these may go. */
+const DEPTH_MAX = { notes: 1 / 8, smallerBacklogs: 1 / 2 }
 
 /** Share of the table for the newest results of the largest backlog, so that their callers can still read them. */
 const NEWEST_RESULTS_SHARE = 1 / 512
 
-/** Follow-up jobs that a worker's connection may add to a full backlog, for each job that it holds. */
-const FOLLOW_UPS_PER_JOB = 4
-
-/** Urgent jobs that a full backlog may have for each running job, even beyond the reserve. A tree runs depth first. */
-const URGENT_PER_JOB = 100
-
-/** A producer may have taken the room for follow-up jobs. After so many milliseconds a backlog gets it anew. */
-const MARK_MS = 5_000
-
-/** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves room for the next. */
-const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4 }
-
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
-
-/** Where new jobs come from. */
-export interface JobSender {
-  readonly connection?: Connection | undefined
-  /** See `TransactPacket.isFollowUp`. */
-  readonly isFollowUp?: boolean | null | undefined
-  /** See `TransactPacket.isUrgent`. */
-  readonly isUrgent?: boolean | null | undefined
-}
 
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
@@ -57,19 +36,17 @@ export class JobRoom {
   /** What this leader has had no room for. */
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
   readonly #parents: JobParents
   readonly #room: Room
   readonly #reserve: TableReserve
   /** The requests that have not committed, and their sum by backlog. */
   readonly #booked: { readonly offset: number; readonly jobs: JobsToBook }[] = []
   readonly #coming = new Holdings()
-  /** For each backlog that needs room for follow-up jobs: its least size since `atMs`. */
-  readonly #marks = new Map<string, { readonly size: Holding; readonly atMs: number }>()
+  readonly #followUps: FollowUpRoom
 
   constructor(context: EngineContext, groups: ConsumerGroups, parents: JobParents) {
     this.#context = context
-    this.#groups = groups
+    this.#followUps = new FollowUpRoom(context, groups, this.#coming)
     this.#parents = parents
     this.#room = context.budget.rooms.jobs
     this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#room.fillOf(held))
@@ -104,6 +81,7 @@ export class JobRoom {
     const { queue, state } = this.#context
     const room = this.#room
     this.forgetCommitted()
+    this.#followUps.reviewOverfull()
     const added = [...jobs.byGroup.values()].reduce(sumOf, NOTHING)
     // The ended children of open parents cannot make room, so the table has some slack.
     const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
@@ -111,7 +89,7 @@ export class JobRoom {
     if (room.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', room.messageOf(jobs.user, total))
     if (room.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
-    else if (this.#marks.size > 0) this.#marks.clear()
+    else this.#followUps.handleRoom()
     this.#booked.push({ offset: queue.logEndOffset, jobs })
     this.#count(jobs, 1)
   }
@@ -131,7 +109,7 @@ export class JobRoom {
     const depth = budget.keptJobs.depthOf(total)
     if (depth <= 0) return false
     const endedFill = this.#room.fillOf(restOf(total, this.#room.held))
-    const isBeyond = depth > 1 && budget.keptJobs.depthOf(restOf(total, this.#lent)) > 1
+    const isBeyond = depth > 1 && budget.keptJobs.depthOf(restOf(total, this.#followUps.lent)) > 1
     if (endedFill > this.#room.fill || (isBeyond && endedFill > TABLE_RESERVE_SHARE / 2)) return true
     const own = state.jobs.kept.backlogs.of(backlog)
     const ownEnded = restOf(own, state.jobs.lasting.backlogs.of(backlog))
@@ -161,8 +139,8 @@ export class JobRoom {
       this.#reserve.admits(backlog, sumOf(coming, added), depth / DEPTH_MAX.smallerBacklogs) ||
       this.#isInOwnReserve(group, sumOf(size, added))
     )
-      return void this.#marks.delete(backlog)
-    if (this.#mayFollowUp(group, jobs, size, added, depth)) return
+      return this.#followUps.handleRoom(backlog)
+    if (this.#followUps.admits(group, jobs, size, added, depth)) return
     this.counts.jobRefusals++
     const why =
       room.depthOf(total) > 0
@@ -174,48 +152,6 @@ export class JobRoom {
   #isInOwnReserve(group: string, { count, extraBytes }: Holding): boolean {
     const countMax = Math.min(QUEUE_RESERVE.count, TABLE_RESERVE_SHARE * this.#room.countMax)
     return jobRulesOf(group).ownsMessages && count <= countMax && extraBytes <= QUEUE_RESERVE.extraBytes
-  }
-
-  /**
-   * A handler adds its follow-up job before its own job makes room. Not every client says that a handler sends a job,
-   * so any connection gets some room, and that of a worker gets more.
-   */
-  #mayFollowUp(group: string, from: JobsToBook, size: Holding, added: Holding, depth: number): boolean {
-    const mark = this.#markOf(backlogOf({ group, user: from.user }), size, depth)
-    const growthOf = (now: Holding) => reserveDepthOf(this.#room.fillOf(now) / this.#room.fillOf(mark))
-    const growth = growthOf(sumOf(size, added))
-    const running = this.#groups.workOf(group)?.inWork ?? 0
-    const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
-      const rest = { count: size.count + added.count - URGENT_PER_JOB * running, extraBytes: mark.extraBytes }
-      return growth <= GROWTH_MAX.urgent || growthOf(rest) <= GROWTH_MAX.handler
-    }
-    if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
-    if (held === 0) return growth <= GROWTH_MAX.anyone && size.count + added.count <= mark.count + running
-    return growth <= GROWTH_MAX.worker && size.count < mark.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
-  }
-
-  #hasMemoryForUrgent(added: Holding): boolean {
-    const { keptJobs } = this.#context.budget
-    return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
-  }
-
-  /** The urgent jobs beyond the reserve. They push out no results of other queues. */
-  get #lent(): Holding {
-    const { backlogs } = this.#context.state.jobs.lasting
-    let lent = NOTHING
-    for (const [backlog, { size }] of this.#marks)
-      lent = sumOf(lent, restOf(backlogs.of(backlog), times(size, 1 + GROWTH_MAX.urgent * TABLE_RESERVE_SHARE)))
-    return lent
-  }
-
-  #markOf(backlog: string, size: Holding, depth: number): Holding {
-    const { nowMs } = this.#context.delivery
-    const known = this.#marks.get(backlog)
-    const isOver = known === undefined || (nowMs >= known.atMs + MARK_MS && depth < DEPTH_MAX.newMarks)
-    if (!isOver && this.#room.fillOf(known.size) <= this.#room.fillOf(size)) return known.size
-    if (size.count > 0) this.#marks.set(backlog, { size, atMs: nowMs })
-    return size
   }
 
   /** The ended jobs of all other backlogs. */
@@ -235,12 +171,4 @@ export class JobRoom {
       this.#coming.add(backlogOf({ group, user }), by * count, by * extraBytes)
     }
   }
-}
-
-function times({ count, extraBytes }: Holding, factor: number): Holding {
-  return { count: factor * count, extraBytes: factor * extraBytes }
-}
-
-function restOf(all: Holding, part: Holding): Holding {
-  return { count: Math.max(0, all.count - part.count), extraBytes: Math.max(0, all.extraBytes - part.extraBytes) }
 }

@@ -16,6 +16,7 @@ import { Inheritance } from './inheritance.js'
 import { EarlyDrops } from './jobs/early-drops.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
+import { OverfullBacklogs } from './jobs/overfull-backlogs.js'
 import { QueueCharts } from './jobs/queue-charts.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -69,6 +70,8 @@ export class Features {
   readonly droppers: JobDroppers = new JobDroppers()
   /** @internal */
   readonly earlyDrops: EarlyDrops = new EarlyDrops()
+  /** @internal */
+  readonly overfull: OverfullBacklogs = new OverfullBacklogs()
   /** @internal */
   readonly unheardDeaths: UnheardDeaths = new UnheardDeaths()
   /** @internal */

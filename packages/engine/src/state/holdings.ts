@@ -52,6 +52,16 @@ export function sumOf(one: Holding, other: Holding): Holding {
   return { count: one.count + other.count, extraBytes: one.extraBytes + other.extraBytes }
 }
 
+/** So many times these entries. */
+export function times({ count, extraBytes }: Holding, factor: number): Holding {
+  return { count: factor * count, extraBytes: factor * extraBytes }
+}
+
+/** The entries of `all` that are not in `part`. */
+export function restOf(all: Holding, part: Holding): Holding {
+  return { count: Math.max(0, all.count - part.count), extraBytes: Math.max(0, all.extraBytes - part.extraBytes) }
+}
+
 /** Upper bound of the memory for texts: two bytes for each character, and a header and a reference for each text. */
 export function bytesOfTexts(texts: readonly string[]): number {
   let bytes = 0

@@ -297,3 +297,48 @@ test('uncommitted urgent jobs count for their limit', () => {
   bench.commitAll()
   expect(bench.countOf(1)).toBe((9 / 8) * JOBS_MAX)
 })
+
+/** How many jobs a worker with one job can add under each of so many new leaders. */
+function growthUnder(bench: RoomBench, leaders: number): number[] {
+  return Array.from({ length: leaders }, (_, leader) => {
+    if (leader % 3 === 2) bench.takeSnapshot()
+    bench.crash()
+    bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
+    bench.pass(3_000)
+    const added = bench.fill(1, 1)
+    bench.settle(1, bench.takeHanded(1), 'returned')
+    return added
+  })
+}
+
+test('all leaders together let a queue grow by a sixteenth beyond the limit of urgent jobs', () => {
+  const bench = new RoomBench()
+  bench.fill(1)
+  bench.isInHandler = bench.isUrgent = true
+  expect(growthUnder(bench, 10)).toEqual([40, 4, 4, 4, 4, 4, 3, 0, 0, 0])
+})
+
+test('a queue that is far beyond a lowered limit takes follow-up jobs, up to a sixteenth each time', () => {
+  const bench = new RoomBench()
+  for (const [jobsMax, growth] of [
+    [320, [4, 4, 4, 4, 4, 0, 0, 0]],
+    [416, [4, 4, 4, 4, 4, 4, 2, 0]],
+  ] as const) {
+    bench.limits = { jobsMax }
+    bench.crash()
+    bench.fill(1)
+    bench.limits = { jobsMax: 100 }
+    expect(growthUnder(bench, 8)).toEqual(growth)
+  }
+})
+
+test('fewer workers keep the room for the trees that more have begun', () => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  bench.fill(1)
+  const handed = bench.begin(1, 3)
+  bench.sendBegin(1, handed)
+  bench.isInHandler = bench.isUrgent = true
+  expect(bench.takes(1, 200, 1)).toBe(true)
+  bench.settle(1, handed.slice(1), 'returned')
+  expect(bench.fill(1, 1)).toBe(107)
+})

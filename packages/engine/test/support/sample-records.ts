@@ -220,6 +220,8 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsForgotten', keys: [812, 5_000_000_000] },
   { kind: 'jobsDropped', group: 'billing', before: 5_000_000_000, isDeleted: true },
   { kind: 'jobsDroppedBy', scope: 'group', name: 'billing', by: 'ann over HTTP from 10.0.0.7' },
+  { kind: 'backlogOverfull', backlog: 'billing', count: 500_000, extraBytes: 4_900 },
+  { kind: 'forgetOverfull' },
   { kind: 'jobsDroppedEarly', group: 'billing', untilMs: 1_700_000_000_000 },
   { kind: 'jobsFailed', failures: [[812, 812, 940]] },
   { kind: 'jobsLogged', lines: [[812, 812, 941]] },

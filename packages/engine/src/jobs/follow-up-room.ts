@@ -1,0 +1,148 @@
+import type { Connection } from '../connection.js'
+import type { EngineContext } from '../engine-context.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import { TABLE_RESERVE_SHARE } from '../limits.js'
+import type { Room } from '../memory/room.js'
+import { reserveDepthOf } from '../memory/table-reserve.js'
+import { type Holding, NOTHING, restOf, sumOf, times } from '../state/holdings.js'
+import { backlogOf } from '../state/jobs/job-holdings.js'
+
+/** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
+const DEPTH_MAX = { newMarks: 1 / 4, handlers: 5 / 8, urgent: 2 }
+
+/** Follow-up jobs that a worker's connection may add to a full backlog, for each job that it holds. */
+const FOLLOW_UPS_PER_JOB = 4
+
+/** Urgent jobs that a full backlog may have for each running job, even beyond the reserve. A tree runs depth first. */
+const URGENT_PER_JOB = 100
+
+/** A producer may have taken the room for follow-up jobs. After so many milliseconds a backlog gets it anew. */
+const MARK_MS = 5_000
+
+/** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves room for the next. */
+const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4 }
+
+/** How much an overfull backlog may grow under all leaders together, in reserves. */
+const OVERFULL_GROWTH_MAX = 1
+
+/** Where new jobs come from. */
+export interface JobSender {
+  readonly connection?: Connection | undefined
+  /** See `TransactPacket.isFollowUp`. */
+  readonly isFollowUp?: boolean | null | undefined
+  /** See `TransactPacket.isUrgent`. */
+  readonly isUrgent?: boolean | null | undefined
+}
+
+/** A backlog that needs room for follow-up jobs. */
+interface Mark {
+  /** Its least size since `atMs`. */
+  readonly size: Holding
+  readonly atMs: number
+  /** The most handlers that have run at once. Fewer workers must still finish the trees that these have begun. */
+  runningMax: number
+}
+
+/** Lends a full backlog the room for follow-up jobs, which a handler adds before its own job makes room. */
+export class FollowUpRoom {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #room: Room
+  readonly #coming: Holding
+  readonly #marks = new Map<string, Mark>()
+  #overfullSizes: Map<string, Holding> | undefined
+
+  /** @param coming  always the new jobs that have not committed */
+  constructor(context: EngineContext, groups: ConsumerGroups, coming: Holding) {
+    this.#context = context
+    this.#groups = groups
+    this.#room = context.budget.rooms.jobs
+    this.#coming = coming
+  }
+
+  /** The urgent jobs beyond the reserve. They push out no results of other queues. */
+  get lent(): Holding {
+    const { backlogs } = this.#context.state.jobs.lasting
+    let lent = NOTHING
+    for (const [backlog, { size }] of this.#marks)
+      lent = sumOf(lent, restOf(backlogs.of(backlog), times(size, 1 + GROWTH_MAX.urgent * TABLE_RESERVE_SHARE)))
+    return lent
+  }
+
+  /** Must be called when a backlog has room again. @param backlog  undefined: all have */
+  handleRoom(backlog?: string): void {
+    if (backlog !== undefined) this.#marks.delete(backlog)
+    else if (this.#marks.size > 0) this.#marks.clear()
+  }
+
+  /** Must be called before any job is added. May append a record. */
+  reviewOverfull(): void {
+    if (this.#overfull.size === 0 || !this.#hasMemoryForUrgent(NOTHING)) return
+    this.#overfull.clear()
+    this.#context.queue.appendControl([{ kind: 'forgetOverfull' }], this.#context.delivery.nowMs)
+  }
+
+  /**
+   * Not every client says that a handler sends a job, so any connection gets some room, and that of a worker gets more.
+   * May append a record.
+   */
+  admits(
+    group: string,
+    from: JobSender & { readonly user: string | null },
+    size: Holding,
+    added: Holding,
+    depth: number,
+  ): boolean {
+    const backlog = backlogOf({ group, user: from.user })
+    const mark = this.#markOf(backlog, size, depth)
+    const grown = sumOf(size, added)
+    const growth = this.#growthOf(mark.size, grown)
+    const running = this.#groups.workOf(group)?.inWork ?? 0
+    const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
+    if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
+      mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)
+      const rest = { ...mark.size, count: grown.count - URGENT_PER_JOB * Math.max(running, mark.runningMax) }
+      return growth <= GROWTH_MAX.urgent || this.#growthOf(mark.size, rest) <= GROWTH_MAX.handler
+    }
+    if (from.isFollowUp && held + running > 0 && depth <= DEPTH_MAX.handlers) return growth <= GROWTH_MAX.handler
+    const isFew =
+      held === 0
+        ? growth <= GROWTH_MAX.anyone && grown.count <= mark.size.count + running
+        : growth <= GROWTH_MAX.worker && size.count < mark.size.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
+    if (!isFew || this.#hasMemoryForUrgent(NOTHING)) return isFew
+    return this.#growthOf(this.#overfullSizeOf(backlog, size), grown) <= OVERFULL_GROWTH_MAX
+  }
+
+  /** See `OverfullBacklogs`. Includes pending records. The log is replayed only after the constructor has run. */
+  get #overfull(): Map<string, Holding> {
+    this.#overfullSizes ??= new Map(this.#context.state.overfull.sizes)
+    return this.#overfullSizes
+  }
+
+  #growthOf(before: Holding, after: Holding): number {
+    return reserveDepthOf(this.#room.fillOf(after) / this.#room.fillOf(before))
+  }
+
+  #hasMemoryForUrgent(added: Holding): boolean {
+    const { keptJobs } = this.#context.budget
+    return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
+  }
+
+  #overfullSizeOf(backlog: string, size: Holding): Holding {
+    const known = this.#overfull.get(backlog)
+    if (known !== undefined) return known
+    this.#overfull.set(backlog, size)
+    this.#context.queue.appendControl([{ kind: 'backlogOverfull', backlog, ...size }], this.#context.delivery.nowMs)
+    return size
+  }
+
+  #markOf(backlog: string, size: Holding, depth: number): Mark {
+    const { nowMs } = this.#context.delivery
+    const known = this.#marks.get(backlog)
+    const isOver = known === undefined || (nowMs >= known.atMs + MARK_MS && depth < DEPTH_MAX.newMarks)
+    if (!isOver && this.#room.fillOf(known.size) <= this.#room.fillOf(size)) return known
+    const mark = { size, atMs: nowMs, runningMax: 0 }
+    if (size.count > 0) this.#marks.set(backlog, mark)
+    return mark
+  }
+}
