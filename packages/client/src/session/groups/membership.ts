@@ -35,9 +35,6 @@ import { WorkSpeed } from './work-speed.js'
 /** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
 const CLAIMS_MAX = 4 * ACK_RANGES_MAX
 
-/** Above this many messages a millisecond, no start is reported with a write of its own. */
-const PROMPT_SPEED_MAX = 50
-
 /** What a consumer of a group asks for. */
 export interface MembershipRequest {
   readonly group: string
@@ -495,8 +492,7 @@ export class Membership {
     if (!this.#start(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
     if (message.handout.afterCrash !== undefined) return 'after a flush'
-    const isPrompt = this.#speed.finishedWithin(1) < PROMPT_SPEED_MAX && this.#starts.takePromptReport(nowMs)
-    return isPrompt ? 'after a flush' : 'now'
+    return this.#starts.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
   /** Gives back a message that the program has taken and will not start on. */

@@ -6,6 +6,12 @@ import type { NumberedHandout } from './settlements.js'
 /** Starts that may be reported at once in a row. One more is allowed for each millisecond that passes. */
 const PROMPT_REPORTS_MAX = 100
 
+/**
+ * A start that is not reported at once takes a part of a report, up to a debt. So a worker stops writing for single
+ * starts while it is too fast to report more than a few of them.
+ */
+const UNREPORTED_COST = 1 / 4
+
 /** Share of the time for which a broker keeps a member's messages that the client relies on. */
 const SURE_SHARE = 3 / 4
 
@@ -132,11 +138,10 @@ export class Starts<M extends Startable> {
 
   /** Whether one more report may have a write of its own. A write costs more than a quick handler. */
   takePromptReport(nowMs: number): boolean {
-    this.#promptReports = Math.min(PROMPT_REPORTS_MAX, this.#promptReports + nowMs - this.#promptMs)
+    const left = Math.min(PROMPT_REPORTS_MAX, this.#promptReports + nowMs - this.#promptMs)
     this.#promptMs = nowMs
-    if (this.#promptReports < 1) return false
-    this.#promptReports--
-    return true
+    this.#promptReports = left >= 1 ? left - 1 : Math.max(left - UNREPORTED_COST, -PROMPT_REPORTS_MAX)
+    return left >= 1
   }
 
   /**

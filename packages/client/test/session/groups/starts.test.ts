@@ -1,6 +1,7 @@
 import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
+import { Starts } from '../../../src/session/groups/starts.js'
 import { GROUP_DRAIN_MS_MAX, GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
 import { Outcome } from '../../harness/messages.js'
@@ -168,4 +169,12 @@ test('a process that is blocked in every turn still begins its messages', () => 
     story.answer()
   }
   expect(story.begin(message)).toBe('after a flush')
+})
+
+test('a very fast worker writes for no single start, until it slows down', () => {
+  const starts = new Starts()
+  const writes = (fromMs: number, perMs: number) =>
+    Array.from({ length: 200 * perMs }).filter((_, i) => starts.takePromptReport(fromMs + i / perMs)).length
+  writes(0, 16)
+  expect([writes(200, 16), writes(510, 1)]).toEqual([0, 200])
 })
