@@ -914,7 +914,7 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, promoted, isOrdered, orderNames }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames }: TransactionContent,
     done: readonly TransactedMessage[],
     running: TrackedJob | undefined,
     timeoutMs?: number,
@@ -940,7 +940,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        running && { ...running, promoted: promoted && (() => promoted(running.priority)), isOrdered, orderNames },
+        running && { ...running, promoted: promoted && (() => promoted(running.priority)), orderNames },
       )
     })
   }

@@ -7,7 +7,7 @@ import type { JobRequest } from '../jobs/job-options.js'
 import { type BatchEntry, type EntryRecord, OpenBatch } from './open-batch.js'
 
 /** The messages of a transaction, ready to be sent. */
-export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'isOrdered' | 'orderNames'> {
+export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'orderNames'> {
   /** See {@link FollowUp.promoted}. */
   readonly promoted?: ((runningPriority: number) => TransactionForm) | undefined
   /** The token of a FENCEREQ. */
@@ -67,8 +67,7 @@ export class TransactionBatches {
     const promoted = (runningPriority: number) =>
       this.#again(batches, this.#unsortedMax, this.#hasColumns, runningPriority)
     const orderNames = keepsOrder ? undefined : this.#orderNames
-    const isOrdered = orderNames?.length !== 0
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, isOrdered, orderNames }
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, orderNames }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */

@@ -15,9 +15,10 @@ export interface FollowUp {
   readonly group: string
   /** The same jobs, of which those without a key run before the backlog. */
   readonly promoted?: (() => TransactionForm) | undefined
-  /** Whether later transactions must not pass this one, as when a job has a key. */
-  readonly isOrdered?: boolean | undefined
-  /** The keys, `unique` names and ids of the jobs. If both have such a list, only a common name orders two calls. */
+  /**
+   * The keys, `unique` names and ids of the jobs. If both have such a list, only a common name orders two calls. Any
+   * call may pass one whose list is empty.
+   */
   readonly orderNames?: readonly string[] | undefined
   /** Tells the worker of the running job that the jobs are promoted. */
   handlePromoted(): void

@@ -317,8 +317,8 @@ export class Transactions {
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
     this.#unsent.delete(transaction)
-    if (roomWait?.followUp.isOrdered || (transaction.form.withLongTopics && !this.#takesColumns))
-      this.#repeatable.add(transaction)
+    const isOrdered = roomWait !== undefined && roomWait.followUp.orderNames?.length !== 0
+    if (isOrdered || (transaction.form.withLongTopics && !this.#takesColumns)) this.#repeatable.add(transaction)
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))

@@ -118,7 +118,7 @@ test('a job with a key is never promoted, but the jobs beside it are', () => {
 
 test('a transaction is ordered if a job has a key, or if the client keeps all order', () => {
   const contents = [contentOf([{}]), contentOf([{ key: 'k' }, {}]), contentOf([{}], undefined, true)]
-  expect(contents.map(({ isOrdered }) => isOrdered)).toEqual([false, true, true])
+  expect(contents.map(({ orderNames }) => orderNames?.length !== 0)).toEqual([false, true, true])
 })
 
 test('a promotion leaves the topics of messages, and of the jobs of a group, as they are', () => {
@@ -142,5 +142,5 @@ test('a promoted job gets one priority more than the running one, unless it has 
 test('no transaction passes one with a plain message', () => {
   const batches = new TransactionBatches({ crc32, random: new SeededRandom(1) })
   batches.add(new PublishEncoder(1000).encode('orders/eu', '', { qos: 1 }, 0, true, null))
-  expect(batches.finish()).toMatchObject({ isOrdered: true, orderNames: undefined })
+  expect(batches.finish()).toMatchObject({ orderNames: undefined })
 })

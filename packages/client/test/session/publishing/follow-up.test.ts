@@ -35,10 +35,14 @@ class Handler {
     holdInOrder: (_, onDue) => onDue(() => {}),
   })
 
-  add(group: string, { isOrdered = false, hasJobs = true } = {}, orderNames?: string[]): void {
+  add(
+    group: string,
+    { isOrdered = false, hasJobs = true } = {},
+    orderNames: string[] | undefined = isOrdered ? undefined : [],
+  ): void {
     const { batches, jobs } = formOf(group, 0)
     const handlePromoted = () => void this.promotedMs.push(this.nowMs)
-    const followUp = { group: OWN, promoted: () => formOf(group, 9), isOrdered, orderNames, handlePromoted }
+    const followUp = { group: OWN, promoted: () => formOf(group, 9), orderNames, handlePromoted }
     const options = { jobs: hasJobs ? jobs : undefined, followUp }
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }
