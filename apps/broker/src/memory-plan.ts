@@ -22,6 +22,8 @@ export interface MemoryPlan {
   readonly compactionKeyBytes: number
   /** For the new messages that all groups hold ready. */
   readonly groupsBufferBytesMax: number
+  /** For the next messages of all tenants. */
+  readonly tenantsBufferBytesMax: number
   /** For the incomplete frames of all native and MQTT clients. */
   readonly partialFramesBytesMax: number
   /** For the incomplete messages of all WebSocket clients. */
@@ -51,6 +53,7 @@ export function memoryPlan(memoryBytes: number = Number.POSITIVE_INFINITY): Memo
     activeIndexBytesMax: part(1 / 12),
     compactionKeyBytes: part(1 / 16, 64 * MIB),
     groupsBufferBytesMax: part(1 / 32, 32 * MIB),
+    tenantsBufferBytesMax: part(1 / 16, 32 * MIB),
     partialFramesBytesMax: part(1 / 10, 256 * MIB),
     webSocketBytesMax: part(1 / 20, 64 * MIB),
     httpBytesMax: part(1 / 10, 256 * MIB),

@@ -23,7 +23,7 @@ test('with 4 GiB, ten million jobs fit, and every other table and buffer has its
   for (const table of limited) expect(defaultCountMax(table, plan.budgetBytes)).toBe(table.countMax)
   expect(plan).toMatchObject({
     ...{ tailCacheBytes: 32 * MIB, unsyncedBytesMax: 64 * MIB, indexCacheBytes: 64 * MIB },
-    ...{ compactionKeyBytes: 64 * MIB, groupsBufferBytesMax: 32 * MIB },
+    ...{ compactionKeyBytes: 64 * MIB, groupsBufferBytesMax: 32 * MIB, tenantsBufferBytesMax: 32 * MIB },
     ...{ partialFramesBytesMax: 256 * MIB, webSocketBytesMax: 64 * MIB, httpBytesMax: 256 * MIB },
   })
 })
@@ -36,7 +36,7 @@ test('the page on sizing has the memory for notes', () => {
 test('with 512 MiB, each buffer gets its share', () => {
   expect(memoryPlan(512 * MIB)).toMatchObject({
     ...{ tailCacheBytes: 12 * MIB, unsyncedBytesMax: 17 * MIB, indexCacheBytes: 9 * MIB },
-    ...{ compactionKeyBytes: 17 * MIB, groupsBufferBytesMax: 9 * MIB },
+    ...{ compactionKeyBytes: 17 * MIB, groupsBufferBytesMax: 9 * MIB, tenantsBufferBytesMax: 17 * MIB },
     ...{ partialFramesBytesMax: 27 * MIB, webSocketBytesMax: 14 * MIB, httpBytesMax: 27 * MIB },
     ...{ outputBytesMax: 27 * MIB, activeIndexBytesMax: 23 * MIB },
   })

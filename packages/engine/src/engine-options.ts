@@ -37,6 +37,8 @@ export interface EngineOptions {
     readonly budgetBytes?: number | undefined
     /** Bytes of new messages that all groups together hold ready for their members; 32 MiB by default. */
     readonly groupsBufferBytesMax?: number | undefined
+    /** The same for the next messages of all tenants. Default: half as much. */
+    readonly tenantsBufferBytesMax?: number | undefined
     /** Number of messages of a group that are handled in one turn of the event loop; 5,000 by default. */
     readonly groupMessagesPerTurn?: number | undefined
     /** Number of ranges of offsets that a group keeps in memory for one tenant or key; 256 by default. */

@@ -14,6 +14,15 @@ export function* offsetsOf(ranges: readonly number[]): Generator<number> {
     for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) yield offset
 }
 
+/** Distinct offsets as ascending half-open ranges. Sorts the array. */
+export function rangesOf(offsets: number[]): number[] {
+  const ranges: number[] = []
+  for (const offset of offsets.length > 1 ? offsets.sort((a, b) => a - b) : offsets)
+    if (ranges.at(-1) === offset) ranges[ranges.length - 1] = offset + 1
+    else ranges.push(offset, offset + 1)
+  return ranges
+}
+
 /** The number of offsets in a flat array of half-open ranges. */
 export function countOf(ranges: readonly number[]): number {
   let count = 0

@@ -217,6 +217,7 @@ export function makeLeaderRole(
   const tables = {
     ...tableLimitsOf(options),
     budgetBytes: memory.budgetBytes,
+    tenantsBufferBytesMax: memory.tenantsBufferBytesMax,
     groupsBufferBytesMax: memory.groupsBufferBytesMax,
   }
   const { logStartOffset, logEndOffset, skippedOffsets, lastAppendTimeMs } = log

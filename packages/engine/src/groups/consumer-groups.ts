@@ -106,7 +106,7 @@ export class ConsumerGroups {
       get groupBufferBytesMax() {
         return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
       },
-      buffers: new RecordBuffers(groupsBufferBytesMax / 2),
+      buffers: new RecordBuffers(context.options.limits.tenantsBufferBytesMax ?? groupsBufferBytesMax / 2),
       handleProgress: (work) => {
         if (isThere(work)) this.records.dirty.add(work)
       },

@@ -59,14 +59,12 @@ export class Dispatcher {
     const slice = source.slices[0]!
     const isLastAttempt = slice.afterCrash === 'begun' && messages.isLastStart(slice.firstOffset, slice.attempt)
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
-    const isInRound = source instanceof TenantTurn && source.isNew && member.takesRounds
-    const countMax = Math.min(
-      member.roomAt(nowMs),
-      messagesMax,
-      isSeparate ? 1 : isInRound ? ROUND_MESSAGES_MAX : messagesMax,
-    )
+    const countMax = Math.min(member.roomAt(nowMs), isSeparate ? 1 : messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const hidden = hiddenLetters(this.#authorizer, member.connection.identity, slice.batch)
+    const isFirstAttempt = slice.attempt === 1 && slice.afterCrash === undefined && slice.interruptions === 0
+    if (source instanceof TenantTurn && isFirstAttempt && member.takesRounds && hidden === undefined)
+      return this.#giveInRound(member, messages, source, countMax)
     const isThinned = source instanceof TenantTurn || hidden !== undefined
     const isWhole =
       isReadable &&
@@ -88,13 +86,6 @@ export class Dispatcher {
     member.creditMessages -= count
     for (let i = 0; i < ranges.length; i += 2) member.creditBytes -= recordsBytesOf(batch, ranges[i]!, ranges[i + 1]!)
     const offsets = shifted(ranges, base)
-    if (isInRound) {
-      let round = this.#rounds.get(member)
-      if (round === undefined) this.#rounds.set(member, (round = new Round()))
-      round.add(slice, this.#memberSet.hold(member, offsets, round.handoutOf(batch)), ranges)
-      if (round.count >= ROUND_MESSAGES_MAX) this.endRounds(messages.jobs)
-      return count
-    }
     this.endRounds(messages.jobs)
     if (isSeparate) member.handleSuspect(offsets[0]!, isLastAttempt)
     if (!member.reportsStarts) messages.reportHeld({ begun: offsets, unbegun: [] })
@@ -115,7 +106,8 @@ export class Dispatcher {
   endRounds(jobs: JobsOfGroup): void {
     for (const [member, round] of this.#rounds) {
       this.#rounds.delete(member)
-      for (const { batch, topic, handout, ranges, turns } of round.parts()) {
+      const handout = round.handout!
+      for (const { batch, topic, ranges, turns } of round.parts()) {
         const base = baseOffsetOf(batch)
         const own = longTopicsOf(jobs, shifted(ranges, base), topic)
         const { header, payload } = partOfBatch(batch, ranges)
@@ -133,6 +125,21 @@ export class Dispatcher {
     member.creditMessages -= count
     member.creditBytes -= recordsBytesOf(batch, 0, count)
     this.#send(member, { handout: 0, attempt: 1, header: null, ranges: null, payload: batch })
+  }
+
+  #giveInRound(member: Member, messages: MessageStates, turn: TenantTurn, messagesMax: number): number {
+    let round = this.#rounds.get(member)
+    if (round === undefined) this.#rounds.set(member, (round = new Round()))
+    const { count, bytes } = round
+    const countMax = Math.min(messagesMax, ROUND_MESSAGES_MAX - count)
+    const maySee = (batch: Uint8Array) => !hiddenLetters(this.#authorizer, member.connection.identity, batch)
+    const offsets = messages.takeRound(turn, countMax, member.creditBytes, round, maySee)
+    if (offsets.length === 0) return 0
+    member.creditMessages -= round.count - count
+    member.creditBytes -= round.bytes - bytes
+    round.handout = this.#memberSet.hold(member, offsets, round.handout)
+    if (round.count === ROUND_MESSAGES_MAX) this.endRounds(messages.jobs)
+    return round.count - count
   }
 
   #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {

@@ -578,8 +578,7 @@ export class GroupWork {
     if (hasMoved) return this.#handleMoved()
     if (!areTold) for (const member of this.members) this.notices.send(member)
     if (mustRestart) return this.#messages.restart(this.held.toArray())
-    this.#messages.ready.forgetRead()
-    this.#messages.ready.tenantQueues?.reviewAll()
+    this.#messages.ready.handleSettings()
   }
 
   /**

@@ -74,11 +74,10 @@ export class Settling {
     const run = isStored || requestId === 0 ? this.runOf(member, nowMs) : undefined
     for (let i = 0; i < messages.length; i += 3) {
       const handout = messages[i]!
-      const ranges = member.heldWithin(handout, messages[i + 1]!, messages[i + 2]!)
-      if (run !== undefined) {
-        member.begin(handout, messages[i + 1]!, messages[i + 2]!, nowMs)
-        this.#port.messages().jobs.handleBegun(ranges, run, handout < member.claimedBelow)
-      }
+      const from = messages[i + 1]!
+      const to = messages[i + 2]!
+      const ranges = run ? member.begin(handout, from, to, nowMs) : member.heldWithin(handout, from, to)
+      if (run) this.#port.messages().jobs.handleBegun(ranges, run, handout < member.claimedBelow)
       if (isStored || requestId !== 0) for (const bound of ranges) held.push(bound)
     }
     leases.watch(member)

@@ -204,8 +204,8 @@ export interface HandoutPacket {
   readonly topics?: Column<string> | null | undefined
   /**
    * With the feature `job-rows`, for a worker of a group with tenants: the place of each message in the order of
-   * starting. The places count on over the following packets, until one has the place 0 again. Missing or null: 0, 1, 2
-   * and so on.
+   * starting. The places count on over the following packets, until one has the place 0 again. These packets share a
+   * `handout`. Missing or null: 0, 1, 2 and so on.
    */
   readonly turns?: number[] | null | undefined
   /** With the feature `job-rows`: the broker may soon refuse jobs, so handlers should set `isFollowUp` in TRANSACT. */

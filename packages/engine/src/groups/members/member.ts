@@ -267,9 +267,11 @@ export class Member {
     return this.#held.get(handout)?.offsets.within(from, to) ?? []
   }
 
-  /** Records that the program starts on the messages in [from, to) of a handout, as far as the member holds them. */
-  begin(handout: number, from: number, to: number, nowMs: number): void {
-    this.#begun?.add(this.heldWithin(handout, from, to), nowMs)
+  /** Records that the program starts on the messages in [from, to) of a handout. @returns the held ones */
+  begin(handout: number, from: number, to: number, nowMs: number): number[] {
+    const ranges = this.heldWithin(handout, from, to)
+    this.#begun?.add(ranges, nowMs)
+    return ranges
   }
 
   /**

@@ -23,6 +23,14 @@ export function keyAt(batch: Uint8Array, index: number): MessageKey {
   return lacksKey(batch, startOf(batch, index)) ? null : (recordAt(batch, index)?.key ?? null)
 }
 
+/** Whether a record in these half-open ranges may have a key. @param batch  not compressed */
+export function hasKeys(batch: Uint8Array, ranges: readonly number[]): boolean {
+  for (let i = 0; i < ranges.length; i += 2)
+    for (let index = ranges[i]!; index < ranges[i + 1]!; index++)
+      if (!lacksKey(batch, startOf(batch, index))) return true
+  return false
+}
+
 /** A record of a batch that is not compressed; undefined if it cannot be decoded. */
 export function recordAt(batch: Uint8Array, index: number): DecodedRecord | undefined {
   try {

@@ -41,6 +41,7 @@ import type { HeldByStart } from '../members/member.js'
 import type { Roster } from '../members/roster.js'
 import { filterRanges, rangeSetOf } from '../range-sets.js'
 import type { Pauses } from '../tenants/pauses.js'
+import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
@@ -48,7 +49,7 @@ import { DeletedRetries } from './deleted-retries.js'
 import { InheritedLeases } from './inherited-leases.js'
 import { KeyOrder } from './key-order.js'
 import { type LeaseKind, Leases } from './leases.js'
-import { keyAt, type MessageKey, orderNameOf } from './message-key.js'
+import { hasKeys, keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
@@ -453,20 +454,47 @@ export class MessageStates {
   take(source: Source, messagesMax: number, bytesMax: number, hidden?: HiddenRecords): number[] {
     const slice = source.slices[0]!
     if (source instanceof TenantTurn) {
-      const admit = (index: number) => this.#admit(slice, [index, index + 1], source.isNew, hidden).length > 0
-      return this.ready.tenantQueues!.take(source, messagesMax, bytesMax, admit)
+      const admit = (found: TopicBatch, index: number) =>
+        this.#admit(found, [index, index + 1], source.isNew, hidden).length > 0
+      return shifted(this.ready.tenantQueues!.take(source, messagesMax, bytesMax, admit), -baseOffsetOf(slice.batch))
     }
     const taken = slice.take(messagesMax, bytesMax)
     source.handleTaken(countOf(taken))
     return this.#admit(slice, taken, source instanceof PriorityLevel, hidden)
   }
 
+  /**
+   * Like {@link take}, for messages of tenants. Adds those of any batch with the same topic to the round.
+   * @returns half-open ranges of offsets
+   */
+  takeRound(
+    turn: TenantTurn,
+    messagesMax: number,
+    bytesMax: number,
+    round: Round,
+    maySee: (batch: Uint8Array) => boolean,
+  ): number[] {
+    const admit = (found: TopicBatch, index: number) => {
+      const isAdmitted = this.#admit(found, [index, index + 1], turn.isNew).length > 0
+      if (isAdmitted) round.add(found, index)
+      return isAdmitted
+    }
+    const isFit = (found: TopicBatch) =>
+      found.topic === turn.slices[0].topic &&
+      maySee(found.batch) &&
+      !this.#port.roster.waitsForRecord(found.batch) &&
+      !(turn.isNew ? this.#isGone(found) : this.#isEnding(found, this.#port.context.delivery.nowMs))
+    return this.ready.tenantQueues!.take(turn, messagesMax, bytesMax, admit, isFit)
+  }
+
   /** @returns those of the record positions that can go to a member now */
   #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
     const base = baseOffsetOf(batch)
     if (isNew) this.#port.roster.handleTaken(countOf(given))
-    const ranges = isNew && this.#hasCancelled(batch) ? this.#withoutAdopted(base, given) : given
-    const backlogs = isNew ? this.#keys?.backlogs : undefined
+    const hasCancelled = this.#hasCancelled(batch)
+    const ranges = isNew && hasCancelled ? this.#withoutAdopted(base, given) : given
+    const keys = this.#keys && hasKeys(batch, ranges) ? this.#keys : undefined
+    const backlogs = isNew ? keys?.backlogs : undefined
     const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
     for (let i = 0; i < taken.length; i += 2) {
       const from = base + taken[i]!
@@ -476,8 +504,8 @@ export class MessageStates {
       if (isNew) this.#notes.open(from, to)
     }
     const free = this.revoked.withhold(base, taken)
-    const left = this.#hasCancelled(batch) ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
-    const admitted = this.#keys?.order.admit(batch, left) ?? left
+    const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
+    const admitted = keys?.order.admit(batch, left) ?? left
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
     const areAdmitted = inOrder.length === 0 || this.admission.admitsAll(base + inOrder[0]!, base + inOrder.at(-1)!)
     return areAdmitted ? inOrder : this.#admitJobs(base, inOrder)

@@ -309,8 +309,18 @@ export class ReadyQueue {
 
   /** Drops the buffered messages. They are read again when a member can take them. */
   forgetRead(): void {
-    this.#port.reads.forget()
     this.#tenantQueues?.reads.buffer.clear()
+    this.#releaseLevels()
+  }
+
+  /** Called after a change of settings that needs no {@link restart}. The messages of tenants stay buffered. */
+  handleSettings(): void {
+    this.#releaseLevels()
+    this.#tenantQueues?.reviewAll()
+  }
+
+  #releaseLevels(): void {
+    this.#port.reads.forget()
     for (const level of this.#levels) {
       level.release(this.#port.highWatermark)
       level.redeliveries.release()

@@ -3,7 +3,7 @@ import { excerptOf } from '@gomq/protocol/internal'
 import type { TopicBatch } from '../group-reads.js'
 
 /** Memory besides the bytes: for each buffered record, and for each excerpt. */
-const [RECORD_BYTES, EXCERPT_BYTES] = [64, 400]
+const [RECORD_BYTES, EXCERPT_BYTES] = [96, 400]
 
 /** The part of the memory that is planned with. The rest takes up what tenants use unevenly. */
 const PLANNED_SHARE = 3 / 4

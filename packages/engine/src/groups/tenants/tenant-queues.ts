@@ -1,6 +1,6 @@
 import { baseOffsetOf, nextOffsetOf, OffsetRanges, recordsBytesOf, topicMatches } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { offsetsOf, pairsOf, rangesOf } from '../../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReader, BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
@@ -210,33 +210,42 @@ export class TenantQueues {
   }
 
   /**
-   * Takes the message of a turn, and those of the following turns as long as they fit into the same packet.
+   * Takes the message of a turn, and those of the following turns as long as they are read and fit.
    * @param admit  gets each message; returns whether it goes to the member
-   * @returns the messages for the member, as half-open ranges of record positions
+   * @param isFit  whether messages of another batch may follow. Without it, all must fit into one packet
+   * @returns the messages for the member, as half-open ranges of offsets
    */
-  take(turn: TenantTurn, messagesMax: number, bytesMax: number, admit: (index: number) => boolean): number[] {
-    const { batch } = turn.slices[0]
-    const base = baseOffsetOf(batch)
+  take(
+    turn: TenantTurn,
+    messagesMax: number,
+    bytesMax: number,
+    admit: (found: TopicBatch, index: number) => boolean,
+    isFit?: (found: TopicBatch) => boolean,
+  ): number[] {
+    const { ranking } = turn.queue.lane
     const taken: number[] = []
-    let count = 0
+    // With messages that were set aside, the next turn depends on the members.
+    const countMax = this.#hasAside ? 1 : Math.min(messagesMax, turn.count)
+    let { batch } = turn.slices[0]
     let bytes = 0
-    for (let queue: TenantQueue | undefined = turn.queue; queue !== undefined; ) {
-      const offset = firstOf(queue)!
-      const index = offset - base
+    for (let count = 0, last = -1; count < countMax; count++) {
+      const queue = ranking.first
+      const offset = queue && firstOf(queue)
+      if (queue === undefined || offset === undefined || !this.#isLike(turn, queue, offset)) break
+      const found = this.reads.buffer.find(offset)
+      if (found === undefined || (found.batch === batch ? !isFit && offset < last : !isFit?.(found))) break
+      batch = found.batch
+      last = offset
+      const index = offset - baseOffsetOf(batch)
+      bytes += recordsBytesOf(batch, index, index + 1)
+      if (count > 0 && bytes > bytesMax) break
       this.#removeFirst(queue, offset)
-      if (admit(index)) {
+      if (admit(found, index)) {
         this.inWork.serve(offset, queue.tenant)
-        if (taken.at(-1) === index) taken[taken.length - 1] = index + 1
-        else taken.push(index, index + 1)
-        count++
-        bytes += recordsBytesOf(batch, index, index + 1)
+        taken.push(offset)
       } else this.tenants.review(queue.tenant)
-      // With messages that were set aside, the next turn depends on the members.
-      const goesOn: boolean = count < Math.min(messagesMax, turn.count) && !this.#hasAside
-      queue = goesOn ? queue.lane.ranking.first : undefined
-      if (queue !== undefined && !this.#follows(turn, queue, offset, bytesMax - bytes)) break
     }
-    return taken
+    return rangesOf(taken)
   }
 
   /** Takes the message of a turn without giving it to a member. */
@@ -278,19 +287,14 @@ export class TenantQueues {
     this.tenants.review(queue.tenant)
   }
 
-  /** Whether the first message of a queue can be in one packet with that of the turn, after the message at `last`. */
-  #follows({ slices, isNew }: TenantTurn, queue: TenantQueue, last: number, bytesLeft: number): boolean {
-    const { batch, attempt, afterCrash, interruptions } = slices[0]
-    const offset = firstOf(queue)
-    if (offset === undefined || offset <= last || this.reads.buffer.find(offset)?.batch !== batch) return false
-    const index = offset - baseOffsetOf(batch)
-    if (isNew !== (queue.again === undefined)) return false
-    if (recordsBytesOf(batch, index, index + 1) > bytesLeft) return false
+  /** Whether the first message of a queue has had the same deliveries as that of the turn. */
+  #isLike({ slices, isNew }: TenantTurn, { again }: TenantQueue, offset: number): boolean {
+    if (isNew || again === undefined) return isNew && again === undefined
+    const { attempt, afterCrash, interruptions } = slices[0]
     return (
-      isNew ||
-      (this.#port.failuresOf(offset) + 1 === attempt &&
-        this.#port.crashHintOf(offset) === afterCrash &&
-        this.#port.interruptionsOf(offset) === interruptions)
+      this.#port.failuresOf(offset) + 1 === attempt &&
+      this.#port.crashHintOf(offset) === afterCrash &&
+      this.#port.interruptionsOf(offset) === interruptions
     )
   }
 

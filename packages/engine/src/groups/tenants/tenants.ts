@@ -47,6 +47,8 @@ export interface Tenant {
   stuck: number
   /** Orders the tenants by when they appeared, or last began or ended a message. */
   turn: number
+  /** Whether the last review has found no limit and no pause. */
+  isFree: boolean
 }
 
 /** The limits that apply to a tenant. */
@@ -123,7 +125,7 @@ export class Tenants {
   of(name: string): Tenant {
     let tenant = this.#byName.get(name)
     if (tenant !== undefined) return tenant
-    tenant = { name, queues: [], inWork: 0, stuck: 0, turn: this.#turn++ }
+    tenant = { name, queues: [], inWork: 0, stuck: 0, turn: this.#turn++, isFree: false }
     this.#byName.set(name, tenant)
     this.#cycle = this.#turn++
     return tenant
@@ -140,7 +142,7 @@ export class Tenants {
 
   /** Counts a message that a member gets now. */
   handleServed(tenant: Tenant): void {
-    const { rate } = this.#limitsOf(tenant)
+    const rate = tenant.isFree ? undefined : this.#limitsOf(tenant).rate
     if (rate !== undefined) this.#port.rates.take(tenant.name, rate, this.#port.nowMs())
     this.count(tenant, 1)
   }
@@ -158,7 +160,8 @@ export class Tenants {
     tenant.inWork += change
     if (this.#byName.size < CYCLING_FROM) tenant.turn = this.#turn++
     else if (change > 0) tenant.turn = this.#cycle = tenant.turn < this.#cycle ? this.#cycle : this.#turn++
-    this.review(tenant)
+    if (tenant.isFree) this.#rank(tenant, false)
+    else this.review(tenant)
   }
 
   handleTick(): void {
@@ -184,20 +187,27 @@ export class Tenants {
 
   /** Must be called when a tenant's messages, limits or pause have changed. */
   review(tenant: Tenant): void {
-    const { queues } = tenant
-    const waits = queues.some((queue) => queue.again !== undefined || queue.backlog !== undefined)
-    const hold = waits ? this.holdOf(tenant) : undefined
+    const { inWorkMax, rate } = this.#limitsOf(tenant)
+    const hold = this.holdOf(tenant)
+    tenant.isFree = hold === undefined && inWorkMax === 0 && rate === undefined
+    const waits = this.#rank(tenant, hold !== undefined)
+    if (waits && hold !== undefined && hold.untilMs < Number.POSITIVE_INFINITY) this.#reviews.set(tenant, hold.untilMs)
+    else this.#reviews.delete(tenant)
+  }
+
+  /** @returns whether a message of the tenant waits */
+  #rank(tenant: Tenant, isHeld: boolean): boolean {
     const rank = (tenant.inWork - tenant.stuck) * TURNS + (tenant.turn % TURNS)
-    for (const queue of queues) {
+    let waits = false
+    for (const queue of tenant.queues) {
       const { ranking } = queue.lane
-      if (hold === undefined && this.#isOpen(queue))
-        ranking.set(queue, rank + ((queue.backlog?.from ?? 0) % OFFSETS) / (2 * OFFSETS))
-      else ranking.delete(queue)
+      waits ||= queue.again !== undefined || queue.backlog !== undefined
+      if (isHeld || !this.#isOpen(queue)) ranking.delete(queue)
+      else ranking.set(queue, rank + ((queue.backlog?.from ?? 0) % OFFSETS) / (2 * OFFSETS))
     }
-    if (hold === undefined || hold.untilMs === Number.POSITIVE_INFINITY) this.#reviews.delete(tenant)
-    else this.#reviews.set(tenant, hold.untilMs)
     // A read may have kept a queue of an earlier tenant with this name.
     if (!waits && tenant.inWork === 0 && this.#byName.get(tenant.name) === tenant) this.#byName.delete(tenant.name)
+    return waits
   }
 
   #limitsOf({ name }: Tenant): TenantLimits {

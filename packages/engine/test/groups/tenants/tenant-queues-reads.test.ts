@@ -95,3 +95,11 @@ test('many tenants each have one turn in a cycle, in the order of the log, and n
   bench.publishFrom('jobs/new', ['x'])
   expect(next(TENANTS + 1).at(-1)).toBe('jobs/new')
 })
+
+test('a change of settings keeps the buffered messages', () => {
+  const bench = idleWorker()
+  publish(bench, 2)
+  bench.work(2, { settings: { filters: ['jobs/#'], tenants, maxAttempts: 7 }, messages: 0 })
+  expect(bench.state.groups.get('g')!.settings.maxAttempts).toBe(7)
+  expect(readsFor(bench, 2)).toEqual([])
+})
