@@ -8,8 +8,12 @@ import { batchAt } from './scripted-broker.js'
 export const SETTINGS = { ...GROUP_DEFAULTS, filters: ['t'], priorities: [0], deadLetterTopic: 'dead/g' }
 
 /** A membership in group `g` that may have 10 messages and 1,000 bytes, and that has joined. */
-export function joinedMembership(listener: MembershipListener, consumer: 'loop' | 'worker' = 'loop'): Membership {
-  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 10, bytesMax: 1000, consumer } as const
+export function joinedMembership(
+  listener: MembershipListener,
+  consumer: 'loop' | 'worker' = 'loop',
+  heldMax = 10,
+): Membership {
+  const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax, bytesMax: 1000, consumer } as const
   const membership = new Membership({ id: 1, key: 9 }, request, listener, () => {})
   membership.handleJoined({ type: PacketType.JOINED, requestId: 1, subscriptionId: 1, settings: SETTINGS }, true)
   return membership

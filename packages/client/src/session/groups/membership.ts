@@ -35,6 +35,12 @@ import { WorkSpeed } from './work-speed.js'
 /** Largest length of a list of claims in JOIN. Each range of messages takes four integers. */
 const CLAIMS_MAX = 4 * ACK_RANGES_MAX
 
+/**
+ * Beyond so many messages, a worker with tenants fetches half as far ahead. Such a speed is mostly that of a burst, and
+ * the messages would wait for so long that they must go back.
+ */
+const STEADY_AHEAD_MAX = 500
+
 /** What a consumer of a group asks for. */
 export interface MembershipRequest {
   readonly group: string
@@ -729,7 +735,9 @@ export class Membership {
   #wantedMessages(): number {
     if (this.isOver || this.#settings === undefined || this.#recall !== undefined) return 0
     const isExact = this.#isExact
-    const ahead = Math.max(this.#speed.finishedWithin(GROUP_AHEAD_MS), this.#speed.afterBurst(this.#nowMs))
+    const soon = this.#speed.finishedWithin(GROUP_AHEAD_MS)
+    const sure = this.#shares.isAhead ? Math.min(soon, Math.max(STEADY_AHEAD_MAX, soon >> 1)) : soon
+    const ahead = Math.max(sure, this.#speed.afterBurst(this.#nowMs))
     const target = this.#readers + (isExact ? 0 : ahead)
     const here = this.#grantedMessages + this.#queue.messages
     const wanted = Math.min(target - here, this.request.heldMax - here - this.#held.count)

@@ -188,3 +188,20 @@ test('after a promotion a worker sends back what it has fetched ahead, and asks 
   for (let left = 2; left > 0; left--) membership.settle(membership.advance(150)!, 'done')
   expect(membership.takeCredit()?.messages).toBe(2)
 })
+
+test.for([
+  [40, 400],
+  [80, 500],
+  [200, 1_000],
+] as const)('after %i messages in 5 ms, a worker fetches %i ahead', ([count, ahead]) => {
+  const membership = joinedMembership({ handleReadable() {} }, 'worker', 8_192)
+  tell(membership, true)
+  membership.handleReaders(1)
+  membership.takeCredit()
+  for (let offset = 0; offset < count; offset++) {
+    handOut(membership, offset, 'acme')
+    membership.settle(membership.advance(0)!, 'done')
+  }
+  membership.handleTick(5)
+  expect(membership.takeCredit()?.messages).toBe(1 + ahead)
+})
