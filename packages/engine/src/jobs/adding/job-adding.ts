@@ -138,7 +138,7 @@ export class JobAdding {
     }
     const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, byGroup })
-    if (given.some((each) => topicsIn(each).some(hasTimeLimit)))
+    if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
