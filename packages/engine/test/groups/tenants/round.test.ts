@@ -1,6 +1,8 @@
 import { PacketType } from '@gomq/protocol'
 import { JOB_ROWS_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
+import { allowAll } from '../../../src/authorizer.js'
+import { ROUND_MESSAGES_MAX } from '../../../src/limits.js'
 import { type JoinOptions, texts } from '../../support/group-bench.js'
 import { JobBench } from '../../support/job-bench.js'
 
@@ -8,8 +10,8 @@ const settings = { filters: ['jobs/#'], tenants: { by: 'key' } } as const
 
 /** A worker without credit, in a group whose tenants are the keys. */
 class RoundBench extends JobBench {
-  constructor(options: JoinOptions = {}) {
-    super()
+  constructor(options: JoinOptions = {}, authorizer = allowAll) {
+    super({ authorizer })
     this.features = [...this.features, JOB_ROWS_FEATURE]
     this.work(1, { settings, messages: 0, ...options })
   }
@@ -70,4 +72,54 @@ test('a round has no topic that its worker has not asked for', () => {
   bench.work(2, { settings: { ...settings, filters: ['jobs/all', 'jobs/new'] }, messages: 0 })
   for (const key of 'abc') bench.publishOf(key, 0, key === 'b' ? 'jobs/new' : 'jobs/all')
   expect(texts(bench.fetch(6).handed)).toEqual(['a1', 'c1', 'a2', 'c2'])
+})
+
+test('messages that were given back do not come again once they are done', () => {
+  const bench = new RoundBench()
+  bench.publishOf('a')
+  bench.settle(1, bench.fetch(2).handed, 'returned')
+  bench.credit(1, 2)
+  bench.settle(1, bench.takeHanded(1))
+  bench.crash()
+  bench.work(1, { settings, messages: 0 })
+  bench.pass(3_000)
+  expect(bench.fetch(2).handed).toEqual([])
+})
+
+test('messages that a lost worker had not started keep their warning', () => {
+  const bench = new RoundBench()
+  bench.work(2, { settings, messages: 2 })
+  bench.publishOf('a')
+  bench.lose(2)
+  bench.pass(60_000)
+  expect(bench.fetch(2).handed).toMatchObject(Array(2).fill({ attempt: 1, afterCrash: 'unknown' }))
+})
+
+test('a round has no dead letter of a topic that is denied to its worker', () => {
+  const isDenied = (_: unknown, topic: string) => topic === 'secret' && isReader
+  let isReader = false
+  const bench = new RoundBench({}, { ...allowAll, hasDenials: () => isReader, isDenied })
+  bench.publishOf('a')
+  bench.work(2, { settings: { filters: ['secret'], deadLetterTopic: 'jobs/all' } }, 'other')
+  bench.publishOf('b', 0, 'secret')
+  bench.settle(2, bench.takeHanded(2), 'dead')
+  isReader = true
+  expect([bench.stored('jobs/all').length, texts(bench.fetch(4).handed)]).toEqual([4, ['a1', 'a2']])
+})
+
+test('a full round is followed by the next', () => {
+  const bench = new RoundBench()
+  for (let i = 0; i < 9; i++) bench.publishFrom('jobs/all', Array(1_000).fill('x'))
+  bench.work(2, { settings, messages: 9_000 })
+  const numbers = bench.takeHanded(2).map(({ handout }) => handout)
+  expect([numbers.length, numbers.indexOf(2)]).toEqual([9_000, ROUND_MESSAGES_MAX])
+})
+
+test('a paused tenant stays paused when one of its messages ends', () => {
+  const bench = new RoundBench()
+  bench.publishOf('a')
+  const { handed } = bench.fetch(1)
+  bench.setTenant('a', { isPaused: true })
+  bench.settle(1, handed)
+  expect(bench.fetch(1).handed).toEqual([])
 })
