@@ -99,7 +99,8 @@ test('a round has no dead letter of a topic that is denied to its worker', () =>
   const isDenied = (_: unknown, topic: string) => topic === 'secret' && isReader
   let isReader = false
   const bench = new RoundBench({}, { ...allowAll, hasDenials: () => isReader, isDenied })
-  bench.publishOf('a')
+  // Only a batch with a producer is known to have no dead letters.
+  bench.publishFrom('jobs/all', ['a1', 'a2'], { id: 7 })
   bench.work(2, { settings: { filters: ['secret'], deadLetterTopic: 'jobs/all' } }, 'other')
   bench.publishOf('b', 0, 'secret')
   bench.settle(2, bench.takeHanded(2), 'dead')
@@ -122,4 +123,30 @@ test('a paused tenant stays paused when one of its messages ends', () => {
   bench.setTenant('a', { isPaused: true })
   bench.settle(1, handed)
   expect(bench.fetch(1).handed).toEqual([])
+})
+
+test('a round leaves out a redriven message until the log has that', () => {
+  const bench = new RoundBench()
+  for (const key of 'ab') bench.publishFrom('jobs/all', [key], { keys: [key] })
+  const [first, second] = bench.fetch(2).handed
+  bench.settle(1, [first!], 'returned')
+  bench.settle(1, [second!], 'dead')
+  bench.engine.commands.groups.redrive('g', [second!.offset], bench.nowMs)
+  while (bench.reads.length > 0) bench.answerRead()
+  bench.credit(1, 2)
+  expect([texts(bench.takeHanded(1)), texts(bench.fetch(0).handed)]).toEqual([['a'], ['b']])
+})
+
+test('a message that was set aside keeps its turn', () => {
+  const bench = new RoundBench({ settings: { ...settings, filters: ['jobs/all'] }, messages: 1 })
+  bench.work(2, { settings: { ...settings, filters: ['jobs/all', 'jobs/new'] }, messages: 0 })
+  bench.publishOf('a', 0, 'jobs/new')
+  bench.leave(1)
+  bench.publishOf('b')
+  // The first place waits for a read. Further places would go to the other tenant meanwhile.
+  for (const count of [1, 3]) {
+    bench.credit(2, count)
+    bench.commitAll()
+  }
+  expect(texts(bench.takeHanded(2))).toEqual(['a1', 'b1', 'a2', 'b2'])
 })
