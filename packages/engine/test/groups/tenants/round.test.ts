@@ -150,3 +150,10 @@ test('a message that was set aside keeps its turn', () => {
   }
   expect(texts(bench.takeHanded(2))).toEqual(['a1', 'b1', 'a2', 'b2'])
 })
+
+test('a new limit of the group holds for a tenant that already waits', () => {
+  const bench = new RoundBench()
+  bench.publishOf('a')
+  bench.work(2, { settings: { ...settings, tenants: { by: 'key', inWorkMax: 1 } }, messages: 0 })
+  expect(texts(bench.fetch(2).handed)).toEqual(['a1'])
+})
