@@ -17,10 +17,14 @@ export function* offsetsOf(ranges: readonly number[]): Generator<number> {
 /** Distinct offsets as ascending half-open ranges. Sorts the array. */
 export function rangesOf(offsets: number[]): number[] {
   const ranges: number[] = []
-  for (const offset of offsets.length > 1 ? offsets.sort((a, b) => a - b) : offsets)
-    if (ranges.at(-1) === offset) ranges[ranges.length - 1] = offset + 1
-    else ranges.push(offset, offset + 1)
+  for (const offset of offsets.length > 1 ? offsets.sort((a, b) => a - b) : offsets) appendTo(ranges, offset)
   return ranges
+}
+
+/** Adds an offset at the end of a flat array of half-open ranges. */
+export function appendTo(ranges: number[], offset: number): void {
+  if (ranges.length > 0 && ranges[ranges.length - 1] === offset) ranges[ranges.length - 1] = offset + 1
+  else ranges.push(offset, offset + 1)
 }
 
 /** The number of offsets in a flat array of half-open ranges. */

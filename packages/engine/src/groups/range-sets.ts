@@ -1,4 +1,5 @@
 import { OffsetRanges } from '@gomq/protocol'
+import { appendTo } from '../flat-ranges.js'
 
 /** The offsets that are in `ranges` and not in `without`. Both are half-open, in any order, and may overlap. */
 export function rangeSetOf(ranges: readonly number[], without: readonly number[] = []): OffsetRanges {
@@ -12,10 +13,6 @@ export function rangeSetOf(ranges: readonly number[], without: readonly number[]
 export function filterRanges(ranges: readonly number[], isKept: (offset: number) => boolean): number[] {
   const kept: number[] = []
   for (let i = 0; i < ranges.length; i += 2)
-    for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) {
-      if (!isKept(offset)) continue
-      if (kept.at(-1) === offset) kept[kept.length - 1] = offset + 1
-      else kept.push(offset, offset + 1)
-    }
+    for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) if (isKept(offset)) appendTo(kept, offset)
   return kept
 }

@@ -1,4 +1,5 @@
 import { recordsBytesOf } from '@gomq/protocol'
+import { appendTo } from '../../flat-ranges.js'
 import type { TopicBatch } from '../group-reads.js'
 
 /** The messages of a {@link Round} that share a packet. */
@@ -36,9 +37,7 @@ export class Round {
       const ranges: number[] = []
       const turns: number[] = []
       for (const entry of entries.length > 1 ? new Float64Array(entries).sort() : entries) {
-        const index = (entry / TURNS) | 0
-        if (ranges[ranges.length - 1] === index) ranges[ranges.length - 1] = index + 1
-        else ranges.push(index, index + 1)
+        appendTo(ranges, (entry / TURNS) | 0)
         turns.push(entry >>> 0)
       }
       yield { batch, topic, ranges, turns }

@@ -175,9 +175,8 @@ export class Tenants {
   }
 
   /** Why the tenant gets no message now; undefined: it gets one in its turn. */
-  holdOf(tenant: Tenant): Hold | undefined {
+  holdOf(tenant: Tenant, { inWorkMax, rate, isPaused }: TenantLimits = this.#limitsOf(tenant)): Hold | undefined {
     const nowMs = this.#port.nowMs()
-    const { inWorkMax, rate, isPaused } = this.#limitsOf(tenant)
     const pausedUntilMs = isPaused ? Number.POSITIVE_INFINITY : this.#port.pausedUntilMsOf(tenant.name)
     if (pausedUntilMs > nowMs) return { reason: 'pause', untilMs: pausedUntilMs }
     if (inWorkMax > 0 && tenant.inWork >= inWorkMax) return AT_LIMIT
@@ -187,9 +186,9 @@ export class Tenants {
 
   /** Must be called when a tenant's messages, limits or pause have changed. */
   review(tenant: Tenant): void {
-    const { inWorkMax, rate } = this.#limitsOf(tenant)
-    const hold = this.holdOf(tenant)
-    tenant.isFree = hold === undefined && inWorkMax === 0 && rate === undefined
+    const limits = this.#limitsOf(tenant)
+    const hold = this.holdOf(tenant, limits)
+    tenant.isFree = hold === undefined && limits.inWorkMax === 0 && limits.rate === undefined
     const waits = this.#rank(tenant, hold !== undefined)
     if (waits && hold !== undefined && hold.untilMs < Number.POSITIVE_INFINITY) this.#reviews.set(tenant, hold.untilMs)
     else this.#reviews.delete(tenant)
