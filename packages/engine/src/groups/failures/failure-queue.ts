@@ -10,8 +10,8 @@ export interface Failure extends Cause {
    * The text that replaces {@link cause} in a dead letter, if the consumer may not publish to the dead-letter topic.
    */
   readonly letterCause?: string | undefined
-  /** Why the message waits afterwards. The attempt counts unless it is `postponed`. */
-  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'lost' | 'lapsed'>
+  /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `noRoom`. */
+  readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'noRoom' | 'lost' | 'lapsed'>
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */

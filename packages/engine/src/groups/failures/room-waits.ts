@@ -33,7 +33,7 @@ export class RoomWaits {
     }
     this.#sinceMs ??= atMs
     const waitMs = Math.min(Math.max(atMs - this.#sinceMs, WAIT_MS_MIN), WAIT_MS_MAX)
-    return { ...failure, reason: 'postponed', delayMs: waitMs }
+    return { ...failure, reason: 'noRoom', delayMs: waitMs }
   }
 }
 

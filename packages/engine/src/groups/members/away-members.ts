@@ -3,6 +3,7 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import { isPostponement } from '../../state/groups/waits.js'
 import type { MessageStates } from '../messages/message-states.js'
 import type { AbsentMembers } from './absent-members.js'
 import { HeldMessages } from './held-messages.js'
@@ -238,7 +239,7 @@ export class AwayMembers {
     if (what === 'given up') {
       const wait = attempts.waitOf(offset)
       // The log has the member's report, or that of another member that got the message with the same attempt number.
-      if ((wait?.reason === 'postponed' && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
+      if ((wait && isPostponement(wait.reason) && wait.dueMs > nowMs) || attempts.isReported(offset, attempt))
         return 'answered'
     }
     const doneBy = what === 'done' ? member : undefined

@@ -20,6 +20,7 @@ import {
   hasCrashed,
   isInterruption,
   isLease,
+  isPostponement,
   isSpent,
   NO_CRASHES,
   type Wait,
@@ -1210,7 +1211,7 @@ export class MessageStates {
       failure,
       isLast,
     )
-    const isPostponed = reason === 'postponed'
+    const isPostponed = isPostponement(reason)
     const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)
     const followsCrash = isInterruption(reason) && this.attempts.hasCrashed(offset)
     this.attempts.handleReleased(offset)

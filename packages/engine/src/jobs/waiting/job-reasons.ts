@@ -6,6 +6,7 @@ import type { Member } from '../../groups/members/member.js'
 import { MessageHolds } from '../../groups/operating/message-holds.js'
 import { type GroupNow, messageState } from '../../groups/operating/message-state.js'
 import { type Hold, limitsOf } from '../../groups/tenants/tenants.js'
+import { storedWaitOf } from '../../state/groups/stored-wait.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
@@ -45,11 +46,22 @@ export class JobReasons {
     const message = isPublished ? messageState(this.#now, job.offset, member ?? null) : undefined
     if (message?.state === 'inWork') return this.#withWorker(job, member, message.isBegun, lastMs)
     const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.key) ?? 0)
+    if (dueMs > nowMs && this.#lacksRoom(job.offset)) return { reason: 'memory', since: lastMs }
     if (dueMs > nowMs) return { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs }
     const since = Math.max(lastMs, dueMs)
     const needsRoom = !isPublished || work?.messages.dying.unread.has(job.offset)
     if (needsRoom && reserve.noRoom !== undefined) return { reason: 'disk', since }
-    return { ...this.#causeOf(job, message === undefined), since }
+    const cause = this.#causeOf(job, message === undefined)
+    // More workers would not help while handlers are refused.
+    const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
+    return isStalled && this.#context.jobPort.isNearlyFull() ? { reason: 'memory', since } : { ...cause, since }
+  }
+
+  /** Whether a job was postponed for lack of room, which is still short. */
+  #lacksRoom(offset: number): boolean {
+    const { state, group, work, nowMs } = this.#now
+    const wait = work ? work.messages.attempts.waitOf(offset) : storedWaitOf(state, group, offset, nowMs)
+    return wait?.reason === 'noRoom' && this.#context.jobPort.isNearlyFull()
   }
 
   /** @param member  undefined: the worker of an earlier leader has the job */
@@ -80,7 +92,6 @@ export class JobReasons {
     if (work === undefined) return { reason: 'noWorker' }
     if (work.messages.isWithAbsent(job.offset)) return { reason: 'lostWorker' }
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
-    if (work.messages.roomWaits.isStalled && this.#context.jobPort.isNearlyFull()) return { reason: 'memory' }
     const cause = this.#otherJobOf(job, work)
     if (cause !== undefined) return cause
     if (isNew && work.isWindowFull) return { reason: 'window' }
@@ -103,6 +114,7 @@ export class JobReasons {
   #otherJobOf({ offset, key, name }: JobRow, work: GroupWork): Cause | undefined {
     const { jobs } = this.#context
     const holder = this.#holds.keyHolders.get(offset) ?? offset
+    if (holder !== offset && this.#lacksRoom(holder)) return { reason: 'memory' }
     if (holder !== offset) return { reason: 'key', heldBy: jobs.idOf(jobs.stored.keyAt(holder)) }
     const other = work.messages.admission.otherJobOf(offset)
     if (other !== 'name') return other && { reason: 'children' }

@@ -26,6 +26,8 @@ const REASONS = [
   'redriven',
   /** It has no attempt left, and its dead letter is not written yet. */
   'dying',
+  /** Like `postponed`, because the broker had no room for a job that the handler enqueued. */
+  'noRoom',
 ] as const
 
 /** One of {@link REASONS}. */
@@ -63,6 +65,11 @@ const FEW_OFFSETS = 1000
 /** Whether a member may have the message until its due time. */
 export function isLease(reason: WaitReason): boolean {
   return reason === 'reserved' || reason === 'running'
+}
+
+/** Whether the last attempt has ended without counting, and the next is due later. */
+export function isPostponement(reason: WaitReason): boolean {
+  return reason === 'postponed' || reason === 'noRoom'
 }
 
 /** Whether the last member that began the message was lost with it. */

@@ -8,6 +8,8 @@ import { idOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const waitsOf = ({ engine, nowMs }: QueueBench) => engine.listing.waits.ofQueue(QUEUE, nowMs)
+const reasonOf = ({ engine, nowMs }: QueueBench, number: number) =>
+  engine.listing.waits.ofJobs(QUEUE, [idOf(number)], nowMs).get(idOf(number))?.reason
 
 /** A queue whose only worker runs job 1, and takes no other. */
 function busyQueue(): QueueBench {
@@ -74,7 +76,7 @@ test.for(['a job is done', 'there is room'])(
     bench.add(...Array.from({ length: 10 }, (_, i) => queueJob(i + 1)))
     bench.work(1, { settings: {}, messages: 2 }, QUEUE)
     const [first, second] = bench.takeHanded(1)
-    const isHeld = () => waitsOf(bench).some(({ reason }) => reason === 'memory')
+    const isHeld = () => reasonOf(bench, 5) === 'memory'
     expect(isHeld()).toBe(false)
     bench.settle(1, [first!], 'retry', { reason: NO_ROOM_FOR_JOBS })
     expect(isHeld()).toBe(true)
@@ -83,6 +85,31 @@ test.for(['a job is done', 'there is room'])(
     expect(isHeld()).toBe(false)
   },
 )
+
+test('a refused job and those behind its key wait for memory, also under a new leader, and other keys do not', () => {
+  const bench = new QueueBench({ jobsMax: 4 })
+  bench.add(...['a', 'b', 'a', 'b'].map((key, i) => queueJob(i + 1, { keys: [key] })))
+  bench.work(1, { settings: {}, messages: 4 }, QUEUE)
+  const [first, second] = bench.takeHanded(1)
+  bench.settle(1, [first!], 'retry', { reason: NO_ROOM_FOR_JOBS })
+  bench.settle(1, [second!], 'retry', { reason: 'down', delayMs: 60_000 })
+  const reasons = () => [1, 2, 3, 4].map((number) => reasonOf(bench, number))
+  expect(reasons()).toEqual(['memory', 'retry', 'memory', 'key'])
+  bench.crash()
+  bench.work(1, { settings: {}, messages: 4 }, QUEUE)
+  bench.pass(100)
+  expect(reasons()).toEqual(['memory', 'retry', 'memory', 'key'])
+  bench.cancel(4)
+  expect(reasons()).toEqual(['delay', 'retry', 'key', undefined])
+})
+
+test('a refused job does not hide a rate limit', () => {
+  const bench = new QueueBench({ jobsMax: 2 })
+  bench.add(queueJob(1), queueJob(2))
+  bench.work(1, { settings: { rate: { count: 1, perMs: 60_000 } }, messages: 2 }, QUEUE)
+  bench.settle(1, bench.takeHanded(1), 'retry', { reason: NO_ROOM_FOR_JOBS })
+  expect([reasonOf(bench, 1), reasonOf(bench, 2)]).toEqual(['memory', 'rate'])
+})
 
 test('a full window holds up new jobs', () => {
   const bench = busyQueue()
