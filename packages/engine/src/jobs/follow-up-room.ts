@@ -6,6 +6,7 @@ import type { Room } from '../memory/room.js'
 import { reserveDepthOf } from '../memory/table-reserve.js'
 import { type Holding, NOTHING, restOf, sumOf, times } from '../state/holdings.js'
 import { backlogOf } from '../state/jobs/job-holdings.js'
+import { StoredSizes } from './stored-sizes.js'
 
 /** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
 const DEPTH_MAX = { newMarks: 1 / 4, handlers: 5 / 8, urgent: 2 }
@@ -25,6 +26,9 @@ const GROWTH_MAX = { anyone: 1 / 8, worker: 1 / 4, handler: 3 / 8, urgent: 3 / 4
 /** How much an overfull backlog may grow under all leaders together, in reserves. */
 const OVERFULL_GROWTH_MAX = 1
 
+/** How far a stored size may be off, in reserves. Otherwise a backlog at its limit would need a record for each job. */
+const FULL_SIZE_SLACK = 1 / 16
+
 /** Where new jobs come from. */
 export interface JobSender {
   readonly connection?: Connection | undefined
@@ -33,6 +37,8 @@ export interface JobSender {
   /** See `TransactPacket.isUrgent`. */
   readonly isUrgent?: boolean | null | undefined
 }
+
+type UserSender = JobSender & { readonly user: string | null }
 
 /** A backlog that needs room for follow-up jobs. */
 interface Mark {
@@ -50,7 +56,8 @@ export class FollowUpRoom {
   readonly #room: Room
   readonly #coming: Holding
   readonly #marks = new Map<string, Mark>()
-  #overfullSizes: Map<string, Holding> | undefined
+  readonly #full: StoredSizes
+  readonly #overfull: StoredSizes
 
   /** @param coming  always the new jobs that have not committed */
   constructor(context: EngineContext, groups: ConsumerGroups, coming: Holding) {
@@ -58,41 +65,50 @@ export class FollowUpRoom {
     this.#groups = groups
     this.#room = context.budget.rooms.jobs
     this.#coming = coming
+    this.#full = new StoredSizes(context, 'full')
+    this.#overfull = new StoredSizes(context, 'overfull')
   }
 
   /** The urgent jobs beyond the reserve. They push out no results of other queues. */
   get lent(): Holding {
     const { backlogs } = this.#context.state.jobs.lasting
     let lent = NOTHING
-    for (const [backlog, { size }] of this.#marks)
+    for (const [backlog, size] of this.#full.all)
       lent = sumOf(lent, restOf(backlogs.of(backlog), times(size, 1 + GROWTH_MAX.urgent * TABLE_RESERVE_SHARE)))
     return lent
   }
 
-  /** Must be called when a backlog has room again. @param backlog  undefined: all have */
-  handleRoom(backlog?: string): void {
-    if (backlog !== undefined) this.#marks.delete(backlog)
-    else if (this.#marks.size > 0) this.#marks.clear()
+  /** Must be called when a backlog has room for this size. May append a record. */
+  handleRoom(backlog: string, size: Holding): void {
+    this.#marks.delete(backlog)
+    const full = this.#full.all.get(backlog)
+    if (full !== undefined && Math.abs(this.#growthOf(full, size)) > FULL_SIZE_SLACK) this.#full.delete(backlog)
   }
 
-  /** Must be called before any job is added. May append a record. */
+  /** Must be called when all backlogs have room. May append records. */
+  handleRoomForAll(): void {
+    if (this.#marks.size > 0) this.#marks.clear()
+    this.#full.clear()
+  }
+
+  /** Must be called before any job is added. May append records. */
   reviewOverfull(): void {
-    if (this.#overfull.size === 0 || !this.#hasMemoryForUrgent(NOTHING)) return
-    this.#overfull.clear()
-    this.#context.queue.appendControl([{ kind: 'forgetOverfull' }], this.#context.delivery.nowMs)
+    if (this.#overfull.all.size > 0 && this.#hasMemoryForUrgent(NOTHING)) this.#overfull.clear()
   }
 
-  /**
-   * Not every client says that a handler sends a job, so any connection gets some room, and that of a worker gets more.
-   * May append a record.
-   */
-  admits(
-    group: string,
-    from: JobSender & { readonly user: string | null },
-    size: Holding,
-    added: Holding,
-    depth: number,
-  ): boolean {
+  /** Whether a full backlog of this size takes more jobs. May append records. */
+  admits(group: string, from: UserSender, size: Holding, added: Holding, depth: number): boolean {
+    const backlog = backlogOf({ group, user: from.user })
+    const full = this.#full.all.get(backlog)
+    // Beside the results of other queues, a backlog is full long before the table's reserve begins.
+    const ownDepth = full === undefined ? Number.NEGATIVE_INFINITY : this.#growthOf(full, size)
+    if (!this.#fits(group, from, size, added, Math.max(depth, ownDepth))) return false
+    if (ownDepth < -FULL_SIZE_SLACK) this.#full.set(backlog, size)
+    return true
+  }
+
+  /** Not every client says that a handler sends a job, so any connection gets some room, and a worker's gets more. */
+  #fits(group: string, from: UserSender, size: Holding, added: Holding, depth: number): boolean {
     const backlog = backlogOf({ group, user: from.user })
     const mark = this.#markOf(backlog, size, depth)
     const grown = sumOf(size, added)
@@ -110,13 +126,8 @@ export class FollowUpRoom {
         ? growth <= GROWTH_MAX.anyone && grown.count <= mark.size.count + running
         : growth <= GROWTH_MAX.worker && size.count < mark.size.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
     if (!isFew || this.#hasMemoryForUrgent(NOTHING)) return isFew
-    return this.#growthOf(this.#overfullSizeOf(backlog, size), grown) <= OVERFULL_GROWTH_MAX
-  }
-
-  /** See `OverfullBacklogs`. Includes pending records. The log is replayed only after the constructor has run. */
-  get #overfull(): Map<string, Holding> {
-    this.#overfullSizes ??= new Map(this.#context.state.overfull.sizes)
-    return this.#overfullSizes
+    if (!this.#overfull.all.has(backlog)) this.#overfull.set(backlog, size)
+    return this.#growthOf(this.#overfull.all.get(backlog)!, grown) <= OVERFULL_GROWTH_MAX
   }
 
   #growthOf(before: Holding, after: Holding): number {
@@ -126,14 +137,6 @@ export class FollowUpRoom {
   #hasMemoryForUrgent(added: Holding): boolean {
     const { keptJobs } = this.#context.budget
     return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
-  }
-
-  #overfullSizeOf(backlog: string, size: Holding): Holding {
-    const known = this.#overfull.get(backlog)
-    if (known !== undefined) return known
-    this.#overfull.set(backlog, size)
-    this.#context.queue.appendControl([{ kind: 'backlogOverfull', backlog, ...size }], this.#context.delivery.nowMs)
-    return size
   }
 
   #markOf(backlog: string, size: Holding, depth: number): Mark {

@@ -89,7 +89,7 @@ export class JobRoom {
     if (room.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', room.messageOf(jobs.user, total))
     if (room.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
-    else this.#followUps.handleRoom()
+    else this.#followUps.handleRoomForAll()
     this.#booked.push({ offset: queue.logEndOffset, jobs })
     this.#count(jobs, 1)
   }
@@ -139,7 +139,7 @@ export class JobRoom {
       this.#reserve.admits(backlog, sumOf(coming, added), depth / DEPTH_MAX.smallerBacklogs) ||
       this.#isInOwnReserve(group, sumOf(size, added))
     )
-      return this.#followUps.handleRoom(backlog)
+      return this.#followUps.handleRoom(backlog, sumOf(size, added))
     if (this.#followUps.admits(group, jobs, size, added, depth)) return
     this.counts.jobRefusals++
     const why =

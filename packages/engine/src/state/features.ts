@@ -13,10 +13,10 @@ import { TakenMessages } from './groups/taken-messages.js'
 import { TenantLimits } from './groups/tenant-limits.js'
 import { UnheardDeaths } from './groups/unheard-deaths.js'
 import { Inheritance } from './inheritance.js'
+import { BacklogSizes } from './jobs/backlog-sizes.js'
 import { EarlyDrops } from './jobs/early-drops.js'
 import { JobDroppers } from './jobs/job-droppers.js'
 import { Jobs } from './jobs/jobs.js'
-import { OverfullBacklogs } from './jobs/overfull-backlogs.js'
 import { QueueCharts } from './jobs/queue-charts.js'
 import { DedupeIds } from './producers/dedupe-ids.js'
 import { ProducerOwners } from './producers/producer-owners.js'
@@ -71,7 +71,7 @@ export class Features {
   /** @internal */
   readonly earlyDrops: EarlyDrops = new EarlyDrops()
   /** @internal */
-  readonly overfull: OverfullBacklogs = new OverfullBacklogs()
+  readonly backlogSizes: BacklogSizes = new BacklogSizes()
   /** @internal */
   readonly unheardDeaths: UnheardDeaths = new UnheardDeaths()
   /** @internal */

@@ -3,7 +3,7 @@ import { groupOfQueue, JOB_ROWS_FEATURE, jobTopicOf, NO_ROOM_FOR_JOBS } from '@g
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { CALLER, idOf, type JobBench } from '../support/job-bench.js'
-import { QueueBench, queueJob } from '../support/queue-bench.js'
+import { ALL_JOBS, OPERATOR, QueueBench, queueJob } from '../support/queue-bench.js'
 
 const JOBS_MAX = 320
 const KEEP_MS = 60_000
@@ -341,4 +341,79 @@ test('fewer workers keep the room for the trees that more have begun', () => {
   expect(bench.takes(1, 200, 1)).toBe(true)
   bench.settle(1, handed.slice(1), 'returned')
   expect(bench.fill(1, 1)).toBe(107)
+})
+
+test.for(['time', 'log', 'snapshot'])('urgent jobs push out no results later either: %s', (how) => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  bench.run(2, 100)
+  bench.fill(1)
+  bench.begin(1, 1)
+  bench.isInHandler = bench.isUrgent = true
+  expect(bench.takes(1, 80, 1)).toBe(true)
+  if (how === 'snapshot') bench.takeSnapshot()
+  if (how !== 'time') bench.crash()
+  bench.pass(6_000)
+  bench.isInHandler = bench.isUrgent = false
+  bench.fill(1)
+  bench.pass(1_000)
+  expect(bench.countOf(2)).toBe(100)
+})
+
+test('a producer that keeps trying does not creep into the room of results', () => {
+  const bench = new RoomBench()
+  bench.run(2, 150)
+  const full = bench.fill(1)
+  bench.begin(1, 3)
+  for (let step = 0; step < 10; step++) {
+    bench.pass(5_000)
+    bench.fill(1)
+  }
+  expect(bench.countOf(1) - full).toBe(3)
+})
+
+test.for(['drained', 'given room'])('a queue that was full and is %s counts from its new size', (how) => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  bench.run(2, 100)
+  bench.fill(1)
+  const handed = bench.begin(1, 31)
+  expect(bench.fill(1)).toBe(1)
+  if (how === 'drained') {
+    bench.settle(1, handed.slice(1))
+    bench.run(2, 31)
+  } else {
+    bench.ask(({ jobCommands }, reply) =>
+      jobCommands!.changeAll(OPERATOR, groupOf(2), { ...ALL_JOBS, states: ['done'], action: 'remove' }, reply),
+    )
+    bench.run(2, 50)
+  }
+  bench.fill(1)
+  const results = bench.countOf(2)
+  bench.isInHandler = bench.isUrgent = true
+  expect([bench.takes(1, 80, 1), bench.countOf(2)]).toEqual([true, results])
+  for (let step = 0; step < 5; step++) bench.run(2, 10)
+  expect(bench.countOf(2) - results).toBeLessThan(JOBS_MAX / 16)
+})
+
+test.for(SEEDS)('whatever a full queue and its leaders do, another queue keeps its results, with seed %i', (seed) => {
+  const random = new SeededRandom(seed)
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, ...(seed % 2 === 0 && { budgetBytes: 10_000_000 }) })
+  const results = 20 + random.below(100)
+  bench.run(2, results)
+  bench.fill(1)
+  let held = bench.begin(1, 2)
+  for (const endMs = bench.nowMs + KEEP_MS - 10_000; bench.nowMs < endMs; bench.pass(random.below(2_000))) {
+    const step = random.pick(['producer', 'handler', 'urgent', 'done', 'done', 'snapshot', 'crash'] as const)
+    bench.isUrgent = step === 'urgent'
+    bench.isInHandler = step !== 'producer'
+    if (step === 'snapshot') bench.takeSnapshot()
+    else if (step === 'done' || step === 'crash') {
+      bench.settle(1, [...held, ...bench.begin(1, 1 + random.below(20))])
+      if (step === 'crash') {
+        bench.crash()
+        bench.work(1, { settings: {}, messages: 1 }, groupOf(1))
+      }
+      held = bench.begin(1, 1)
+    } else for (const count of [1 + random.below(60), 2, 1]) bench.takes(1, count, step === 'producer' ? CALLER : 1)
+    expect(bench.countOf(2)).toBe(results)
+  }
 })

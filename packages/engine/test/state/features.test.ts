@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogOverfull)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -76,7 +76,7 @@ const LOG: readonly Uint8Array[] = [
   control(sample('jobsDroppedEarly')),
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, process: '4211@web-7' }] }),
   control(sample('queuesSampled')),
-  control(sample('backlogOverfull')),
+  control(sample('backlogSize')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)
