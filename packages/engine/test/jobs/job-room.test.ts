@@ -417,3 +417,43 @@ test.for(SEEDS)('whatever a full queue and its leaders do, another queue keeps i
     expect(bench.countOf(2)).toBe(results)
   }
 })
+
+test('the log forgets the sizes of empty backlogs, and all when the table has room', () => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  const sizes = () => Array.from(bench.state.backlogSizes.byName.full.values(), ({ count }) => count)
+  const overfill = (queue: number) => {
+    bench.fill(queue)
+    const handed = bench.begin(queue, 1)
+    bench.isInHandler = bench.isUrgent = true
+    expect(bench.takes(queue, 15, queue)).toBe(true)
+    bench.isInHandler = bench.isUrgent = false
+    return handed
+  }
+  overfill(1)
+  bench.crash()
+  bench.settle(2, [...overfill(2), ...bench.begin(2, 100)])
+  expect(sizes()).toEqual([320, 20])
+  overfill(3)
+  expect(sizes()).toEqual([320, 20])
+  bench.limits = { jobsMax: 1_000 }
+  bench.crash()
+  bench.takes(4)
+  expect(sizes()).toEqual([])
+})
+
+test('a new leader that stores the size of a second backlog keeps that of the first', () => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  bench.run(2, 100)
+  const dropped = [1, 3].map((queue) => {
+    bench.crash()
+    bench.isInHandler = bench.isUrgent = false
+    bench.fill(queue)
+    bench.begin(queue, 2)
+    const before = bench.countOf(2)
+    bench.isInHandler = bench.isUrgent = true
+    expect(bench.takes(queue, 150, queue)).toBe(true)
+    return before - bench.countOf(2)
+  })
+  // The first follow-up job of the small queue belongs in the reserve, which that queue has used up.
+  expect(dropped).toEqual([0, 1])
+})

@@ -96,6 +96,7 @@ test('a refused job and those behind its key wait for memory, also under a new l
   const reasons = () => [1, 2, 3, 4].map((number) => reasonOf(bench, number))
   expect(reasons()).toEqual(['memory', 'retry', 'memory', 'key'])
   bench.crash()
+  expect(reasonOf(bench, 1)).toBe('memory')
   bench.work(1, { settings: {}, messages: 4 }, QUEUE)
   bench.pass(100)
   expect(reasons()).toEqual(['memory', 'retry', 'memory', 'key'])
