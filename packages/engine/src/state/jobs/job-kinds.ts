@@ -18,6 +18,11 @@ export class JobKinds {
     return shared
   }
 
+  /** Like {@link add}. The texts of a snapshot are slices, which are slow to compare and keep their block in memory. */
+  restore(kind: JobKind): JobKind {
+    return this.add(this.#byText.get(textOf(kind)) ?? copyOf(kind))
+  }
+
   /** @param kind  of a row that is removed */
   remove(kind: JobKind): void {
     if (--this.#uses.get(kind)!.count > 0) return
@@ -29,6 +34,11 @@ export class JobKinds {
   traitsOf(kind: JobKind): JobTraits {
     return this.#uses.get(kind)!.traits
   }
+}
+
+function copyOf(kind: JobKind): JobKind {
+  const [group, topic, user] = JSON.parse(JSON.stringify([kind.group, kind.topic, kind.user]))
+  return { group, topic, user, keepMs: kind.keepMs, ttlMs: kind.ttlMs }
 }
 
 function textOf({ keepMs, ttlMs, group, topic, user }: JobKind): string {

@@ -138,6 +138,7 @@ export class Jobs implements Feature {
   readonly #onCancelled: (group: string, offset: number) => void
   readonly #inheritance: Inheritance
   #openCount = 0
+  #highestKey = 0
   /** Jobs that were cancelled together share the name, also after a snapshot was read. */
   #lastCanceller = ''
   #pinnedByQueues = 0
@@ -318,6 +319,7 @@ export class Jobs implements Feature {
 
   #add(id: string, key: number, kind: JobKind, step: JobStep, name: string | null, wait: JobWait | undefined): void {
     this.#forget(key)
+    this.#highestKey = Math.max(this.#highestKey, key)
     let group = this.#groups.get(kind.group)
     if (group === undefined) {
       const names = new JobNames()
@@ -481,13 +483,18 @@ export class Jobs implements Feature {
     queuedCounts[priority] = (queuedCounts[priority] ?? 0) + change
   }
 
-  *#jobRows(): Generator<Row> {
-    for (const row of this.rows.rows()) yield rowOfJob(this.rows.idAt(row), this.get(this.rows.keyAt(row))!)
+  /** Leaves later jobs to the replay, which adds them anyway. Otherwise a snapshot would chase a growing backlog. */
+  #jobRows(): Iterable<Row> {
+    const highestKey = this.#highestKey
+    return sparseRows(this.rows.rows(), (row) => {
+      const key = this.rows.keyAt(row)
+      return key > highestKey ? undefined : rowOfJob(this.rows.idAt(row), this.get(key)!)
+    })
   }
 
   #restoreJob(rows: StateRows): void {
     const [id, job] = readJobRow(rows)
-    this.#add(id, job.key, this.kinds.add(job.kind), job, job.name ?? null, job.wait)
+    this.#add(id, job.key, this.kinds.restore(job.kind), job, job.name ?? null, job.wait)
   }
 
   /** The part of a snapshot for a field that the released row lacks. */

@@ -12,3 +12,12 @@ test('a kind is shared until its last row is removed, and never between users', 
   kinds.remove(first)
   expect(add()).not.toBe(first)
 })
+
+test('a restored kind keeps its fields, and is shared', () => {
+  const kinds = new JobKinds()
+  const kind = { group: 'g"', topic: 't/ü\n', user: 'ann', keepMs: Number.POSITIVE_INFINITY, ttlMs: 5 }
+  const restored = kinds.restore(kind)
+  expect(restored).toEqual(kind)
+  kinds.remove(kinds.restore(kind))
+  expect(kinds.add(kind)).toBe(restored)
+})
