@@ -101,9 +101,9 @@ export class GroupTopics {
 
   /** The level of a topic, 0 for the highest priority; -1: it is not for the group. */
   levelOf(topic: string): number {
-    // A queue may have a topic for each job.
+    // A queue may have a topic for each job. `startsWith` is slower, as it compares one character at a time.
     const priority = this.#queueStart === undefined ? Number.NaN : topic.charCodeAt(this.#queueStart.length) - ZERO
-    if (priority >= 0 && priority <= GROUP_PRIORITY_MAX && topic.startsWith(this.#queueStart!))
+    if (priority >= 0 && priority <= GROUP_PRIORITY_MAX && topic.indexOf(this.#queueStart!) === 0)
       return GROUP_PRIORITY_MAX - priority
     const known = this.#remembered.get(topic)
     if (known !== undefined) return known

@@ -39,8 +39,11 @@ export class SortedJobs {
    */
   add(key: number, kind: JobKind, earliestMs = 0): void {
     this.#count++
-    if (this.#chunks.length === 0) return void this.#chunks.push({ keys: [key], kinds: [kind], earliestMs })
-    const index = this.#chunkIndexOf(key)
+    const last = this.#chunks.at(-1)
+    const isNewest = last === undefined || key > last.keys.at(-1)!
+    if (last === undefined || (isNewest && last.keys.length >= CHUNK_JOBS_MAX / 2))
+      return this.#append({ keys: [key], kinds: [kind], earliestMs })
+    const index = isNewest ? this.#chunks.length - 1 : this.#chunkIndexOf(key)
     const chunk = this.#chunks[index]!
     const { keys, kinds } = chunk
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
@@ -161,6 +164,13 @@ export class SortedJobs {
         else known.count++
       })
     return found
+  }
+
+  /** Copies the chunk before it, because an array that has grown has spare memory. */
+  #append(chunk: Chunk): void {
+    const last = this.#chunks.pop()
+    if (last) this.#chunks.push({ keys: last.keys.slice(), kinds: last.kinds.slice(), earliestMs: last.earliestMs })
+    this.#chunks.push(chunk)
   }
 
   /** The last chunk that begins at or below the key, or else the first. */
