@@ -1,6 +1,7 @@
 import type { CommittedState } from '../../state/committed-state.js'
 import type { Group } from '../../state/groups/groups.js'
 import { storedWaitOf } from '../../state/groups/stored-wait.js'
+import type { Wait } from '../../state/groups/waits.js'
 import type { GroupWork } from '../group-work.js'
 import type { Member } from '../members/member.js'
 
@@ -32,22 +33,28 @@ export interface GroupNow {
   readonly nowMs: number
 }
 
+/** The wait of a message, whether or not the leader has loaded its group; undefined: it has none. */
+export function currentWaitOf({ state, group, work, nowMs }: GroupNow, offset: number): Wait | undefined {
+  return work === undefined ? storedWaitOf(state, group, offset, nowMs) : work.messages.attempts.waitOf(offset)
+}
+
 /**
  * What a message is now. The status of a job, the history of a message and the lists of a group all come from here.
  * @param member  the one that holds the message, if the caller knows; null: none does
  * @returns undefined if the message is new, done or dead
  */
 export function messageState(
-  { state, group, work, nowMs }: GroupNow,
+  now: GroupNow,
   offset: number,
-  member: Member | null = work?.holderOf(offset) ?? null,
+  member: Member | null = now.work?.holderOf(offset) ?? null,
 ): MessageState | undefined {
+  const { group, work } = now
   const messages = work?.messages
   if (member !== null) {
     const [failures, attempt] = [messages!.attempts.failuresOf(offset), messages!.attempts.attemptOf(offset)]
     return { state: 'inWork', failures, attempt, isBegun: member.hasBegun(offset), member }
   }
-  const wait = messages === undefined ? storedWaitOf(state, group, offset, nowMs) : messages.attempts.waitOf(offset)
+  const wait = currentWaitOf(now, offset)
   if (wait === undefined)
     return group.open.has(offset) || messages?.isUnrecorded(offset) ? { state: 'returned', failures: 0 } : undefined
   const { reason, failures, dueMs } = wait

@@ -4,9 +4,8 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupWork } from '../../groups/group-work.js'
 import type { Member } from '../../groups/members/member.js'
 import { MessageHolds } from '../../groups/operating/message-holds.js'
-import { type GroupNow, messageState } from '../../groups/operating/message-state.js'
+import { currentWaitOf, type GroupNow, messageState } from '../../groups/operating/message-state.js'
 import { type Hold, limitsOf } from '../../groups/tenants/tenants.js'
-import { storedWaitOf } from '../../state/groups/stored-wait.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
@@ -59,9 +58,7 @@ export class JobReasons {
 
   /** Whether a job was postponed for lack of room, which is still short. */
   #lacksRoom(offset: number): boolean {
-    const { state, group, work, nowMs } = this.#now
-    const wait = work ? work.messages.attempts.waitOf(offset) : storedWaitOf(state, group, offset, nowMs)
-    return wait?.reason === 'noRoom' && this.#context.jobPort.isNearlyFull()
+    return currentWaitOf(this.#now, offset)?.reason === 'noRoom' && this.#context.jobPort.isNearlyFull()
   }
 
   /** @param member  undefined: the worker of an earlier leader has the job */
