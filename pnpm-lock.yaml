@@ -50,22 +50,22 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/cluster':
-        specifier: 0.4.1
+        specifier: 0.4.2
         version: link:../../packages/cluster
       '@gomq/console':
         specifier: 0.5.0
         version: link:../console
       '@gomq/engine':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.3.3
+        specifier: 0.3.4
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.1
+        specifier: 0.4.2
         version: link:../../packages/storage
       commander:
         specifier: ^14.0.3
@@ -114,7 +114,7 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/protocol':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../packages/protocol
       preact:
         specifier: ^11.3.0
@@ -126,16 +126,16 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/client':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.1
+        specifier: 0.4.2
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -157,17 +157,17 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
     devDependencies:
       '@gomq/postgres':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.4.0
@@ -209,28 +209,28 @@ importers:
   e2e:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.1
+        specifier: ^0.4.2
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.1
+        specifier: ^0.4.2
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -240,7 +240,7 @@ importers:
         specifier: ^3.1194.0
         version: 3.1194.0
       '@gomq/postgres':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../packages/postgres
       '@opentelemetry/api':
         specifier: ~1.9.0
@@ -279,10 +279,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.7.0
@@ -307,7 +307,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.6.3
@@ -341,10 +341,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.3.0
+        specifier: ^0.3.1
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -357,7 +357,7 @@ importers:
   packages/client:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -382,7 +382,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -391,7 +391,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -401,11 +401,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -417,10 +417,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -459,14 +459,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -517,7 +517,7 @@ importers:
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -530,22 +530,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.1
+        specifier: ^0.4.2
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.6.0
+        specifier: ^0.7.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.1
+        specifier: ^0.4.2
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3
