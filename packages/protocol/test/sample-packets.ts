@@ -499,6 +499,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         action: 'list',
         group: '$queues/emails',
         update: null,
+        soonMs: null,
         id: null,
         settings: null,
       },
@@ -510,7 +511,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'queueresp',
     {
       ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null, before: null },
-      ...{ isPaused: null, lines: null, queues: null, awaitsResume: null },
+      ...{ isPaused: null, lines: null, queues: null, awaitsResume: null, startsSoon: null },
       jobs: [
         {
           job: {

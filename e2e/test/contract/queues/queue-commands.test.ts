@@ -167,6 +167,14 @@ test('a worker is drained when its queue is paused', async () => {
   expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1, queued: 1 })
 })
 
+test('a worker is drained beside the job of a paused tenant', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { tenants: true })
+  await queue.addAll(['unpaid', 'acme'].map((tenant) => ({ value: 1, tenant })))
+  await queue.setTenant('unpaid', { isPaused: true })
+  await new Promise<void>((resolve) => queue.work(() => {}).on('drained', resolve))
+  expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1, queued: 1 })
+})
+
 test('the last update wins, even if the schema takes longer for an earlier one', async () => {
   const slow = gate()
   const schema = z.string().refine(async (value) => value !== 'slow' || slow.opened.then(() => true))

@@ -26,6 +26,8 @@ import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
 import { JobSweep } from './upkeep/job-sweep.js'
 import { verifyJobs } from './verify-jobs.js'
+import { ComingStarts } from './waiting/coming-starts.js'
+import { QueueWaits } from './waiting/queue-waits.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
@@ -86,7 +88,8 @@ export class JobService {
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
     this.queries = queries
     this.commands = commands
-    this.queueRequests = new QueueRequests(context, { queries, commands, updating, groups: groupCommands })
+    const starts = new ComingStarts(context, new QueueWaits(context, groups), queries.scans)
+    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, groups: groupCommands })
     this.deaths = new DeathNotices(context, groups, reports)
     this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
   }

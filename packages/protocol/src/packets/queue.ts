@@ -94,7 +94,7 @@ export interface LoggedLine {
  * With the feature `job-rows`:
  *
  * - `counts` and `retry` take a `selection` too.
- * - `total` is like `counts`, for only the jobs that `list` gives the user.
+ * - `total` is like `counts`, but even a monitor counts only the jobs that `list` gives it.
  * - `update` changes the job with the `id`, and `logs` reads its lines.
  * - An empty `group` stands for any with an `id`, and for the `queues` of the selection in `counts` and `list`.
  * - `queues`: the groups of the queues with jobs that the user may change.
@@ -112,6 +112,8 @@ export interface QueuereqPacket {
   /** For `list`: that of the page before. */
   readonly before?: number | null | undefined
   readonly update?: JobUpdate | null | undefined
+  /** For `counts`: asks for `startsSoon`, which needs the right to read the queue. */
+  readonly soonMs?: number | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -153,6 +155,8 @@ export interface QueuerespPacket {
   readonly queues?: string[] | null | undefined
   /** For `counts`: whether the group is paused until it is resumed. */
   readonly awaitsResume?: boolean | null | undefined
+  /** Whether a job waits for a rate limit, or a due job or a retry under a rate limit starts within `soonMs`. */
+  readonly startsSoon?: boolean | null | undefined
 }
 
 /**
@@ -208,6 +212,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
         priority: nullable(integer(0, GROUP_PRIORITY_MAX)),
       }),
     ),
+    soonMs: addedLater(u32),
   },
 }
 
@@ -240,6 +245,7 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
     ),
     queues,
     awaitsResume: addedLater(bool),
+    startsSoon: addedLater(bool),
   },
 }
 

@@ -168,16 +168,18 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     if (membership.isOver) this.#handleReadable()
   }
 
-  /** Whether jobs of its queue wait for a rate limit, or for anything else but their time or `resume`. @internal */
-  async hasWaitingJobs(): Promise<boolean> {
-    const { counts, awaitsResume } = await askAboutQueue(this.#owner, this.#membership.request.group, {
+  /** Whether a waiting job of its queue will start by itself within this time. @internal */
+  async expectsJobWithin(soonMs: number): Promise<boolean> {
+    const { counts, awaitsResume, startsSoon } = await askAboutQueue(this.#owner, this.#membership.request.group, {
       action: 'counts',
+      soonMs,
     })
+    if (startsSoon != null) return startsSoon
     // A broker before 0.6.0 does not tell a pause, which may never end.
     if (awaitsResume !== false) return false
     const [queued, retrying] = [counts[JOB_STATES.indexOf('queued')]!, counts[JOB_STATES.indexOf('retrying')]!]
     const { rate, ratePerSec, tenants } = this.settings!
-    // The counts do not tell which retries are due.
+    // A broker of 0.6.0 does not tell which jobs are due.
     return queued > 0 || (retrying > 0 && Boolean(rate ?? tenants?.rate ?? ratePerSec))
   }
 

@@ -28,8 +28,9 @@ export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents
    */
   dead: (info: { readonly message: GroupMessage<T>; readonly error: Thrown }) => void
   /**
-   * The worker has been idle for one second since it finished its last message. In a queue, no job is `queued` or may
-   * be waiting for a rate limit, unless `queue.pause()` holds them.
+   * The worker has been idle for one second since it finished its last message. In a queue it also waits for jobs that
+   * a rate limit holds back, and for `queued` jobs that will start by themselves within ten minutes. With a rate limit,
+   * it also waits for retries that are due within that time.
    */
   drained: () => void
 }

@@ -64,6 +64,8 @@ export type BatchHandler<T = unknown> = (messages: GroupMessage<T>[]) => unknown
 
 /** Milliseconds without a message before `drained` is emitted. */
 const DRAINED_MS = 1_000
+/** `drained` waits for a job that starts within so many milliseconds. */
+const SOON_MS = 600_000
 
 /** Milliseconds that a worker without running handlers has to leave its group after its signal has fired. */
 const STOPPING_MS = 1_000
@@ -516,7 +518,8 @@ export class Worker<T = unknown> {
     let isIdle = true
     const stop = after(DRAINED_MS, async () => {
       const waits =
-        this.#isQueue && (await this.#subscription!.hasWaitingJobs().catch((error) => error.code !== 'NOT_AUTHORIZED'))
+        this.#isQueue &&
+        (await this.#subscription!.expectsJobWithin(SOON_MS).catch((error) => error.code !== 'NOT_AUTHORIZED'))
       if (!isIdle) return
       if (waits) this.#expectDrained()
       else this.#listeners.tell('drained', undefined)

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { jobTopicOf } from '@gomq/protocol/internal'
 import { type GuardedGroup, mayWorkIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
@@ -7,6 +8,17 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 /** Whether the user may see a job: it has added the job, or may read or administer its topic. */
 export function maySeeJob(principal: Principal, kind: JobKind): boolean {
   return isOwn(principal, kind) || principal.maySee(kind.topic)
+}
+
+/**
+ * {@link maySeeJob} for the jobs of one queue; undefined: the user may see all. It checks the rights only once, because
+ * they are the same for all topics of a queue.
+ */
+export function visibleInQueue(principal: Principal, group: string): ((kind: JobKind) => boolean) | undefined {
+  const topic = jobTopicOf(group, {})
+  if (principal.maySee(topic)) return undefined
+  const [{ user }, mayPublish] = [principal, principal.mayPublish(topic)]
+  return (kind) => mayPublish && kind.user === user
 }
 
 /** Whether the user may cancel, retry, run or remove a job: it has added the job, or may administer its topic. */

@@ -11,7 +11,7 @@ import type { JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { JobSweep } from '../upkeep/job-sweep.js'
-import { checkSeesJob, mayNameJob, maySeeJob } from './job-access.js'
+import { checkSeesJob, maySeeJob, visibleInQueue } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { Child } from './job-children.js'
 import { childrenOf } from './job-children.js'
@@ -64,7 +64,8 @@ export class JobQueries {
   }
 
   /**
-   * Counts the jobs of the topics that the user may see or publish to.
+   * Counts the jobs that {@link list} gives the user. A monitor counts all jobs of a group, as in the metrics, but not
+   * by kind or tenant.
    * @param group  empty: the `queues` of the conditions
    * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
@@ -75,35 +76,31 @@ export class JobQueries {
     then: (counts: number[]) => void,
     conditions: JobConditions = NO_CONDITIONS,
   ): void {
-    const watches = principal.isMonitor && group !== ''
-    if (watches) this.#checkKnown(group)
-    const groups = watches ? [group] : this.#groupsOf(principal, group, conditions)
-    this.#count(principal, groups, conditions, (own) => watches || mayNameJob(principal, own), false, then)
+    if (!principal.isMonitor || group === '' || (conditions.kind ?? conditions.tenant) !== null)
+      return this.total(principal, group, then, conditions)
+    this.#checkKnown(group)
+    this.#count(undefined, [group], conditions, then)
   }
 
-  /** Like {@link counts}, for the jobs that {@link list} gives: a user who may only add jobs sees only its own. */
+  /** Like {@link counts}, without the exception for monitors. */
   total(principal: Principal, group: string, then: (counts: number[]) => void, conditions: JobConditions): void {
-    const groups = this.#groupsOf(principal, group, conditions)
-    const seesAll = groups.every((name) => jobRulesOf(name).ownsMessages && principal.maySee(jobTopicOf(name, {})))
-    this.#count(principal, groups, conditions, (kind) => maySeeJob(principal, kind), !seesAll, then)
+    this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then)
   }
 
-  /** @param mustScan  whether `isAllowed` leaves out jobs that the user may count */
+  /** @param principal  undefined: all jobs count */
   #count(
-    principal: Principal,
+    principal: Principal | undefined,
     groups: readonly string[],
     conditions: JobConditions,
-    isAllowed: (kind: JobKind) => boolean,
-    mustScan: boolean,
     then: (counts: number[]) => void,
   ): void {
     const { kind, tenant, sinceMs, untilMs } = conditions
     const [states, counts] = [statesOf(conditions), JOB_STATES.map(() => 0)]
     const add = (each: JobState, count: number) => (counts[JOB_STATES.indexOf(each)]! += count)
-    const isWanted = jobChooser(this.#context.state.jobs, conditions, isAllowed)
+    const isWanted = jobChooser(this.#context.state.jobs, conditions, (own) => !principal || maySeeJob(principal, own))
     const visit = (_: number, each: JobState) => add(each, 1) > 0
     this.#parts.sweep.whenSwept(() => {
-      if (mustScan || (kind ?? tenant ?? sinceMs ?? untilMs) != null)
+      if ((kind ?? tenant ?? sinceMs ?? untilMs) != null)
         return this.scans.run({ groups, states, isNewestFirst: true, after: null, isWanted, visit }, () => then(counts))
       for (const own of groups.map((name) => this.#countsFor(principal, name)))
         for (const each of states) add(each, own[JOB_STATES.indexOf(each)]!)
@@ -221,7 +218,7 @@ export class JobQueries {
     const { groups, jobs } = this.#context.state
     const lists = this.#context.jobs.states
     if (jobs.ofGroup(name) === undefined && !jobRulesOf(name).ownsMessages) return undefined
-    const counts = this.#countsFor(principal, name)
+    const counts = this.#countsFor(principal?.isMonitor ? undefined : principal, name)
     const [oldest = -1] = lists.oldest(name, 'queued', 1)
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
     return {
@@ -301,10 +298,10 @@ export class JobQueries {
 
   #countsFor(principal: Principal | undefined, group: string): number[] {
     const lists = this.#context.jobs.states
-    // All topics of a queue have the same rights.
-    if (principal === undefined || principal.isMonitor || jobRulesOf(group).ownsMessages) return lists.countsOf(group)
-    const mayCount = (kind: JobKind) => mayNameJob(principal, kind)
-    return lists.countsOf(group, kindChooser({ kind: null, tenant: null }, mayCount))
+    if (principal === undefined) return lists.countsOf(group)
+    if (jobRulesOf(group).ownsMessages) return lists.countsOf(group, visibleInQueue(principal, group))
+    const maySee = (kind: JobKind) => maySeeJob(principal, kind)
+    return lists.countsOf(group, kindChooser(NO_CONDITIONS, maySee))
   }
 
   #withCommitted(

@@ -7,17 +7,17 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupCommands } from '../../groups/operating/group-commands.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
+import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobQueries } from './job-queries.js'
 import type { JobUpdating } from './job-updating.js'
 
-type Outcome = Partial<
-  Pick<QueuerespPacket, 'counts' | 'jobs' | 'next' | 'before' | 'isPaused' | 'awaitsResume' | 'lines' | 'queues'>
-> & { readonly count?: number }
+type Outcome = Partial<Omit<QueuerespPacket, 'type' | 'requestId' | 'unapplied'>> & { readonly count?: number }
 
 /** The parts with which {@link QueueRequests} works. */
 export interface QueueRequestParts {
   readonly queries: JobQueries
+  readonly starts: ComingStarts
   readonly commands: JobCommands
   readonly updating: JobUpdating
   readonly groups: Pick<GroupCommands, 'makeQueue' | 'put'>
@@ -53,12 +53,7 @@ export class QueueRequests {
     const address = { group, id: id ?? '', name: null }
     switch (action) {
       case 'counts':
-        return queries.counts(
-          principal,
-          group,
-          (counts) => answer({ counts, ...queries.pauseOf(group) }),
-          packet.selection ?? undefined,
-        )
+        return this.#count(principal, packet, answer)
       case 'total':
         return queries.total(principal, group, (counts) => answer({ counts }), selectionOf(packet))
       case 'queues':
@@ -82,6 +77,17 @@ export class QueueRequests {
       default:
         return once((reply) => this.#change(principal, packet, nowMs, reply))
     }
+  }
+
+  #count(principal: Principal, { group, selection, soonMs }: QueuereqPacket, answer: (outcome: Outcome) => void): void {
+    const { queries, starts } = this.#parts
+    if (soonMs != null) principal.reads(jobTopicOf(group, {}))
+    const then = (counts: number[]) => {
+      const outcome = { counts, ...queries.pauseOf(group) }
+      if (soonMs == null) answer(outcome)
+      else starts.find(group, soonMs, (startsSoon) => answer({ ...outcome, startsSoon }))
+    }
+    queries.counts(principal, group, then, selection ?? undefined)
   }
 
   #change(principal: Principal, { action, group, settings }: QueuereqPacket, nowMs: number, reply: ChangeReply): void {

@@ -25,7 +25,7 @@ export class QueueWaits {
   /** By id, for those of the jobs that are open and in this queue. */
   ofJobs(group: string, ids: readonly string[], nowMs: number): Map<string, JobWaitFacts> {
     const { jobs } = this.#context
-    const waits = this.#of(
+    const waits = this.ofKeys(
       group,
       ids.flatMap((id) => jobs.stored.keyOfId(id) ?? []),
       nowMs,
@@ -39,7 +39,7 @@ export class QueueWaits {
     const sample = new Map(OPEN_STATES.flatMap((state) => this.#sampleOf(group, state, nowMs)))
     const isExact = sample.size >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
     const byReason = new Map<string, { key: number; wait: JobWaitFacts; count: number }>()
-    for (const [key, wait] of this.#of(group, [...sample.keys()], nowMs)) {
+    for (const [key, wait] of this.ofKeys(group, [...sample.keys()], nowMs)) {
       const name = wait.tenant === undefined ? wait.reason : `tenant ${wait.reason}`
       const known = byReason.get(name)
       const count = sample.get(key)! + (known?.count ?? 0)
@@ -58,14 +58,15 @@ export class QueueWaits {
     const shared = sample.find(([, count]) => count > 1)
     if (shared === undefined || state === 'blocked' || state === 'delayed') return sample
     const first = list!.earliest((keys) =>
-      this.#of(group, keys, nowMs).map(([key, wait]) => [key, wait.reason === 'retry' ? wait.until! : wait.since]),
+      this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, wait.reason === 'retry' ? wait.until! : wait.since]),
     )
     if (first === undefined || sample.some(([key]) => key === first)) return sample
     shared[1]--
     return [...sample, [first, 1]]
   }
 
-  #of(name: string, keys: readonly number[], nowMs: number): [key: number, wait: JobWaitFacts][] {
+  /** Like {@link ofJobs}, by key. */
+  ofKeys(name: string, keys: readonly number[], nowMs: number): [key: number, wait: JobWaitFacts][] {
     const { state, jobs } = this.#context
     const group = state.groups.get(name)
     if (group === undefined || !isOfQueue(name)) return []

@@ -284,6 +284,35 @@ test('a user counts no job of a denied topic, and changes only the jobs that it 
   expect(await read('/v1/jobs/list?queue=shop/q', root)).toMatchObject({ items: [{ id: others }] })
 })
 
+test('users count what they may list, and a monitor counts all jobs, but not by kind or tenant', async () => {
+  const { send, add } = await scene()
+  const jobs = [
+    { queue: 'q', kind: 'k', tenant: 't' },
+    { queue: undefined, group: 'g', topic: 'a' },
+  ]
+  for (const job of jobs) await add(job)
+  const [password, all] = ['a long password', ['#']]
+  await send('POST', '/v1/users', { name: 'root', password, publish: all, subscribe: all, administer: all })
+  const [root, bob, eye] = [basic('root', password), basic('bob', password), basic('eye', password)]
+  await send('POST', '/v1/users', { name: 'bob', password, publish: all }, root)
+  await send('POST', '/v1/users', { name: 'eye', password, roles: ['monitor'] }, root)
+  for (const job of jobs) await send('POST', '/v1/jobs', { ...job, body: 1 }, bob)
+  for (const query of [
+    'queue=q',
+    'queue=q&kind=k',
+    'queue=q&tenant=t',
+    'queue=q&since=2001-01-01T00:00:00Z',
+    'group=g',
+  ]) {
+    const count = (user: object) => send('GET', `/v1/jobs/counts?${query}`, undefined, user)
+    expect([await count(root), await count(bob), await count(eye)], query).toMatchObject([
+      { queued: 2 },
+      { queued: 1 },
+      /kind|tenant/.test(query) ? { code: 'NOT_AUTHORIZED' } : { queued: 2 },
+    ])
+  }
+})
+
 test("a user who may only publish does not cancel or deliver another's job as a delayed message", async () => {
   const { send, read, add } = await scene()
   const { topic, offset } = await read(`/v1/jobs?id=${await add({ delayMs: '1h' })}`)

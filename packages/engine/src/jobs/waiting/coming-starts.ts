@@ -1,0 +1,73 @@
+import type { JobWaitFacts } from '@gomq/protocol/api/internal'
+import { type JobState, jobTraitsOf } from '@gomq/protocol/internal'
+import type { EngineContext } from '../../engine-context.js'
+import { JOB_SAMPLE_MAX } from '../../limits.js'
+import type { JobKind } from '../../state/jobs/job.js'
+import type { JobScans } from '../operating/job-scans.js'
+import type { QueueWaits } from './queue-waits.js'
+
+/** Tells whether an idle worker can expect another job of its queue. It checks no rights. */
+export class ComingStarts {
+  readonly #context: EngineContext
+  readonly #waits: QueueWaits
+  readonly #scans: JobScans
+
+  constructor(context: EngineContext, waits: QueueWaits, scans: JobScans) {
+    this.#context = context
+    this.#waits = waits
+    this.#scans = scans
+  }
+
+  /**
+   * Searches for a due job that starts within this time, without an operator. Programs of 0.6.0 rely on two additions:
+   * any wait for a rate limit counts, and under a rate limit a retry counts before it is due.
+   */
+  find(group: string, withinMs: number, then: (isFound: boolean) => void): void {
+    const { state, delivery } = this.#context
+    const queue = state.groups.get(group)
+    if (queue === undefined || queue.isPaused) return then(false)
+    const { rate, ratePerSec, tenants } = queue.settings
+    const hasRate = Boolean(rate || ratePerSec || tenants?.rate)
+    const endMs = delivery.nowMs + withinMs
+    /** Tenants whose other jobs need no look. Undefined stands for the whole queue. */
+    const stopped = new Set<string | undefined>()
+    for (const [tenant, { isPaused }] of state.tenantLimits.ownOf(group)) if (tenants && isPaused) stopped.add(tenant)
+    const keys: number[] = []
+    const begun = new Set<number>()
+    let [isFound, isAnyMoving, waitsForAny] = [false, false, false]
+
+    const examine = () => {
+      const holders: string[] = []
+      for (const [key, wait] of this.#waits.ofKeys(group, keys.splice(0), delivery.nowMs)) {
+        const { reason, heldBy, tenant } = wait
+        if (heldBy !== undefined) holders.push(heldBy)
+        else if (reason === 'key' || reason === 'window' || reason === 'memory') waitsForAny = true
+        else if (movesBy(wait, endMs)) {
+          isAnyMoving = true
+          isFound ||= reason === 'retry' ? hasRate : !begun.has(key)
+        } else if (reason === 'pause') stopped.add(tenant)
+      }
+      isFound ||= waitsForAny && isAnyMoving
+      isFound ||= [...this.#waits.ofJobs(group, holders, delivery.nowMs).values()].some((wait) => movesBy(wait, endMs))
+    }
+    const isWanted = (_: number, kind: JobKind) =>
+      stopped.size === 0 || !stopped.has(jobTraitsOf(kind.topic).tenant ?? '')
+    const visit = (key: number, jobState: JobState) => {
+      if (jobState === 'inWork') begun.add(key)
+      if (keys.push(key) === JOB_SAMPLE_MAX) examine()
+      return !isFound && !stopped.has(undefined)
+    }
+    const states = ['queued', 'retrying', 'inWork'] as const
+    this.#scans.run({ groups: [group], states, isNewestFirst: false, after: null, isWanted, visit }, () => {
+      examine()
+      then(isFound && !stopped.has(undefined))
+    })
+  }
+}
+
+/** Whether a job runs by this time or when its rate allows, as far as its own wait tells. */
+function movesBy({ reason, until }: JobWaitFacts, endMs: number): boolean {
+  if (reason === 'rate') return true
+  if (until !== undefined) return until <= endMs
+  return !['pause', 'disk', 'memory', 'children', 'key', 'window'].includes(reason)
+}
