@@ -1,11 +1,16 @@
 import { Deadlines } from '../../deadlines.js'
+import { offsetsOf } from '../../flat-ranges.js'
+import { ScatteredOffsets } from '../../scattered-offsets.js'
 
 /** Length of a slot in milliseconds. Messages in the same slot are due together. */
 const SLOT_MS = 100
 
+/** Most offsets in a plain list, which is small but is searched as a whole. All messages may be due at one time. */
+const LIST_LENGTH_MAX = 1024
+
 /** The due times of up to a million messages. Their offsets are stored in slots of a tenth of a second. */
 export class DueTimes {
-  readonly #offsets = new Map<number, number[]>()
+  readonly #offsets = new Map<number, number[] | ScatteredOffsets>()
   readonly #slots = new Deadlines<number>()
 
   /** When the next messages are due; undefined if there are none. */
@@ -17,25 +22,24 @@ export class DueTimes {
   add(offset: number, dueMs: number): void {
     const slot = Math.ceil(dueMs / SLOT_MS)
     const offsets = this.#offsets.get(slot)
-    if (offsets !== undefined) {
-      offsets.push(offset)
-      return
+    if (offsets === undefined) {
+      this.#offsets.set(slot, [offset])
+      this.#slots.set(slot, slot * SLOT_MS)
+    } else if (!Array.isArray(offsets)) offsets.add(offset, offset + 1)
+    else if (offsets.push(offset) > LIST_LENGTH_MAX) {
+      this.#offsets.set(slot, new ScatteredOffsets())
+      for (const each of offsets) this.add(each, dueMs)
     }
-    this.#offsets.set(slot, [offset])
-    this.#slots.set(slot, slot * SLOT_MS)
   }
 
-  /** Removes a message that was due at `dueMs`. Searches its whole slot. @returns whether it was there */
+  /** Removes a message that was due at `dueMs`. @returns whether it was there */
   delete(offset: number, dueMs: number): boolean {
     const slot = Math.ceil(dueMs / SLOT_MS)
     const offsets = this.#offsets.get(slot)
-    const at = offsets?.indexOf(offset) ?? -1
-    if (at < 0) return false
-    offsets!.splice(at, 1)
-    if (offsets!.length === 0) {
-      this.#offsets.delete(slot)
-      this.#slots.delete(slot)
-    }
+    if (Array.isArray(offsets) ? !offsets.includes(offset) : !offsets?.has(offset)) return false
+    if (Array.isArray(offsets)) offsets.splice(offsets.indexOf(offset), 1)
+    else offsets!.remove(offset, offset + 1)
+    this.#dropIfEmpty(slot)
     return true
   }
 
@@ -45,11 +49,24 @@ export class DueTimes {
     while (taken.length < countMax && this.nextMs !== undefined && this.nextMs <= nowMs) {
       const slot = this.nextMs / SLOT_MS
       const offsets = this.#offsets.get(slot)!
-      for (const offset of offsets.splice(taken.length - countMax)) taken.push(offset)
-      if (offsets.length > 0) break
-      this.#offsets.delete(slot)
-      this.#slots.delete(slot)
+      const left = countMax - taken.length
+      for (const offset of Array.isArray(offsets) ? offsets.splice(-left) : takeFirst(offsets, left)) taken.push(offset)
+      this.#dropIfEmpty(slot)
     }
     return taken
   }
+
+  #dropIfEmpty(slot: number): void {
+    const offsets = this.#offsets.get(slot)!
+    if ((Array.isArray(offsets) ? offsets.length : offsets.count) > 0) return
+    this.#offsets.delete(slot)
+    this.#slots.delete(slot)
+  }
+}
+
+function takeFirst(offsets: ScatteredOffsets, count: number): Iterable<number> {
+  const end = offsets.reach(0, Number.POSITIVE_INFINITY, count)
+  const ranges = offsets.within(0, end)
+  offsets.remove(0, end)
+  return offsetsOf(ranges)
 }

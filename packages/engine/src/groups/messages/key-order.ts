@@ -3,6 +3,9 @@ import { countOf, offsetsOf } from '../../flat-ranges.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { filterRanges } from '../range-sets.js'
 
+/** Number of offsets in a page, and so the most keys that the search for a parked message checks. */
+const PAGE_OFFSETS = 256
+
 /** What a {@link KeyOrder} needs from the group. */
 export interface KeyOrderPort {
   /** The key of a record as a string; undefined: it has none. @param batch  not compressed */
@@ -36,6 +39,8 @@ export class KeyOrder {
   readonly #queues = new Map<string, KeyQueue>()
   /** The queue of each message that is not parked. Parked messages may be millions, so they have no entry. */
   readonly #unparked = new Map<number, KeyQueue>()
+  /** By page of offsets, the queues that have parked a message there, until they have no message in that page. */
+  readonly #pages = new Map<number, Set<KeyQueue>>()
   /** Includes messages without a key, and those whose key is not read yet. */
   readonly #inWork = new ScatteredOffsets()
   readonly #port: KeyOrderPort
@@ -59,12 +64,12 @@ export class KeyOrder {
     return this.#queues.get(key)?.offsets.min
   }
 
-  /** The key of an unfinished message; undefined: it has none. For a parked message this checks all keys. */
+  /** The key of an unfinished message; undefined: it has none. */
   keyOf(offset: number): string | undefined {
     return this.#queueOf(offset)?.key
   }
 
-  /** Whether a message with the key of this one is in work. For a parked message this checks all keys. */
+  /** Whether a message with the key of this one is in work. */
   isKeyInWork(offset: number): boolean {
     return (this.#queueOf(offset)?.inWork ?? 0) > 0
   }
@@ -88,14 +93,18 @@ export class KeyOrder {
     }
   }
 
-  /** For each key with several messages: the one that has the turn, and all of them as half-open ranges. */
-  *lines(): Generator<[holder: number, ranges: readonly number[]]> {
-    const running = new Map<KeyQueue | undefined, number>()
-    for (const offset of offsetsOf(this.inWork)) running.set(this.#unparked.get(offset), offset)
-    for (const queue of this.#queues.values()) {
+  /**
+   * For each key with several messages: the one that has the turn, and all of them as half-open ranges.
+   * @param of  only the keys of these messages
+   */
+  *lines(of?: readonly number[]): Generator<[holder: number, ranges: readonly number[]]> {
+    const queues = of ? new Set(of.flatMap((offset) => this.#queueOf(offset) ?? [])) : this.#queues.values()
+    let running: Map<KeyQueue | undefined, number> | undefined
+    for (const queue of queues) {
       const { min } = queue.offsets
-      if (min !== undefined && queue.offsets.firstFrom(min + 1) !== undefined)
-        yield [running.get(queue) ?? min, queue.offsets.toArray()]
+      if (min === undefined || queue.offsets.firstFrom(min + 1) === undefined) continue
+      running ??= new Map(Array.from(offsetsOf(this.inWork), (offset) => [this.#unparked.get(offset), offset]))
+      yield [running.get(queue) ?? min, queue.offsets.toArray()]
     }
   }
 
@@ -117,7 +126,7 @@ export class KeyOrder {
       const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
       if (queue === undefined) return true
       if (queue.inWork > 0 || queue.offsets.min !== offset) {
-        this.#unparked.delete(offset)
+        this.#park(offset, queue)
         return false
       }
       this.#unparked.set(offset, queue)
@@ -137,7 +146,7 @@ export class KeyOrder {
     const queue = this.#enqueue(this.#port.nameAt(batch, index), offset)
     if (queue === undefined || this.#unparked.has(offset)) return
     if (this.#inWork.has(offset)) queue.inWork++
-    else if (queue.offsets.min !== offset && park(offset)) return
+    else if (queue.offsets.min !== offset && park(offset)) return this.#park(offset, queue)
     this.#unparked.set(offset, queue)
   }
 
@@ -171,6 +180,7 @@ export class KeyOrder {
     this.#inWork.remove(offset, offset + 1)
     if (queue === undefined) return
     queue.offsets.remove(offset, offset + 1)
+    if (this.#pages.size > 0) this.#leavePage(pageOf(offset), queue)
     this.#advance(queue)
   }
 
@@ -189,7 +199,7 @@ export class KeyOrder {
     }
   }
 
-  /** Takes out a parked message before its turn. Checks all keys. @returns whether the message was parked */
+  /** Takes out a parked message before its turn. @returns whether the message was parked */
   unpark(offset: number): boolean {
     const queue = this.#unparked.has(offset) ? undefined : this.#queueOf(offset)
     if (queue !== undefined) this.#unparked.set(offset, queue)
@@ -215,8 +225,20 @@ export class KeyOrder {
   #queueOf(offset: number): KeyQueue | undefined {
     const unparked = this.#unparked.get(offset)
     if (unparked !== undefined) return unparked
-    for (const queue of this.#queues.values()) if (queue.offsets.has(offset)) return queue
+    for (const queue of this.#pages.get(pageOf(offset)) ?? []) if (queue.offsets.has(offset)) return queue
     return undefined
+  }
+
+  #park(offset: number, queue: KeyQueue): void {
+    this.#unparked.delete(offset)
+    if (!this.#pages.get(pageOf(offset))?.add(queue)) this.#pages.set(pageOf(offset), new Set([queue]))
+  }
+
+  #leavePage(page: number, queue: KeyQueue): void {
+    const next = queue.offsets.firstFrom(page * PAGE_OFFSETS)
+    if (next !== undefined && pageOf(next) === page) return
+    const queues = this.#pages.get(page)
+    if (queues?.delete(queue) && queues.size === 0) this.#pages.delete(page)
   }
 
   #enqueue(key: string | undefined, offset: number): KeyQueue | undefined {
@@ -238,4 +260,8 @@ export class KeyOrder {
     this.#unparked.set(first, queue)
     this.#port.handleUnparked(first)
   }
+}
+
+function pageOf(offset: number): number {
+  return Math.floor(offset / PAGE_OFFSETS)
 }

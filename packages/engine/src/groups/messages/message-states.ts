@@ -290,9 +290,9 @@ export class MessageStates {
   }
 
   /** {@link KeyOrder.lines}, and the same for the known messages in the backlogs of keys. */
-  *keyLines(): ReturnType<KeyOrder['lines']> {
+  *keyLines(of?: readonly number[]): ReturnType<KeyOrder['lines']> {
     if (this.#keys === undefined) return
-    yield* this.#keys.order.lines()
+    yield* this.#keys.order.lines(of)
     for (const { kind, name, queue } of this.ready.backlogs.table.values()) {
       const holder = kind === 'key' ? this.#keys.order.firstOf(this.#keyOf(name)) : undefined
       if (holder !== undefined) yield [holder, queue.toArray()]

@@ -1,4 +1,6 @@
-import { describe, expect, test } from 'vitest'
+import { OffsetRanges } from '@gomq/protocol'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { KeyOrder } from '../../../src/groups/messages/key-order.js'
 import { GroupBench, texts, working } from '../../support/group-bench.js'
 
 const settings = { filters: ['jobs/#'], orderBy: 'key', retry: { delaysMs: [1000] }, maxAttempts: 3 } as const
@@ -102,5 +104,36 @@ describe('a group ordered by key', () => {
     const keys = [0, 0, 1].map((last) => new Uint8Array(150_000).fill(last, 149_999))
     bench.publishFrom('jobs/a', ['a1', 'a2', 'b1'], { keys })
     expect(texts(bench.takeHanded(1))).toEqual(['a1', 'b1'])
+  })
+})
+
+describe('parked messages', () => {
+  /** Offsets from 0 on, which take turns among the keys. */
+  function admitted(count: number, keys: number): KeyOrder {
+    const ignored = { handleAdmitted() {}, handleUnparked() {}, handleFree() {} }
+    const order = new KeyOrder({ nameAt: (_, index) => `k${index % keys}`, ...ignored })
+    order.admit(new Uint8Array(128), [0, count])
+    return order
+  }
+
+  test('are found without a look at all keys', () => {
+    const order = admitted(40_000, 20_000)
+    const has = vi.spyOn(OffsetRanges.prototype, 'has')
+    onTestFinished(() => has.mockRestore())
+    expect([...order.lines([39_998])]).toEqual([[19_998, [19_998, 19_999, 39_998, 39_999]]])
+    expect([order.unpark(39_999), order.unpark(39_999), order.unpark(40_000)]).toEqual([true, false, false])
+    expect(has.mock.calls.length).toBeLessThan(1000)
+  })
+
+  test('are found whichever of their neighbours have ended', () => {
+    const order = admitted(1009, 3)
+    for (let i = 0; i < 1009; i++) {
+      const offset = (i * 389) % 1009
+      expect(order.keyOf(offset)).toBe(`k${offset % 3}`)
+      order.unpark(offset)
+      order.finish(offset)
+      expect(order.keyOf(offset)).toBeUndefined()
+    }
+    expect(order.isEmpty).toBe(true)
   })
 })
