@@ -390,21 +390,24 @@ export class Engine extends DeprecatedEngineMethods {
   handlePacket(connectionId: number, packet: EngineRequest, nowMs: number): void {
     const connection = this.#context.connections.get(connectionId)
     if (connection === undefined) return
-    this.#context.delivery.nowMs = nowMs
-    connection.lastHeardMs = nowMs
-    try {
-      if (connection.state === 'established') this.#dispatch(connection, packet, nowMs)
-      else this.#connect(connection, packet, nowMs)
-    } catch (error) {
-      if (!(error instanceof GomqError)) throw error
-      this.#refuse(connection, packet, error, nowMs)
-    }
+    this.#step(nowMs, () => {
+      connection.lastHeardMs = nowMs
+      try {
+        if (connection.state === 'established') this.#dispatch(connection, packet, nowMs)
+        else this.#connect(connection, packet, nowMs)
+      } catch (error) {
+        if (!(error instanceof GomqError)) throw error
+        this.#refuse(connection, packet, error, nowMs)
+      }
+    })
   }
 
   /** The connection has closed. */
   handleClosed(connectionId: number, nowMs: number): void {
     const connection = this.#context.connections.get(connectionId)
-    if (connection !== undefined) this.#forget(connection, 'lost', nowMs)
+    this.#step(nowMs, () => {
+      if (connection !== undefined) this.#forget(connection, 'lost', nowMs)
+    })
   }
 
   /** The unsent output of the connection is above its limit. Its subscriptions go back to reading the log. */
@@ -418,10 +421,11 @@ export class Engine extends DeprecatedEngineMethods {
     const { connections, delivery } = this.#context
     const connection = connections.get(connectionId)
     if (connection === undefined) return
-    connection.isBlocked = false
-    delivery.nowMs = nowMs
-    for (const subscription of connection.subscriptions.values()) delivery.pump(subscription)
-    this.#consumerGroups.handleWritable(connection, nowMs)
+    this.#step(nowMs, () => {
+      connection.isBlocked = false
+      for (const subscription of connection.subscriptions.values()) delivery.pump(subscription)
+      this.#consumerGroups.handleWritable(connection)
+    })
   }
 
   /** A publisher was paused for the longest allowed time. */
@@ -435,27 +439,27 @@ export class Engine extends DeprecatedEngineMethods {
    */
   handleCommitted(highWatermark: Offset, nowMs: number): void {
     const { queue, state, delivery } = this.#context
-    delivery.nowMs = nowMs
-    for (;;) {
-      const pending = queue.takeCommitted(highWatermark)
-      if (pending === undefined) break
-      const { batch, topic } = pending
-      if (!pending.isApplied) state.apply(batch)
-      if (isControl(batch) || topic.startsWith(RESULTS_PREFIX)) delivery.handleSkipped(nextOffsetOf(batch))
-      else {
-        delivery.handleCommitted(batch, topic)
-        this.#consumerGroups.handleCommitted(batch, topic, nowMs)
-        this.#publishing.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
+    this.#step(nowMs, () => {
+      for (;;) {
+        const pending = queue.takeCommitted(highWatermark)
+        if (pending === undefined) break
+        const { batch, topic } = pending
+        if (!pending.isApplied) state.apply(batch)
+        if (isControl(batch) || topic.startsWith(RESULTS_PREFIX)) delivery.handleSkipped(nextOffsetOf(batch))
+        else {
+          delivery.handleCommitted(batch, topic)
+          this.#consumerGroups.handleCommitted(batch, topic, nowMs)
+          this.#publishing.acknowledge(pending.connectionId, pending.requestId, baseOffsetOf(batch))
+        }
+        pending.onCommitted?.()
+        for (const run of pending.followers?.splice(0) ?? []) run()
       }
-      pending.onCommitted?.()
-      for (const run of pending.followers?.splice(0) ?? []) run()
-    }
-    queue.runWaiters(highWatermark)
-    this.#users.handleCommitted(nowMs)
-    this.#acknowledging.flush(nowMs)
-    this.#jobs.work(nowMs)
-    this.#consumerGroups.records.flushIfUrgent(nowMs)
-    this.#consumerGroups.handOut(nowMs)
+      queue.runWaiters(highWatermark)
+      this.#users.handleCommitted(nowMs)
+      this.#acknowledging.flush(nowMs)
+      this.#jobs.work(nowMs)
+      this.#consumerGroups.records.flushIfUrgent(nowMs)
+    })
   }
 
   /**
@@ -485,41 +489,45 @@ export class Engine extends DeprecatedEngineMethods {
   /** Handles the result of `Outbox.read`. Ignores a result that is no longer needed. */
   handleRead(token: number, read: EngineReadResult, nowMs: number): void {
     const { connections, delivery, state, options } = this.#context
-    const result = 'error' in read ? read : state.erasures.hiddenIn(read, options)
-    delivery.nowMs = nowMs
-    if (this.#reads.handleRead(token, result)) return
-    if (this.#consumerGroups.handleRead(token, result)) return this.#consumerGroups.records.flushIfIdle(nowMs)
-    const failed = delivery.handleRead(token, result)
-    this.#acknowledging.flushIfIdle(nowMs)
-    if (failed === undefined) return
-    const connection = connections.get(failed.subscription.connection.id)
-    const error = GomqError.from(failed.error)
-    if (connection !== undefined) this.#disconnect(connection, error.code, error.message, 'lost', nowMs)
+    this.#step(nowMs, () => {
+      const result = 'error' in read ? read : state.erasures.hiddenIn(read, options)
+      if (this.#reads.handleRead(token, result)) return
+      if (this.#consumerGroups.handleRead(token, result)) return
+      const failed = delivery.handleRead(token, result)
+      this.#acknowledging.flushIfIdle(nowMs)
+      if (failed === undefined) return
+      const connection = connections.get(failed.subscription.connection.id)
+      const error = GomqError.from(failed.error)
+      if (connection !== undefined) this.#disconnect(connection, error.code, error.message, 'lost', nowMs)
+    })
   }
 
   /** Handles the result of `Outbox.findOffset`. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
-    this.#context.delivery.nowMs = nowMs
-    if (this.#consumerGroups.handleOffset(token, result)) return
-    this.#subscribing.handleOffset(token, result, nowMs)
+    this.#step(nowMs, () => {
+      if (this.#consumerGroups.handleOffset(token, result)) return
+      this.#subscribing.handleOffset(token, result, nowMs)
+    })
   }
 
   /** Continues work that did not fit into one turn of the event loop. Called in response to `Outbox.wake`. */
   handleWake(nowMs: number): void {
     const { turns, delivery } = this.#context
-    delivery.nowMs = nowMs
-    turns.handleWake()
-    delivery.handleWake(nowMs)
-    this.#consumerGroups.handleWake(nowMs)
-    this.#jobs.queries.scans.handleWake()
-    this.#jobs.work(nowMs)
-    if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
+    this.#step(nowMs, () => {
+      turns.handleWake()
+      delivery.handleWake(nowMs)
+      this.#consumerGroups.handleWake(nowMs)
+      this.#jobs.queries.scans.handleWake()
+      this.#jobs.work(nowMs)
+      if (this.#role === 'leading') this.#scheduling.handleWake(nowMs)
+    })
   }
 
   /** Called in response to `Outbox.wakeLater`. */
   handleLater(nowMs: number): void {
-    this.#context.delivery.nowMs = nowMs
-    this.#consumerGroups.records.handleLater(nowMs)
+    this.#step(nowMs, () => {
+      this.#consumerGroups.records.handleLater(nowMs)
+    })
   }
 
   /** The log now begins at `offset`, and nothing below it is read any more. Lower offsets than before are ignored. */
@@ -559,26 +567,26 @@ export class Engine extends DeprecatedEngineMethods {
     return this.#commands
   }
 
-  /** @internal Like {@link commands}, and tells the engine the time. An idle engine has not heard it for long. */
-  commandsAt(nowMs: number): Commands {
-    this.#context.delivery.nowMs = nowMs
-    return this.commands
+  /** @internal Runs {@link commands} as one step, and tells the engine the time, which an idle one does not know. */
+  command<T>(nowMs: number, run: (commands: Commands) => T): T {
+    return this.#step(nowMs, () => run(this.commands))
   }
 
   /** Handles everything that is due: keep-alives, wills, expiries. */
   handleTick(nowMs: number): void {
-    const { connections, delivery, options } = this.#context
-    const { outbox } = options
-    const silentMsOf = outbox.silentMs && ((connectionId: number) => outbox.silentMs!(connectionId))
-    delivery.nowMs = nowMs
-    for (let left = ENDED_PER_TURN; left > 0; left--) {
-      const connection = connections.takeSilent(nowMs, silentMsOf, (each) => this.#consumerGroups.silenceMsMax(each))
-      if (connection === undefined) break
-      const silentSec = Math.round((nowMs - connection.lastHeardMs) / 1000)
-      this.#disconnect(connection, 'KEEP_ALIVE_TIMEOUT', `nothing was heard for ${silentSec} s`, 'lost', nowMs)
-    }
-    if (this.#role !== 'leading') return
-    for (const part of this.#timed) part.handleTick(nowMs)
+    const { connections, options } = this.#context
+    this.#step(nowMs, () => {
+      const { outbox } = options
+      const silentMsOf = outbox.silentMs && ((connectionId: number) => outbox.silentMs!(connectionId))
+      for (let left = ENDED_PER_TURN; left > 0; left--) {
+        const connection = connections.takeSilent(nowMs, silentMsOf, (each) => this.#consumerGroups.silenceMsMax(each))
+        if (connection === undefined) break
+        const silentSec = Math.round((nowMs - connection.lastHeardMs) / 1000)
+        this.#disconnect(connection, 'KEEP_ALIVE_TIMEOUT', `nothing was heard for ${silentSec} s`, 'lost', nowMs)
+      }
+      if (this.#role !== 'leading') return
+      for (const part of this.#timed) part.handleTick(nowMs)
+    })
   }
 
   /** When {@link handleTick} must be called next; it may be too early. Undefined: not before another input. */
@@ -592,14 +600,32 @@ export class Engine extends DeprecatedEngineMethods {
 
   /** Disconnects every client because the broker stops, and stores the position of every durable subscription. */
   shutdown(nowMs: number): void {
-    const message = 'the broker is stopping; connect again later'
-    for (const connection of [...this.#context.connections.values()])
-      this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
-    this.#acknowledging.flush(nowMs)
-    this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
-    this.#taking.stop(new GomqError('SHUTTING_DOWN', message))
-    this.#consumerGroups.shutdown(nowMs)
-    if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
+    this.#step(nowMs, () => {
+      const message = 'the broker is stopping; connect again later'
+      for (const connection of [...this.#context.connections.values()])
+        this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
+      this.#acknowledging.flush(nowMs)
+      this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
+      this.#taking.stop(new GomqError('SHUTTING_DOWN', message))
+      this.#consumerGroups.shutdown(nowMs)
+      if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
+    })
+  }
+
+  /** Runs one input. The groups then hand out and record what follows from it, also if it was refused half way. */
+  #step<T>(nowMs: number, input: () => T): T {
+    this.#context.delivery.nowMs = nowMs
+    this.#consumerGroups.beginStep()
+    let isSound = true
+    try {
+      return input()
+    } catch (error) {
+      // After a bug or a failed append, nothing more may be written.
+      isSound = error instanceof GomqError
+      throw error
+    } finally {
+      if (isSound && this.#role === 'leading') this.#consumerGroups.endStep(nowMs)
+    }
   }
 
   #connect(connection: Connection, packet: EngineRequest, nowMs: number): void {
@@ -671,7 +697,7 @@ export class Engine extends DeprecatedEngineMethods {
       case PacketType.ACK:
         return this.#acknowledging.ack(this.#subscribing.of(connection, packet.subscriptionId), packet, nowMs)
       case PacketType.CREDIT:
-        return this.#consumerGroups.credit(connection, packet, nowMs) ? undefined : this.#credit(connection, packet)
+        return this.#consumerGroups.credit(connection, packet) ? undefined : this.#credit(connection, packet)
       case PacketType.LAGREQ:
         return this.#subscribing.lag(connection, packet)
       case PacketType.PINGREQ:

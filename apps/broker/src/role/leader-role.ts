@@ -109,7 +109,7 @@ export class LeaderRole implements SnapshotState {
   command<T>(run: (commands: Commands, nowMs: number) => T): Promise<T> {
     return this.#append(() => {
       const nowMs = this.#scheduler.nowMs()
-      return run(this.driver.engine.commandsAt(nowMs), nowMs)
+      return this.driver.engine.command(nowMs, (commands) => run(commands, nowMs))
     })
   }
 

@@ -72,8 +72,9 @@ export class ConsumerGroups {
   readonly #turns = new Set<GroupWork>()
   /** Requests for groups that are still loading their unfinished messages. Tried again in each turn. */
   #nextTurn: (() => void)[] = []
-  /** Groups that may have more to hand out after a commit. */
-  readonly #filled = new Set<GroupWork>()
+  /** Groups that may have more to hand out at the end of this step. */
+  readonly #marked = new Set<GroupWork>()
+  #isInStep = false
   /** Groups that have yet to move past messages that are not for them or are gone. */
   readonly #passing = new Set<GroupWork>()
   readonly #trie = new TopicTrie<GroupWork>()
@@ -203,9 +204,30 @@ export class ConsumerGroups {
     return keyAt(compressionOf(batch) === Compression.NONE ? batch : (this.#port.readable?.of(batch) ?? batch), index)
   }
 
-  /** Lets the next call of {@link handOut} include the group. */
+  /** Lets {@link endStep} serve the group. A command that runs outside a step gets one in the next turn. */
   handOutLater(work: GroupWork): void {
-    this.#filled.add(work)
+    this.#marked.add(work)
+    if (!this.#isInStep) this.#context.turns.wake()
+  }
+
+  /** Called before each input of the engine. */
+  beginStep(): void {
+    this.#isInStep = true
+  }
+
+  /**
+   * Called after each input of the engine. Hands out what the input has freed, and records what it has changed. Other
+   * code only marks a group, so members get whole batches where possible, and never see half of a change.
+   */
+  endStep(nowMs: number): void {
+    // A group that is marked meanwhile is visited again.
+    for (const work of this.#marked) {
+      this.#marked.delete(work)
+      work.handOut(nowMs)
+    }
+    this.#isInStep = false
+    if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
+    else this.records.flushIfIdle(nowMs)
   }
 
   /** The member with this subscription id on the connection, and its group; undefined: there is none. */
@@ -264,13 +286,11 @@ export class ConsumerGroups {
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     if (canWait && !work.messages.holdsKeys) this.records.putOff(work)
     if (packet.type === PacketType.BEGIN) work.review(nowMs)
-    else work.handOut(nowMs)
-    if (this.#context.jobPort.notes.isFullWith()) this.records.flush(nowMs)
-    else this.records.flushIfIdle(nowMs)
+    else this.handOutLater(work)
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes, resetId }: CreditPacket, nowMs: number): boolean {
+  credit(connection: Connection, { subscriptionId, messages, bytes, resetId }: CreditPacket): boolean {
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
@@ -279,7 +299,7 @@ export class ConsumerGroups {
       this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
     }
     member.addCredit(messages, bytes)
-    work.handleWritable(member, nowMs)
+    work.handleWritable(member)
     return true
   }
 
@@ -336,36 +356,25 @@ export class ConsumerGroups {
     if (memberships === undefined) return
     this.#memberships.delete(connection.id)
     for (const { member, work } of memberships.values()) work.leave(member, end, nowMs)
-    this.records.flushIfIdle(nowMs)
   }
 
-  handleWritable(connection: Connection, nowMs: number): void {
-    for (const { member, work } of this.#memberships.get(connection.id)?.values() ?? [])
-      work.handleWritable(member, nowMs)
+  handleWritable(connection: Connection): void {
+    for (const { member, work } of this.#memberships.get(connection.id)?.values() ?? []) work.handleWritable(member)
   }
 
-  /** Passes a committed batch to its groups. They hand it out when {@link handOut} is called. */
+  /** Passes a committed batch to its groups. They hand it out in {@link endStep}. */
   handleCommitted(batch: Uint8Array, topic: string, nowMs: number): void {
     for (const work of this.#matching(topic)) {
       work.handleCommitted(batch, topic, nowMs)
-      this.#filled.add(work)
+      this.handOutLater(work)
     }
-  }
-
-  /**
-   * Hands out the newly committed messages. Called once for all new batches, so that members get whole batches where
-   * possible.
-   */
-  handOut(nowMs: number): void {
-    for (const work of this.#filled) work.handOut(nowMs)
-    this.#filled.clear()
   }
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
     work.roster.handleWritten()
     work.noteMemory()
-    if (work.isWindowFull) this.#filled.add(work)
+    if (work.isWindowFull) this.handOutLater(work)
   }
 
   /** Called when records that create, change or delete the group have committed. */
@@ -398,7 +407,6 @@ export class ConsumerGroups {
       work.noteMemory()
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)
-      work.release(nowMs)
       this.losses.tell(name)
     }
     this.#matches.clear()
@@ -407,7 +415,7 @@ export class ConsumerGroups {
   /** Called when floors of policies have risen. @param deleted  the topics that were deleted with that */
   handleRemoved(deleted: readonly string[]): void {
     for (const topic of deleted) for (const work of this.#matching(topic)) work.messages.handleTopicDeleted()
-    for (const work of this.#works.values()) if (work.messages.ready.backlogs.table.size > 0) this.#filled.add(work)
+    for (const work of this.#works.values()) if (work.messages.ready.backlogs.table.size > 0) this.handOutLater(work)
   }
 
   /** Called when the disk has room for dead letters again. */
@@ -423,12 +431,7 @@ export class ConsumerGroups {
   /** Reads committed batches of the wanted topics. */
   readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then) => {
     const token = this.#nextToken--
-    this.#reads.set(token, (stored) =>
-      this.#context.jobPort.withNewValues(from, stored, (read) => {
-        then(read)
-        if (read !== stored) this.records.flushIfIdle(this.#context.delivery.nowMs)
-      }),
-    )
+    this.#reads.set(token, (stored) => this.#context.jobPort.withNewValues(from, stored, then))
     this.#context.options.outbox.read(token, { from: from as Offset, bytesMax, wants })
   }
 
@@ -466,7 +469,6 @@ export class ConsumerGroups {
         this.records.change(work.name, [{ kind: 'forgetGroup', name: work.name }], nowMs)
       else work.handleTick(nowMs)
     }
-    this.records.flushIfIdle(nowMs)
   }
 
   /** Records all progress, because the broker stops. */
@@ -487,7 +489,6 @@ export class ConsumerGroups {
     if (this.#works.get(work.name) === work) work.handleTurn(nowMs)
     for (const run of this.#nextTurn.splice(0)) run()
     if (this.#turns.size > 0) this.#context.turns.wake()
-    this.records.flushIfIdle(nowMs)
   }
 
   /**
@@ -538,7 +539,7 @@ export class ConsumerGroups {
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (work === undefined) return onCommitted?.(0)
       work.messages[change](left, atMs, onCommitted?.by)
-      if (change !== 'discard') work.handOut(atMs)
+      if (change !== 'discard') this.handOutLater(work)
       const remembered = left.length === 0 ? [] : recordsOf(onCommitted, left.length)
       if (remembered.length > 0) this.records.write([], atMs, undefined, remembered)
       else this.records.flush(atMs)
@@ -549,7 +550,7 @@ export class ConsumerGroups {
   /** Drops everything, because this broker no longer leads. */
   clear(): void {
     this.records.clear()
-    this.#filled.clear()
+    this.#marked.clear()
     this.#memberships.clear()
     this.#works.clear()
     this.#turns.clear()
@@ -593,7 +594,7 @@ export class ConsumerGroups {
     const { idleExpirySec, tenants } = group.settings
     const hasMembers = Boolean(this.#context.state.rosters.of(group.name)?.members.size)
     if (idleExpirySec > 0 || hasLeases || hasMembers || tenants !== undefined)
-      (this.#works.get(group.name) ?? this.begin(group, nowMs)).handOut(nowMs)
+      this.handOutLater(this.#works.get(group.name) ?? this.begin(group, nowMs))
   }
 
   #matching(topic: string): readonly GroupWork[] {

@@ -70,7 +70,7 @@ export interface GroupPort {
    * another turn.
    */
   wake(work: GroupWork): void
-  /** Asks for a call of `handOut` when the current change is appended. */
+  /** Asks for a call of `handOut` at the end of this step of the engine. */
   handOutLater(work: GroupWork): void
   /** Sets the time at which `handleTick` must be called; infinity: never. */
   schedule(work: GroupWork, nextMs: number): void
@@ -136,7 +136,6 @@ export class GroupWork {
   #settings: GroupSettings
   #isPaused: boolean
   #stuckSoughtMs = Number.NEGATIVE_INFINITY
-  #isHeld = false
   /** When a request to take messages or a lease last ended. */
   #takerLeftMs = Number.NEGATIVE_INFINITY
   #topics: GroupTopics
@@ -206,7 +205,7 @@ export class GroupWork {
     )
     this.#reads = new GroupReads({
       read: port.read,
-      handleTaken: () => this.handOut(context.delivery.nowMs),
+      handleTaken: () => port.handOutLater(this),
       handleFailed: (error) => {
         const { code, message } = error
         this.takes.fail(error, context.delivery.nowMs)
@@ -244,7 +243,7 @@ export class GroupWork {
         this.bursts.note(null, this.#rate)
       },
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
-      isChanging: () => this.#isHeld || port.isChanging(this),
+      isChanging: () => port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
       backlogsFill: () => this.#backlogsFill(),
       buffers: port.buffers,
@@ -439,7 +438,7 @@ export class GroupWork {
       this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
     this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
-    this.handOut(nowMs)
+    this.#port.handOutLater(this)
   }
 
   /** Called when the limits or the pause of a tenant have changed. */
@@ -453,7 +452,7 @@ export class GroupWork {
 
   handleTurn(nowMs: number): void {
     this.#messages.handleTurn(nowMs, !this.absent.isUnsure(nowMs))
-    this.handOut(nowMs)
+    this.#port.handOutLater(this)
   }
 
   /** See {@link Notices.whenRecalled}. */
@@ -478,7 +477,7 @@ export class GroupWork {
    * Adds a member whose client already has the answer to JOIN.
    * @param lost  half-open ranges of lost messages that did not fit into that answer
    */
-  join(member: Member, lost: readonly number[], nowMs: number): void {
+  join(member: Member, lost: readonly number[]): void {
     this.notices.sendRanges(member, 'lost', lost)
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
@@ -487,14 +486,14 @@ export class GroupWork {
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
-    this.handOut(nowMs)
+    this.#port.handOutLater(this)
   }
 
   /** Called when the member can take more messages: it has new credit, or its connection is no longer blocked. */
-  handleWritable(member: Member, nowMs: number): void {
+  handleWritable(member: Member): void {
     this.#memberSet.update(member)
     this.roster.expect(member.creditMessages * this.#memberSet.readyCount)
-    this.handOut(nowMs)
+    this.#port.handOutLater(this)
   }
 
   /**
@@ -531,7 +530,7 @@ export class GroupWork {
       // Frees the buffered messages: no member needs them now, and there may be many groups.
       this.#messages.ready.forgetRead()
     }
-    this.handOut(nowMs)
+    this.#port.handOutLater(this)
   }
 
   /**
@@ -559,11 +558,11 @@ export class GroupWork {
   }
 
   /**
-   * Called when the settings or the position of the group have changed. Nothing is handed out before {@link release}.
+   * Called when the settings or the position of the group have changed.
    * @param hasMoved  whether the group has another position, so that members lose their messages
    */
   handleChanged(group: Group, hasMoved: boolean): void {
-    this.#isHeld = true
+    this.#port.handOutLater(this)
     this.#group = group
     const mustRestart = changeBacklogs(this.#settings, group.settings)
     this.#settings = group.settings
@@ -607,12 +606,6 @@ export class GroupWork {
     this.#messages.adopt(kept.toArray(), inherited.toArray(), revoked.flat(), untilMs)
   }
 
-  /** Called when the change has committed. Messages are handed out again. */
-  release(nowMs: number): void {
-    this.#isHeld = false
-    this.handOut(nowMs)
-  }
-
   /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
   noteMemory(): void {
     this.memory.fillOfUnfinished(this.#group.open.count, this.#group.waiting.size)
@@ -624,7 +617,7 @@ export class GroupWork {
     // The window is checked even if no member can take messages now, because its state is shown to people and reported
     // to members.
     if (this.#window.isFull) this.#checkWindow()
-    this.#handOut(nowMs)
+    this.#serveMembers(nowMs)
     this.#dispatcher.endRounds(this.#messages.jobs)
     this.review(nowMs)
   }
@@ -640,10 +633,10 @@ export class GroupWork {
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
 
-  #handOut(nowMs: number): void {
+  #serveMembers(nowMs: number): void {
     if (this.#settings.tenants !== undefined) this.#reviewFetched(nowMs)
     const messages = this.#messages
-    if (this.#isHeld || messages.isLoading || this.#port.isChanging(this)) return
+    if (messages.isLoading || this.#port.isChanging(this)) return
     this.absent.review(messages, this.roster, nowMs)
     if (messages.isLoading || !messages.readKeys()) return
     this.away.runWaiting()

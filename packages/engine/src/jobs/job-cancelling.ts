@@ -57,7 +57,5 @@ export class JobCancelling {
       for (const run of [...then, onCommitted]) run?.()
     }
     if (all.length > 0 || jobs.hasUrgentNotes) this.#groups.records.write(batches, nowMs, handleCommitted, all)
-    this.#groups.handOut(nowMs)
-    this.#groups.records.flushIfIdle(nowMs)
   }
 }

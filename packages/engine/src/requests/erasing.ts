@@ -70,7 +70,7 @@ export class Erasing {
       }
       this.#takeFromGroups(offsets, committedMs)
       this.#consumerGroups.pendingErasures--
-      for (const work of works) work.handOut(committedMs)
+      for (const work of works) this.#consumerGroups.handOutLater(work)
       onCommitted?.(undefined)
     })
   }

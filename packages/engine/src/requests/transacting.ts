@@ -189,7 +189,7 @@ export class Transacting {
     for (const { work, member, messages } of done) {
       const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
       work.settling.settle(member, settled, nowMs)
-      work.handOut(nowMs)
+      this.#consumerGroups.handOutLater(work)
     }
     const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
     const filtered = this.#adding.filter(principal, given, checked, call?.heldMs ?? 0, nowMs)
@@ -208,7 +208,7 @@ export class Transacting {
       reply(stored)
       for (const { work, release } of holds) {
         release()
-        work.handOut(this.#context.delivery.nowMs)
+        this.#consumerGroups.handOutLater(work)
       }
     }
     records.write(filtered.batches, nowMs, answer, more)

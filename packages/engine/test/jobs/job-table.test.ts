@@ -35,9 +35,9 @@ test('a job that becomes due while its removal is being stored is not published'
   const bench = new QueueBench()
   bench.add(queueJob(1, { delay: 200 }))
   bench.pass(100)
-  bench.engine
-    .commandsAt(bench.nowMs)
-    .jobCommands!.remove(OPERATOR, { group: QUEUE, id: idOf(1), name: null }, () => {})
+  bench.engine.command(bench.nowMs, ({ jobCommands }) =>
+    jobCommands!.remove(OPERATOR, { group: QUEUE, id: idOf(1), name: null }, () => {}),
+  )
   bench.nowMs += 200
   bench.engine.handleTick(bench.nowMs)
   bench.commitAll()

@@ -396,7 +396,7 @@ export class EngineQueue implements QueueCalls {
 
   /** Checks that the tables of the engine agree with each other. */
   verify(): void {
-    assert.deepEqual(this.bench.engine.commandsAt(this.bench.nowMs).verify!(this.bench.nowMs) ?? [], [])
+    assert.deepEqual(this.bench.engine.command(this.bench.nowMs, ({ verify }) => verify!(this.bench.nowMs)) ?? [], [])
   }
 
   /** Lets the engine do all that is due. That takes a millisecond for each of its portions. */
@@ -450,7 +450,7 @@ export class EngineQueue implements QueueCalls {
 
   #command<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): Result {
     let answer: [Result | GomqError] | undefined
-    run(this.bench.engine.commandsAt(this.bench.nowMs), (result) => (answer = [result]))
+    this.bench.engine.command(this.bench.nowMs, (commands) => run(commands, (result) => (answer = [result])))
     const [result] = this.#until(() => answer)
     if (result instanceof GomqError) throw result
     return result

@@ -57,9 +57,11 @@ export class TakingBench extends GroupBench {
   }: TakeOptions = {}): Asked<Item[]> & { hangUp(): void } {
     const request = { ...WORKER, messagesMax: max, bytesMax, waitMs, leaseMs }
     const asked: Asked<Item[]> = {}
-    const undo = this.engine.commands.taking.take(name, request, this.nowMs, (answer) => {
-      asked.answer = answer instanceof GomqError ? answer.code : itemsOf(answer)
-    })
+    const undo = this.engine.command(this.nowMs, ({ taking }) =>
+      taking.take(name, request, this.nowMs, (answer) => {
+        asked.answer = answer instanceof GomqError ? answer.code : itemsOf(answer)
+      }),
+    )
     return Object.assign(asked, { hangUp: () => undo(this.nowMs) })
   }
 

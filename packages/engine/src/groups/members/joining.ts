@@ -166,7 +166,7 @@ export class Joining {
       mayFetchAhead: work.notices.mayFetchAhead,
       setByWorkers: group.history?.setBy?.workers.slice(),
     })
-    work.join(member, lost.slice(2 * ACK_RANGES_MAX), nowMs)
+    work.join(member, lost.slice(2 * ACK_RANGES_MAX))
     this.#consumerGroups.losses.tell(name)
     if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
   }

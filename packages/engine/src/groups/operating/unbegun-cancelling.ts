@@ -79,7 +79,6 @@ export class UnbegunCancelling {
       reply(count)
     }
     this.#groups.records.write([], delivery.nowMs, answer, [...records, ...recordsOf(reply, count)])
-    work.handOut(delivery.nowMs)
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

@@ -93,7 +93,6 @@ export class Taking {
       withdraw = work.takes.add({ ...request, waitMs }, delivery.nowMs, end)
       // A request that does not wait must get the messages that are due, even if the group has only just been loaded.
       work.handleTick(delivery.nowMs)
-      this.#groups.records.flushIfIdle(delivery.nowMs)
     })
     return (atMs) => {
       // The broker may lead again by now, with another engine.
@@ -199,9 +198,7 @@ export class Taking {
         const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleGroupEnded))
         for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
         onNoted()
-        work.handOut(delivery.nowMs)
-        if (this.#context.jobPort.notes.isFullWith()) records.flush(delivery.nowMs)
-        else records.flushIfIdle(delivery.nowMs)
+        this.#groups.handOutLater(work)
       })
     handleGroupEnded()
   }

@@ -229,7 +229,7 @@ export class JobCommands {
     const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
     if (dead.length > 0) work!.messages.revive(dead)
     if (waiting.length > 0) work!.messages.retryNow(waiting, nowMs)
-    work?.handOut(nowMs)
+    if (work !== undefined) this.#parts.groups.handOutLater(work)
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
   }

@@ -75,7 +75,6 @@ export class JobRequests {
     if (work === undefined || !member!.has(offset)) return
     if (lines == null) return this.setProgress(work, offset, value)
     this.addLines(work, offset, lines)
-    this.#parts.groups.records.flushIfIdle(this.#context.delivery.nowMs)
   }
 
   /** Adds to the log of a message that is in work, if it is a job of the group, and disk and memory have room. */

@@ -249,6 +249,7 @@ describe('an operator', () => {
     bench.settle(1, bench.takeHanded(1), 'dead')
     const [dead] = bench.engine.listing.deadOf('g', 0, 10)
     bench.engine.commands.groups.redrive('g', [dead!.offset], bench.nowMs)
+    bench.wake()
     bench.answerRead()
     bench.sendSettle(1, bench.takeHanded(1))
     expect(bench.engine.commands.groups.redrive('g', [dead!.offset], bench.nowMs)).toBe(0)

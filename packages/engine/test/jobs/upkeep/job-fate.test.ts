@@ -358,6 +358,7 @@ test('a job that ends while a change of its group is pending does not hold its k
   const { taking, groups } = bench.engine.commands
   const taker = { principal: new Principal(allowAll, { user: null }), remote: 'taker' }
   taking.take('g', { ...taker, messagesMax: 1, bytesMax: 1_000, waitMs: 0, leaseMs: 1_000 }, bench.nowMs, () => {})
+  bench.wake()
   bench.answerRead()
   // Job 1 ends when its lease commits. By then the change is pending, so no record says that it has ended.
   bench.sendAsk(1, 'cancel')
