@@ -157,6 +157,7 @@ export class Engine extends DeprecatedEngineMethods {
       jobPort: {
         of: (group) => new GroupReports(jobs, group),
         isNearlyFull: () => this.#jobs.isNearlyFull,
+        isRefusing: () => this.#jobs.isRefusing,
         withNewValues: (...given) => updatedReads.apply(...given),
         notes: jobs,
       },

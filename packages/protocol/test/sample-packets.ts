@@ -376,6 +376,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: null,
       pauses: null,
       canWait: null,
+      lacksRoom: null,
     },
   ],
   [
@@ -392,6 +393,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: null,
       pauses: null,
       canWait: null,
+      lacksRoom: null,
     },
   ],
   [
@@ -408,6 +410,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: null,
       pauses: 'tenant',
       canWait: null,
+      lacksRoom: null,
     },
   ],
   [
@@ -424,6 +427,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       results: null,
       pauses: null,
       canWait: true,
+      lacksRoom: null,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101], dying: null }],

@@ -6,6 +6,14 @@ import { expect, test } from 'vitest'
 import { NO_JOBS, queueWorld } from '../../support/clients/queue-world.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
+/** Writes a module that can call `connect`. @returns its path */
+function handlerFile(code: string): string {
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  const client = pathToFileURL(createRequire(import.meta.url).resolve('@gomq/client'))
+  writeFileSync(file, `import { connect } from '${client}'\n${code}`)
+  return file
+}
+
 test('a job whose follow-up job finds no room in time is postponed without losing an attempt, unless it may run only once', async () => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '10' } })
   const [orders, emails] = [mq.queue('orders', { maxAttempts: 2 }), mq.queue('emails')]
@@ -29,6 +37,27 @@ test('a job that throws the error of a job that has died for lack of room dies, 
   wholes.work(() => part.result())
   await expect(whole.result()).rejects.toThrow('no room for more jobs')
 })
+
+test.for(['handler', 'batch', 'thread', 'nack'])(
+  'a refusal postpones a job, and a quote of it does not: %s',
+  async (door) => {
+    const { mq, broker } = await queueWorld({ options: { 'jobs-max': '2' } })
+    const alerts = mq.queue<string>('alerts', { maxAttempts: 2, retry: { delaysMs: [1] } })
+    const [refused, quoting] = await alerts.addAll([{ value: 'refused' }, { value: 'quoting' }])
+    const file = handlerFile(`const mq = await connect('${broker.url}')
+    const cause = await mq.queue('alerts').addAll([{ value: 1 }, { value: 2 }]).catch((error) => error)
+    await mq.close()
+    export default async ({ value }) => {
+      throw value === 'refused' ? new Error('no alert', { cause }) : new Error(cause.message)
+    }`)
+    const { default: handle } = await import(file)
+    if (door === 'batch') alerts.work(([job]) => handle(job), { batch: { size: 1 } })
+    else if (door === 'nack') alerts.work((job) => handle(job).catch((reason: Error) => job.nack({ reason })))
+    else alerts.work(door === 'thread' ? file : handle)
+    await expect(quoting!.result()).rejects.toThrow('there is no room for more jobs now')
+    await expect.poll(() => refused!.get()).toMatchObject({ state: 'delayed' })
+  },
+)
 
 test.for(['add', 'addAll'])('a handler can %s jobs to a full queue that its own client floods', async (call) => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '640' } })
@@ -136,9 +165,9 @@ test('a queue whose keyed jobs outgrow the broker says so, and runs each once an
 })
 
 /** A full queue in which only one job is due. That is the root of a tree with 216 leaves, and there is room for 115. */
-async function treeWorld() {
+async function treeWorld(maxAttempts = 1) {
   const world = await queueWorld({ http: true, options: { 'jobs-max': '640' } })
-  const tree = world.mq.queue<number>('tree', { maxAttempts: 1 })
+  const tree = world.mq.queue<number>('tree', { maxAttempts })
   await tree.addAll([{ value: 3 }, ...Array.from({ length: 639 }, () => ({ value: 0, delayMs: 3_600_000 }))])
   const post = async (path: string, body: object) => {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
@@ -151,11 +180,8 @@ async function treeWorld() {
 
 test.for(['its client', 'another client', 'a thread'])('a tree of jobs runs in a full queue, from %s', async (door) => {
   const { broker, other, tree } = await treeWorld()
-  const file = join(temporaryDirectory(), 'handler.mjs')
-  writeFileSync(
-    file,
-    `import { connect } from '${pathToFileURL(createRequire(import.meta.url).resolve('@gomq/client'))}'
-    const tree = (await connect('${broker.url}')).queue('tree')
+  const file = handlerFile(
+    `const tree = (await connect('${broker.url}')).queue('tree')
     export default async ({ value }) => void (value > 0 && (await tree.addAll(Array(6).fill({ value: value - 1 }))))`,
   )
   const target = door === 'its client' ? tree : other.queue('tree')
@@ -180,6 +206,14 @@ test('a tree of jobs runs in a full queue over HTTP', async () => {
     await post('groups/settle', { items: [{ receipt: job.receipt, outcome: 'done' }] })
   }
   expect(count).toBe(1 + 6 + 36 + 216)
+})
+
+test.for([true, false])('an HTTP worker says whether its job lacks room: %s', async (lacksRoom) => {
+  const { tree, post, take } = await treeWorld(2)
+  const { id, receipt } = (await take())!
+  const reason = lacksRoom ? 'status 429' : 'there is no room for more jobs now'
+  await post('groups/settle', { items: [{ receipt, outcome: 'retry', reason, lacksRoom }] })
+  expect((await tree.job(id).get()).state === 'retrying').toBe(!lacksRoom)
 })
 
 test('only a running job has follow-up jobs, and a promotion keeps keys and higher priorities', async () => {

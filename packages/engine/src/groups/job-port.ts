@@ -10,6 +10,8 @@ export interface JobPort {
   of(group: string): JobsOfGroup
   /** Whether the largest backlog may soon be refused. */
   isNearlyFull(): boolean
+  /** Whether the largest backlog is full, or a job was refused a moment ago. */
+  isRefusing(): boolean
   /**
    * Puts the new values of updated jobs into a read that began at `from`. The read may get shorter.
    * @param then  called at once if it has no such job

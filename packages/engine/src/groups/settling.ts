@@ -17,6 +17,7 @@ import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Cancellations } from './cancellations.js'
 import { CAUSES } from './failures/causes.js'
+import { reportsNoRoom } from './failures/room-waits.js'
 import type { WorkerRun } from './job-port.js'
 import type { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
@@ -154,7 +155,8 @@ export class Settling {
     const letterCause = reason === null ? undefined : this.#withheldReason(member)
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const why = isPostponed ? 'postponed' : 'retry'
-    const how = { clientId, reason: why, isFinal: outcome === 'dead', delayMs, atMs: nowMs } as const
+    const lacksRoom = !isPostponed && reportsNoRoom(packet, this.#port.context.jobPort)
+    const how = { clientId, reason: why, lacksRoom, isFinal: outcome === 'dead', delayMs, atMs: nowMs } as const
     const cause = reason ?? groupMessages.worded(CAUSES.noReason)
     groupMessages.fail(failed, { cause, details: reserve.detailsToStore(packet.details), letterCause, ...how }, () =>
       this.#failed.push({ triples: messages, answer: answerLater }),

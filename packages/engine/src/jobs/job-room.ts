@@ -22,6 +22,9 @@ const NEWEST_RESULTS_SHARE = 1 / 512
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
 
+/** Milliseconds that a worker has to report a refusal, if the table has room again. */
+const REFUSING_MS = 5_000
+
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
   readonly user: string | null
@@ -43,6 +46,7 @@ export class JobRoom {
   readonly #booked: { readonly offset: number; readonly jobs: JobsToBook }[] = []
   readonly #coming = new Holdings()
   readonly #followUps: FollowUpRoom
+  #refusedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: EngineContext, groups: ConsumerGroups, parents: JobParents) {
     this.#context = context
@@ -66,11 +70,13 @@ export class JobRoom {
   }
 
   get isNearlyFull(): boolean {
-    const soon = times(this.#room.held, WARNING_GROWTH)
-    return (
-      this.#room.depthOf(sumOf(soon, soon)) > 0 &&
-      this.#room.depthOf(sumOf(soon, this.#protectedOf(this.#endedBeside(this.#reserve.largest), soon))) > 0
-    )
+    return this.#exceeds(times(this.#room.held, WARNING_GROWTH))
+  }
+
+  /** See `JobPort.isRefusing`. */
+  get isRefusing(): boolean {
+    if (this.#context.delivery.nowMs < this.#refusedMs + REFUSING_MS) return true
+    return this.#exceeds(sumOf(this.#room.held, { count: 1, extraBytes: 0 }))
   }
 
   /**
@@ -142,11 +148,20 @@ export class JobRoom {
       return this.#followUps.handleRoom(backlog, sumOf(size, added))
     if (this.#followUps.admits(group, jobs, size, added, depth)) return
     this.counts.jobRefusals++
+    this.#refusedMs = this.#context.delivery.nowMs
     const why =
       room.depthOf(total) > 0
         ? room.messageOf(user, total)
         : room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
     throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)
+  }
+
+  /** Whether the largest backlog is refused if the table has these lasting jobs. */
+  #exceeds(lasting: Holding): boolean {
+    return (
+      this.#room.depthOf(sumOf(lasting, lasting)) > 0 &&
+      this.#room.depthOf(sumOf(lasting, this.#protectedOf(this.#endedBeside(this.#reserve.largest), lasting))) > 0
+    )
   }
 
   #isInOwnReserve(group: string, { count, extraBytes }: Holding): boolean {

@@ -103,6 +103,10 @@ export class JobService {
     return this.#room.isNearlyFull
   }
 
+  get isRefusing(): boolean {
+    return this.#room.isRefusing
+  }
+
   /** Called when this broker becomes the leader. */
   start(): void {
     this.#context.state.jobs.watcher = (given) => {

@@ -238,7 +238,7 @@ test('a job that finds no room loses no attempt, and waits longer while no job f
   let handed = bench.begin(1, 100)
   const waitSec = () => {
     expect(handed).toMatchObject([{ attempt: 1 }])
-    bench.settle(1, handed, 'retry', { reason: `GomqError: ${NO_ROOM_FOR_JOBS}` })
+    bench.settle(1, handed, 'retry', { reason: 'no email', lacksRoom: true })
     let sec = 0
     for (handed = []; handed.length === 0 && sec < 20; sec++) {
       bench.pass(1_000)
@@ -250,6 +250,27 @@ test('a job that finds no room loses no attempt, and waits longer while no job f
   bench.run(1, 1)
   expect(waitSec()).toBe(2)
 })
+
+test.for([
+  ['has room', undefined, 'retrying'],
+  ['is full', undefined, 'delayed'],
+  ['is full', false, 'retrying'],
+  ['has just refused', undefined, 'delayed'],
+  ['has refused earlier', undefined, 'retrying'],
+] as const)(
+  'the text of a refusal, if the broker %s and lacksRoom is %s, leaves a job %s',
+  ([broker, lacksRoom, state]) => {
+    const bench = new RoomBench()
+    bench.takes(1, broker === 'is full' ? JOBS_MAX : JOBS_MAX - 1)
+    if (broker.includes('refused')) expect(bench.takes(1, 2)).toBe(false)
+    bench.pass(broker === 'has refused earlier' ? 5_000 : 4_000)
+    const [first, second] = bench.begin(1, 2)
+    const details = { code: null, causes: NO_ROOM_FOR_JOBS, stack: null }
+    bench.settle(1, [first!], 'retry', { reason: `GomqError: ${NO_ROOM_FOR_JOBS}`, lacksRoom })
+    bench.settle(1, [second!], 'retry', { reason: 'no email', details, lacksRoom })
+    expect([1, 2].map((number) => bench.status(number)?.split(':')[0])).toEqual([state, state])
+  },
+)
 
 test.for([256, 257])('workers are warned if the broker is over four fifths full: %i jobs', (count) => {
   const bench = new RoomBench()

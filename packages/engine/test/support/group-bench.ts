@@ -150,11 +150,13 @@ export class GroupBench extends EngineBench {
       delayMs = null,
       reason = null,
       details,
+      lacksRoom,
       pauses,
     }: {
       delayMs?: number | null
       reason?: string | null
       details?: FailureDetails
+      lacksRoom?: boolean | undefined
       pauses?: 'tenant' | 'group' | undefined
     } = {},
   ): number {
@@ -168,6 +170,7 @@ export class GroupBench extends EngineBench {
       delayMs,
       reason,
       details,
+      lacksRoom,
       pauses,
     })
     return requestId

@@ -255,6 +255,11 @@ export interface SettlePacket {
    * store the outcome together with something else. Missing or null: it waits.
    */
   readonly canWait?: boolean | null | undefined
+  /**
+   * For `retry` and `dead`: whether the error is a full broker's refusal of a job, or was caused by one. Missing or
+   * null: the broker looks for the refusal in `reason` and `details`, but only while it refuses jobs.
+   */
+  readonly lacksRoom?: boolean | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -472,6 +477,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     results: addedLater(list(jobResultField, SETTLE_RESULTS_MAX)),
     pauses: addedLater(oneOf('tenant', 'group')),
     canWait: addedLater(bool),
+    lacksRoom: addedLater(bool),
   },
 }
 

@@ -5,6 +5,7 @@ import { type HeldMessage, reassigned } from '../../session/groups/membership.js
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import { NO_TENANTS } from '../../session/inquiries.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import { lacksRoom } from '../jobs/follow-ups.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
 import { checkOptions, flag, isRecord, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
@@ -447,7 +448,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   giveUp(outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
-    void silent(this.#report(outcome, { delayMs: null, reason, details: detailsOf(thrown) }))
+    void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
     this.#givenUpBy = this.#reassigned(reason)
   }
 
@@ -519,7 +520,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
     if (reason === undefined || reason === null) return this.#settle(outcome, { delayMs, reason: null })
-    return this.#settle(outcome, { delayMs, reason: messageOf(reason), details: detailsOf(reason) }, reason)
+    return this.#settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
   }
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
@@ -537,6 +538,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
     }
     return this.#settled
   }
+}
+
+/** What the broker learns of an error besides its text. */
+function factsOf(thrown: unknown): Pick<SettleDetails, 'details' | 'lacksRoom'> {
+  return { details: detailsOf(thrown), lacksRoom: lacksRoom(thrown) }
 }
 
 /** @throws GomqError INVALID_ARGUMENT  the delay is not a number of ms from 0 up to 366 days */

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
-import { causesOf, reasonOf } from '../thrown-value.js'
+import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
 
 /** Milliseconds after the last sign of a full broker for which handlers are tracked. A long one adds its jobs late. */
@@ -40,7 +40,16 @@ class FollowUps {
 /** One for the process, because a handler may add jobs with any client. */
 export const followUps: FollowUps = new FollowUps()
 
-/** Whether the error, or one of its causes, says that the broker is too full for a job. */
+/** Whether the error, or one of its causes, is a full broker's refusal of a job. An error that quotes one is not. */
 export function lacksRoom(thrown: unknown): boolean {
-  return [thrown, ...causesOf(thrown)].some((each) => reasonOf(each).includes(NO_ROOM_FOR_JOBS))
+  return [thrown, ...causesOf(thrown)].some(isRefusal)
+}
+
+/** Goes by the fields that an error keeps when it comes from a thread. Other limits have the same code. */
+function isRefusal(error: unknown): boolean {
+  return (
+    fieldOf(error, 'name') === 'GomqError' &&
+    fieldOf(error, 'code') === 'LIMIT_EXCEEDED' &&
+    messageOf(error).startsWith(NO_ROOM_FOR_JOBS)
+  )
 }

@@ -17,6 +17,8 @@ export interface SettleDetails {
   readonly delayMs: number | null
   readonly reason: string | null
   readonly details?: FailureDetails | undefined
+  /** See `SettlePacket.lacksRoom`. */
+  readonly lacksRoom?: boolean | undefined
   /** Who else gets no message during the delay. */
   readonly pauses?: 'tenant' | 'group' | undefined
 }
@@ -91,7 +93,7 @@ export class Settlement {
   }
 
   says(outcome: SettleOutcome, other: SettleDetails): boolean {
-    if (this.outcome !== outcome) return false
+    if (this.outcome !== outcome || this.details.lacksRoom !== other.lacksRoom) return false
     const { delayMs, reason, details, pauses } = this.details
     if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
@@ -187,7 +189,7 @@ export class Settlements {
  * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
  */
 export function settlePacket(
-  { outcome, details: { delayMs, reason, details, pauses }, messages, results, isAwaited }: Settlement,
+  { outcome, details: { delayMs, reason, details, lacksRoom, pauses }, messages, results, isAwaited }: Settlement,
   subscriptionId: number,
   requestId: number,
   bytesMax: number,
@@ -213,5 +215,6 @@ export function settlePacket(
     results: results.length === 0 ? undefined : results.map(fitted),
     pauses,
     canWait: (outcome === 'done' && !isAwaited) || undefined,
+    lacksRoom,
   }
 }

@@ -12,6 +12,8 @@ export interface Failure extends Cause {
   readonly letterCause?: string | undefined
   /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `noRoom`. */
   readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'noRoom' | 'lost' | 'lapsed'>
+  /** Whether a full broker has refused a job of the handler. */
+  readonly lacksRoom?: boolean
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */

@@ -1,4 +1,6 @@
+import type { SettlePacket } from '@gomq/protocol'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import type { JobPort } from '../job-port.js'
 import type { Failure } from './failure-queue.js'
 
 const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
@@ -24,9 +26,8 @@ export class RoomWaits {
    * @param isLast  whether the attempt is the last. Its worker takes the message for dead, so it must die
    */
   review(failure: Failure, isLast: boolean): Failure {
-    const { cause, details, reason, isFinal, delayMs, atMs } = failure
-    if (reason !== 'retry') return failure
-    if (!cause.includes(NO_ROOM_FOR_JOBS) && !details?.causes?.includes(NO_ROOM_FOR_JOBS)) return failure
+    const { cause, details, isFinal, delayMs, atMs } = failure
+    if (!failure.lacksRoom) return failure
     if (isLast || isFinal || delayMs !== null) {
       const causes = details?.causes ? asPast(details.causes) : null
       return { ...failure, cause: asPast(cause), details: details && { ...details, causes } }
@@ -37,7 +38,15 @@ export class RoomWaits {
   }
 }
 
-/** A parent may throw the stored error of its dead child. That must not postpone the parent for ever. */
+/** Whether a worker reports a refused job. Up to 0.6.0 workers send only the text, which any error may quote. */
+export function reportsNoRoom(
+  { lacksRoom, reason, details }: Pick<SettlePacket, 'lacksRoom' | 'reason' | 'details'>,
+  jobs: Pick<JobPort, 'isRefusing'>,
+): boolean {
+  return lacksRoom ?? ([reason, details?.causes].some((text) => text?.includes(NO_ROOM_FOR_JOBS)) && jobs.isRefusing())
+}
+
+/** A parent may throw the stored error of its dead child. A worker of 0.6.0 would postpone that parent for ever. */
 function asPast(text: string): string {
   return text.replaceAll(NO_ROOM_FOR_JOBS, 'there was no room for more jobs')
 }

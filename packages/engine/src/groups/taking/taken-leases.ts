@@ -18,7 +18,10 @@ export interface TakenMessage {
 }
 
 /** How a worker settles a message. */
-export type Verdict = Pick<SettlePacket, 'outcome' | 'delayMs' | 'reason' | 'details' | 'results' | 'pauses'>
+export type Verdict = Pick<
+  SettlePacket,
+  'outcome' | 'delayMs' | 'reason' | 'details' | 'lacksRoom' | 'results' | 'pauses'
+>
 
 /** The worker that sends a receipt. */
 export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {

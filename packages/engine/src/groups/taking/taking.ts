@@ -142,7 +142,7 @@ export class Taking {
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
     const step: ReceiptStep = (work, receipt, index, onNoted) => {
-      const { outcome, delayMs, reason, details, pauses, result: value, log } = items[index]!
+      const { outcome, delayMs, reason, details, lacksRoom, pauses, result: value, log } = items[index]!
       if (pauses === 'tenant' && work.settings.tenants === undefined) {
         onNoted()
         return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
@@ -150,7 +150,7 @@ export class Taking {
       if (log !== undefined && work.taken.findToExtend(receipt, holder)) this.#notes.addLines(work, receipt.offset, log)
       const result = value && { offset: receipt.offset, value, code: null, error: null }
       if (result && jobPort.notes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const verdict = { outcome, delayMs, reason, details, pauses, results: result && [result] }
+      const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, results: result && [result] }
       return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)

@@ -93,6 +93,8 @@ export interface SettleItem {
   readonly stack?: string | undefined
   /** With `reason`: the errors that have caused it, one in each line, the nearest first. */
   readonly causes?: string | undefined
+  /** For `retry`: whether the attempt has failed because a full broker refused a job. */
+  readonly lacksRoom?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
   /** Lines for the log of a job. */
@@ -177,6 +179,10 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
   reason: cutText(GROUP_REASON_LENGTH_MAX, 'For `retry` and `dead`: why'),
   stack: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: the stack trace of the error'),
   causes: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: its causes, one in each line, the nearest first'),
+  lacksRoom: oneOf(
+    [true, false],
+    'For `retry` without `delayMs`: whether the attempt has failed because a full broker refused a job. It then does not count, unless it is the last.',
+  ),
   result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
 }
 

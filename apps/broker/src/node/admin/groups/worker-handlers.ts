@@ -134,6 +134,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       delayMs,
       reason,
       details: stack || causes ? { code: null, causes: causes || null, stack: stack || null } : undefined,
+      lacksRoom: item.lacksRoom,
       pauses,
       log: item.log,
       result: isKept ? packed(result, 'result', resultBytesMax) : null,
