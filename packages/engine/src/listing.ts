@@ -619,7 +619,7 @@ export class Listing {
   placesBehindKeys(name: string): GroupView['places'] {
     const { state } = this.#context
     const [group, work] = [state.groups.get(name), this.#workOf(name)]
-    const position = work?.messages.firstBehindKey() as Offset
+    const position = work?.messages.places.firstBehindKey() as Offset
     if (group === undefined || !Number.isFinite(position)) return []
     return placesOf(state, group, work).map((place) => ({ ...place, position }))
   }

@@ -284,7 +284,7 @@ export class ConsumerGroups {
       work.settling.settle(member, packet, nowMs)
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
-    if (canWait && !work.messages.holdsKeys) this.records.putOff(work)
+    if (canWait && !work.messages.places.holdsKeys) this.records.putOff(work)
     if (packet.type === PacketType.BEGIN) work.review(nowMs)
     else this.handOutLater(work)
   }
@@ -474,7 +474,7 @@ export class ConsumerGroups {
   /** Records all progress, because the broker stops. */
   shutdown(nowMs: number): void {
     for (const { messages, roster } of this.#works.values()) {
-      messages.endAllLeases(nowMs)
+      messages.leases.end(0, Number.POSITIVE_INFINITY, nowMs)
       roster.handleStopping()
     }
     this.records.flush(nowMs)
@@ -506,7 +506,7 @@ export class ConsumerGroups {
       // A group without members still moves past messages that are not for it or are gone.
       if (work.members.size === 0) this.#passing.add(work)
       const isFar = Math.min(...work.positions) - position > offsetsMax
-      if (isFar || work.messages.openRanges > 0) this.records.dirty.add(work)
+      if (isFar || work.messages.progress.openRanges > 0) this.records.dirty.add(work)
     }
     this.#passSome()
     this.records.flush(nowMs)

@@ -57,7 +57,7 @@ export class Dispatcher {
    */
   give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
-    const isLastAttempt = slice.afterCrash === 'begun' && messages.isLastStart(slice.firstOffset, slice.attempt)
+    const isLastAttempt = slice.afterCrash === 'begun' && messages.policy.isLastStart(slice.firstOffset, slice.attempt)
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
     const countMax = Math.min(member.roomAt(nowMs), isSeparate ? 1 : messagesMax)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate

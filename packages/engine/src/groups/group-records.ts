@@ -153,8 +153,8 @@ export class GroupRecords {
       if (this.changing.has(work.name)) continue
       this.dirty.delete(work)
       answers.push(...work.settling.takeAnswers())
-      written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.takeNotes() } })
-      beside.push(...work.messages.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
+      written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.progress.takeNotes() } })
+      beside.push(...work.messages.progress.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
       skippable.push(...work.roster.takeRecords(), ...work.bursts.takeRecords())
       const noted = work.taken.takeNotes()
       if (noted !== undefined) leases.push(noted)
@@ -164,7 +164,7 @@ export class GroupRecords {
     const answer = () => {
       jobs?.handleCommitted()
       for (const { work, record } of written) {
-        work.messages.handleWritten(record)
+        work.messages.progress.handleWritten(record)
         this.#port.handleWritten(work)
       }
       for (const record of beside)

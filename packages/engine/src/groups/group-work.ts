@@ -325,7 +325,7 @@ export class GroupWork {
    * record may count twice.
    */
   get unheld(): number {
-    return Math.max(0, this.#messages.openMessages + unfinished(this.#group) - this.inWork)
+    return Math.max(0, this.#messages.progress.openMessages + unfinished(this.#group) - this.inWork)
   }
 
   /** All members, including those that are away or answered and still hold their messages. */
@@ -375,7 +375,7 @@ export class GroupWork {
 
   /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
   get backlogPlaces(): BacklogPlaces | undefined {
-    return this.#messages.backlogPlaces
+    return this.#messages.progress.backlogPlaces
   }
 
   /** The messages that wait in the clients of members, as far as these report their starts. */
@@ -431,7 +431,7 @@ export class GroupWork {
     this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
-      if (this.#messages.isOrdered) this.#messages.resumeAll()
+      if (this.#messages.places.isOrdered) this.#messages.resumeAll()
     }
     for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
@@ -512,7 +512,7 @@ export class GroupWork {
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
     this.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
     const { ackTimeoutMs } = this.#settings
-    const runsOnce = (offset: number) => bearsNoInterruption(this.#messages.limitsOf(offset))
+    const runsOnce = (offset: number) => bearsNoInterruption(this.#messages.policy.limitsOf(offset))
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
@@ -638,10 +638,10 @@ export class GroupWork {
     const messages = this.#messages
     if (messages.isLoading || this.#port.isChanging(this)) return
     this.absent.review(messages, this.roster, nowMs)
-    if (messages.isLoading || !messages.readKeys()) return
+    if (messages.isLoading || !messages.places.readKeys()) return
     this.away.runWaiting()
     // A member that has just joined may have changed the group, or claimed messages.
-    if (this.#port.isChanging(this) || messages.isLoading || !messages.readKeys()) return
+    if (this.#port.isChanging(this) || messages.isLoading || !messages.places.readKeys()) return
     messages.readAhead()
     if (this.absent.isUnsure(nowMs)) return
     this.#deadLetterWriter.resume(messages)
@@ -699,11 +699,11 @@ export class GroupWork {
     if (this.#isPaused || nowMs < this.#resumesMs || this.absent.areAwaited(nowMs)) return false
     if (this.#window.isFull || this.#rate.leftAt(nowMs) < 1 || this.#placesLeft < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
-    if (messages.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
+    if (messages.places.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
     return (
-      !messages.admission.otherJobOf(offset) && this.#nextFor(topic, messages.isSuspect(offset), nowMs) !== undefined
+      !messages.places.otherJobOf(offset) && this.#nextFor(topic, messages.suspects.has(offset), nowMs) !== undefined
     )
   }
 
@@ -728,8 +728,8 @@ export class GroupWork {
   #hasPlaceFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.
-    if (this.absent.areAwaited(nowMs)) return !inWorkMax && tenants === undefined && !this.#messages.isOrdered
-    return this.#placesLeft > 0 && (this.inWork === 0 || this.#messages.hasPlaceFor(offset))
+    if (this.absent.areAwaited(nowMs)) return !inWorkMax && tenants === undefined && !this.#messages.places.isOrdered
+    return this.#placesLeft > 0 && (this.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
   }
 
   /** How many more messages `inWorkMax` allows. */
@@ -783,7 +783,8 @@ export class GroupWork {
   #isCrowded(): boolean {
     const { context } = this.#port
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
-    if (this.#group.open.count + this.#messages.openRanges < rangesMin || this.#backlogsFill() >= 1) return false
+    if (this.#group.open.count + this.#messages.progress.openRanges < rangesMin || this.#backlogsFill() >= 1)
+      return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
     if (![...this.members].some(({ connection }) => connection.knowsLevel4)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
@@ -865,10 +866,13 @@ export class GroupWork {
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
     this.#messages.jobs.handleLeft(begun)
-    if (member.reportsStarts) this.#messages.suspect(begun, waiting)
+    if (member.reportsStarts) {
+      this.#messages.suspects.add(begun, 'begun')
+      this.#messages.suspects.add(waiting, 'unknown')
+    }
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, {
-      cause: this.#messages.worded(cause),
+      cause: this.#messages.policy.worded(cause),
       clientId,
       reason: 'lost',
       isFinal: false,
@@ -891,7 +895,7 @@ export class GroupWork {
    */
   #checkWindow(): boolean {
     // The log lists messages with a lease as waiting, so those in work are counted apart.
-    const ranges = Math.max(this.#group.open.count + this.#messages.openRanges, this.#memberSet.inWorkRanges)
+    const ranges = Math.max(this.#group.open.count + this.#messages.progress.openRanges, this.#memberSet.inWorkRanges)
     const waiting = this.#group.waiting.size
     if (this.#window.update(ranges, waiting, this.memory.fillOfUnfinished(ranges, waiting)))
       for (const member of this.members) this.#tellWindow(member)

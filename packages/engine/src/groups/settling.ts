@@ -83,7 +83,7 @@ export class Settling {
     }
     leases.watch(member)
     if (isStored) {
-      if (this.#port.messages().areNotesFull) flush(nowMs)
+      if (this.#port.messages().progress.areNotesFull) flush(nowMs)
       this.#port.messages().lease(held, nowMs + leaseMsFor(settings().ackTimeoutMs), 'awaited')
     }
     if (requestId === 0) return
@@ -140,7 +140,8 @@ export class Settling {
         if (count > 0) counts.failedBeforeDone = counts.failed
         counts.workMs += count * (nowMs - handedMs)
         // An only member tells the next leader of both jobs of a key, or of neither.
-        if (memberSet.members.size > Number(memberSet.members.has(member))) groupMessages.holdKeysUntilStored(ranges)
+        if (memberSet.members.size > Number(memberSet.members.has(member)))
+          groupMessages.places.holdKeysUntilStored(ranges)
         groupMessages.finish(ranges)
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
@@ -157,7 +158,7 @@ export class Settling {
     const why = isPostponed ? 'postponed' : 'retry'
     const lacksRoom = !isPostponed && reportsNoRoom(packet, this.#port.context.jobPort)
     const how = { clientId, reason: why, lacksRoom, isFinal: outcome === 'dead', delayMs, atMs: nowMs } as const
-    const cause = reason ?? groupMessages.worded(CAUSES.noReason)
+    const cause = reason ?? groupMessages.policy.worded(CAUSES.noReason)
     groupMessages.fail(failed, { cause, details: reserve.detailsToStore(packet.details), letterCause, ...how }, () =>
       this.#failed.push({ triples: messages, answer: answerLater }),
     )
@@ -219,7 +220,7 @@ export class Settling {
     const { deadLetterTopic } = this.#port.settings()
     if (authorizer.mayPublish(identity, deadLetterTopic) === undefined) return undefined
     if (!authorizer.isDenied?.(identity, deadLetterTopic) && !this.#isTopicOfOthers(identity)) return undefined
-    return `the reason is left out, because the ${this.#port.messages().worded('consumer')} may not publish to ${deadLetterTopic}; an administrator can allow it with gomqctl users`
+    return `the reason is left out, because the ${this.#port.messages().policy.worded('consumer')} may not publish to ${deadLetterTopic}; an administrator can allow it with gomqctl users`
   }
 
   /**

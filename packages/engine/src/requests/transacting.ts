@@ -184,8 +184,11 @@ export class Transacting {
     else records.makeRoomFor(packet.batches, nowMs)
     // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
     const holds = done
-      .filter(({ work }) => work.messages.isOrdered)
-      .map(({ work, messages }) => ({ work, release: work.messages.holdKeys(messages.filter((_, i) => i % 3 > 0)) }))
+      .filter(({ work }) => work.messages.places.isOrdered)
+      .map(({ work, messages }) => ({
+        work,
+        release: work.messages.places.holdKeys(messages.filter((_, i) => i % 3 > 0)),
+      }))
     for (const { work, member, messages } of done) {
       const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
       work.settling.settle(member, settled, nowMs)

@@ -85,7 +85,7 @@ export class AbsentMembers {
     if (!this.areAwaited(nowMs)) return this.#end(messages, roster)
     if (this.#isHoldingBack) {
       for (const offset of this.#givenUp)
-        if (messages.holdBack(offset) || !messages.isLeased(offset)) this.#givenUp.delete(offset)
+        if (messages.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
     } else if (nowMs >= this.returnUntilMs && messages.ready.inheritUnrecorded())
       messages.load(this.#holdBack(messages, roster))
   }

@@ -116,10 +116,10 @@ export class AwayMembers {
     for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, givenUp)) {
       if (end > highWatermark) continue
       let to = end
-      while (to > from && messages.isNoted(to - 1)) to--
+      while (to > from && messages.progress.isNoted(to - 1)) to--
       unrecorded.add(from, to)
     }
-    if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.readKeys()) return true
+    if (!messages.isLoading && messages.ready.inherit(unrecorded.toArray()) && messages.places.readKeys()) return true
     this.#waiting.push(again)
     return false
   }
@@ -202,8 +202,8 @@ export class AwayMembers {
           ? 'answered'
           : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
         if (outcome === 'held' && what === 'given up') this.#absent.handleGivenUp(offset)
-        const isLast = messages.isLastStart(offset, attempt)
-        if (outcome === 'held' && messages.isSuspect(offset) && member.separatesSuspects(isLast))
+        const isLast = messages.policy.isLastStart(offset, attempt)
+        if (outcome === 'held' && messages.suspects.has(offset) && member.separatesSuspects(isLast))
           member.handleSuspect(offset, isLast)
         if (outcome === 'held') held.add(offset, offset + 1)
         else if (outcome === 'answered') member.handleAnswered(handout, offset)

@@ -19,6 +19,11 @@ export class CrashSuspects {
     return unknown.count > 0 && unknown.has(offset) ? 'unknown' : undefined
   }
 
+  /** Whether a consumer was lost while it worked on the message, and no other has survived the message since. */
+  has(offset: number): boolean {
+    return this.hintOf(offset) === 'begun'
+  }
+
   /** @param ranges  half-open ranges of offsets */
   add(ranges: readonly number[], hint: CrashHint): void {
     for (const [from, to] of pairsOf(ranges)) this.#byHint[hint].add(from, to)

@@ -206,14 +206,11 @@ export class KeyOrder {
     return queue !== undefined
   }
 
-  /** Like {@link unpark}, for all parked messages. */
-  *unparkAll(): Generator<number> {
+  /** All parked messages. The order may change meanwhile. */
+  *parkedOffsets(): Generator<number> {
     for (const queue of this.#queues.values())
-      for (const offset of offsetsOf(queue.offsets.toArray())) {
-        if (this.#unparked.has(offset) || !queue.offsets.has(offset)) continue
-        this.#unparked.set(offset, queue)
-        yield offset
-      }
+      for (const offset of offsetsOf(queue.offsets.toArray()))
+        if (!this.#unparked.has(offset) && queue.offsets.has(offset)) yield offset
   }
 
   /** Takes out the parked messages of each key, as half-open ranges. The order cannot be used afterwards. */

@@ -1,20 +1,11 @@
-import { baseOffsetOf, Compression, compressionOf, isExpired, nextOffsetOf, topicOf } from '@gomq/protocol'
-import { type AttemptLimits, diesOfFailure, diesOfInterruption, inQueueWords } from '@gomq/protocol/internal'
+import { baseOffsetOf, Compression, compressionOf, isExpired, nextOffsetOf } from '@gomq/protocol'
+import { diesOfFailure } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
-import type { EngineContext } from '../../engine-context.js'
 import { countOf, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
-import {
-  BACKLOG_QUEUE_RANGES_MAX,
-  GROUP_ERRORS_MAX,
-  JOB_BACKLOG_RANGES_MAX,
-  KEYS_READ_BYTES_MAX,
-} from '../../limits.js'
+import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, JOB_BACKLOG_RANGES_MAX } from '../../limits.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
-import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
-import type { GroupProgress } from '../../state/groups/group-records.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
-import { formerFilters } from '../../state/groups/topic-periods.js'
 import {
   FIXED_DUE_MS,
   hasCrashed,
@@ -28,19 +19,18 @@ import {
 } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
-import { KeyBacklogs } from '../backlogs/key-backlogs.js'
 import { Attempts } from '../failures/attempts.js'
 import { attemptsCause, CAUSES, type Cause } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
 import { type Failure, FailureQueue } from '../failures/failure-queue.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
+import { RetryPolicy } from '../failures/retry-policy.js'
 import { RoomWaits } from '../failures/room-waits.js'
 import type { TopicBatch } from '../group-reads.js'
-import type { Admission, JobsOfGroup } from '../job-port.js'
+import type { JobsOfGroup } from '../job-port.js'
 import type { HeldByStart } from '../members/member.js'
-import type { Roster } from '../members/roster.js'
-import { filterRanges, rangeSetOf } from '../range-sets.js'
+import { filterRanges } from '../range-sets.js'
 import type { Pauses } from '../tenants/pauses.js'
 import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
@@ -48,16 +38,15 @@ import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { InheritedLeases } from './inherited-leases.js'
-import { KeyOrder } from './key-order.js'
 import { type LeaseKind, Leases } from './leases.js'
-import { hasKeys, keyAt, type MessageKey, orderNameOf } from './message-key.js'
+import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
+import { MessageProgress } from './message-progress.js'
+import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
-import { RepeatedKeys } from './repeated-keys.js'
 import { RevokedMessages } from './revoked-messages.js'
 import { SetAside } from './set-aside.js'
-import { UnknownKeys } from './unknown-keys.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
@@ -67,25 +56,18 @@ type ForReading = 'reads' | 'buffers' | 'readBytesMax' | 'bufferBytes' | 'backlo
 type ForChoosing = 'settings' | 'topics' | 'rates' | 'isChanging' | 'isWindowFull'
 
 /** What {@link MessageStates} needs from the group. */
-export interface MessageStatesPort extends Pick<ReadyQueuePort, ForReading | ForChoosing> {
-  readonly context: EngineContext
+export interface MessageStatesPort
+  extends Pick<ReadyQueuePort, ForReading | ForChoosing>,
+    Pick<PlacesPort, 'inheritedEnd' | 'handleUnrecorded' | 'isCrowded'>,
+    MessageExpiryPort {
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
-  readonly roster: Roster
   /** See `AbsentMembers`. */
   readonly absent: { readonly aheadMax: number; isUnsure(nowMs: number): boolean; areAwaited(nowMs: number): boolean }
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
-  /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
-  readonly inheritedEnd: number
-  /** Whether every member may read the topic, which is one of the group's current or former topics. */
-  mayRead(topic: string): boolean
   /** Whether a record, committed or pending, cancels a message in [from, to) for good. */
   hasCancelled(from: number, to: number): boolean
-  /** Called for each message that an earlier leader may have handed out without counting it for the rate. */
-  handleUnrecorded(): void
-  /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
-  isCrowded(): boolean
   /** Pauses a tenant, or with null the whole group. */
   pause(tenant: string | null, untilMs: number): void
   /** Must be called when there is something to record soon. */
@@ -114,8 +96,7 @@ export interface MessageStatesPort extends Pick<ReadyQueuePort, ForReading | For
  *
  * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
- * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link KeyOrder},
- *   {@link admission}).
+ * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link Places}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
  *   earlier leader is in work, too ({@link inherited}). So is one whose handler may still run after a seek
@@ -136,7 +117,11 @@ export class MessageStates {
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts
   readonly jobs: JobsOfGroup
-  readonly admission: Admission
+  readonly places: Places
+  readonly progress: MessageProgress
+  readonly policy: RetryPolicy
+  readonly leases: Leases
+  readonly suspects: CrashSuspects = new CrashSuspects()
   readonly inherited: InheritedLeases = new InheritedLeases()
   readonly heldBack: InheritedLeases = new InheritedLeases()
   readonly revoked: RevokedMessages = new RevokedMessages()
@@ -148,30 +133,18 @@ export class MessageStates {
   readonly #aside = new SetAside()
   /** Suspects of a crash are set aside apart, because fewer members are fit for them. */
   readonly #suspectsAside = new SetAside()
-  readonly #suspects = new CrashSuspects()
   readonly #failed = new FailureQueue()
   readonly #notes = new ProgressNotes()
-  readonly #leases: Leases
+  readonly #expiry: MessageExpiry
   readonly #deleted: DeletedRetries
-  readonly #repeated: RepeatedKeys
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
-  /** Undefined: the group does not keep the order of keys. */
-  #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
-  /** For each pending record and for the next one, the functions that free the keys which wait for it. */
-  readonly #keyHolds: (() => void)[][] = [[]]
   /** Work on all unfinished messages that must end before anything is handed out. Each step takes one message. */
   readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
   #hasMore = false
-  /** Whether the group reads no further until the next record is taken. */
-  #waitsForRecord = false
-  /** Obsolete messages that have left backlogs since the last record. A backlog may hold a million. */
-  #obsoleteCount = 0
   /** The floors of the policies when the backlogs were last compared with them. */
   #floors: Floors | undefined
-  /** The positions in the last progress record that has committed. */
-  #written: readonly number[]
 
   constructor(port: MessageStatesPort, group: Group) {
     const { context, readable, reads } = port
@@ -179,14 +152,12 @@ export class MessageStates {
     this.#port = port
     this.#group = group
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
-    this.#repeated = new RepeatedKeys(port.inheritedEnd)
     this.jobs = context.jobPort.of(group.name)
-    this.admission = this.jobs.admission((offset) => {
-      this.ready.addAgain(offset, offset + 1)
-      port.wake()
-    })
-    this.#written = group.positions
-    this.#leases = new Leases({
+    this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
+    this.#expiry = new MessageExpiry(port, this.jobs)
+    const hasUnfinished = (topic: string) =>
+      port.topics().levelOf(topic) >= 0 || port.topics().isAway(topic, delivery.nowMs)
+    this.leases = new Leases({
       attempts: this.attempts,
       notes: this.#notes,
       perRecord: port.perTurn,
@@ -199,7 +170,7 @@ export class MessageStates {
       handleDeleted: (offset) => {
         if (!this.#unschedule(offset)) return
         // The next step waits for the record of this one, so that no record grows with the number of messages.
-        this.#waitsForRecord = true
+        this.progress.waitsForRecord = true
         this.finish([offset, offset + 1])
       },
     })
@@ -218,8 +189,8 @@ export class MessageStates {
         ownLimitsOf: (tenant) => context.state.tenantLimits.ownOf(group.name).get(tenant),
         pausedUntilMsOf: (tenant) => port.pauses.untilMsOf(tenant),
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
-        waitsForRecord: () => this.#needsRecord(),
-        handleKeyFilled: (name) => this.#keys?.backlogs.handleFree(this.#keyOf(name)),
+        waitsForRecord: () => this.progress.needsRecord(),
+        handleKeyFilled: (name) => this.places.handleBacklogFilled(name),
         handleInherited: (...range) => {
           const open = port.hasCancelled(...range)
             ? filterRanges(this.#withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
@@ -227,7 +198,7 @@ export class MessageStates {
           for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
             this.#notes.open(from, to)
-            this.#keys?.unknown.unread.add(from, to)
+            this.places.lineUp(from, to)
           }
           port.roster.recordFirst()
         },
@@ -235,13 +206,13 @@ export class MessageStates {
           count: port.absent.isUnsure(delivery.nowMs) ? port.absent.aheadMax : 0,
           end: port.inheritedEnd,
         }),
-        hasUnfinished: (topic) => this.#hasUnfinished(topic),
+        hasUnfinished,
         failuresOf: (offset) => this.attempts.failuresOf(offset),
         interruptionsOf: (offset) => this.attempts.interruptionsOf(offset),
-        crashHintOf: (offset) => this.#suspects.hintOf(offset),
+        crashHintOf: (offset) => this.suspects.hintOf(offset),
         isKnown: (offset) => this.attempts.has(offset),
-        isGone: (batch) => this.#isGone(batch),
-        isEnding: (batch) => this.#isEnding(batch, delivery.nowMs),
+        isGone: (batch) => this.#expiry.isGone(batch),
+        isEnding: (batch) => this.#expiry.isEnding(batch, delivery.nowMs),
         endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
         jobs: this.jobs,
@@ -249,6 +220,13 @@ export class MessageStates {
       group.positions,
       context.state.backlogs.of(group.name),
     )
+    const parts = { ...port, group, ready: this.ready, attempts: this.attempts, jobs: this.jobs }
+    this.places = new Places({ ...parts, hasUnfinished, handleReleased: (offset) => this.#handleReleased(offset) })
+    this.progress = new MessageProgress({
+      ...{ ...parts, notes: this.#notes, leases: this.leases, places: this.places },
+      hasFailuresToNote: () => !this.#failed.isEmpty,
+      resumeLater: () => this.#resumeLater(),
+    })
     this.#loading.push(this.#recover())
     this.#setOrder([])
   }
@@ -258,65 +236,14 @@ export class MessageStates {
     return this.#loading.length > 0
   }
 
-  /** Whether messages wait for earlier ones with their key. */
-  get isOrdered(): boolean {
-    return this.#keys !== undefined
-  }
-
-  /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
-  get backlogPlaces(): BacklogPlaces | undefined {
-    const { table } = this.ready.backlogs
-    return table.size === 0 ? undefined : { reach: this.ready.reach, table }
-  }
-
-  /** The earlier message with the same key for which a message waits; undefined: there is none, or it is not known. */
-  blockerOf(topic: string, key: MessageKey, offset: number): number | undefined {
-    const name = this.#keys && orderNameOf(this.#port.settings(), topic, key)
-    const first = name === undefined ? undefined : this.#keys!.order.firstOf(this.#keyOf(name))
-    return first !== undefined && first < offset ? first : undefined
-  }
-
   /** Called when a topic of the group was deleted. Its messages that wait for a retry are soon done. */
   handleTopicDeleted(): void {
     if (this.#group.waiting.size > 0) this.load(this.#deleted.load(this.#group))
   }
 
-  /** The keys with messages that wait for an earlier one, each with their number and the first of them. */
-  *behindKeys(): Generator<[orderName: string, count: number, first: number]> {
-    if (this.#keys === undefined) return
-    yield* this.#keys.order.parked()
-    for (const { kind, name, count, from } of this.ready.backlogs.table.values())
-      if (kind === 'key') yield [name, count, from]
-  }
-
-  /** {@link KeyOrder.lines}, and the same for the known messages in the backlogs of keys. */
-  *keyLines(of?: readonly number[]): ReturnType<KeyOrder['lines']> {
-    if (this.#keys === undefined) return
-    yield* this.#keys.order.lines(of)
-    for (const { kind, name, queue } of this.ready.backlogs.table.values()) {
-      const holder = kind === 'key' ? this.#keys.order.firstOf(this.#keyOf(name)) : undefined
-      if (holder !== undefined) yield [holder, queue.toArray()]
-    }
-  }
-
-  /** The oldest known message that waits for another with its key; infinite if there is none. */
-  firstBehindKey(): number {
-    let oldest = Number.POSITIVE_INFINITY
-    for (const [holder, ranges] of this.keyLines()) {
-      const [first, second] = offsetsOf(ranges)
-      oldest = Math.min(oldest, (first === holder ? second : first) ?? oldest)
-    }
-    return oldest
-  }
-
   /** When {@link takeDue} has something to do; undefined: nothing at the moment. */
   get nextDueMs(): number | undefined {
     return this.#hasMore || this.ready.isReadingGivenBack ? undefined : this.#dueTimes.nextMs
-  }
-
-  /** Number of separate ranges of messages that were handed out since the last record and are not done. */
-  get openRanges(): number {
-    return this.#notes.openRanges
   }
 
   /**
@@ -326,17 +253,13 @@ export class MessageStates {
     return this.#givenBack.size
   }
 
-  get openMessages(): number {
-    return this.#notes.openMessages
-  }
-
   /** @param takesDue  false while members of an earlier leader may still claim messages that are due */
   handleTurn(nowMs: number, takesDue: boolean): void {
     this.#hasMore = false
     if (this.isLoading) return this.#loadMore()
     if (takesDue) this.takeDue(nowMs)
     if (!this.#failed.isEmpty) this.#noteFailed()
-    this.#leases.endSome(nowMs)
+    this.leases.endSome(nowMs)
   }
 
   /** Adds work that must end before anything is handed out. Each step takes one message. */
@@ -352,84 +275,34 @@ export class MessageStates {
    */
   restart(held: readonly number[]): void {
     const inWork = this.ready.tenantQueues?.inWork.ranges ?? held
-    this.ready.restart((this.#written = this.#group.positions), undefined)
+    this.progress.handleRestart()
+    this.ready.restart(this.#group.positions, undefined)
     for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
-    if (this.#keys !== undefined || this.#port.settings().orderBy === 'key') this.#setOrder(held)
-  }
-
-  /** The key for an {@link orderNameOf order name}. In a queue it holds over all tenants. */
-  #keyOf(name: string): string {
-    return this.jobs.rules.ownsMessages && this.#port.settings().tenants ? name.slice(name.indexOf('/') + 1) : name
+    if (this.places.isOrdered || this.#port.settings().orderBy === 'key') this.#setOrder(held)
   }
 
   /** Begins or ends the order of keys. The messages of a topic that has returned get their places back. */
   #setOrder(held: readonly number[]): void {
-    const inWork = this.#keys?.order.inWork ?? held
     this.resumeAll()
-    if (this.#keys !== undefined) this.#loading.push(this.#unparkAll(this.#keys.order))
-    this.#keys = undefined
-    if (this.#port.settings().orderBy === 'key') {
-      const { ready } = this
-      const settings = this.#port.settings()
-      const needsTopic = typeof settings.tenants?.by === 'object'
-      const nameAt = (batch: Uint8Array, index: number) => {
-        const key = keyAt(batch, index)
-        const topic = needsTopic && key !== null ? this.jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
-        return orderNameOf(settings, topic, key)
-      }
-      const order = new KeyOrder({
-        nameAt: this.jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
-        handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
-        handleUnparked: (offset) => ready.addAgain(offset, offset + 1),
-        handleFree: (name) => backlogs.handleFree(name),
-      })
-      const backlogs: KeyBacklogs = new KeyBacklogs({
-        ...{ backlogs: ready.backlogs, reader: ready.reader, order, nameAt },
-        keyOf: (name) => this.#keyOf(name),
-        isCrowded: this.#port.isCrowded,
-        handleReleased: (offset) => {
-          this.#port.roster.handleTaken(1)
-          this.#notes.open(offset, offset + 1)
-          if (!this.jobs.isObsolete(offset, offset < this.#port.inheritedEnd)) return ready.addAgain(offset, offset + 1)
-          if (++this.#obsoleteCount >= this.#port.perTurn) {
-            this.holdKeysUntilStored([offset, offset + 1])
-            this.#port.wake()
-          }
-          this.finish([offset, offset + 1])
-        },
-      })
-      for (const [from, to] of pairsOf(inWork)) order.start(from, to)
-      const unknown = new UnknownKeys(this.#port.readable)
-      for (const [from, to] of pairsOf(this.revoked.among(held))) unknown.unread.add(from, to)
-      // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
-      for (const [from, to] of pairsOf(this.#notes.finished)) unknown.finish(from, to)
-      this.#keys = { order, backlogs, unknown }
-      const isDying = (offset: number) => this.attempts.waitOf(offset)?.reason === 'dying'
-      this.#loading.push(unknown.load(this.#group, isDying))
-    }
+    // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
+    this.#loading.push(...this.places.setOrder(held, this.revoked.among(held), this.#notes.finished))
     this.#loadMore()
   }
 
-  /**
-   * Reads the keys of the messages that were unfinished when the order of keys began, and the tenants of those in work.
-   * @returns whether all are known
-   */
-  readKeys(): boolean {
-    if (this.#keys?.unknown.unread.min === undefined) return this.ready.tenantQueues?.inWork.read() ?? true
-    const { order, unknown } = this.#keys
-    const own = {
-      wants: (topic: string) => this.#hasUnfinished(topic),
-      isKnown: (offset: number) => this.attempts.has(offset),
+  /** New -> ready or done, for a message that has left the backlog of its key. */
+  #handleReleased(offset: number): void {
+    this.#port.roster.handleTaken(1)
+    this.#notes.open(offset, offset + 1)
+    if (!this.jobs.isObsolete(offset, offset < this.#port.inheritedEnd)) return this.ready.addAgain(offset, offset + 1)
+    if (++this.progress.obsoleteCount >= this.#port.perTurn) {
+      this.places.holdKeysUntilStored([offset, offset + 1])
+      this.#port.wake()
     }
-    const park = (offset: number) => this.ready.removeAgain(offset, offset + 1).length > 0
-    this.#port.reads.readAgain(unknown, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) =>
-      unknown.take(batches, from, nextOffset, (batch, index) => order.learn(batch, index, park)),
-    )
-    return false
+    this.finish([offset, offset + 1])
   }
 
   /**
-   * Does what needs no free member. Call it only if {@link readKeys} is true, and no change of the group is pending.
+   * Does what needs no free member. The keys must be read, and no change of the group may be pending.
    * @returns whether more messages may be ready now
    */
   readAhead(): boolean {
@@ -439,10 +312,10 @@ export class MessageStates {
       ready.reader.review(thinnedBounds(floors, this.#port.settings().filters, this.#floors).to)
       this.#floors = floors
     }
-    if (!this.#waitsForRecord) this.#deleted.read()
-    const hasReleased = this.#keys?.backlogs.release() ?? false
+    if (!this.progress.waitsForRecord) this.#deleted.read()
+    const hasReleased = this.places.releaseBacklogs()
     const hasTaken = ready.readAhead()
-    this.#needsRecord()
+    this.progress.needsRecord()
     return hasReleased || hasTaken
   }
 
@@ -484,32 +357,30 @@ export class MessageStates {
       found.topic === turn.slices[0].topic &&
       maySee(found.batch) &&
       !this.#port.roster.waitsForRecord(found.batch) &&
-      !(turn.isNew ? this.#isGone(found) : this.#isEnding(found, this.#port.context.delivery.nowMs))
+      !(turn.isNew ? this.#expiry.isGone(found) : this.#expiry.isEnding(found, this.#port.context.delivery.nowMs))
     return this.ready.tenantQueues!.take(turn, messagesMax, bytesMax, admit, isFit)
   }
 
   /** @returns those of the record positions that can go to a member now */
-  #admit({ batch, topic }: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
+  #admit(found: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
+    const { batch } = found
     const base = baseOffsetOf(batch)
     if (isNew) this.#port.roster.handleTaken(countOf(given))
     const hasCancelled = this.#hasCancelled(batch)
     const ranges = isNew && hasCancelled ? this.#withoutAdopted(base, given) : given
-    const keys = this.#keys && hasKeys(batch, ranges) ? this.#keys : undefined
-    const backlogs = isNew ? keys?.backlogs : undefined
-    const taken = backlogs?.divert(this.#port.topics().levelOf(topic), batch, ranges) ?? ranges
+    const taken = isNew ? this.places.divert(found, ranges) : ranges
     for (let i = 0; i < taken.length; i += 2) {
       const from = base + taken[i]!
       const to = base + taken[i + 1]!
-      this.#leases.end(from, to, this.#port.context.delivery.nowMs)
+      this.leases.end(from, to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, from, to)
       if (isNew) this.#notes.open(from, to)
     }
     const free = this.revoked.withhold(base, taken)
     const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
-    const admitted = keys?.order.admit(batch, left) ?? left
+    const admitted = this.places.admitByKey(batch, left)
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
-    const areAdmitted = inOrder.length === 0 || this.admission.admitsAll(base + inOrder[0]!, base + inOrder.at(-1)!)
-    return areAdmitted ? inOrder : this.#admitJobs(base, inOrder)
+    return this.places.admitByJob(base, inOrder, (offset) => this.finish([offset, offset + 1]))
   }
 
   /** @returns the other record positions */
@@ -529,16 +400,6 @@ export class MessageStates {
     )
   }
 
-  /** A job that is parked stays the first of its key. */
-  #admitJobs(base: number, positions: readonly number[]): number[] {
-    return filterRanges(positions, (position) => {
-      const [offset, verdict] = [base + position, this.admission.admit(base + position)]
-      if (verdict === 'refused') this.finish([offset, offset + 1])
-      if (verdict === 'parked') this.#keys?.order.stop(offset, offset + 1)
-      return verdict === 'admitted'
-    })
-  }
-
   /** Tells their jobs that a member holds these messages, which it has not just reported as begun. */
   reportHeld({ begun, unbegun }: HeldByStart): void {
     this.jobs.handleBegun(begun, { attemptOf: (offset) => this.attempts.attemptOf(offset) })
@@ -551,8 +412,7 @@ export class MessageStates {
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
-    if (this.isOrdered || !this.revoked.isEmpty || this.#hasCancelled(batch)) return true
-    return !this.admission.admitsAll(baseOffsetOf(batch), nextOffsetOf(batch))
+    return !this.places.admitsAll(batch) || !this.revoked.isEmpty || this.#hasCancelled(batch)
   }
 
   isCancelled(offset: number): boolean {
@@ -563,20 +423,10 @@ export class MessageStates {
     return this.#port.hasCancelled(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
-  /** Whether this leader has given the message a lease that has not ended, or has given it back to its member. */
-  isLeased(offset: number): boolean {
-    return this.#leases.has(offset)
-  }
-
-  /** Whether the message was handed out or redriven, and no record says so yet. */
-  isUnrecorded(offset: number): boolean {
-    return this.#notes.isOpened(offset) || this.attempts.has(offset)
-  }
-
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
   setAside(source: Source): void {
     const slice = source.slices[0]!
-    if (this.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
+    if (this.places.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
     const { batch, topic, afterCrash } = slice
     const all = Number.MAX_SAFE_INTEGER
     if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
@@ -584,14 +434,14 @@ export class MessageStates {
       source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
     const ranges = shifted(taken, baseOffsetOf(batch))
     if (ranges.length === 0) return
-    for (const [from, to] of pairsOf(ranges)) this.admission.stop(from, to)
     const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     const keepsTurn = source instanceof TenantTurn && this.#port.topics().levelOf(topic) >= 0
     if (keepsTurn) this.ready.tenantQueues!.setAside(source, ranges[0]!)
     else aside.add(topic, ranges)
-    if (!this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs))
-      for (const offset of offsetsOf(ranges)) this.#keys?.order.finish(offset)
-    else for (const [from, to] of pairsOf(ranges)) this.#keys?.order.stop(from, to)
+    const holdsKeys = this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs)
+    for (const [from, to] of pairsOf(ranges))
+      if (holdsKeys) this.places.leave(from, to)
+      else this.places.forget(from, to)
   }
 
   /**
@@ -612,12 +462,7 @@ export class MessageStates {
 
   /** Records a lease until `untilMs` for messages in work; see {@link Leases}. */
   lease(ranges: readonly number[], untilMs: number, kind: LeaseKind): void {
-    this.#leases.grant(this.revoked.without(ranges), untilMs, kind)
-  }
-
-  /** Whether the next record has so many entries that it should be written before more are added. */
-  get areNotesFull(): boolean {
-    return this.#notes.retryCount >= this.#port.perTurn || this.#port.context.jobPort.notes.isFullWith()
+    this.leases.grant(this.revoked.without(ranges), untilMs, kind)
   }
 
   /**
@@ -629,9 +474,9 @@ export class MessageStates {
     if (this.revoked.isEmpty) return ranges
     const others = this.revoked.without(ranges)
     const { reached, unreached } = this.revoked.take(ranges)
-    for (const [from, to] of pairsOf([...reached, ...unreached])) this.#stop(from, to)
+    for (const [from, to] of pairsOf(reached)) this.places.leave(from, to)
     this.#reportReady([...reached, ...unreached])
-    for (const [from, to] of pairsOf(reached)) this.#makeReady(from, to)
+    for (const [from, to] of pairsOf(reached)) this.ready.addAgain(from, to)
     for (const [from, to] of pairsOf(unreached)) this.#forget(from, to)
     return others
   }
@@ -641,38 +486,12 @@ export class MessageStates {
     for (let i = 0; i < ranges.length; i += 2) {
       const from = ranges[i]!
       const to = ranges[i + 1]!
-      this.#stop(from, to)
       this.#notes.finish(from, to)
-      this.#leases.forget(from, to)
+      this.leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
       this.#forget(from, to)
     }
     this.#port.handleProgress()
-  }
-
-  /**
-   * Keeps the next messages with the keys of these messages, which are in work, parked until the returned function is
-   * called.
-   */
-  holdKeys(ranges: readonly number[]): () => void {
-    const order = this.#keys?.order
-    const release = order?.hold(offsetsOf(ranges))
-    return () => {
-      if (order === this.#keys?.order) release?.()
-    }
-  }
-
-  /**
-   * Holds the keys of messages that end until the next record has committed. If the next message of a key
-   * began earlier, a crash could repeat this one after it.
-   */
-  holdKeysUntilStored(ranges: readonly number[]): void {
-    if (this.#keys?.order.isEmpty === false) this.#keyHolds.at(-1)!.push(this.holdKeys(ranges))
-  }
-
-  /** Whether keys wait for the next record. */
-  get holdsKeys(): boolean {
-    return this.#keyHolds.at(-1)!.length > 0
   }
 
   /** Lets a queue's workers be told later of the messages in [from, to) that are dying. @returns these, as ranges */
@@ -685,7 +504,7 @@ export class MessageStates {
   /** In work -> ready. The attempt does not count. */
   giveBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
-    for (const [from, to] of pairsOf(ranges)) this.#leases.end(from, to, nowMs)
+    for (const [from, to] of pairsOf(ranges)) this.leases.end(from, to, nowMs)
   }
 
   /**
@@ -694,12 +513,7 @@ export class MessageStates {
    */
   takeBack(ranges: readonly number[], nowMs: number): void {
     this.#release(ranges)
-    this.#leases.endSome(nowMs)
-  }
-
-  /** Ends all leases that are still open after {@link takeBack}. Must be called before the broker stops. */
-  endAllLeases(nowMs: number): void {
-    this.#leases.end(0, Number.POSITIVE_INFINITY, nowMs)
+    this.leases.endSome(nowMs)
   }
 
   /**
@@ -708,8 +522,8 @@ export class MessageStates {
    */
   fail(given: readonly number[], failure: Failure, onNoted?: () => void): void {
     const ranges = this.endRevoked(given)
-    if (!isInterruption(failure.reason)) for (const [from, to] of pairsOf(ranges)) this.#suspects.remove(from, to)
-    for (const [from, to] of pairsOf(ranges)) this.#stop(from, to)
+    if (!isInterruption(failure.reason)) for (const [from, to] of pairsOf(ranges)) this.suspects.remove(from, to)
+    for (const [from, to] of pairsOf(ranges)) this.places.leave(from, to)
     this.#failed.add(ranges, failure, onNoted)
     this.#noteFailed()
   }
@@ -719,28 +533,6 @@ export class MessageStates {
     if (whole === 'tenant')
       for (const offset of offsetsOf(ranges)) this.ready.tenantQueues?.inWork.pause(offset, untilMs)
     else if (ranges.length > 0) this.#port.pause(null, untilMs)
-  }
-
-  /** Marks the messages of a lost member, so that their next consumers are careful. Changes no state. */
-  suspect(begun: readonly number[], others: readonly number[]): void {
-    this.#suspects.add(begun, 'begun')
-    this.#suspects.add(others, 'unknown')
-  }
-
-  /** Whether a consumer was lost while it worked on the message, and no other has survived the message since. */
-  isSuspect(offset: number): boolean {
-    return this.#suspects.hintOf(offset) === 'begun'
-  }
-
-  /** Those of the group, unless the message is a job with its own. */
-  limitsOf(offset: number): AttemptLimits {
-    const { maxAttempts, maxInterruptions } = this.#port.settings()
-    return { maxAttempts: this.jobs.traitsAt(offset)?.maxAttempts ?? maxAttempts, maxInterruptions }
-  }
-
-  /** Whether the message is dead if its member is lost in this attempt. */
-  isLastStart(offset: number, attempt: number): boolean {
-    return diesOfInterruption({ attempt, interruptions: this.attempts.interruptionsOf(offset) }, this.limitsOf(offset))
   }
 
   /** Waiting -> ready, or dying if no attempt is left. */
@@ -771,19 +563,13 @@ export class MessageStates {
   retryAt(offset: number, dueMs: number): boolean {
     const wait = this.attempts.waitOf(offset)
     if (wait === undefined || this.isWithAbsent(offset) || !this.#takeOut(offset)) return false
-    this.#leases.forget(offset, offset + 1)
+    this.leases.forget(offset, offset + 1)
     this.#port.roster.recordFirst([offset, offset + 1])
     this.#noteWait(offset, { ...wait, reason: isInterruption(wait.reason) ? wait.reason : 'retry', dueMs })
-    this.#keys?.order.stop(offset, offset + 1)
     if (dueMs > this.#port.context.delivery.nowMs) this.#dueTimes.add(offset, dueMs)
     else this.#handleDue(offset)
     this.#port.handleProgress()
     return true
-  }
-
-  /** One of the broker's own causes, in the words of this group or queue. */
-  worded(cause: string): string {
-    return this.jobs.rules.ownsMessages ? inQueueWords(cause) : cause
   }
 
   /**
@@ -813,12 +599,6 @@ export class MessageStates {
     return { done, marked }
   }
 
-  /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
-  hasPlaceFor(offset: number): boolean {
-    if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false
-    return this.admission.otherJobOf(offset) !== 'name' && (this.ready.tenantQueues?.hasPlaceFor(offset) ?? true)
-  }
-
   /**
    * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
    * leader, or that was away for so long that the message was taken back.
@@ -835,25 +615,25 @@ export class MessageStates {
     isStale = false,
   ): 'held' | 'done' | 'lost' {
     const { attempts } = this
-    this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
+    this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     // If a record lists the message, then the earlier ones of its key are recorded as finished.
-    if (!attempts.has(offset) && this.#repeated.mustRepeat(offset, (at) => this.#keys?.order.keyOf(at))) return 'lost'
+    if (!attempts.has(offset) && this.places.mustRepeat(offset)) return 'lost'
     const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
     const isCounted = this.isWithAbsent(offset) || !this.#port.absent.isUnsure(this.#port.context.delivery.nowMs)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
     if (!isStale && attempt > 0 && attempts.failuresOf(offset) <= attempt && this.#takeOut(offset)) {
-      this.#start(offset, isCounted)
+      this.places.enter(offset, isCounted)
       if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
       this.#givenBack.delete(offset)
       attempts.handleClaimed(offset, attempt)
-      if (!attempts.hasCrashed(offset)) this.#suspects.remove(offset, offset + 1)
-      this.#leases.handleClaimed(offset)
+      if (!attempts.hasCrashed(offset)) this.suspects.remove(offset, offset + 1)
+      this.leases.handleClaimed(offset)
       return 'held'
     }
     const { open, dead, cancelled } = this.#group
     // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
-    const isKnown = this.#leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
+    const isKnown = this.leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
     if (isKnown || this.#notes.isOpened(offset) || cancelled.has(offset)) return 'lost'
     return (this.jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !this.ready.mayBeNew(offset))
       ? 'done'
@@ -871,8 +651,8 @@ export class MessageStates {
     this.revoked.add(revoked)
     for (const [from, to] of pairsOf([...held, ...inherited])) this.#notes.open(from, to)
     for (const offset of offsetsOf([...held, ...inherited, ...revoked])) {
-      this.#keys?.unknown.unread.add(offset, offset + 1)
-      this.#start(offset)
+      this.places.lineUp(offset, offset + 1)
+      this.places.enter(offset)
     }
     for (const offset of offsetsOf(held)) this.attempts.hold(offset, this.jobs.attemptAt(offset) - 1, false)
     this.lease(held, untilMs, 'begun')
@@ -895,16 +675,17 @@ export class MessageStates {
 
   /** Waiting or ready -> held back. @returns whether the message was free */
   holdBack(offset: number): boolean {
-    this.#leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
+    this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     if (this.isWithAbsent(offset) || !this.#takeOut(offset)) return false
-    this.#holdBack(offset)
+    this.heldBack.add(offset, false)
+    this.places.enter(offset, false)
     return true
   }
 
   /** Ready or parked -> held back, for all messages, and for the waiting ones that are due. Yields after each. */
   *holdBackDue(): Generator<void> {
     const { context, inheritedEnd } = this.#port
-    for (const offset of this.#keys?.order.unparkAll() ?? []) yield this.#holdBack(offset)
+    for (const offset of this.places.parked()) yield void this.holdBack(offset)
     for (const offset of offsetsOf(this.ready.again)) yield void (offset < inheritedEnd && this.holdBack(offset))
     for (const [offset] of this.#group.waiting)
       yield void (this.attempts.waitOf(offset)!.dueMs <= context.delivery.nowMs && this.holdBack(offset))
@@ -919,26 +700,20 @@ export class MessageStates {
     for (const offset of offsetsOf(this.heldBack.within(0))) {
       if (!this.#unschedule(offset)) continue
       const wait = this.attempts.waitOf(offset)
-      this.#stop(offset, offset + 1)
-      this.#keys?.order.stop(offset, offset + 1)
+      this.places.leave(offset, offset + 1)
       if (this.isCancelled(offset)) this.finish([offset, offset + 1])
-      else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.limitsOf(offset))))
+      else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.policy.limitsOf(offset))))
         this.#dueTimes.add(offset, wait.dueMs)
       else this.ready.addGivenBack(offset, offset + 1)
       yield
     }
   }
 
-  /** Whether the log says that the message was handed out and is not done. */
-  isNoted(offset: number): boolean {
-    return this.#group.open.has(offset) || this.#group.waiting.has(offset)
-  }
-
   /** Dying -> dead. The dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
     this.jobs.handleDead(offset, this.attempts.failuresOf(offset), letterOffset)
     this.#notes.markDead(offset, letterOffset)
-    this.holdKeysUntilStored([offset, offset + 1])
+    this.places.holdKeysUntilStored([offset, offset + 1])
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
   }
@@ -951,9 +726,9 @@ export class MessageStates {
       this.jobs.handleRevived(offset)
       this.#port.roster.recordFirst([offset, offset + 1])
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
-      this.#makeReady(offset, offset + 1)
+      this.ready.addAgain(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.
-      this.#keys?.unknown.unread.add(offset, offset + 1)
+      this.places.lineUp(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
@@ -965,52 +740,6 @@ export class MessageStates {
     for (const offset of discarded) this.#notes.finish(offset, offset + 1)
     this.#noteCancelled(discarded, nowMs)
     this.#port.handleProgress()
-  }
-
-  /** Returns the changes since the last progress record, as the content of the next record. */
-  takeNotes(): GroupProgress {
-    if (!this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
-    this.#leases.handleNotesTaken()
-    this.#keyHolds.push([])
-    this.#obsoleteCount = 0
-    return this.#notes.take(this.ready.positions)
-  }
-
-  /** The record of the backlogs, if one must follow that of {@link takeNotes}. */
-  takeBacklogs(): BacklogRecord[] {
-    const { name, periods } = this.#group
-    const { backlogs } = this.ready
-    if (this.#waitsForRecord) this.#resumeLater()
-    this.#waitsForRecord = false
-    const changed = backlogs.takeChanged()
-    const former = this.#port.context.state.backlogs.formerOf(name)
-    if (changed.length === 0 && backlogs.table.size === 0 && former.length === 0) return []
-    const position = Math.min(...this.ready.positions)
-    // A topic that returns continues below the positions.
-    const away = formerFilters(periods)
-    const dropped = former
-      .filter(({ reach, settings }) => Math.max(...reach) <= position && !settings.filters.some((own) => away.has(own)))
-      .map(({ id }) => id)
-    if (changed.length === 0 && backlogs.table.size === 0 && dropped.length === 0) return []
-    return [{ kind: 'backlogs', name, reach: this.ready.reach, changed, dropped }]
-  }
-
-  /** Must be called when a progress record has committed. */
-  handleWritten(record: GroupProgress): void {
-    for (const release of this.#keyHolds.shift()!) {
-      release()
-      this.#port.wake()
-    }
-    this.attempts.handleCommitted(record, this.#leases)
-    const before = this.#written
-    this.#written = record.positions
-    if (!this.jobs.counts?.published) return
-    this.jobs.handlePassed(record.done)
-    const opened = rangeSetOf(record.opened)
-    for (const [level, position] of record.positions.entries()) {
-      const from = before[level] ?? 0
-      if (from < position && this.jobs.hasLevel(level)) this.jobs.handlePassed(opened.gaps(from, position), level)
-    }
   }
 
   /** Drops the failures that are not noted yet. Called after a seek, which forgets all retries. */
@@ -1026,41 +755,32 @@ export class MessageStates {
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
       const { reason, dueMs } = wait
-      const isFree = !isLease(reason) && !isSpent(wait, this.limitsOf(offset))
-      if (reason === 'dying') this.dying.add(offset, this.#lastCauseOf(offset))
+      const isFree = !isLease(reason) && !isSpent(wait, this.policy.limitsOf(offset))
+      if (reason === 'dying') this.dying.add(offset, this.policy.lastCauseOf(offset))
       else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
       // Until the next tick, messages of a lower priority would pass it.
       else if (isFree && dueMs <= this.#port.context.delivery.nowMs) this.ready.addAgain(offset, offset + 1)
       else this.#dueTimes.add(offset, dueMs)
       if (reason === 'returned' || reason === 'redriven') this.#givenBack.set(offset, 0)
-      if (hasCrashed(wait)) this.suspect([offset, offset + 1], [])
+      if (hasCrashed(wait)) this.suspects.add([offset, offset + 1], 'begun')
       if (isLease(reason)) {
         this.inherited.add(offset, reason === 'running')
-        this.#start(offset)
+        this.places.enter(offset)
       }
       yield
     }
-  }
-
-  *#unparkAll(order: KeyOrder): Generator<void> {
-    for (const ranges of order.end()) for (const [from, to] of pairsOf(ranges)) yield this.ready.addAgain(from, to)
   }
 
   #loadMore(): void {
     for (let left = this.#port.perTurn; left > 0 && this.isLoading; )
       if (this.#loading[0]!.next().done) this.#loading.shift()
       else left--
-    if (this.isLoading || !this.#failed.isEmpty || this.#leases.hasReleased) this.#resumeLater()
+    if (this.isLoading || !this.#failed.isEmpty || this.leases.hasReleased) this.#resumeLater()
   }
 
   #resumeLater(): void {
     this.#hasMore = true
     this.#port.wake()
-  }
-
-  #hasUnfinished(topic: string): boolean {
-    const topics = this.#port.topics()
-    return topics.levelOf(topic) >= 0 || topics.isAway(topic, this.#port.context.delivery.nowMs)
   }
 
   #resume(wantedOf: (topic: string, areSuspects: boolean) => number): void {
@@ -1069,48 +789,14 @@ export class MessageStates {
         this.ready.addAgain(from, to)
   }
 
-  /** Asks for a record if many messages have gone into backlogs. @returns whether that record is still to be taken */
-  #needsRecord(): boolean {
-    if (this.#waitsForRecord || this.ready.backlogs.unrecorded < this.#port.perTurn) return this.#waitsForRecord
-    this.#waitsForRecord = true
-    this.#port.handleProgress()
-    this.#port.wake()
-    return true
-  }
-
-  #holdBack(offset: number): void {
-    this.heldBack.add(offset, false)
-    this.#start(offset, false)
-  }
-
-  /**
-   * Gives a message that was not handed out here the places of its key, its tenant and its name.
-   * @param isCounted  whether the rates have counted it
-   */
-  #start(offset: number, isCounted = true): void {
-    if (!isCounted) {
-      this.#port.handleUnrecorded()
-      this.ready.tenantQueues?.inWork.unrecorded.add(offset)
-    }
-    this.#keys?.order.start(offset, offset + 1)
-    this.ready.tenantQueues?.inWork.start(offset, offset + 1)
-    this.admission.start(offset)
-  }
-
-  /** Frees the places that the messages in [from, to) have in their tenants and names. */
-  #stop(from: number, to: number): void {
-    this.ready.tenantQueues?.inWork.stop(from, to)
-    this.admission.stop(from, to)
-  }
-
   /** In work -> ready, dying or done. The member of an earlier leader has not returned before its lease ended. */
   #endInherited(offset: number): void {
     const isBegun = this.inherited.hasBegun(offset)
     this.inherited.delete(offset)
-    this.#stop(offset, offset + 1)
+    this.places.leave(offset, offset + 1)
     if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
-    this.#noteWait(offset, withInterruption(wait, this.limitsOf(offset)))
+    this.#noteWait(offset, withInterruption(wait, this.policy.limitsOf(offset)))
     if (isBegun) {
       const atMs = this.#port.context.delivery.nowMs
       this.#noteFailure({
@@ -1118,21 +804,21 @@ export class MessageStates {
         attempt: wait.failures,
         atMs,
         clientId: '',
-        error: this.worded(CAUSES.leaseEnded),
+        error: this.policy.worded(CAUSES.leaseEnded),
         isWithheld: false,
       })
-      this.suspect([offset, offset + 1], [])
+      this.suspects.add([offset, offset + 1], 'begun')
     }
-    this.#handleDue(offset, isBegun ? { cause: this.worded(CAUSES.leaseEnded) } : undefined)
+    this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
     this.#port.handleProgress()
   }
 
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
-    const [wait, limits] = [this.attempts.waitOf(offset), this.limitsOf(offset)]
-    if (wait === undefined || !isSpent(wait, limits)) return this.#makeReady(offset, offset + 1)
+    const [wait, limits] = [this.attempts.waitOf(offset), this.policy.limitsOf(offset)]
+    if (wait === undefined || !isSpent(wait, limits)) return this.ready.addAgain(offset, offset + 1)
     const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
-    this.#giveUp(offset, cause ?? this.#lastCauseOf(offset) ?? spent)
+    this.#giveUp(offset, cause ?? this.policy.lastCauseOf(offset) ?? spent)
   }
 
   /** @returns whether the message is cancelled, and so is done now */
@@ -1142,17 +828,11 @@ export class MessageStates {
     return true
   }
 
-  #makeReady(from: number, to: number): void {
-    this.ready.addAgain(from, to)
-    this.#keys?.order.stop(from, to)
-  }
-
   #release(ranges: readonly number[]): void {
     for (const [from, to] of pairsOf(this.endRevoked(ranges))) {
-      this.#stop(from, to)
+      this.places.leave(from, to)
       this.ready.addGivenBack(from, to)
-      this.#keys?.order.stop(from, to)
-      this.#leases.release(from, to)
+      this.leases.release(from, to)
       this.#reportReady([from, to])
     }
   }
@@ -1164,8 +844,7 @@ export class MessageStates {
       this.ready.removeAgain(offset, offset + 1).length > 0 ||
       this.#aside.delete(offset) ||
       this.#suspectsAside.delete(offset) ||
-      this.admission.unpark(offset) ||
-      (this.#keys?.order.unpark(offset) ?? false)
+      this.places.unpark(offset)
     )
   }
 
@@ -1182,18 +861,15 @@ export class MessageStates {
   /** Forgets the messages in [from, to), which are done or dead. The next messages with their keys become ready. */
   #forget(from: number, to: number): void {
     this.attempts.finish(from, to)
-    this.#suspects.remove(from, to)
-    if (this.#keys === undefined) return
-    this.#keys.unknown.finish(from, to)
-    for (let offset = from; offset < to; offset++) this.#keys.order.finish(offset)
+    this.suspects.remove(from, to)
+    this.places.forget(from, to)
   }
 
   /**
-   * Notes as many failures as fit into the next record. The rest are noted after {@link takeNotes} has taken that
-   * record.
+   * Notes as many failures as fit into the next record. The rest are noted after that record is taken.
    */
   #noteFailed(): void {
-    while (!this.areNotesFull) {
+    while (!this.progress.areNotesFull) {
       const next = this.#failed.take()
       if (next === undefined) break
       this.#fail(next.offset, next.failure)
@@ -1205,7 +881,7 @@ export class MessageStates {
     // The error may quote the message, so it is not recorded.
     if (this.#port.context.state.erasures.has(offset)) return this.finish([offset, offset + 1])
     if (this.finishIfCancelled(offset)) return
-    const [limits, interruptions] = [this.limitsOf(offset), this.attempts.interruptionsOf(offset)]
+    const [limits, interruptions] = [this.policy.limitsOf(offset), this.attempts.interruptionsOf(offset)]
     const isLast = diesOfFailure({ attempt: this.attempts.failuresOf(offset) + 1, interruptions }, limits)
     const { cause, details, letterCause, clientId, reason, isFinal, delayMs, atMs } = this.roomWaits.review(
       failure,
@@ -1215,7 +891,7 @@ export class MessageStates {
     const count = this.attempts.failuresOf(offset) + (isPostponed ? 0 : 1)
     const followsCrash = isInterruption(reason) && this.attempts.hasCrashed(offset)
     this.attempts.handleReleased(offset)
-    this.#leases.forget(offset, offset + 1)
+    this.leases.forget(offset, offset + 1)
     if (!isPostponed) {
       const isWithheld = letterCause !== undefined
       const error = cause.slice(0, ERROR_LENGTH_MAX)
@@ -1227,9 +903,8 @@ export class MessageStates {
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
     this.#noteWait(offset, { ...wait, dueMs: atMs + waitMs })
-    if (waitMs <= 0) return this.#makeReady(offset, offset + 1)
+    if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
-    this.#keys?.order.stop(offset, offset + 1)
   }
 
   #noteFailure(failed: FailedDelivery): void {
@@ -1261,40 +936,15 @@ export class MessageStates {
    * @returns whether they were ended
    */
   #endIfGone(slice: BatchSlice, nowMs: number): boolean {
-    if (!this.#isEnding(slice, nowMs)) return false
+    if (!this.#expiry.isEnding(slice, nowMs)) return false
     const { batch, topic, offsets } = slice
     const isDeleted = this.#port.context.state.isDeleted(topic, batch)
     const hasExpired = isExpired(batch, nowMs)
-    for (const [from, to] of pairsOf(offsets)) this.#leases.end(from, to, nowMs)
+    for (const [from, to] of pairsOf(offsets)) this.leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
       if (isDeleted || (hasExpired && !this.attempts.endsInLetter(offset))) this.finish([offset, offset + 1])
       else this.#giveUp(offset, { cause: hasExpired ? CAUSES.expired : CAUSES.notReadable })
     return true
-  }
-
-  /** Whether new messages have expired, or were removed. The group then passes them. */
-  #isGone({ batch, topic }: TopicBatch): boolean {
-    const { context } = this.#port
-    const hasExpired = this.#hasExpired(batch, context.delivery.nowMs)
-    if (!hasExpired && !context.isRemoved(topic, batch)) return false
-    if (hasExpired) this.#port.roster.handleTaken(nextOffsetOf(batch) - baseOffsetOf(batch))
-    // A job that the group has passed ends or runs only when a record says so.
-    if (this.jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch))) {
-      this.#port.handleProgress()
-      this.#port.wake()
-    }
-    return true
-  }
-
-  #isEnding({ batch, topic }: TopicBatch, nowMs: number): boolean {
-    return (
-      this.#port.context.state.isDeleted(topic, batch) || this.#hasExpired(batch, nowMs) || !this.#port.mayRead(topic)
-    )
-  }
-
-  /** An absent member may have got the messages before their time to live ended. */
-  #hasExpired(batch: Uint8Array, nowMs: number): boolean {
-    return isExpired(batch, nowMs) && !this.#port.absent.isUnsure(nowMs)
   }
 
   /** Any state -> dying. It must have been taken out of that state. @param last  if an attempt has just ended */
@@ -1306,11 +956,5 @@ export class MessageStates {
     // Nothing else may happen in the group that would write the dead letter.
     this.#port.wake()
     this.#port.handleProgress()
-  }
-
-  /** The recorded error of the last attempt, if a dead letter may contain it. */
-  #lastCauseOf(offset: number): Cause | undefined {
-    const last = this.#group.failed.lastOf(offset, this.attempts.failuresOf(offset))
-    return last === undefined || last.isWithheld ? undefined : { cause: last.error, details: last.details }
   }
 }

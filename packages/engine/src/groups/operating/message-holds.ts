@@ -13,7 +13,7 @@ export class MessageHolds {
     this.#offsets = offsets.toSorted((a, b) => a - b)
     if (work === undefined || offsets.length === 0) return
     for (const member of work.holders) this.#note(this.members, member.held, member)
-    for (const [holder, ranges] of work.messages.keyLines(offsets)) this.#note(this.keyHolders, ranges, holder)
+    for (const [holder, ranges] of work.messages.places.keyLines(offsets)) this.#note(this.keyHolders, ranges, holder)
   }
 
   #note<Value>(found: Map<number, Value>, ranges: readonly number[], value: Value): void {

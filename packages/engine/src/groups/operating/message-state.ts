@@ -56,10 +56,12 @@ export function messageState(
   }
   const wait = currentWaitOf(now, offset)
   if (wait === undefined)
-    return group.open.has(offset) || messages?.isUnrecorded(offset) ? { state: 'returned', failures: 0 } : undefined
+    return group.open.has(offset) || messages?.progress.isUnrecorded(offset)
+      ? { state: 'returned', failures: 0 }
+      : undefined
   const { reason, failures, dueMs } = wait
   // Its member has left, and the end of its lease is not noted yet.
-  if (messages?.isLeased(offset)) return { state: 'returned', failures }
+  if (messages?.leases.has(offset)) return { state: 'returned', failures }
   switch (reason) {
     case 'running':
       return { state: 'inWork', failures: failures - 1, attempt: failures, isBegun: true, member: undefined }

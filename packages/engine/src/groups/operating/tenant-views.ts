@@ -42,7 +42,7 @@ export function* tenantViews(
   const own = tenantLimits.ownOf(work.name)
   // For a queue all queued jobs; for another group only the messages that wait for their keys.
   const counted = new Map<string, Queued>()
-  for (const [orderName, count, first] of jobs ? [] : work.messages.behindKeys()) {
+  for (const [orderName, count, first] of jobs ? [] : work.messages.places.behindKeys()) {
     const name = tenantOfOrderName(settings, orderName)
     counted.set(name, add(counted.get(name), count, first))
   }

@@ -218,7 +218,7 @@ export class TakenLeases {
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
   lapse(nowMs: number): void {
     while (this.nextMs <= nowMs) {
-      if (this.#port.messages().areNotesFull) {
+      if (this.#port.messages().progress.areNotesFull) {
         this.#pausedUntilMs = nowMs + TAKE_POLL_MS
         return
       }
@@ -244,7 +244,7 @@ export class TakenLeases {
       const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const
       this.#port.counts.failed++
       const messages = this.#port.messages()
-      messages.fail(this.#release(lease), { cause: messages.worded(CAUSES.notSettled), clientId, atMs, ...how })
+      messages.fail(this.#release(lease), { cause: messages.policy.worded(CAUSES.notSettled), clientId, atMs, ...how })
     }
     this.#end(lease, 'lapsed', nowMs)
   }
@@ -363,7 +363,7 @@ export class TakenLeases {
     const { context, name } = this.#port
     const messages = this.#port.messages()
     if (messages.isCancelled(offset)) return false
-    return !messages.isNoted(offset) && !context.state.groups.get(name)?.dead.has(offset)
+    return !messages.progress.isNoted(offset) && !context.state.groups.get(name)?.dead.has(offset)
   }
 }
 

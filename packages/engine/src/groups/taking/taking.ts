@@ -194,7 +194,7 @@ export class Taking {
           else valid.push(index)
         }
         if (work === undefined || valid.length === 0) return handleGroupEnded()
-        if (work.messages.areNotesFull) records.flush(delivery.nowMs)
+        if (work.messages.progress.areNotesFull) records.flush(delivery.nowMs)
         const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleGroupEnded))
         for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
         onNoted()

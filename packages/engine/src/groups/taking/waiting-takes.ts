@@ -105,7 +105,7 @@ export class WaitingTakes {
         // The group was moved, and has taken the messages back.
         this.#due.delete(waiting)
         this.#deadlines.set(waiting, untilMs)
-      } else if (mayGetMore || (taker.heldCount > 0 && (port.isChanging() || port.messages().areNotesFull)))
+      } else if (mayGetMore || (taker.heldCount > 0 && (port.isChanging() || port.messages().progress.areNotesFull)))
         this.#deadlines.set(waiting, nowMs + TAKE_POLL_MS)
       else this.#answer(waiting, nowMs)
     }

@@ -58,8 +58,8 @@ export function messageStanding(
     return { state: 'cancelled', atMs: note?.atMs || null } as const
   }
   if (barred?.has(offset)) return cancelled()
-  const waitsFor = key === undefined ? undefined : work?.messages.blockerOf(topic, key, offset)
-  const waitsForJob = job && work?.messages.admission.otherJobOf(offset)
+  const waitsFor = key === undefined ? undefined : work?.messages.places.blockerOf(topic, key, offset)
+  const waitsForJob = job && work?.messages.places.otherJobOf(offset)
   const behindKey = waitsFor !== undefined ? { waitsFor } : waitsForJob && { waitsForJob }
   const unfinished = messageState(now, offset)
   if (unfinished?.state === 'inWork') {

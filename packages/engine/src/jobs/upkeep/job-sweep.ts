@@ -323,7 +323,7 @@ export class JobSweep implements Timed, TableWatcher {
       return this.lookAt(key, nowMs + JOB_LOOK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
     const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
-    if (work && (work.messages.isLoading ? work.messages.isNoted(offset) : work.isInWork(offset)))
+    if (work && (work.messages.isLoading ? work.messages.progress.isNoted(offset) : work.isInWork(offset)))
       this.#looks.set(key, nowMs + JOB_LOOK_MS)
     else this.#kept.add(job, row)
   }
@@ -373,7 +373,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (ready === undefined) return false
     const { work } = ready
     // The group has handed the message out since its last record.
-    if (work?.messages.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
+    if (work?.messages.progress.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
     if (fate === 'overlooked' && !this.#handed.has(key)) {
       this.#handed.add(key)
       work!.messages.revive([offset])
@@ -384,7 +384,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
-      (reason === 'expired' && work?.messages.isNoted(offset)) ||
+      (reason === 'expired' && work?.messages.progress.isNoted(offset)) ||
       ['erased', 'topicDeleted', 'topicLeft'].includes(reason) ||
       (reason === 'skipped' && offset !== key)
     if (isInGroup) cancelling.cancel(job, reason, by)

@@ -113,7 +113,7 @@ export class JobReasons {
     const holder = this.#holds.keyHolders.get(offset) ?? offset
     if (holder !== offset && this.#lacksRoom(holder)) return { reason: 'memory' }
     if (holder !== offset) return { reason: 'key', heldBy: jobs.idOf(jobs.stored.keyAt(holder)) }
-    const other = work.messages.admission.otherJobOf(offset)
+    const other = work.messages.places.otherJobOf(offset)
     if (other !== 'name') return other && { reason: 'children' }
     const runs = (each: Job) => each.key !== key && work.isInWork(each.offset)
     return { reason: 'name', heldBy: jobs.idOf(jobs.withName(work.name, name!, runs).find(runs)?.key ?? -1) }

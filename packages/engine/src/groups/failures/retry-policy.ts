@@ -1,0 +1,43 @@
+import type { GroupSettings } from '@gomq/protocol'
+import { type AttemptLimits, diesOfInterruption, inQueueWords } from '@gomq/protocol/internal'
+import type { Group } from '../../state/groups/groups.js'
+import type { JobsOfGroup } from '../job-port.js'
+import type { Attempts } from './attempts.js'
+import type { Cause } from './causes.js'
+
+/** How often a message is tried, and what is told of its failures. */
+export class RetryPolicy {
+  readonly #settings: () => GroupSettings
+  readonly #jobs: JobsOfGroup
+  readonly #attempts: Attempts
+  readonly #group: Group
+
+  constructor(settings: () => GroupSettings, jobs: JobsOfGroup, attempts: Attempts, group: Group) {
+    this.#settings = settings
+    this.#jobs = jobs
+    this.#attempts = attempts
+    this.#group = group
+  }
+
+  /** Those of the group, unless the message is a job with its own. */
+  limitsOf(offset: number): AttemptLimits {
+    const { maxAttempts, maxInterruptions } = this.#settings()
+    return { maxAttempts: this.#jobs.traitsAt(offset)?.maxAttempts ?? maxAttempts, maxInterruptions }
+  }
+
+  /** Whether the message is dead if its member is lost in this attempt. */
+  isLastStart(offset: number, attempt: number): boolean {
+    return diesOfInterruption({ attempt, interruptions: this.#attempts.interruptionsOf(offset) }, this.limitsOf(offset))
+  }
+
+  /** One of the broker's own causes, in the words of this group or queue. */
+  worded(cause: string): string {
+    return this.#jobs.rules.ownsMessages ? inQueueWords(cause) : cause
+  }
+
+  /** The recorded error of the last attempt, if a dead letter may contain it. */
+  lastCauseOf(offset: number): Cause | undefined {
+    const last = this.#group.failed.lastOf(offset, this.#attempts.failuresOf(offset))
+    return last === undefined || last.isWithheld ? undefined : { cause: last.error, details: last.details }
+  }
+}

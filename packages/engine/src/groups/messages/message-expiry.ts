@@ -1,0 +1,53 @@
+import { baseOffsetOf, isExpired, nextOffsetOf } from '@gomq/protocol'
+import type { EngineContext } from '../../engine-context.js'
+import type { TopicBatch } from '../group-reads.js'
+import type { JobsOfGroup } from '../job-port.js'
+import type { Roster } from '../members/roster.js'
+
+/** What {@link MessageExpiry} needs from the group. */
+export interface MessageExpiryPort {
+  readonly context: EngineContext
+  readonly roster: Roster
+  readonly absent: { isUnsure(nowMs: number): boolean }
+  /** Whether every member may read the topic, which is one of the group's current or former topics. */
+  mayRead(topic: string): boolean
+  handleProgress(): void
+  wake(): void
+}
+
+/** Tells which messages a group may no longer deliver. */
+export class MessageExpiry {
+  readonly #port: MessageExpiryPort
+  readonly #jobs: JobsOfGroup
+
+  constructor(port: MessageExpiryPort, jobs: JobsOfGroup) {
+    this.#port = port
+    this.#jobs = jobs
+  }
+
+  /** Whether new messages have expired, or were removed. The group then passes them. */
+  isGone({ batch, topic }: TopicBatch): boolean {
+    const { context } = this.#port
+    const hasExpired = this.#hasExpired(batch, context.delivery.nowMs)
+    if (!hasExpired && !context.isRemoved(topic, batch)) return false
+    if (hasExpired) this.#port.roster.handleTaken(nextOffsetOf(batch) - baseOffsetOf(batch))
+    // A job that the group has passed ends or runs only when a record says so.
+    if (this.#jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch))) {
+      this.#port.handleProgress()
+      this.#port.wake()
+    }
+    return true
+  }
+
+  /** Whether messages that were handed out before cannot be handed out again. */
+  isEnding({ batch, topic }: TopicBatch, nowMs: number): boolean {
+    return (
+      this.#port.context.state.isDeleted(topic, batch) || this.#hasExpired(batch, nowMs) || !this.#port.mayRead(topic)
+    )
+  }
+
+  /** An absent member may have got the messages before their time to live ended. */
+  #hasExpired(batch: Uint8Array, nowMs: number): boolean {
+    return isExpired(batch, nowMs) && !this.#port.absent.isUnsure(nowMs)
+  }
+}

@@ -1,0 +1,135 @@
+import type { EngineContext } from '../../engine-context.js'
+import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
+import type { GroupProgress } from '../../state/groups/group-records.js'
+import type { Group } from '../../state/groups/groups.js'
+import { formerFilters } from '../../state/groups/topic-periods.js'
+import type { Attempts } from '../failures/attempts.js'
+import type { JobsOfGroup } from '../job-port.js'
+import { rangeSetOf } from '../range-sets.js'
+import type { Leases } from './leases.js'
+import type { Places } from './places.js'
+import type { ProgressNotes } from './progress-notes.js'
+import type { ReadyQueue } from './ready-queue.js'
+
+/** What {@link MessageProgress} needs from the group. */
+export interface MessageProgressPort {
+  readonly context: EngineContext
+  readonly group: Group
+  readonly jobs: JobsOfGroup
+  readonly notes: ProgressNotes
+  readonly ready: ReadyQueue
+  readonly places: Places
+  readonly leases: Leases
+  readonly attempts: Attempts
+  /** Most messages in one record. */
+  readonly perTurn: number
+  hasFailuresToNote(): boolean
+  /** Lets the work that has waited for a record go on in another turn of the event loop. */
+  resumeLater(): void
+  handleProgress(): void
+  wake(): void
+}
+
+/** Turns the transitions of a group's messages into records, and knows what the log has of them. */
+export class MessageProgress {
+  /** Whether the group reads no further until the next record is taken. */
+  waitsForRecord = false
+  /** Obsolete messages that have left backlogs since the last record. A backlog may hold a million. */
+  obsoleteCount = 0
+  /** The positions in the last progress record that has committed. */
+  #written: readonly number[]
+  readonly #port: MessageProgressPort
+
+  constructor(port: MessageProgressPort) {
+    this.#port = port
+    this.#written = port.group.positions
+  }
+
+  /** Number of separate ranges of messages that were handed out since the last record and are not done. */
+  get openRanges(): number {
+    return this.#port.notes.openRanges
+  }
+
+  get openMessages(): number {
+    return this.#port.notes.openMessages
+  }
+
+  /** Whether the next record has so many entries that it should be written before more are added. */
+  get areNotesFull(): boolean {
+    return this.#port.notes.retryCount >= this.#port.perTurn || this.#port.context.jobPort.notes.isFullWith()
+  }
+
+  /** How far the group has handed out messages above its positions; undefined: it has no backlogs. */
+  get backlogPlaces(): BacklogPlaces | undefined {
+    const { table } = this.#port.ready.backlogs
+    return table.size === 0 ? undefined : { reach: this.#port.ready.reach, table }
+  }
+
+  /** Whether the log says that the message was handed out and is not done. */
+  isNoted(offset: number): boolean {
+    return this.#port.group.open.has(offset) || this.#port.group.waiting.has(offset)
+  }
+
+  /** Whether the message was handed out or redriven, and no record says so yet. */
+  isUnrecorded(offset: number): boolean {
+    return this.#port.notes.isOpened(offset) || this.#port.attempts.has(offset)
+  }
+
+  /** Asks for a record if many messages have gone into backlogs. @returns whether that record is still to be taken */
+  needsRecord(): boolean {
+    if (this.waitsForRecord || this.#port.ready.backlogs.unrecorded < this.#port.perTurn) return this.waitsForRecord
+    this.waitsForRecord = true
+    this.#port.handleProgress()
+    this.#port.wake()
+    return true
+  }
+
+  /** Returns the changes since the last progress record, as the content of the next record. */
+  takeNotes(): GroupProgress {
+    if (this.#port.hasFailuresToNote() || this.#port.leases.hasReleased) this.#port.resumeLater()
+    this.#port.leases.handleNotesTaken()
+    this.#port.places.handleRecordTaken()
+    this.obsoleteCount = 0
+    return this.#port.notes.take(this.#port.ready.positions)
+  }
+
+  /** The record of the backlogs, if one must follow that of {@link takeNotes}. */
+  takeBacklogs(): BacklogRecord[] {
+    const { name, periods } = this.#port.group
+    const { backlogs } = this.#port.ready
+    if (this.waitsForRecord) this.#port.resumeLater()
+    this.waitsForRecord = false
+    const changed = backlogs.takeChanged()
+    const former = this.#port.context.state.backlogs.formerOf(name)
+    if (changed.length === 0 && backlogs.table.size === 0 && former.length === 0) return []
+    const position = Math.min(...this.#port.ready.positions)
+    // A topic that returns continues below the positions.
+    const away = formerFilters(periods)
+    const dropped = former
+      .filter(({ reach, settings }) => Math.max(...reach) <= position && !settings.filters.some((own) => away.has(own)))
+      .map(({ id }) => id)
+    if (changed.length === 0 && backlogs.table.size === 0 && dropped.length === 0) return []
+    return [{ kind: 'backlogs', name, reach: this.#port.ready.reach, changed, dropped }]
+  }
+
+  /** Must be called when a progress record has committed. */
+  handleWritten(record: GroupProgress): void {
+    this.#port.places.handleWritten()
+    this.#port.attempts.handleCommitted(record, this.#port.leases)
+    const before = this.#written
+    this.#written = record.positions
+    if (!this.#port.jobs.counts?.published) return
+    this.#port.jobs.handlePassed(record.done)
+    const opened = rangeSetOf(record.opened)
+    for (const [level, position] of record.positions.entries()) {
+      const from = before[level] ?? 0
+      if (from < position && this.#port.jobs.hasLevel(level))
+        this.#port.jobs.handlePassed(opened.gaps(from, position), level)
+    }
+  }
+
+  /** Must be called when a change of the group has given it other positions. */
+  handleRestart(): void {
+    this.#written = this.#port.group.positions
+  }
+}
