@@ -439,7 +439,7 @@ export class Listing {
   /** Number of the messages of a group that consumers have begun. @internal */
   runningIn(name: string): number {
     const work = this.#workOf(name)
-    return work === undefined ? 0 : work.inWork - countOf(work.unbegun.toArray())
+    return work === undefined ? 0 : work.holders.inWork - countOf(work.holders.unbegun.toArray())
   }
 
   /** Those of `offsets` that are dead messages of the group. */
@@ -497,7 +497,7 @@ export class Listing {
   /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting
-    const held = this.#workOf(name)?.held
+    const held = this.#workOf(name)?.holders.held
     return offsets.filter((offset) => waiting?.has(offset) && !held?.has(offset))
   }
 

@@ -33,8 +33,8 @@ import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
 import { type GroupPort, GroupWork } from './group-work.js'
+import type { Takeover } from './holders/absent-members.js'
 import { Idling } from './idling.js'
-import type { Takeover } from './members/absent-members.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
 import { RetentionLosses } from './retention-losses.js'
@@ -150,7 +150,7 @@ export class ConsumerGroups {
   /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
   begin(group: Group, nowMs: number): GroupWork {
     const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#takeover : undefined)
-    if (work.absent.isUnsure(nowMs)) this.#unsure.add(work)
+    if (work.holders.absent.isUnsure(nowMs)) this.#unsure.add(work)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
     work.noteMemory()
@@ -263,7 +263,7 @@ export class ConsumerGroups {
   /** Whether members of an earlier leader may still return, perhaps with messages that no record lists. */
   awaitsMembers(nowMs: number): boolean {
     for (const work of this.#unsure) {
-      if (work.absent.isUnsure(nowMs)) return true
+      if (work.holders.absent.isUnsure(nowMs)) return true
       this.#unsure.delete(work)
     }
     return this.#inherited.size > 0 && nowMs < this.#takeover.returnUntilMs
@@ -372,7 +372,7 @@ export class ConsumerGroups {
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
-    work.roster.handleWritten()
+    work.holders.roster.handleWritten()
     work.noteMemory()
     if (work.isWindowFull) this.handOutLater(work)
   }
@@ -386,7 +386,8 @@ export class ConsumerGroups {
     const hasMoved = records.some(({ kind }) => kind === 'seekGroup')
     if (work === undefined) {
       // Members of an earlier leader may still return and claim messages from before the seek.
-      if (group !== undefined && hasMoved && this.#inherited.has(name)) this.begin(group, nowMs).away.handleMoved()
+      if (group !== undefined && hasMoved && this.#inherited.has(name))
+        this.begin(group, nowMs).holders.claims.handleMoved()
       if (group !== undefined) this.#watch(group, nowMs)
       return
     }
@@ -400,7 +401,7 @@ export class ConsumerGroups {
       this.#deadlines.delete(work)
       this.records.dirty.delete(work)
       // Clients that wait to rejoin get an error, or create the group again.
-      work.away.runWaiting()
+      work.holders.claims.runWaiting()
       work.notices.reviewRecall([])
     } else {
       work.handleChanged(group, hasMoved)
@@ -473,9 +474,9 @@ export class ConsumerGroups {
 
   /** Records all progress, because the broker stops. */
   shutdown(nowMs: number): void {
-    for (const { messages, roster } of this.#works.values()) {
+    for (const { messages, holders } of this.#works.values()) {
       messages.leases.end(0, Number.POSITIVE_INFINITY, nowMs)
-      roster.handleStopping()
+      holders.roster.handleStopping()
     }
     this.records.flush(nowMs)
   }
@@ -535,7 +536,7 @@ export class ConsumerGroups {
     this.whenReady(group.name, (work) => {
       const changed = this.#context.state.groups.get(group.name)
       const messages = change === 'revive' || change === 'discard' ? changed?.dead : changed?.waiting
-      const left = offsets.filter((offset) => messages?.has(offset) && !work?.messages.isWithAbsent(offset))
+      const left = offsets.filter((offset) => messages?.has(offset) && !work?.holders.of(offset).isAbsent)
       const atMs = Math.max(nowMs, this.#context.delivery.nowMs)
       if (work === undefined) return onCommitted?.(0)
       work.messages[change](left, atMs, onCommitted?.by)

@@ -155,7 +155,7 @@ export class GroupRecords {
       answers.push(...work.settling.takeAnswers())
       written.push({ work, record: { kind: 'groupProgress', name: work.name, ...work.messages.progress.takeNotes() } })
       beside.push(...work.messages.progress.takeBacklogs(), ...work.pauses.takeRecords(nowMs))
-      skippable.push(...work.roster.takeRecords(), ...work.bursts.takeRecords())
+      skippable.push(...work.holders.roster.takeRecords(), ...work.rates.bursts.takeRecords())
       const noted = work.taken.takeNotes()
       if (noted !== undefined) leases.push(noted)
     }

@@ -1,4 +1,4 @@
-import { continuesUnit, type GroupSettings, type OffsetRanges, PacketType, topicMatches } from '@gomq/protocol'
+import { continuesUnit, type GroupSettings, PacketType, topicMatches } from '@gomq/protocol'
 import { bearsNoInterruption } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
@@ -13,30 +13,27 @@ import {
   leaseMsFor,
   SETTLE_DOUBT_MS,
   SPARSE_READ_BYTES_MAX,
-  TAKER_STAYS_MS,
 } from '../limits.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
-import { type Group, unfinished } from '../state/groups/groups.js'
+import type { Group } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
-import { BurstNotes } from './burst-notes.js'
 import { Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupMemory } from './group-memory.js'
+import { GroupRates } from './group-rates.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import { GroupTopics } from './group-topics.js'
-import { AbsentMembers, type Takeover } from './members/absent-members.js'
-import { AwayMembers } from './members/away-members.js'
-import { LeaseWatch } from './members/lease-watch.js'
+import type { Takeover } from './holders/absent-members.js'
+import { Holders } from './holders/holders.js'
+import { LeaseWatch } from './holders/lease-watch.js'
 import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { Notices } from './members/notices.js'
-import { Roster } from './members/roster.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { rangeSetOf } from './range-sets.js'
-import { RateLimiter, restMsOf } from './rate-limiter.js'
 import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
 import type { TakingPort } from './taking/taking-port.js'
@@ -44,7 +41,6 @@ import { WaitingTakes } from './taking/waiting-takes.js'
 import { Pauses } from './tenants/pauses.js'
 import type { RecordBuffers } from './tenants/record-buffer.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
-import { TenantRates } from './tenants/tenant-rates.js'
 import type { Hold } from './tenants/tenants.js'
 import { CROWDED_RANGES, Window } from './window.js'
 
@@ -117,12 +113,8 @@ export class GroupWork {
   readonly counts: { -readonly [K in keyof GroupCounts]: number } = { ...NO_COUNTS }
   /** When the last member left, moved forward by the time in which no broker has led since. */
   emptySinceMs: number
-  /** The member that has left last, if it was lost while it had messages. */
-  lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
-  readonly away: AwayMembers
-  readonly absent: AbsentMembers
-  readonly roster: Roster
-  readonly bursts: BurstNotes
+  readonly holders: Holders
+  readonly rates: GroupRates
   readonly notices: Notices
   readonly settling: Settling
   readonly pauses: Pauses
@@ -136,13 +128,9 @@ export class GroupWork {
   #settings: GroupSettings
   #isPaused: boolean
   #stuckSoughtMs = Number.NEGATIVE_INFINITY
-  /** When a request to take messages or a lease last ended. */
-  #takerLeftMs = Number.NEGATIVE_INFINITY
   #topics: GroupTopics
   /** When the messages of a topic that has left stop holding up their keys; infinity: never. */
   #keysFreeMs: number
-  readonly #rate: RateLimiter
-  readonly #tenantRates: TenantRates
   /** Until this time an earlier leader may have handed out messages; minus infinity: there was none. */
   readonly inheritedMs: number
   readonly #messagesPort: MessageStatesPort
@@ -175,27 +163,15 @@ export class GroupWork {
       port.handleProgress(this)
       port.wake(this)
     }
-    const stored = context.state.rosters.of(group.name)
-    this.absent = new AbsentMembers(inherited, stored, group.settings.ackTimeoutMs)
-    const rosterPort = {
-      ...{ name: group.name, needRecord },
-      nowMs: () => context.delivery.nowMs,
-      hasAbsent: () => this.absent.entries.size > 0,
-      handleStored: (members: readonly Member[]) => {
-        for (const member of members) this.#memberSet.update(member)
-        port.handOutLater(this)
-      },
-    }
-    this.roster = new Roster(rosterPort, this.absent.entries, stored)
-    this.bursts = new BurstNotes(context.state.spentRates, group.name, needRecord)
-    const [count, perMs, burst] = rateOf(group.settings)
-    const startMs = burst === undefined ? 0 : this.inheritedMs
-    this.#rate = new RateLimiter(count, perMs, startMs, burst, this.bursts.storedOf(null))
-    this.#tenantRates = new TenantRates(this.inheritedMs, this.bursts)
+    this.rates = new GroupRates(context, group, this.inheritedMs, needRecord)
     this.pauses = new Pauses(context, group.name)
-    this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.hasTakers(atMs))
+    this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.holders.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     this.#leases = new LeaseWatch(this.#memberSet, perTurn)
+    const messages = () => this.#messages
+    const handOutLater = () => port.handOutLater(this)
+    const parts = { context, memberSet: this.#memberSet, leases: this.#leases, messages, needRecord, handOutLater }
+    this.holders = new Holders({ ...parts, group: () => this.#group, taken: () => this.taken }, inherited)
     this.#dispatcher = new Dispatcher(
       context.options.outbox,
       context.authorizer,
@@ -205,7 +181,7 @@ export class GroupWork {
     )
     this.#reads = new GroupReads({
       read: port.read,
-      handleTaken: () => port.handOutLater(this),
+      handleTaken: handOutLater,
       handleFailed: (error) => {
         const { code, message } = error
         this.takes.fail(error, context.delivery.nowMs)
@@ -233,15 +209,11 @@ export class GroupWork {
       ...shared,
       readable,
       perTurn,
-      rates: this.#tenantRates,
+      rates: this.rates.ofTenants,
       pauses: this.pauses,
-      roster: this.roster,
-      absent: this.absent,
-      handleUnrecorded: () => {
-        if (this.#settings.rate?.burst === undefined) return
-        this.#rate.takeInherited(context.delivery.nowMs)
-        this.bursts.note(null, this.#rate)
-      },
+      roster: this.holders.roster,
+      absent: this.holders.absent,
+      handleUnrecorded: () => this.rates.takeInherited(context.delivery.nowMs),
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
@@ -260,13 +232,12 @@ export class GroupWork {
       wake: () => port.wake(this),
     }
     this.#messages = new MessageStates(this.#messagesPort, group)
-    const messages = () => this.#messages
-    this.away = new AwayMembers(context, this.#memberSet, this.#leases, messages, this.absent, this.roster)
     const ofMembers = { ...shared, messages, memberSet: this.#memberSet, counts: this.counts }
     this.settling = new Settling({
       ...ofMembers,
       leases: this.#leases,
       cancellations: this.#cancellations,
+      pauseGroup: (untilMs) => this.#pause(null, untilMs),
       flush: port.flush,
     })
     const taking: TakingPort = {
@@ -279,12 +250,12 @@ export class GroupWork {
         this.#messages.ready.isReadingAhead ||
         this.#messages.isLoading ||
         port.isChanging(this) ||
-        this.absent.isUnsure(atMs),
-      recordFirst: (offset) => this.roster.recordFirst([offset, offset + 1]),
+        this.holders.absent.isUnsure(atMs),
+      recordFirst: (offset) => this.holders.roster.recordFirst([offset, offset + 1]),
       handleProgress: () => port.handleProgress(this),
       handleLeft: (atMs) => {
         this.emptySinceMs = atMs
-        this.#takerLeftMs = atMs
+        this.holders.takerLeftMs = atMs
       },
       hasPlaceFor: (offset) => this.#hasPlaceFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
@@ -298,11 +269,6 @@ export class GroupWork {
     return this.members.size === 0 && this.taken.isEmpty
   }
 
-  /** Whether workers over HTTP hold messages, or have asked for some of late. A request that waits is a member. */
-  hasTakers(nowMs: number): boolean {
-    return !this.taken.isEmpty || nowMs - this.#takerLeftMs < TAKER_STAYS_MS
-  }
-
   get settings(): GroupSettings {
     return this.#settings
   }
@@ -313,54 +279,6 @@ export class GroupWork {
 
   get messages(): MessageStates {
     return this.#messages
-  }
-
-  /** Number of messages that members hold, also members of an earlier leader that have not returned. */
-  get inWork(): number {
-    return this.#memberSet.inWork + this.#messages.inherited.count
-  }
-
-  /**
-   * Number of unfinished messages that were handed out before, and that no member holds now. Messages with a pending
-   * record may count twice.
-   */
-  get unheld(): number {
-    return Math.max(0, this.#messages.progress.openMessages + unfinished(this.#group) - this.inWork)
-  }
-
-  /** All members, including those that are away or answered and still hold their messages. */
-  get holders(): Member[] {
-    return [...this.members, ...this.away.members, ...this.taken.takers]
-  }
-
-  /** The one of the {@link holders} that has the message. */
-  holderOf(offset: number): Member | undefined {
-    return this.#memberSet.inWork === 0 ? undefined : this.holders.find((member) => member.has(offset))
-  }
-
-  /** Whether the message is one of those that are {@link held}. */
-  isInWork(offset: number): boolean {
-    return this.#messages.isWithAbsent(offset) || this.holderOf(offset) !== undefined
-  }
-
-  /** Whether a member of an earlier leader may be working on a message that no known member holds. */
-  mayBeClaimed(offset: number, nowMs: number): boolean {
-    if (this.#messages.isWithAbsent(offset)) return true
-    return this.absent.isUnsure(nowMs) && (this.#messages.attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs
-  }
-
-  /** The messages that are {@link inWork}, and those that an absent member may have. */
-  get held(): OffsetRanges {
-    const { inherited, heldBack } = this.#messages
-    return rangeSetOf([...this.holders.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
-  }
-
-  /** Number of failed messages that no member holds. */
-  get waitingUnheld(): number {
-    const { waiting } = this.#group
-    let count = waiting.size - this.#messages.givenBack
-    if (count > 0) for (const [from, to] of pairsOf(this.held.toArray())) count -= waiting.countIn(from, to)
-    return Math.max(0, count)
   }
 
   /** Whether nothing new is handed out, because too many messages are unfinished. */
@@ -378,11 +296,6 @@ export class GroupWork {
     return this.#messages.progress.backlogPlaces
   }
 
-  /** The messages that wait in the clients of members, as far as these report their starts. */
-  get unbegun(): OffsetRanges {
-    return rangeSetOf(this.holders.flatMap(({ heldByStart }) => heldByStart.unbegun))
-  }
-
   /**
    * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
    * the `marked` ones, together with the progress.
@@ -395,8 +308,12 @@ export class GroupWork {
     marks: (offset: number) => boolean = () => true,
     by?: string,
   ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
-    const { done, marked } = this.#messages.cancel(offsets, nowMs, by, marks, (offset) =>
-      this.mayBeClaimed(offset, nowMs),
+    const { done, marked } = this.#messages.cancel(
+      offsets,
+      nowMs,
+      by,
+      marks,
+      (offset) => this.holders.of(offset).kind !== 'none',
     )
     const settle = this.#cancellations.expect(marked)
     const handleCommitted = () => {
@@ -410,12 +327,6 @@ export class GroupWork {
     return { count: done.length + marked.length, marked, handleCommitted }
   }
 
-  /** The messages that a worker has begun, if that worker can be told of a cancellation. Half-open ranges. */
-  get running(): number[] {
-    const told = this.holders.filter((member) => member.reportsStarts || member.isRequest)
-    return [this.#messages.inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
-  }
-
   wants(topic: string): boolean {
     return this.#topics.levelOf(topic) >= 0
   }
@@ -424,16 +335,16 @@ export class GroupWork {
   handleTick(nowMs: number): void {
     const { ackTimeoutMs } = this.#settings
     // Absent members may still claim messages that are due, even after their last attempt.
-    if (!this.absent.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
-    if (nowMs >= this.absent.returnUntilMs) this.taken.lapse(nowMs)
-    this.#tenantRates.handleTick(nowMs)
+    if (!this.holders.absent.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
+    if (nowMs >= this.holders.absent.returnUntilMs) this.taken.lapse(nowMs)
+    this.rates.ofTenants.handleTick(nowMs)
     this.#backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
     if (nowMs >= this.#keysFreeMs) {
       this.#keysFreeMs = this.#topics.keysFreeMsAfter(nowMs)
       if (this.#messages.places.isOrdered) this.#messages.resumeAll()
     }
-    for (const member of this.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
+    for (const member of this.holders.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
       this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
@@ -451,7 +362,7 @@ export class GroupWork {
   }
 
   handleTurn(nowMs: number): void {
-    this.#messages.handleTurn(nowMs, !this.absent.isUnsure(nowMs))
+    this.#messages.handleTurn(nowMs, !this.holders.absent.isUnsure(nowMs))
     this.#port.handOutLater(this)
   }
 
@@ -468,7 +379,7 @@ export class GroupWork {
 
   /** Whether members of an earlier leader may still return. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
-    if (!this.away.waitsForReturn(nowMs, again)) return false
+    if (!this.holders.claims.waitsForReturn(nowMs, again)) return false
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
     return true
   }
@@ -482,7 +393,7 @@ export class GroupWork {
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#messages.reportHeld(member.heldByStart)
-    this.roster.add(member)
+    this.holders.roster.add(member)
     this.#memberSet.add(member)
     if (this.#isPartial(member)) this.#partial.add(member)
     if (this.#window.isFull) this.#tellWindow(member)
@@ -492,7 +403,7 @@ export class GroupWork {
   /** Called when the member can take more messages: it has new credit, or its connection is no longer blocked. */
   handleWritable(member: Member): void {
     this.#memberSet.update(member)
-    this.roster.expect(member.creditMessages * this.#memberSet.readyCount)
+    this.holders.roster.expect(member.creditMessages * this.#memberSet.readyCount)
     this.#port.handOutLater(this)
   }
 
@@ -508,20 +419,21 @@ export class GroupWork {
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
     this.#partial.delete(member)
-    this.roster.set(member.key, undefined)
+    this.holders.roster.set(member.key, undefined)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
-    this.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
+    this.holders.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
     const { ackTimeoutMs } = this.#settings
     const runsOnce = (offset: number) => bearsNoInterruption(this.#messages.policy.limitsOf(offset))
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
     const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt)
-    if (end === 'lost' && isKept) this.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
+    if (end === 'lost' && isKept)
+      this.holders.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)
     else if (end === 'stopped' && isKept) {
       this.#lease(member.heldByStart, ackTimeoutMs, nowMs)
-      this.away.keep(member, nowMs + ackTimeoutMs, nowMs)
+      this.holders.away.keep(member, nowMs + ackTimeoutMs, nowMs)
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
@@ -569,14 +481,14 @@ export class GroupWork {
     this.#isPaused = group.isPaused
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = Math.min(this.#keysFreeMs, this.#topics.keysFreeMsAfter(this.#port.context.delivery.nowMs))
-    this.#rate.setRate(...rateOf(group.settings))
+    this.rates.handleSettings(group.settings)
     this.#partial.clear()
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
     const areTold = this.notices.reviewFetching(this.members)
     if (hasMoved) return this.#handleMoved()
     if (!areTold) for (const member of this.members) this.notices.send(member)
-    if (mustRestart) return this.#messages.restart(this.held.toArray())
+    if (mustRestart) return this.#messages.restart(this.holders.held.toArray())
     this.#messages.ready.handleSettings()
   }
 
@@ -587,12 +499,12 @@ export class GroupWork {
   #handleMoved(): void {
     const cancelledOf = (lists: readonly (readonly number[])[]) =>
       rangeSetOf([...pairsOf(lists.flat())].flatMap(([from, to]) => this.#cancellations.within(from, to)))
-    const told = [...this.members, ...this.away.members].filter(({ reportsStarts }) => reportsStarts)
+    const told = [...this.members, ...this.holders.away.members].filter(({ reportsStarts }) => reportsStarts)
     const kept = cancelledOf(told.map(({ heldByStart }) => heldByStart.begun))
     const inherited = cancelledOf([this.#messages.inherited.begun])
-    this.away.handleMoved()
+    this.holders.claims.handleMoved()
     const revoked = [this.taken.handleMoved()]
-    for (const member of [...this.members, ...this.away.members]) {
+    for (const member of [...this.members, ...this.holders.away.members]) {
       const { returnsRevoked } = member
       const taken = returnsRevoked ? member.revokeAll(kept) : this.#memberSet.takeBack(member, kept)
       if (returnsRevoked) revoked.push(taken)
@@ -637,13 +549,13 @@ export class GroupWork {
     if (this.#settings.tenants !== undefined) this.#reviewFetched(nowMs)
     const messages = this.#messages
     if (messages.isLoading || this.#port.isChanging(this)) return
-    this.absent.review(messages, this.roster, nowMs)
+    this.holders.absent.review(this.#group, messages, this.holders.roster, this.#port.context.delivery)
     if (messages.isLoading || !messages.places.readKeys()) return
-    this.away.runWaiting()
+    this.holders.claims.runWaiting()
     // A member that has just joined may have changed the group, or claimed messages.
     if (this.#port.isChanging(this) || messages.isLoading || !messages.places.readKeys()) return
     messages.readAhead()
-    if (this.absent.isUnsure(nowMs)) return
+    if (this.holders.absent.isUnsure(nowMs)) return
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
     const wantedOf = (topic: string, areSuspects: boolean) => {
@@ -656,7 +568,7 @@ export class GroupWork {
     let turns = 0
     for (;;) {
       const first = this.#memberSet.next
-      const quota = Math.min(this.#rate.leftAt(nowMs), this.#placesLeft)
+      const quota = Math.min(this.rates.ofGroup.leftAt(nowMs), this.#placesLeft)
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
       const source = messages.ready.next({ room: Math.min(quota, first.roomAt(nowMs) + readyCount - 1), takes })
@@ -668,8 +580,8 @@ export class GroupWork {
         continue
       }
       const { batch, topic, count, afterCrash } = source.slices[0]!
-      const { room } = this.roster
-      if (room < 1 || this.roster.waitsForRecord(batch)) return
+      const { room } = this.holders.roster
+      if (room < 1 || this.holders.roster.waitsForRecord(batch)) return
       const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)
       if (member === undefined) {
         messages.setAside(source)
@@ -684,8 +596,7 @@ export class GroupWork {
       const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
-      this.#rate.take(given, nowMs)
-      if (this.#settings.rate?.burst !== undefined) this.bursts.note(null, this.#rate)
+      this.rates.take(given, nowMs)
     }
   }
 
@@ -696,10 +607,10 @@ export class GroupWork {
   couldHandOut(topic: string, offset: number, nowMs: number): boolean {
     const messages = this.#messages
     const { tenants } = this.#settings
-    if (this.#isPaused || nowMs < this.#resumesMs || this.absent.areAwaited(nowMs)) return false
-    if (this.#window.isFull || this.#rate.leftAt(nowMs) < 1 || this.#placesLeft < 1) return false
+    if (this.#isPaused || nowMs < this.#resumesMs || this.holders.absent.areAwaited(nowMs)) return false
+    if (this.#window.isFull || this.rates.ofGroup.leftAt(nowMs) < 1 || this.#placesLeft < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
-    if (messages.places.isOrdered && (this.inWork > 0 || this.#group.waiting.size > 0)) return false
+    if (messages.places.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
     return (
@@ -721,38 +632,36 @@ export class GroupWork {
   get hold(): Hold | undefined {
     const { nowMs } = this.#port.context.delivery
     if (this.#placesLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
-    const untilMs = Math.max(this.#restedMs, this.#rate.leftAt(nowMs) < 1 ? this.#rate.nextMsFrom(nowMs) : 0)
+    const untilMs = Math.max(
+      this.rates.restedMs,
+      this.rates.ofGroup.leftAt(nowMs) < 1 ? this.rates.ofGroup.nextMsFrom(nowMs) : 0,
+    )
     return untilMs > nowMs ? { reason: 'rate', untilMs } : undefined
   }
 
   #hasPlaceFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.
-    if (this.absent.areAwaited(nowMs)) return !inWorkMax && tenants === undefined && !this.#messages.places.isOrdered
-    return this.#placesLeft > 0 && (this.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
+    if (this.holders.absent.areAwaited(nowMs))
+      return !inWorkMax && tenants === undefined && !this.#messages.places.isOrdered
+    return this.#placesLeft > 0 && (this.holders.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
   }
 
   /** How many more messages `inWorkMax` allows. */
   get #placesLeft(): number {
-    return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.inWork - this.#messages.heldBack.count
+    return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.holders.inWork - this.#messages.heldBack.count
   }
 
   /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
   get #resumesMs(): number {
-    return Math.max(this.pauses.untilMsOf(null), this.#restedMs)
-  }
-
-  /** Until this time an earlier leader may have used up the rate. */
-  get #restedMs(): number {
-    const [count, perMs] = rateOf(this.#settings)
-    return count > 0 ? this.inheritedMs + restMsOf({ count, perMs }) : 0
+    return Math.max(this.pauses.untilMsOf(null), this.rates.restedMs)
   }
 
   #reviewFetched(nowMs: number): void {
     this.notices.reviewFetching(this.members)
     if (Math.abs(nowMs - this.#stuckSoughtMs) < GROUP_STUCK_MS) return
     this.#stuckSoughtMs = nowMs
-    const stuck = [...this.members, ...this.away.members].flatMap((each) => [
+    const stuck = [...this.members, ...this.holders.away.members].flatMap((each) => [
       ...each.unbegunSince(nowMs - GROUP_STUCK_MS),
     ])
     this.#messages.ready.tenantQueues?.inWork.setStuck(stuck)
@@ -777,7 +686,7 @@ export class GroupWork {
   }
 
   #backlogsFill(): number {
-    return this.memory.fillOfBacklogs(this.#messages.ready.backlogs.table, this.#tenantRates)
+    return this.memory.fillOfBacklogs(this.#messages.ready.backlogs.table, this.rates.ofTenants)
   }
 
   #isCrowded(): boolean {
@@ -821,21 +730,22 @@ export class GroupWork {
 
   #nextDeadlineMs(nowMs: number): number {
     let nextMs = Math.min(
-      (this.absent.isUnsure(nowMs) ? undefined : this.#messages.nextDueMs) ?? Number.POSITIVE_INFINITY,
-      this.absent.nextMs(nowMs),
+      (this.holders.absent.isUnsure(nowMs) ? undefined : this.#messages.nextDueMs) ?? Number.POSITIVE_INFINITY,
+      this.holders.absent.nextMs(nowMs),
       this.#watch.nextMs,
       this.#leases.nextMs,
       this.takes.nextMs,
       this.notices.nextMs,
-      Math.max(this.taken.nextMs, this.absent.returnUntilMs),
+      Math.max(this.taken.nextMs, this.holders.absent.returnUntilMs),
       this.#keysFreeMs,
-      this.#tenantRates.nextMs ?? Number.POSITIVE_INFINITY,
+      this.rates.ofTenants.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,
-      this.away.nextMs,
-      nowMs < this.absent.returnUntilMs ? this.absent.returnUntilMs : Number.POSITIVE_INFINITY,
+      this.holders.away.nextMs,
+      nowMs < this.holders.absent.returnUntilMs ? this.holders.absent.returnUntilMs : Number.POSITIVE_INFINITY,
     )
-    if (this.members.size > 0 && this.#rate.leftAt(nowMs) < 1) nextMs = Math.min(nextMs, this.#rate.nextMsFrom(nowMs))
+    if (this.members.size > 0 && this.rates.ofGroup.leftAt(nowMs) < 1)
+      nextMs = Math.min(nextMs, this.rates.ofGroup.nextMsFrom(nowMs))
     const { idleExpirySec } = this.#settings
     if (this.isIdle && idleExpirySec > 0) nextMs = Math.min(nextMs, this.emptySinceMs + 1000 * idleExpirySec)
     return nextMs
@@ -857,9 +767,9 @@ export class GroupWork {
    */
   #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
     const { begun, waiting, all } = this.#memberSet.lose(member)
-    if (this.members.has(member)) this.roster.add(member)
-    else this.roster.set(member.key, undefined)
-    if (member.key !== undefined) this.roster.recordFirst(all)
+    if (this.members.has(member)) this.holders.roster.add(member)
+    else this.holders.roster.set(member.key, undefined)
+    if (member.key !== undefined) this.holders.roster.recordFirst(all)
     const { remote } = member.connection
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const messages = countOf(all)
@@ -904,12 +814,8 @@ export class GroupWork {
 
   #tellWindow({ connection, id, isRequest }: Member): void {
     if (isRequest) return
-    const open = Math.min(this.inWork + this.#group.waiting.size, 0xffff_ffff)
+    const open = Math.min(this.holders.inWork + this.#group.waiting.size, 0xffff_ffff)
     const { outbox } = this.#port.context.options
     outbox.send(connection.id, { type: PacketType.WINDOW, subscriptionId: id, isFull: this.#window.isFull, open })
   }
-}
-
-function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number, burst?: number | undefined] {
-  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs, rate.burst]
 }

@@ -12,14 +12,14 @@ import {
 import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
-import { countOf, pairsOf } from '../flat-ranges.js'
+import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import { leaseMsFor } from '../limits.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Cancellations } from './cancellations.js'
 import { CAUSES } from './failures/causes.js'
 import { reportsNoRoom } from './failures/room-waits.js'
+import type { LeaseWatch } from './holders/lease-watch.js'
 import type { WorkerRun } from './job-port.js'
-import type { LeaseWatch } from './members/lease-watch.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
@@ -45,6 +45,7 @@ export interface SettlingPort {
   readonly counts: { done: number; failed: number; failedBeforeDone: number; workMs: number }
   settings(): GroupSettings
   messages(): MessageStates
+  pauseGroup(untilMs: number): void
   /** Appends a progress record with all changes so far. */
   flush(nowMs: number): void
 }
@@ -132,7 +133,7 @@ export class Settling {
         for (let i = 0; i < named.length; i += 2)
           for (const bound of this.#port.cancellations.within(named[i]!, named[i + 1]!)) cancelled.push(bound)
       }
-      if (isPostponed && packet.pauses != null) groupMessages.pause(packet.pauses, ranges, nowMs + delayMs)
+      if (isPostponed && packet.pauses != null) this.#pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
         const count = countOf(ranges)
         counts.done += count
@@ -178,6 +179,13 @@ export class Settling {
       this.#port.context.reserve.letterBytes > 0 ? this.#failed.findIndex(({ triples }) => triples.some(isDying)) : -1
     for (const { answer } of this.#failed.splice(0, at < 0 ? this.#failed.length : at)) answer()
     return at !== 0
+  }
+
+  /** Pauses the tenants of messages in work, or their whole group. */
+  #pause(whole: 'tenant' | 'group', ranges: readonly number[], untilMs: number): void {
+    const { tenantQueues } = this.#port.messages().ready
+    if (whole === 'tenant') for (const offset of offsetsOf(ranges)) tenantQueues?.inWork.pause(offset, untilMs)
+    else if (ranges.length > 0) this.#port.pauseGroup(untilMs)
   }
 
   /** Names the jobs whose death waits for room on the disk. */

@@ -32,18 +32,24 @@ function* verifyStored({ open, waiting, dead, reasons }: Group, pinned: Readonly
   for (const [offset] of reasons) if (!waiting.has(offset)) yield `message ${offset} has a reason, and does not wait`
 }
 
-function* verifyWork({ holders, messages, inWork }: GroupWork): Generator<string> {
+function* verifyWork({ holders, messages }: GroupWork): Generator<string> {
+  const { all, inWork } = holders
   const held = [
     ...offsetsOf([
-      ...holders.flatMap((member) => member.held),
+      ...all.flatMap((member) => member.held),
       ...messages.inherited.within(0),
       ...messages.heldBack.within(0),
     ]),
   ]
   for (const offset of repeatedIn(held)) yield `message ${offset} has two holders`
+  for (const offset of held) {
+    const { isInWork, member } = holders.of(offset)
+    if (!isInWork || member !== all.find((each) => each.has(offset)))
+      yield `the holder of message ${offset} is not found`
+  }
   if (held.length !== inWork + messages.heldBack.count)
     yield `it counts ${inWork} messages in work, and ${held.length} are held`
-  for (const member of holders)
+  for (const member of all)
     for (const offset of offsetsOf(member.heldByStart.begun))
       if (!member.has(offset)) yield `message ${offset} is begun by a member that does not hold it`
   const { tenantQueues } = messages.ready

@@ -113,7 +113,7 @@ export class FollowUpRoom {
     const mark = this.#markOf(backlog, size, depth)
     const grown = sumOf(size, added)
     const growth = this.#growthOf(mark.size, grown)
-    const running = this.#groups.workOf(group)?.inWork ?? 0
+    const running = this.#groups.workOf(group)?.holders.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
     if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
       mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)

@@ -294,7 +294,11 @@ export class Transacting {
 function cancelledAmong(work: GroupWork, triples: readonly number[]): number | undefined {
   for (let i = 0; i < triples.length; i += 3)
     // A member holds no longer range, so the rest is refused for that reason.
-    for (let offset = triples[i + 1]!; offset < Math.min(triples[i + 2]!, triples[i + 1]! + work.inWork); offset++)
+    for (
+      let offset = triples[i + 1]!;
+      offset < Math.min(triples[i + 2]!, triples[i + 1]! + work.holders.inWork);
+      offset++
+    )
       if (work.messages.isCancelled(offset)) return offset
   return undefined
 }

@@ -19,7 +19,7 @@ export function openIn(
   offsets: readonly number[],
 ): number[] {
   if (group === undefined) return []
-  const held = work?.held
+  const held = work?.holders.held
   const aheadFrom = firstNewIn(state, group, work)(topic, key)
   return offsets.filter((offset) => {
     if (state.jobs.updates.byKey.has(offset)) return isOpen(state.jobs.get(offset))

@@ -150,9 +150,10 @@ export class Joining {
     const older = work.connectionOf(packet.member)
     if (older !== undefined && older !== connection)
       this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
-    if (!work.away.knowsClaimed(packet, this.#later(connection, packet, { ...progress, isAdopted: true }))) return
+    if (!work.holders.claims.knowsClaimed(packet, this.#later(connection, packet, { ...progress, isAdopted: true })))
+      return
     this.#consumerGroups.idling.handleJoin(name, nowMs)
-    const { member, lost } = work.away.admit(connection, packet, nowMs)
+    const { member, lost } = work.holders.claims.admit(connection, packet, nowMs)
     this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
     this.#context.send(connection.id, {
       type: PacketType.JOINED,
@@ -222,7 +223,7 @@ export class Joining {
     const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
     // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
     // knows no floors may take the lead, a topic that is dropped might not continue where it was.
-    const keepsAll = work?.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
+    const keepsAll = work?.holders.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
     const others = keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])]
     // Only an operator sets the owner.
     return joinedSettings(group.name, group, { ...said, owner: null }, others)

@@ -1,8 +1,8 @@
 import { baseOffsetOf, isExpired, nextOffsetOf } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { TopicBatch } from '../group-reads.js'
+import type { Roster } from '../holders/roster.js'
 import type { JobsOfGroup } from '../job-port.js'
-import type { Roster } from '../members/roster.js'
 
 /** What {@link MessageExpiry} needs from the group. */
 export interface MessageExpiryPort {

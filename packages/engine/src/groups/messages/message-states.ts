@@ -28,6 +28,9 @@ import { retryDelayMs } from '../failures/retry-delay.js'
 import { RetryPolicy } from '../failures/retry-policy.js'
 import { RoomWaits } from '../failures/room-waits.js'
 import type { TopicBatch } from '../group-reads.js'
+import { InheritedLeases } from '../holders/inherited-leases.js'
+import { type LeaseKind, Leases } from '../holders/leases.js'
+import { RevokedMessages } from '../holders/revoked-messages.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { HeldByStart } from '../members/member.js'
 import { filterRanges } from '../range-sets.js'
@@ -37,15 +40,12 @@ import { TenantTurn } from '../tenants/tenant-queues.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
-import { InheritedLeases } from './inherited-leases.js'
-import { type LeaseKind, Leases } from './leases.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageProgress } from './message-progress.js'
 import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
-import { RevokedMessages } from './revoked-messages.js'
 import { SetAside } from './set-aside.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
@@ -528,13 +528,6 @@ export class MessageStates {
     this.#noteFailed()
   }
 
-  /** Pauses the tenants of messages in work, or their whole group. */
-  pause(whole: 'tenant' | 'group', ranges: readonly number[], untilMs: number): void {
-    if (whole === 'tenant')
-      for (const offset of offsetsOf(ranges)) this.ready.tenantQueues?.inWork.pause(offset, untilMs)
-    else if (ranges.length > 0) this.#port.pause(null, untilMs)
-  }
-
   /** Waiting -> ready, or dying if no attempt is left. */
   takeDue(nowMs: number): void {
     // A stream of retries could keep the reads from ever reaching the messages that the group waits for.
@@ -550,7 +543,7 @@ export class MessageStates {
   /** Like {@link takeDue}, but before the due time. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
-      if (this.isWithAbsent(offset) || !this.#unschedule(offset)) continue
+      if (this.#isWithAbsent(offset) || !this.#unschedule(offset)) continue
       this.#port.roster.recordFirst([offset, offset + 1])
       const wait = this.attempts.waitOf(offset)!
       this.#noteWait(offset, wait.dueMs > nowMs ? { ...wait, dueMs: nowMs } : wait)
@@ -562,7 +555,7 @@ export class MessageStates {
   /** Waiting, ready, parked or set aside -> waiting, for a message that has failed. @returns false in other states */
   retryAt(offset: number, dueMs: number): boolean {
     const wait = this.attempts.waitOf(offset)
-    if (wait === undefined || this.isWithAbsent(offset) || !this.#takeOut(offset)) return false
+    if (wait === undefined || this.#isWithAbsent(offset) || !this.#takeOut(offset)) return false
     this.leases.forget(offset, offset + 1)
     this.#port.roster.recordFirst([offset, offset + 1])
     this.#noteWait(offset, { ...wait, reason: isInterruption(wait.reason) ? wait.reason : 'retry', dueMs })
@@ -603,41 +596,23 @@ export class MessageStates {
    * Waiting, ready, parked or set aside -> in work. Gives a message back to a member that got it from an earlier
    * leader, or that was away for so long that the message was taken back.
    * @param attempt  the attempt that the member processes
-   * @param doneBy   the member, if it has reported that attempt as done
-   * @param isStale  whether the member had lost the message, and an absent member may have it now
-   * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
-   *   will get it
+   * @returns whether the message was free
    */
-  claim(
-    offset: number,
-    attempt: number,
-    doneBy?: { readonly key: number | undefined },
-    isStale = false,
-  ): 'held' | 'done' | 'lost' {
+  claim(offset: number, attempt: number): boolean {
     const { attempts } = this
     this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
-    // If a record lists the message, then the earlier ones of its key are recorded as finished.
-    if (!attempts.has(offset) && this.places.mustRepeat(offset)) return 'lost'
     const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
-    const isCounted = this.isWithAbsent(offset) || !this.#port.absent.isUnsure(this.#port.context.delivery.nowMs)
+    const isCounted = this.#isWithAbsent(offset) || !this.#port.absent.isUnsure(this.#port.context.delivery.nowMs)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
-    if (!isStale && attempt > 0 && attempts.failuresOf(offset) <= attempt && this.#takeOut(offset)) {
-      this.places.enter(offset, isCounted)
-      if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
-      this.#givenBack.delete(offset)
-      attempts.handleClaimed(offset, attempt)
-      if (!attempts.hasCrashed(offset)) this.suspects.remove(offset, offset + 1)
-      this.leases.handleClaimed(offset)
-      return 'held'
-    }
-    const { open, dead, cancelled } = this.#group
-    // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
-    const isKnown = this.leases.has(offset) || attempts.has(offset) || dead.has(offset) || open.has(offset)
-    if (isKnown || this.#notes.isOpened(offset) || cancelled.has(offset)) return 'lost'
-    return (this.jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !this.ready.mayBeNew(offset))
-      ? 'done'
-      : 'lost'
+    if (attempt < 1 || attempts.failuresOf(offset) > attempt || !this.#takeOut(offset)) return false
+    this.places.enter(offset, isCounted)
+    if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
+    this.#givenBack.delete(offset)
+    attempts.handleClaimed(offset, attempt)
+    if (!attempts.hasCrashed(offset)) this.suspects.remove(offset, offset + 1)
+    this.leases.handleClaimed(offset)
+    return true
   }
 
   /**
@@ -668,27 +643,13 @@ export class MessageStates {
     }
   }
 
-  /** Whether a member that has not joined this leader has the message, or may have it. */
-  isWithAbsent(offset: number): boolean {
-    return this.inherited.has(offset) || this.heldBack.has(offset)
-  }
-
-  /** Waiting or ready -> held back. @returns whether the message was free */
+  /** Waiting, ready or parked -> held back. @returns whether the message was free */
   holdBack(offset: number): boolean {
     this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
-    if (this.isWithAbsent(offset) || !this.#takeOut(offset)) return false
+    if (this.#isWithAbsent(offset) || !this.#takeOut(offset)) return false
     this.heldBack.add(offset, false)
     this.places.enter(offset, false)
     return true
-  }
-
-  /** Ready or parked -> held back, for all messages, and for the waiting ones that are due. Yields after each. */
-  *holdBackDue(): Generator<void> {
-    const { context, inheritedEnd } = this.#port
-    for (const offset of this.places.parked()) yield void this.holdBack(offset)
-    for (const offset of offsetsOf(this.ready.again)) yield void (offset < inheritedEnd && this.holdBack(offset))
-    for (const [offset] of this.#group.waiting)
-      yield void (this.attempts.waitOf(offset)!.dueMs <= context.delivery.nowMs && this.holdBack(offset))
   }
 
   /** Held back -> ready, waiting or done, for all messages. No attempt counts. Yields after each. */
@@ -776,6 +737,11 @@ export class MessageStates {
       if (this.#loading[0]!.next().done) this.#loading.shift()
       else left--
     if (this.isLoading || !this.#failed.isEmpty || this.leases.hasReleased) this.#resumeLater()
+  }
+
+  /** Whether a member that has not joined this leader has the message, or may have it. */
+  #isWithAbsent(offset: number): boolean {
+    return this.inherited.has(offset) || this.heldBack.has(offset)
   }
 
   #resumeLater(): void {

@@ -252,7 +252,7 @@ export class GroupCommands {
   /** Cancels the running jobs that a seek will pass. So their workers hear the same end as their callers. */
   #cancelRunningJobs(name: string, position: number, nowMs: number, by: string | undefined): void {
     const work = this.#consumerGroups.ifReady(name, nowMs)?.work ?? this.#consumerGroups.workOf(name)
-    const offsets = [...offsetsOf(work?.running ?? [])].filter(
+    const offsets = [...offsetsOf(work?.holders.running ?? [])].filter(
       (offset) => offset < position && work!.messages.jobs.handleCancelled(offset, 'skipped', by),
     )
     if (offsets.length === 0) return
@@ -270,7 +270,7 @@ export class GroupCommands {
     const group = this.#of(name)
     const areDead = change === 'revive' || change === 'discard'
     const messages = areDead ? group.dead : group.waiting
-    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.workOf(name)?.held
+    const passedOver = areDead ? this.#comingBack(name) : this.#consumerGroups.workOf(name)?.holders.held
     const found = [...offsets].filter((offset) => messages.has(offset) && !passedOver?.has(offset))
     this.#consumerGroups.changeMessages(group, change, found, nowMs, onCommitted)
     return found.length

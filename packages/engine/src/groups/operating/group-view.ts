@@ -89,8 +89,8 @@ export function groupView(
 ): GroupView {
   const places = placesOf(state, group, work)
   const position = Math.min(...places.map((place) => place.position)) as Offset
-  const waiting = work?.waitingUnheld ?? group.waiting.size
-  const returned = Math.max(0, (work?.unheld ?? unfinished(group)) - waiting)
+  const waiting = work?.holders.waitingUnheld ?? group.waiting.size
+  const returned = Math.max(0, (work?.holders.unheld ?? unfinished(group)) - waiting)
   const pausedUntilMs = work?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group.name).get(null) ?? 0
   const { counts, rules } = jobPort.of(group.name)
   return {
@@ -103,8 +103,8 @@ export function groupView(
     reached: reachedOf(state, group, work),
     pausedUntilMs: pausedUntilMs > delivery.nowMs ? pausedUntilMs : undefined,
     lag: delivery.lagFrom(position) + returned,
-    inWork: work?.inWork ?? 0,
-    inWorkSinceMs: earliest((work?.holders ?? []).map((member) => member.heldSinceMs)),
+    inWork: work?.holders.inWork ?? 0,
+    inWorkSinceMs: earliest((work?.holders.all ?? []).map((member) => member.heldSinceMs)),
     waiting,
     returned,
     unpublishedJobs: counts?.unpublished,
@@ -173,7 +173,7 @@ function reachedOf(state: EngineContext['state'], group: Group, work: GroupWork 
 function cancelledInWork({ cancelled }: EngineContext['state'], work: GroupWork | undefined): number {
   const barred = work && cancelled.of(work.name)
   let count = 0
-  for (const [from, to] of pairsOf(barred ? work.held.toArray() : []))
+  for (const [from, to] of pairsOf(barred ? work.holders.held.toArray() : []))
     for (const [first, end] of pairsOf(barred!.within(from, to))) count += end - first
   return count
 }

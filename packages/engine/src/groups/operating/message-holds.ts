@@ -12,7 +12,7 @@ export class MessageHolds {
   constructor(work: GroupWork | undefined, offsets: readonly number[]) {
     this.#offsets = offsets.toSorted((a, b) => a - b)
     if (work === undefined || offsets.length === 0) return
-    for (const member of work.holders) this.#note(this.members, member.held, member)
+    for (const member of work.holders.all) this.#note(this.members, member.held, member)
     for (const [holder, ranges] of work.messages.places.keyLines(offsets)) this.#note(this.keyHolders, ranges, holder)
   }
 

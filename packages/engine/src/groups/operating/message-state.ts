@@ -46,7 +46,7 @@ export function currentWaitOf({ state, group, work, nowMs }: GroupNow, offset: n
 export function messageState(
   now: GroupNow,
   offset: number,
-  member: Member | null = now.work?.holderOf(offset) ?? null,
+  member: Member | null = now.work?.holders.of(offset).member ?? null,
 ): MessageState | undefined {
   const { group, work } = now
   const messages = work?.messages

@@ -31,7 +31,7 @@ export interface MessageWaiting {
 export function messagesInWork(now: GroupNow, from: number, countMax: number): MessageInWork[] {
   const { work } = now
   if (work === undefined) return []
-  const found = work.holders.flatMap((member) =>
+  const found = work.holders.all.flatMap((member) =>
     member
       .heldFrom(from, countMax)
       .map(({ offset, sinceMs }) => ({ member: member as Member | null, offset, sinceMs })),
@@ -61,7 +61,7 @@ export function consumerOf({ attempt, member }: InWork): Pick<MessageInWork, 'at
 /** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */
 export function messagesWaiting(now: GroupNow, from: number, countMax: number): MessageWaiting[] {
   const found: MessageWaiting[] = []
-  const held = now.work?.held
+  const held = now.work?.holders.held
   for (const [offset] of now.group.waiting.ascendingFrom(from)) {
     if (found.length === countMax) break
     const state =

@@ -56,7 +56,8 @@ export class UnbegunCancelling {
 
   #cancel(work: GroupWork, offsets: readonly number[], read: ReadonlyMap<number, Stored>, reply: CancelReply): void {
     const { state, delivery, queue } = this.#context
-    const { name, messages, unbegun } = work
+    const { name, messages, holders } = work
+    const { unbegun } = holders
     const firstNew = firstNewIn(state, state.groups.get(name)!, work)
     // The group cannot take out a message that is new or waits in a client.
     const needsMark = (offset: number) => {
@@ -69,8 +70,11 @@ export class UnbegunCancelling {
     if (refusal !== undefined && offsets.some(needsMark) && reply.handleUnsupported?.(refusal) === false) return
     const mayMark = () => tryFeatureLevel(this.#context, CANCELLATIONS_LEVEL, FEATURE, delivery.nowMs)
     const isMarked = (offset: number) =>
-      !messages.isCancelled(offset) && (needsMark(offset) || messages.isWithAbsent(offset)) && mayMark()
-    const left = offsets.filter((offset) => !messages.inherited.hasBegun(offset))
+      !messages.isCancelled(offset) && (needsMark(offset) || holders.of(offset).isAbsent) && mayMark()
+    const left = offsets.filter((offset) => {
+      const { isAbsent, isBegun } = holders.of(offset)
+      return !(isAbsent && isBegun)
+    })
     const { count, marked, handleCommitted } = work.cancel(left, delivery.nowMs, isMarked, reply.by)
     if (count === 0) return queue.whenCommitted(() => reply(0))
     const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]

@@ -78,6 +78,11 @@ export class TakenLeases {
     return [...this.#takers.values()].map(({ taker }) => taker)
   }
 
+  /** The answered request that holds the message. */
+  takerOf(offset: number): Taker | undefined {
+    return (this.#leases.get(offset) ?? this.#revoked.get(offset))?.taker
+  }
+
   /** When {@link lapse} must be called; infinity: never. */
   get nextMs(): number {
     return Math.max(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#pausedUntilMs)
@@ -297,7 +302,7 @@ export class TakenLeases {
   #claim(offset: number, known: TakenDelivery): Lease | undefined {
     const { memberSet } = this.#port
     const messages = this.#port.messages()
-    if (messages.claim(offset, messages.attempts.failuresOf(offset)) !== 'held') return undefined
+    if (!messages.claim(offset, messages.attempts.failuresOf(offset))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
     const { taker, delivery } = this.#takers.get(number) ?? { taker: new Taker(origin, sinceMs), delivery: known }

@@ -173,7 +173,7 @@ export class JobAdding {
     const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
     const mayRun = ({ stage, offset, kind }: Job) =>
       stage === 'queued' &&
-      (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.isInWork(offset) ?? false))
+      (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.holders.of(offset).isInWork ?? false))
     const holderOf = (group: string, name: string, topic: string) =>
       this.#holderOf(principal, group, name, topic, nowMs)
     return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf, isEnding }

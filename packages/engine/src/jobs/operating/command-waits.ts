@@ -56,7 +56,7 @@ export class CommandWaits implements Timed {
 
   /** Those of the jobs that a worker has, and has not reported as begun. */
   fetched(some: readonly JobRow[], work: GroupWork | undefined): JobRow[] {
-    const held = work?.held
+    const held = work?.holders.held
     const waits = (state: JobState = 'done') => state !== 'inWork' && !isJobEnd(state)
     return some.filter(({ key, offset }) => held?.has(offset) && waits(this.#context.jobs.get(key)?.state))
   }

@@ -166,7 +166,7 @@ export class JobCommands {
   #apply(step: Step, work: GroupWork | undefined, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
     const { action, states, dryRun, next } = step
-    const facts = { held: work?.held, expired, ending: dryRun ?? new Map<number, number>() }
+    const facts = { held: work?.holders.held, expired, ending: dryRun ?? new Map<number, number>() }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
     const unsure = action === 'remove' && !dryRun ? this.#parts.waits.fetched(chosen, work).length : 0

@@ -205,7 +205,7 @@ export class JobReports {
   /** What {@link describe} knows without the log. */
   #knownOf(principal: Principal, { key, offset, name, kind, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
-    const member = this.#groups.workOf(kind.group)?.holderOf(offset)
+    const member = this.#groups.workOf(kind.group)?.holders.of(offset).member
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
     const run = taken

@@ -77,7 +77,7 @@ export class UnfinishedTally {
     for (const group of this.#readers) {
       from = Math.min(from, ...(groups.workOf(group.name) ?? group).positions)
       if (of === 'policy') continue
-      const [held = to] = groups.workOf(group.name)?.held.toArray() ?? []
+      const [held = to] = groups.workOf(group.name)?.holders.held.toArray() ?? []
       // The stored positions are below all that is handed out, and not recorded yet.
       from = Math.min(from, held, ...group.positions, group.open.min ?? to, firstOf(group.waiting.ascendingFrom(0)))
     }
@@ -174,7 +174,7 @@ export class UnfinishedTally {
     const { state, delivery } = this.#context
     const now = { state, group, work, nowMs: delivery.nowMs }
     let held: GroupWork['held'] | undefined
-    return (offset) => messageState(now, offset, (held ??= work?.held)?.has(offset) ? undefined : null)
+    return (offset) => messageState(now, offset, (held ??= work?.holders.held)?.has(offset) ? undefined : null)
   }
 
   #count(group: string, isRunning: boolean): void {

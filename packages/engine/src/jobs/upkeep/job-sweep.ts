@@ -323,7 +323,7 @@ export class JobSweep implements Timed, TableWatcher {
       return this.lookAt(key, nowMs + JOB_LOOK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
     const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
-    if (work && (work.messages.isLoading ? work.messages.progress.isNoted(offset) : work.isInWork(offset)))
+    if (work && (work.messages.isLoading ? work.messages.progress.isNoted(offset) : work.holders.of(offset).isInWork))
       this.#looks.set(key, nowMs + JOB_LOOK_MS)
     else this.#kept.add(job, row)
   }
@@ -380,7 +380,7 @@ export class JobSweep implements Timed, TableWatcher {
       groups.handOutLater(work!)
       return true
     }
-    const isInWork = work !== undefined && (work.holderOf(offset) !== undefined || work.mayBeClaimed(offset, nowMs))
+    const isInWork = work !== undefined && work.holders.of(offset).kind !== 'none'
     if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =

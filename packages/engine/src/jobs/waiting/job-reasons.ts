@@ -31,7 +31,7 @@ export class JobReasons {
       now.work,
       jobs.map(({ offset }) => offset),
     )
-    this.#away = new Set(now.work?.away.members)
+    this.#away = new Set(now.work?.holders.away.members)
     this.#missingWorkers = missingWorkers(now)
   }
 
@@ -87,7 +87,7 @@ export class JobReasons {
     const pause = this.#pauseOf(undefined, group.isPaused) ?? (limits && this.#pauseOf(tenant, limits.isPaused))
     if (pause !== undefined) return pause
     if (work === undefined) return { reason: 'noWorker' }
-    if (work.messages.isWithAbsent(job.offset)) return { reason: 'lostWorker' }
+    if (work.holders.of(job.offset).isAbsent) return { reason: 'lostWorker' }
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
     const cause = this.#otherJobOf(job, work)
     if (cause !== undefined) return cause
@@ -115,17 +115,17 @@ export class JobReasons {
     if (holder !== offset) return { reason: 'key', heldBy: jobs.idOf(jobs.stored.keyAt(holder)) }
     const other = work.messages.places.otherJobOf(offset)
     if (other !== 'name') return other && { reason: 'children' }
-    const runs = (each: Job) => each.key !== key && work.isInWork(each.offset)
+    const runs = (each: Job) => each.key !== key && work.holders.of(each.offset).isInWork
     return { reason: 'name', heldBy: jobs.idOf(jobs.withName(work.name, name!, runs).find(runs)?.key ?? -1) }
   }
 }
 
 function missingWorkers({ work, nowMs }: GroupNow): Cause | undefined {
-  if (work?.absent.isUnsure(nowMs)) return { reason: 'lostWorker', until: work.absent.returnUntilMs }
+  if (work?.holders.absent.isUnsure(nowMs)) return { reason: 'lostWorker', until: work.holders.absent.returnUntilMs }
   const members = [...(work?.members ?? [])]
-  if (work?.hasTakers(nowMs) || members.some((member) => !work!.isFrozen(member, nowMs))) return undefined
+  if (work?.holders.hasTakers(nowMs) || members.some((member) => !work!.isFrozen(member, nowMs))) return undefined
   if (members.length > 0) return { reason: 'lostWorker', worker: nameOf(members[0]!) }
-  const lost = work?.lastLost
+  const lost = work?.holders.lastLost
   if (lost === undefined) return { reason: 'noWorker' }
   return { reason: 'lostWorker', worker: withProcess(partsOfSessionKey(lost.clientId).clientId, lost.process) }
 }

@@ -4,7 +4,7 @@ import { deleteOffsets } from '../../state/groups/groups.js'
 import { FIXED_DUE_MS, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import type { Attempts } from '../failures/attempts.js'
-import type { ProgressNotes } from './progress-notes.js'
+import type { ProgressNotes } from '../messages/progress-notes.js'
 
 /**
  * `unbegun`: the member has not reported a start. `begun`: the attempt counts. `awaited`: it counts, and the member

@@ -2,7 +2,7 @@ import { baseOffsetOf, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AHEAD_MIN, GROUP_CLAIMED_MAX } from '../../limits.js'
 import { type RosterEntry, type RosterRecord, type StoredRoster, storedMembers } from '../../state/groups/rosters.js'
-import type { Member } from './member.js'
+import type { Member } from '../members/member.js'
 
 /** Milliseconds after which an `aheadMax` that is far too high is lowered. */
 const LOWER_AFTER_MS = 10_000

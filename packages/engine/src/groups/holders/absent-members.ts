@@ -1,4 +1,6 @@
+import { offsetsOf } from '../../flat-ranges.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import type { Group } from '../../state/groups/groups.js'
 import type { RosterEntry, StoredRoster } from '../../state/groups/rosters.js'
 import type { MessageStates } from '../messages/message-states.js'
 import type { Roster } from './roster.js'
@@ -80,18 +82,29 @@ export class AbsentMembers {
   }
 
   /** Holds back what absent members may have, and frees it when none is awaited. The messages must be loaded. */
-  review(messages: MessageStates, roster: Roster, nowMs: number): void {
+  review(group: Group, messages: MessageStates, roster: Roster, clock: { readonly nowMs: number }): void {
     if (this.entries.size === 0 && !this.#isHoldingBack) return
+    const { nowMs } = clock
     if (!this.areAwaited(nowMs)) return this.#end(messages, roster)
     if (this.#isHoldingBack) {
       for (const offset of this.#givenUp)
         if (messages.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
     } else if (nowMs >= this.returnUntilMs && messages.ready.inheritUnrecorded())
-      messages.load(this.#holdBack(messages, roster))
+      messages.load(this.#holdBack(group, messages, roster, clock))
   }
 
-  *#holdBack(messages: MessageStates, roster: Roster): Generator<void> {
-    yield* messages.holdBackDue()
+  /** Holds back the messages that are parked, ready or due. Yields after each. */
+  *#holdBack(
+    group: Group,
+    messages: MessageStates,
+    roster: Roster,
+    clock: { readonly nowMs: number },
+  ): Generator<void> {
+    for (const offset of messages.places.parked()) yield void messages.holdBack(offset)
+    for (const offset of offsetsOf(messages.ready.again))
+      yield void (offset < this.#takeover!.offset && messages.holdBack(offset))
+    for (const [offset] of group.waiting)
+      yield void (messages.attempts.waitOf(offset)!.dueMs <= clock.nowMs && messages.holdBack(offset))
     this.#isHoldingBack = true
     // The next leader must not begin the wait again.
     for (const [key, entry] of this.entries) roster.set(key, { ...entry, untilMs: this.#untilMsOf(entry) })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Connection } from '../../../src/connection.js'
-import { LeaseWatch } from '../../../src/groups/members/lease-watch.js'
+import { LeaseWatch } from '../../../src/groups/holders/lease-watch.js'
 import { Member } from '../../../src/groups/members/member.js'
 import { MemberSet } from '../../../src/groups/members/member-set.js'
 import { LEASE_AFTER_MS } from '../../../src/limits.js'

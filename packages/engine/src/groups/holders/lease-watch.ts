@@ -1,6 +1,6 @@
 import { LEASE_AFTER_MS, LEASE_AFTER_MS_MAX, LEASE_MS_MIN, LEASED_SOON_MAX } from '../../limits.js'
-import type { HeldByStart, Member } from './member.js'
-import type { MemberSet } from './member-set.js'
+import type { HeldByStart, Member } from '../members/member.js'
+import type { MemberSet } from '../members/member-set.js'
 
 /** Finds the messages that members have held for so long that the log should record a lease for them. */
 export class LeaseWatch {

@@ -2,22 +2,16 @@ import { OffsetRanges, type SessionJoinPacket } from '@gomq/protocol'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
-import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_CLAIMED_MAX, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import { GROUP_CLAIMED_MAX } from '../../limits.js'
+import type { Group } from '../../state/groups/groups.js'
 import { isPostponement } from '../../state/groups/waits.js'
+import { HeldMessages } from '../members/held-messages.js'
+import { type Claim, claimsOf, Member } from '../members/member.js'
+import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'
 import type { AbsentMembers } from './absent-members.js'
-import { HeldMessages } from './held-messages.js'
+import type { AwayMembers } from './away-members.js'
 import type { LeaseWatch } from './lease-watch.js'
-import { type Claim, claimsOf, Member } from './member.js'
-import type { MemberSet } from './member-set.js'
-import type { Roster } from './roster.js'
-
-/** A member whose connection has ended. */
-interface AwayMember {
-  readonly member: Member
-  /** When its messages may go to others, in ms. */
-  readonly untilMs: number
-}
 
 /** What a member that returns says of a message. */
 type Claimed = 'in work' | 'done' | 'given up'
@@ -25,80 +19,31 @@ type Claimed = 'in work' | 'done' | 'given up'
 /** `held`: the member has the message again. `answered`: what the member reports is recorded. `lost`: neither. */
 type Outcome = 'held' | 'answered' | 'lost'
 
-/**
- * Members whose connection has ended. They keep their messages for a while, because their client may still be alive and
- * connect again. Members that joined under an earlier leader come back, too, and claim their messages.
- */
-export class AwayMembers {
-  readonly #absent: AbsentMembers
-  readonly #roster: Roster
+/** What {@link Claims} needs from the group. */
+export interface ClaimsPort {
+  readonly context: EngineContext
+  readonly memberSet: MemberSet
+  readonly leases: LeaseWatch
+  readonly away: AwayMembers
+  readonly absent: AbsentMembers
+  group(): Group
+  messages(): MessageStates
+}
+
+/** Decides what a member gets back that returns on another connection, or that joined under an earlier leader. */
+export class Claims {
+  readonly #port: ClaimsPort
   #hasMoved = false
-  readonly #context: EngineContext
-  readonly #memberSet: MemberSet
-  readonly #leases: LeaseWatch
-  readonly #messages: () => MessageStates
-  readonly #byKey = new Map<number, AwayMember>()
-  #nextMs = Number.POSITIVE_INFINITY
   /** JOINs that wait in {@link knowsClaimed} or {@link waitsForReturn}. */
   readonly #waiting: (() => void)[] = []
 
-  /** @param messages  returns the current messages of the group */
-  constructor(
-    context: EngineContext,
-    memberSet: MemberSet,
-    leases: LeaseWatch,
-    messages: () => MessageStates,
-    absent: AbsentMembers,
-    roster: Roster,
-  ) {
-    this.#context = context
-    this.#memberSet = memberSet
-    this.#leases = leases
-    this.#messages = messages
-    this.#absent = absent
-    this.#roster = roster
-  }
-
-  get members(): Iterable<Member> {
-    return [...this.#byKey.values()].map(({ member }) => member)
-  }
-
-  /** Lower bound of the time at which {@link takeDue} returns the next member; infinity: never. Cheap to read. */
-  get nextMs(): number {
-    return this.#nextMs
-  }
-
-  /**
-   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `key`.
-   * @param silentMs  for how long the client had sent nothing
-   */
-  add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
-    const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
-    // If the client was silent for long, its process is probably busy, and cannot reconnect until that work ends.
-    const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
-    this.keep(member, untilMs, nowMs)
-  }
-
-  /** Adds a member that keeps its messages until this time, also with the next leader. */
-  keep(member: Member, untilMs: number, nowMs: number): void {
-    const { key, heldCount, firstHandout } = member
-    this.#byKey.set(key!, { member, untilMs })
-    this.#nextMs = Math.min(this.#nextMs, untilMs)
-    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout })
+  constructor(port: ClaimsPort) {
+    this.#port = port
   }
 
   /** An operator has moved the group to another position. */
   handleMoved(): void {
     this.#hasMoved = true
-  }
-
-  /** Takes out the members that were away for too long. */
-  takeDue(nowMs: number): Member[] {
-    const due = [...this.#byKey.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)
-    for (const { key } of due) this.#byKey.delete(key!)
-    this.#nextMs = Number.POSITIVE_INFINITY
-    for (const { untilMs } of this.#byKey.values()) this.#nextMs = Math.min(this.#nextMs, untilMs)
-    return due
   }
 
   /**
@@ -108,9 +53,9 @@ export class AwayMembers {
    */
   knowsClaimed(packet: SessionJoinPacket, again: () => void): boolean {
     const { member, claims, givenUp, done } = packet
-    if (claims == null || (member != null && this.#byKey.has(member))) return true
-    const messages = this.#messages()
-    const { highWatermark } = this.#context.delivery
+    if (claims == null || this.#port.away.has(member)) return true
+    const messages = this.#port.messages()
+    const { highWatermark } = this.#port.context.delivery
     const unrecorded = new OffsetRanges()
     // Claims show how far the earlier leader had handed out messages. After a seek, that no longer matters.
     for (const [, , from, end] of this.#hasMoved ? [] : claimsOf(claims, done, givenUp)) {
@@ -126,7 +71,7 @@ export class AwayMembers {
 
   /** Whether members that joined under an earlier leader may still come back. If so, `again` is called later. */
   waitsForReturn(nowMs: number, again: () => void): boolean {
-    if (nowMs >= this.#absent.returnUntilMs && !this.#absent.isUnsure(nowMs)) return false
+    if (nowMs >= this.#port.absent.returnUntilMs && !this.#port.absent.isUnsure(nowMs)) return false
     this.#waiting.push(again)
     return true
   }
@@ -149,25 +94,17 @@ export class AwayMembers {
     packet: SessionJoinPacket,
     nowMs: number,
   ): { readonly member: Member; readonly lost: readonly number[] } {
-    const away = this.#take(packet.member)
+    const away = this.#port.away.take(packet.member)
     if (away !== undefined) {
-      const { free, lost } = this.#memberSet.handleReturn(away, connection, packet, nowMs)
-      this.#messages().giveBack(free, nowMs)
-      this.#leases.watch(away)
+      const { free, lost } = this.#port.memberSet.handleReturn(away, connection, packet, nowMs)
+      this.#port.messages().giveBack(free, nowMs)
+      this.#port.leases.watch(away)
       return { member: away, lost }
     }
     const member = new Member(connection, packet)
     const lost = this.#restore(member, packet, nowMs)
-    this.#absent.handleJoined(member.key)
+    this.#port.absent.handleJoined(member.key)
     return { member, lost }
-  }
-
-  /** Takes out the member with this key, unless it was away for too long. */
-  #take(key: number | null | undefined): Member | undefined {
-    const away = key == null ? undefined : this.#byKey.get(key)
-    if (away !== undefined) this.#byKey.delete(key!)
-    if (this.#byKey.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
-    return away?.member
   }
 
   /**
@@ -175,8 +112,8 @@ export class AwayMembers {
    * @returns half-open ranges of the messages that it has lost
    */
   #restore(member: Member, { claims, givenUp, done }: SessionJoinPacket, nowMs: number): readonly number[] {
-    const { highWatermark } = this.#context.delivery
-    const messages = this.#messages()
+    const { highWatermark } = this.#port.context.delivery
+    const messages = this.#port.messages()
     const { attempts } = messages
     const lost = new OffsetRanges()
     /** All claimed messages that the member neither holds nor has settled. */
@@ -185,8 +122,8 @@ export class AwayMembers {
     const restored: { readonly handout: number; readonly ranges: readonly number[] }[] = []
     const own = new OffsetRanges()
     const begun: Claim[] = []
-    const firstHandout = this.#absent.firstHandoutOf(member.key)
-    const hasRivals = this.#absent.hasOthersThan(member.key, nowMs)
+    const firstHandout = this.#port.absent.firstHandoutOf(member.key)
+    const hasRivals = this.#port.absent.hasOthersThan(member.key, nowMs)
     const restore = ([handout, attempt, from, to]: Claim, what: Claimed) => {
       left -= to - from
       if (to > highWatermark || left < 0) {
@@ -201,7 +138,7 @@ export class AwayMembers {
         const outcome = own.has(offset)
           ? 'answered'
           : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
-        if (outcome === 'held' && what === 'given up') this.#absent.handleGivenUp(offset)
+        if (outcome === 'held' && what === 'given up') this.#port.absent.handleGivenUp(offset)
         const isLast = messages.policy.isLastStart(offset, attempt)
         if (outcome === 'held' && messages.suspects.has(offset) && member.separatesSuspects(isLast))
           member.handleSuspect(offset, isLast)
@@ -224,17 +161,17 @@ export class AwayMembers {
     for (const claim of [...claimsOf(done)].reverse()) restore(claim, 'done')
     for (const claim of [...claimsOf(givenUp)].reverse()) restore(claim, 'given up')
     restored.sort((a, b) => a.handout - b.handout)
-    for (const { handout, ranges } of restored) this.#memberSet.restore(member, handout, ranges)
+    for (const { handout, ranges } of restored) this.#port.memberSet.restore(member, handout, ranges)
     for (const [handout, , from, to] of begun) member.begin(handout, from, to, nowMs)
     if (forfeited.count > 0) member.handleLost(forfeited)
-    if (member.heldCount > 0) this.#leases.handleServed(member, nowMs)
+    if (member.heldCount > 0) this.#port.leases.handleServed(member, nowMs)
     return lost.toArray()
   }
 
   /** Decides one claim of a member that joined under an earlier leader. */
   #decide(what: Claimed, offset: number, attempt: number, member: Member, isStale: boolean): Outcome {
-    const { nowMs } = this.#context.delivery
-    const messages = this.#messages()
+    const { nowMs } = this.#port.context.delivery
+    const messages = this.#port.messages()
     const { attempts } = messages
     if (what === 'given up') {
       const wait = attempts.waitOf(offset)
@@ -243,7 +180,7 @@ export class AwayMembers {
         return 'answered'
     }
     const doneBy = what === 'done' ? member : undefined
-    const state = isStale ? messages.claim(offset, attempt, doneBy, true) : this.#claim(offset, attempt, doneBy, nowMs)
+    const state = isStale ? this.#claimFree(offset, attempt, doneBy, true) : this.#claim(offset, attempt, doneBy, nowMs)
     if (state === 'held') return state
     // The member is told of the cancellation instead, and its report is refused.
     if (member.reportsStarts && messages.isCancelled(offset)) return 'answered'
@@ -253,23 +190,43 @@ export class AwayMembers {
   }
 
   /**
-   * Like {@link MessageStates.claim}. But if another member has claimed the message only to report that it gave up,
+   * Like `#claimFree`. But if another member has claimed the message only to report that it gave up,
    * takes the message from that member.
    */
   #claim(offset: number, attempt: number, doneBy: Member | undefined, nowMs: number): 'held' | 'done' | 'lost' {
-    const messages = this.#messages()
-    const state = messages.claim(offset, attempt, doneBy)
+    const messages = this.#port.messages()
+    const state = this.#claimFree(offset, attempt, doneBy)
     if (state !== 'lost') return state
-    for (const other of [...this.#memberSet.members, ...this.members])
+    for (const other of [...this.#port.memberSet.members, ...this.#port.away.members])
       for (const [handout, otherAttempt, from, to] of other.givenUp) {
         if (offset < from || offset >= to) continue
-        const free = this.#memberSet.release(other, handout, [offset, offset + 1])
+        const free = this.#port.memberSet.release(other, handout, [offset, offset + 1])
         if (free.length === 0) continue
         other.handleAnswered(handout, offset)
         messages.giveBack(free, nowMs)
         // Claim with the higher of the two attempt numbers, so that all earlier failures count.
-        return messages.claim(offset, Math.max(attempt, otherAttempt))
+        return this.#claimFree(offset, Math.max(attempt, otherAttempt))
       }
     return state
+  }
+
+  /**
+   * @param doneBy   the member, if it has reported that attempt as done
+   * @param isStale  whether the member had lost the message, and an absent member may have it now
+   * @returns `held`: the member has the message again. `done`: the message is done. `lost`: another member has it or
+   *   will get it
+   */
+  #claimFree(offset: number, attempt: number, doneBy?: Member, isStale = false): 'held' | 'done' | 'lost' {
+    const messages = this.#port.messages()
+    const { leases, attempts, places, progress, jobs, ready } = messages
+    leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
+    // If a record lists the message, then the earlier ones of its key are recorded as finished.
+    if (!attempts.has(offset) && places.mustRepeat(offset)) return 'lost'
+    if (!isStale && messages.claim(offset, attempt)) return 'held'
+    const { open, dead, cancelled } = this.#port.group()
+    // Perhaps no committed record lists the message yet, because a member has just got it, or it has just failed.
+    if (leases.has(offset) || progress.isUnrecorded(offset)) return 'lost'
+    if (open.has(offset) || dead.has(offset) || cancelled.has(offset)) return 'lost'
+    return (jobs.isDone(offset, doneBy && { key: doneBy.key, attempt }) ?? !ready.mayBeNew(offset)) ? 'done' : 'lost'
   }
 }

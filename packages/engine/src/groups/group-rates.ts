@@ -1,0 +1,59 @@
+import type { GroupSettings } from '@gomq/protocol'
+import type { EngineContext } from '../engine-context.js'
+import type { Group } from '../state/groups/groups.js'
+import { BurstNotes } from './burst-notes.js'
+import { RateLimiter, restMsOf } from './rate-limiter.js'
+import { TenantRates } from './tenants/tenant-rates.js'
+
+/** The rate limits of a group and of its tenants, with what earlier leaders may have used of them. */
+export class GroupRates {
+  readonly ofGroup: RateLimiter
+  readonly ofTenants: TenantRates
+  readonly bursts: BurstNotes
+  readonly #inheritedMs: number
+  #settings: GroupSettings
+
+  /** @param inheritedMs  until this time an earlier leader may have handed out messages */
+  constructor({ state }: EngineContext, { name, settings }: Group, inheritedMs: number, needRecord: () => void) {
+    const [count, perMs, burst] = rateOf(settings)
+    this.#inheritedMs = inheritedMs
+    this.#settings = settings
+    this.bursts = new BurstNotes(state.spentRates, name, needRecord)
+    this.ofGroup = new RateLimiter(
+      count,
+      perMs,
+      burst === undefined ? 0 : inheritedMs,
+      burst,
+      this.bursts.storedOf(null),
+    )
+    this.ofTenants = new TenantRates(inheritedMs, this.bursts)
+  }
+
+  /** Until this time an earlier leader may have used up the group's rate. */
+  get restedMs(): number {
+    const [count, perMs] = rateOf(this.#settings)
+    return count > 0 ? this.#inheritedMs + restMsOf({ count, perMs }) : 0
+  }
+
+  handleSettings(settings: GroupSettings): void {
+    this.#settings = settings
+    this.ofGroup.setRate(...rateOf(settings))
+  }
+
+  /** Counts messages that are handed out for the group's rate. */
+  take(count: number, nowMs: number): void {
+    this.ofGroup.take(count, nowMs)
+    if (this.#settings.rate?.burst !== undefined) this.bursts.note(null, this.ofGroup)
+  }
+
+  /** Counts a message that an earlier leader may have handed out without recording it. */
+  takeInherited(nowMs: number): void {
+    if (this.#settings.rate?.burst === undefined) return
+    this.ofGroup.takeInherited(nowMs)
+    this.bursts.note(null, this.ofGroup)
+  }
+}
+
+function rateOf({ rate, ratePerSec }: GroupSettings): [count: number, perMs: number, burst?: number | undefined] {
+  return rate === undefined ? [ratePerSec, 1000] : [rate.count, rate.perMs, rate.burst]
+}

@@ -1,0 +1,146 @@
+import type { OffsetRanges } from '@gomq/protocol'
+import { pairsOf } from '../../flat-ranges.js'
+import { TAKER_STAYS_MS } from '../../limits.js'
+import { unfinished } from '../../state/groups/groups.js'
+import type { Member } from '../members/member.js'
+import { rangeSetOf } from '../range-sets.js'
+import type { TakenLeases } from '../taking/taken-leases.js'
+import { AbsentMembers, type Takeover } from './absent-members.js'
+import { AwayMembers } from './away-members.js'
+import { Claims, type ClaimsPort } from './claims.js'
+import { Roster } from './roster.js'
+
+/** Who has a message. */
+export interface Holder {
+  /**
+   * - `member`: a connected member.
+   * - `away`: a member whose connection has ended, and that may come back.
+   * - `taker`: a worker that has taken it over HTTP.
+   * - `inherited`: a member of an earlier leader, as a lease in the log says.
+   * - `heldBack`: perhaps a member of an earlier leader.
+   * - `unknown`: the same, but the group has not worked out yet what to hold back.
+   */
+  readonly kind: 'member' | 'away' | 'taker' | 'inherited' | 'heldBack' | 'unknown' | 'none'
+  /** For the first three kinds. */
+  readonly member: Member | undefined
+  /** Whether the message takes its places, which is so for all kinds but the last two. */
+  readonly isInWork: boolean
+  /** Whether it is in work without a `member`. */
+  readonly isAbsent: boolean
+  /** Whether a program is known to have started on it. */
+  readonly isBegun: boolean
+}
+
+const NONE: Holder = { kind: 'none', member: undefined, isInWork: false, isAbsent: false, isBegun: false }
+const UNKNOWN: Holder = { ...NONE, kind: 'unknown' }
+const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isAbsent: true }
+
+/** What {@link Holders} needs from the group. */
+export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
+  taken(): TakenLeases
+  /** Asks for a progress record. */
+  needRecord(): void
+  handOutLater(): void
+}
+
+/** Who has or may have the messages of a group. Each kind of holder has its own rules, and all answer here. */
+export class Holders {
+  /** The member that has left last, if it was lost while it had messages. */
+  lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
+  /** When a request to take messages or a lease last ended. */
+  takerLeftMs: number = Number.NEGATIVE_INFINITY
+  readonly away: AwayMembers
+  readonly absent: AbsentMembers
+  readonly roster: Roster
+  readonly claims: Claims
+  readonly #port: HoldersPort
+
+  /** @param takeover  undefined: the group had no earlier leader */
+  constructor(port: HoldersPort, takeover: Takeover | undefined) {
+    const { context, memberSet, needRecord } = port
+    const { name, settings } = port.group()
+    const stored = context.state.rosters.of(name)
+    this.#port = port
+    this.absent = new AbsentMembers(takeover, stored, settings.ackTimeoutMs)
+    const rosterPort = {
+      ...{ name, needRecord },
+      nowMs: () => context.delivery.nowMs,
+      hasAbsent: () => this.absent.entries.size > 0,
+      handleStored: (members: readonly Member[]) => {
+        for (const member of members) memberSet.update(member)
+        port.handOutLater()
+      },
+    }
+    this.roster = new Roster(rosterPort, this.absent.entries, stored)
+    this.away = new AwayMembers(this.roster)
+    this.claims = new Claims({ ...port, away: this.away, absent: this.absent })
+  }
+
+  /** Who has the message now. */
+  of(offset: number): Holder {
+    const { memberSet, context } = this.#port
+    const { inherited, heldBack, attempts } = this.#port.messages()
+    if (inherited.has(offset)) return { ...HELD_BACK, kind: 'inherited', isBegun: inherited.hasBegun(offset) }
+    if (heldBack.has(offset)) return HELD_BACK
+    if (memberSet.inWork > 0) {
+      const taker = this.#port.taken().takerOf(offset)
+      if (taker?.has(offset)) return heldBy('taker', taker, offset)
+      for (const member of memberSet.members) if (member.has(offset)) return heldBy('member', member, offset)
+      for (const member of this.away.members) if (member.has(offset)) return heldBy('away', member, offset)
+    }
+    const { nowMs } = context.delivery
+    return this.absent.isUnsure(nowMs) && (attempts.waitOf(offset)?.dueMs ?? 0) <= nowMs ? UNKNOWN : NONE
+  }
+
+  /** All members, including those that are away or answered and still hold their messages. */
+  get all(): Member[] {
+    return [...this.#port.memberSet.members, ...this.away.members, ...this.#port.taken().takers]
+  }
+
+  /** Number of messages that members hold, also members of an earlier leader that have not returned. */
+  get inWork(): number {
+    return this.#port.memberSet.inWork + this.#port.messages().inherited.count
+  }
+
+  /** The messages that are {@link inWork}, and those that an absent member may have. */
+  get held(): OffsetRanges {
+    const { inherited, heldBack } = this.#port.messages()
+    return rangeSetOf([...this.all.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
+  }
+
+  /** The messages that wait in the clients of members, as far as these report their starts. */
+  get unbegun(): OffsetRanges {
+    return rangeSetOf(this.all.flatMap(({ heldByStart }) => heldByStart.unbegun))
+  }
+
+  /** The messages that a worker has begun, if that worker can be told of a cancellation. Half-open ranges. */
+  get running(): number[] {
+    const told = this.all.filter((member) => member.reportsStarts || member.isRequest)
+    return [this.#port.messages().inherited.begun, ...told.map(({ heldByStart }) => heldByStart.begun)].flat()
+  }
+
+  /**
+   * Number of unfinished messages that were handed out before, and that no member holds now. Messages with a pending
+   * record may count twice.
+   */
+  get unheld(): number {
+    return Math.max(0, this.#port.messages().progress.openMessages + unfinished(this.#port.group()) - this.inWork)
+  }
+
+  /** Number of failed messages that no member holds. */
+  get waitingUnheld(): number {
+    const { waiting } = this.#port.group()
+    let count = waiting.size - this.#port.messages().givenBack
+    if (count > 0) for (const [from, to] of pairsOf(this.held.toArray())) count -= waiting.countIn(from, to)
+    return Math.max(0, count)
+  }
+
+  /** Whether workers over HTTP hold messages, or have asked for some of late. A request that waits is a member. */
+  hasTakers(nowMs: number): boolean {
+    return !this.#port.taken().isEmpty || nowMs - this.takerLeftMs < TAKER_STAYS_MS
+  }
+}
+
+function heldBy(kind: Holder['kind'], member: Member, offset: number): Holder {
+  return { kind, member, isInWork: true, isAbsent: false, isBegun: member.hasBegun(offset) }
+}
