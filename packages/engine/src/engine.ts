@@ -185,7 +185,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#sessions = new SessionKeeper(this.#context, this.#publishing, this.#expiry)
     this.#acknowledging = new Acknowledging(this.#context)
     this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging)
-    this.#consumerGroups = new ConsumerGroups(this.#context)
+    this.#consumerGroups = new ConsumerGroups(this.#context, this.#reads)
     this.#uptime = new Uptime(this.#context, this.#expiry, this.#consumerGroups.idling)
     this.#joining = new Joining(this.#context, this.#consumerGroups)
     this.#delayed = new DelayedMessages(this.#context, this.#publishing, this.#naming, this.#reads)
@@ -276,7 +276,7 @@ export class Engine extends DeprecatedEngineMethods {
         if (samples.length > 0 && this.#context.reserve.noRoom === undefined)
           this.#context.queue.appendControl([{ kind: 'queuesSampled', atMs: Math.floor(nowMs), samples }], nowMs)
       },
-      verify: (nowMs) => this.#jobs.verify(nowMs),
+      verify: (nowMs) => (this.#reads.isReading ? undefined : this.#jobs.verify(nowMs)),
       needFeatureLevel: this.#context.needFeatureLevel,
     }
   }
@@ -493,7 +493,6 @@ export class Engine extends DeprecatedEngineMethods {
     this.#step(nowMs, () => {
       const result = 'error' in read ? read : state.erasures.hiddenIn(read, options)
       if (this.#reads.handleRead(token, result)) return
-      if (this.#consumerGroups.handleRead(token, result)) return
       const failed = delivery.handleRead(token, result)
       this.#acknowledging.flushIfIdle(nowMs)
       if (failed === undefined) return
@@ -506,7 +505,7 @@ export class Engine extends DeprecatedEngineMethods {
   /** Handles the result of `Outbox.findOffset`. */
   handleOffset(token: number, result: { readonly offset: Offset } | { readonly error: unknown }, nowMs: number): void {
     this.#step(nowMs, () => {
-      if (this.#consumerGroups.handleOffset(token, result)) return
+      if (this.#reads.handleOffset(token, result)) return
       this.#subscribing.handleOffset(token, result, nowMs)
     })
   }

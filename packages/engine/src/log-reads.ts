@@ -2,8 +2,7 @@ import { baseOffsetOf, GomqError, inflatedBatchBytesOf, nextOffsetOf, type Offse
 import { READ_BYTES_MAX } from './limits.js'
 import type { EngineReadResult, Outbox } from './outbox.js'
 
-/** These reads use tokens from this number downwards. Groups and subscriptions use higher tokens. */
-const FIRST_TOKEN = -1e12
+type SearchResult = { readonly offset: Offset } | { readonly error: unknown }
 
 /** Up to this number of topics, a read uses the index of the log to find their batches. */
 const FILTERS_MAX = 16
@@ -26,10 +25,22 @@ export interface FoundMessages<T> {
 export class LogReads {
   readonly #outbox: Outbox
   readonly #reads = new Map<number, (result: EngineReadResult) => void>()
-  #nextToken = FIRST_TOKEN
+  readonly #searches = new Map<number, (result: SearchResult) => void>()
+  /** The tokens are negative, unlike those of subscriptions. */
+  #nextToken = -1
 
   constructor(outbox: Outbox) {
     this.#outbox = outbox
+  }
+
+  get isReading(): boolean {
+    return this.#reads.size > 0
+  }
+
+  ask(read: Parameters<Outbox['read']>[1], then: (result: EngineReadResult) => void): void {
+    const token = this.#nextToken--
+    this.#reads.set(token, then)
+    this.#outbox.read(token, read)
   }
 
   /** Reads batches of these topics from `from` on. */
@@ -47,7 +58,7 @@ export class LogReads {
     then: (result: EngineReadResult) => void,
   ): void {
     // With many filters it is faster to check each batch.
-    this.#ask({ from: from as Offset, bytesMax, wants, ...(filters.length <= FILTERS_MAX && { filters }) }, then)
+    this.ask({ from: from as Offset, bytesMax, wants, ...(filters.length <= FILTERS_MAX && { filters }) }, then)
   }
 
   /**
@@ -80,7 +91,7 @@ export class LogReads {
       if (at === wanted.length || (bytes >= bytesMax && at > 0)) return then({ kept, gone, damaged })
       const part = Array.from(wanted.subarray(at, at + count)) as Offset[]
       const readMax = Math.min(bytesMax - bytes, READ_BYTES_MAX)
-      this.#ask({ from: part[0]!, bytesMax: readMax, wants, offsets: part }, (result) => {
+      this.ask({ from: part[0]!, bytesMax: readMax, wants, offsets: part }, (result) => {
         if ('error' in result) {
           const error = GomqError.from(result.error)
           if ((result.logStartOffset ?? 0) > part[0]!) lookedTo(result.logStartOffset!)
@@ -106,20 +117,29 @@ export class LogReads {
 
   /** Handles the answer to a read. @returns whether the read was requested here */
   handleRead(token: number, result: EngineReadResult): boolean {
-    if (token > FIRST_TOKEN) return false
+    if (token >= 0) return false
     const then = this.#reads.get(token)
     this.#reads.delete(token)
     then?.(result)
     return true
   }
 
-  clear(): void {
-    this.#reads.clear()
+  /** Finds the first offset appended at `timeMs` or later. */
+  findOffset(timeMs: number, then: (result: SearchResult) => void): void {
+    const token = this.#nextToken--
+    this.#searches.set(token, then)
+    this.#outbox.findOffset(token, timeMs)
   }
 
-  #ask(read: Parameters<Outbox['read']>[1], then: (result: EngineReadResult) => void): void {
-    const token = this.#nextToken--
-    this.#reads.set(token, then)
-    this.#outbox.read(token, read)
+  /** Handles the answer to a search by time. @returns whether it was requested here */
+  handleOffset(token: number, result: SearchResult): boolean {
+    const then = this.#searches.get(token)
+    this.#searches.delete(token)
+    then?.(result)
+    return token < 0
+  }
+
+  clear(): void {
+    this.#reads.clear()
   }
 }

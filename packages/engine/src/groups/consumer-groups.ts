@@ -27,7 +27,7 @@ import {
   READ_BYTES_MAX,
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
-import type { EngineReadResult } from '../outbox.js'
+import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
@@ -44,8 +44,6 @@ import { RecordBuffers } from './tenants/record-buffer.js'
 const MATCHES_MAX = 10_000
 
 const NO_GROUPS: readonly GroupWork[] = []
-
-type SearchResult = { readonly offset: Offset } | { readonly error: unknown }
 
 /** A member with the group that it belongs to. */
 export interface Membership {
@@ -85,12 +83,10 @@ export class ConsumerGroups {
   /** Includes all groups that do not know yet what their absent members may hold. */
   readonly #unsure = new Set<GroupWork>()
   #takeover: Takeover = { atMs: 0, offset: 0, openMs: 0, returnUntilMs: 0 }
-  /** Pending reads and searches by token. Their tokens are negative, unlike those of subscriptions. */
-  readonly #reads = new Map<number, (result: EngineReadResult) => void>()
-  readonly #searches = new Map<number, (result: SearchResult) => void>()
-  #nextToken = -1
+  readonly #reads: LogReads
 
-  constructor(context: EngineContext) {
+  constructor(context: EngineContext, reads: LogReads) {
+    this.#reads = reads
     this.#context = context
     const { inflate, crc32 } = context.options
     this.records = new GroupRecords(context, this)
@@ -136,10 +132,6 @@ export class ConsumerGroups {
   /** When {@link handleTick} must be called next; undefined: not before another input. */
   get nextDeadlineMs(): number | undefined {
     return this.#deadlines.nextMs
-  }
-
-  get isReading(): boolean {
-    return this.#reads.size > 0
   }
 
   /** The {@link GroupWork} of a group; undefined: this leader has not created it yet, see {@link begin}. */
@@ -430,33 +422,14 @@ export class ConsumerGroups {
   }
 
   /** Reads committed batches of the wanted topics. */
-  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then) => {
-    const token = this.#nextToken--
-    this.#reads.set(token, (stored) => this.#context.jobPort.withNewValues(from, stored, then))
-    this.#context.options.outbox.read(token, { from: from as Offset, bytesMax, wants })
-  }
+  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then) =>
+    this.#reads.ask({ from: from as Offset, bytesMax, wants }, (stored) =>
+      this.#context.jobPort.withNewValues(from, stored, then),
+    )
 
-  /** Handles the answer to a read. @returns whether a group has asked for it */
-  handleRead(token: number, result: EngineReadResult): boolean {
-    const then = this.#reads.get(token)
-    this.#reads.delete(token)
-    then?.(result)
-    return token < 0
-  }
-
-  /** Finds the first offset appended at `timeMs` or later. */
-  findOffset(timeMs: number, then: (result: SearchResult) => void): void {
-    const token = this.#nextToken--
-    this.#searches.set(token, then)
-    this.#context.options.outbox.findOffset(token, timeMs)
-  }
-
-  /** Handles the answer to a search by time. @returns whether a group has asked for it */
-  handleOffset(token: number, result: SearchResult): boolean {
-    const then = this.#searches.get(token)
-    this.#searches.delete(token)
-    then?.(result)
-    return token < 0
+  /** See {@link LogReads.findOffset}. */
+  findOffset(...given: Parameters<LogReads['findOffset']>): void {
+    this.#reads.findOffset(...given)
   }
 
   /** Handles retries that are due, silent consumers, and groups that have expired. */

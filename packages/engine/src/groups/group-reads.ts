@@ -1,5 +1,5 @@
-import { baseOffsetOf, GomqError, nextOffsetOf, topicOf } from '@gomq/protocol'
-import { offsetsOf } from '../flat-ranges.js'
+import { baseOffsetOf, GomqError, nextOffsetOf, presentRanges, recordCountOf, topicOf } from '@gomq/protocol'
+import { offsetsOf, pairsOf, shifted } from '../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ScatteredOffsets } from '../scattered-offsets.js'
@@ -11,10 +11,21 @@ export interface TopicBatch {
   readonly topic: string
 }
 
-/** Messages that were handed out before, and that must be read from the log again. */
-export interface Unread {
-  readonly unread: ScatteredOffsets
+/** Some messages of a batch. */
+export interface FoundAgain extends TopicBatch {
+  /** Half-open ranges of record positions. */
+  readonly positions: readonly number[]
 }
+
+/** Where {@link GroupReads.readAgain} looks for messages. */
+interface Search {
+  wants(topic: string): boolean
+  /** Whether the message was certainly handed out. The unread offsets may also have some of other topics. */
+  isKnown(offset: number): boolean
+}
+
+/** For messages whose topic the group may no longer have. */
+export const IN_ALL_TOPICS: Search = { wants: (topic) => topic !== '', isKnown: () => false }
 
 /** What {@link GroupReads} needs from the group. */
 export interface GroupReadsPort {
@@ -84,32 +95,51 @@ export class GroupReads {
   }
 
   /**
-   * Reads messages that were handed out before, from the first offset in `unread` on. Some may belong to topics that
-   * the group no longer has. If a message for which `isKnown` returns true is not found in the wanted topics, the read
-   * is repeated with all topics.
-   * @param isKnown  whether the message was certainly handed out; `unread` may also have offsets of other topics
-   * @param take     gets the batches; everything in [from, nextOffset) was searched
+   * Reads the first messages of `unread`, which were handed out before, and takes them out of it: as many as fit into
+   * one read and one turn. If a known message is not in the wanted topics, the read is repeated with all topics,
+   * because the group may have had others.
+   * @param take  gets the messages, and half-open ranges of those that are not in the log
    */
   readAgain(
-    purpose: Unread,
+    unread: ScatteredOffsets,
     bytesMax: number,
-    { wants, isKnown }: { wants(topic: string): boolean; isKnown(offset: number): boolean },
-    take: (batches: readonly TopicBatch[], from: number, nextOffset: number) => void,
+    { wants, isKnown }: Search,
+    take: (found: readonly FoundAgain[], missing: readonly number[]) => void,
   ): void {
-    const { unread } = purpose
     const from = unread.min
     if (from === undefined) return
     const isAnyKnown = (ranges: readonly number[]) => [...offsetsOf(ranges)].some(isKnown)
-    this.read(purpose, from, bytesMax, wants, (batches, nextOffset) => {
-      if (!isAnyKnown(missingIn(batches, unread, from, nextOffset))) return take(batches, from, nextOffset)
+    const takeFrom = (batches: readonly TopicBatch[], nextOffset: number) => {
+      const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
+      const found = batches.map((each) => takeOut(unread, each, end)).filter(({ positions }) => positions.length > 0)
+      const missing = unread.within(from, end)
+      unread.remove(from, end)
+      take(found, missing)
+    }
+    this.read(unread, from, bytesMax, wants, (batches, nextOffset) => {
+      if (!isAnyKnown(missingIn(batches, unread, from, nextOffset))) return takeFrom(batches, nextOffset)
       const all = () => true
-      this.read(purpose, from, bytesMax, all, (found, end) => {
+      this.read(unread, from, bytesMax, all, (found, end) => {
         const isOwn = ({ batch, topic }: TopicBatch) =>
           wants(topic) || isAnyKnown(unread.within(baseOffsetOf(batch), nextOffsetOf(batch)))
-        take(found.filter(isOwn), from, end)
+        takeFrom(found.filter(isOwn), end)
       })
     })
   }
+}
+
+/** The offsets of the messages, as half-open ranges. */
+export function rangesIn(found: readonly FoundAgain[]): number[] {
+  return found.flatMap(({ batch, positions }) => shifted(positions, baseOffsetOf(batch)))
+}
+
+/** Takes the messages below `end` that the batch has out of `unread`. */
+function takeOut(unread: ScatteredOffsets, { batch, topic }: TopicBatch, end: number): FoundAgain {
+  const base = baseOffsetOf(batch)
+  const wanted = unread.within(base, Math.min(base + recordCountOf(batch), nextOffsetOf(batch), end))
+  const positions = [...pairsOf(wanted)].flatMap(([from, to]) => presentRanges(batch, from - base, to - base))
+  for (const [from, to] of pairsOf(positions)) unread.remove(base + from, base + to)
+  return { batch, topic, positions }
 }
 
 /** Offsets of `unread` in [from, nextOffset) that are not in the batches. Checks only as many as fit into one turn. */

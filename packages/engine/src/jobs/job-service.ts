@@ -147,7 +147,7 @@ export class JobService {
     const { state, queue, turns } = this.#context
     const { groups, sweep } = this.#parts
     const isDue = [groups, sweep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
-    if (isDue || !queue.isEmpty || turns.isAsked || groups.isReading) return undefined
+    if (isDue || !queue.isEmpty || turns.isAsked) return undefined
     const pinned = new Set<number>(pinnedOffsetsOf(state).offsets)
     return [
       ...verifyGroups(state, groups, pinned),

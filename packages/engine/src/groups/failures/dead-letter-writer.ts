@@ -1,7 +1,8 @@
 import { baseOffsetOf, deadLetterTopicOf, type GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
+import { pairsOf } from '../../flat-ranges.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
-import type { GroupReads } from '../group-reads.js'
+import { type FoundAgain, type GroupReads, rangesIn } from '../group-reads.js'
 import type { MessageStates } from '../messages/message-states.js'
 import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
 
@@ -35,12 +36,17 @@ export class DeadLetterWriter {
     const { dying } = messages
     const port = this.#port
     const { state, reserve } = port.context
-    if (reserve.letterBytes <= 0) return
+    if (dying.unread.count === 0 || reserve.letterBytes <= 0) return
     const own = { wants: (topic: string) => port.wants(topic), isKnown: () => true }
-    port.reads.readAgain(dying, SPARSE_READ_BYTES_MAX, own, (batches, from, nextOffset) => {
-      if (port.isChanging() || reserve.letterBytes <= 0) return
-      const kept = batches.filter(({ batch, topic }) => !state.isDeleted(topic, batch))
-      const { dead, gone } = dying.take(kept, from, nextOffset, (offset) => messages.attempts.failuresOf(offset))
+    port.reads.readAgain(dying.unread, SPARSE_READ_BYTES_MAX, own, (found, missing) => {
+      if (port.isChanging() || reserve.letterBytes <= 0) {
+        for (const [from, to] of pairsOf([...missing, ...rangesIn(found)])) dying.unread.add(from, to)
+        return
+      }
+      const isDeleted = ({ batch, topic }: FoundAgain) => state.isDeleted(topic, batch)
+      const kept = found.filter((each) => !isDeleted(each))
+      const dead = dying.take(kept, (offset) => messages.attempts.failuresOf(offset))
+      const gone = [...missing, ...rangesIn(found.filter(isDeleted))]
       if (gone.length > 0) messages.finish(gone)
       const wanted = dead.filter(({ batch, index }) => !messages.finishIfCancelled(baseOffsetOf(batch) + index))
       const topicOf = ({ batch, index, topic }: DeadMessage) =>

@@ -1,9 +1,8 @@
-import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
 import { offsetsOf } from '../../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import { KEYS_READ_BYTES_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import type { Group } from '../../state/groups/groups.js'
-import type { GroupReads, TopicBatch } from '../group-reads.js'
+import { type GroupReads, IN_ALL_TOPICS, rangesIn, type TopicBatch } from '../group-reads.js'
 
 /** What {@link DeletedRetries} needs from the group. */
 export interface DeletedRetriesPort {
@@ -32,17 +31,11 @@ export class DeletedRetries {
 
   /** Begins the next read, if one is needed and none is pending. */
   read(): void {
-    const unread = this.#unread
-    const from = unread.min
-    if (from === undefined) return
-    const wants = (topic: string) => topic !== ''
-    this.#port.reads.read(this, from, KEYS_READ_BYTES_MAX, wants, (batches, nextOffset) => {
-      const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
-      for (const found of batches)
-        if (!this.#port.isDeleted(found)) unread.remove(baseOffsetOf(found.batch), nextOffsetOf(found.batch))
+    if (this.#unread.count === 0) return
+    this.#port.reads.readAgain(this.#unread, KEYS_READ_BYTES_MAX, IN_ALL_TOPICS, (found, missing) => {
+      const deleted = rangesIn(found.filter(this.#port.isDeleted))
       // The cleaner may have removed some of them already.
-      for (const offset of offsetsOf(unread.within(from, end))) this.#port.handleDeleted(offset)
-      unread.remove(from, end)
+      for (const offset of offsetsOf([...missing, ...deleted])) this.#port.handleDeleted(offset)
     })
   }
 }

@@ -207,9 +207,12 @@ export class Places {
       isKnown: (offset: number) => this.#port.attempts.has(offset),
     }
     const park = (offset: number) => this.#port.ready.removeAgain(offset, offset + 1).length > 0
-    this.#port.reads.readAgain(unknown, KEYS_READ_BYTES_MAX, own, (batches, from, nextOffset) =>
-      unknown.take(batches, from, nextOffset, (batch, index) => order.learn(batch, index, park)),
-    )
+    this.#port.reads.readAgain(unknown.unread, KEYS_READ_BYTES_MAX, own, (found) => {
+      for (const { batch, positions } of found) {
+        const readable = this.#port.readable?.of(batch) ?? batch
+        for (const index of offsetsOf(positions)) order.learn(readable, index, park)
+      }
+    })
     return false
   }
 
@@ -263,7 +266,7 @@ export class Places {
    * @returns work that must end before anything is handed out. Each step takes one message
    */
   setOrder(held: readonly number[], unlisted: readonly number[], finished: readonly number[]): Generator<void>[] {
-    const { ready, jobs, attempts, group, readable, isCrowded, handleReleased } = this.#port
+    const { ready, jobs, attempts, group, isCrowded, handleReleased } = this.#port
     const settings = this.#port.settings()
     const inWork = this.#keys?.order.inWork ?? held
     const steps = this.#keys === undefined ? [] : [this.#unparkAll(this.#keys.order)]
@@ -285,7 +288,7 @@ export class Places {
       ...{ backlogs: ready.backlogs, reader: ready.reader, order, nameAt, isCrowded, handleReleased },
       keyOf: (name) => this.#keyOf(name),
     })
-    const unknown = new UnknownKeys(readable)
+    const unknown = new UnknownKeys()
     for (const [from, to] of pairsOf(inWork)) order.start(from, to)
     for (const [from, to] of pairsOf(unlisted)) unknown.unread.add(from, to)
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)

@@ -404,8 +404,8 @@ export class ReadyQueue {
       wants: (topic: string) => (lower ? port.topics().levelOf(topic) === index : port.hasUnfinished(topic)),
       isKnown: (offset: number) => lower === undefined && port.isKnown(offset),
     }
-    port.reads.readAgain(redeliveries, SPARSE_READ_BYTES_MAX, wanted, (batches, from, nextOffset) => {
-      const missing = redeliveries.handleRead(batches, from, nextOffset)
+    port.reads.readAgain(redeliveries.unread, SPARSE_READ_BYTES_MAX, wanted, (found, missing) => {
+      redeliveries.handleRead(found)
       if (lower !== undefined) for (const [first, to] of pairsOf(missing)) lower.add(first, to)
       else if (missing.length > 0) port.handleGone(missing)
     })

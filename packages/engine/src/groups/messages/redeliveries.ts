@@ -1,8 +1,7 @@
-import { baseOffsetOf, type CrashHint, nextOffsetOf, presentRanges, recordCountOf } from '@gomq/protocol'
+import { baseOffsetOf, type CrashHint } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
-import type { TopicBatch } from '../group-reads.js'
+import type { FoundAgain } from '../group-reads.js'
 import { BatchSlice } from './batch-slice.js'
 
 /** What the group knows of the earlier deliveries of a message. */
@@ -35,26 +34,9 @@ export class Redeliveries {
     this.unread.add(from, to)
   }
 
-  /**
-   * Handles the result of a read that covered [from, nextOffset). Messages that do not fit into one turn are read again
-   * later.
-   * @returns half-open ranges of the wanted offsets that are not in the batches
-   */
-  handleRead(batches: readonly TopicBatch[], from: number, nextOffset: number): number[] {
-    const end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
-    for (const { batch, topic } of batches) {
-      const base = baseOffsetOf(batch)
-      const wanted = this.unread.within(base, Math.min(base + recordCountOf(batch), nextOffsetOf(batch), end))
-      for (let i = 0; i < wanted.length; i += 2) {
-        for (const [first, to] of pairsOf(presentRanges(batch, wanted[i]! - base, wanted[i + 1]! - base))) {
-          this.unread.remove(base + first, base + to)
-          this.#push(batch, topic, base, first, to)
-        }
-      }
-    }
-    const gone = this.unread.within(from, end)
-    this.unread.remove(from, end)
-    return gone
+  handleRead(found: readonly FoundAgain[]): void {
+    for (const { batch, topic, positions } of found)
+      for (const [from, to] of pairsOf(positions)) this.#push(batch, topic, baseOffsetOf(batch), from, to)
   }
 
   /** Must be called when `count` messages were taken from the first slice. */

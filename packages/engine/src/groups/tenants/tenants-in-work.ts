@@ -1,8 +1,8 @@
-import { baseOffsetOf, nextOffsetOf, presentRanges } from '@gomq/protocol'
-import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN, KEYS_READ_BYTES_MAX } from '../../limits.js'
+import { baseOffsetOf } from '@gomq/protocol'
+import { offsetsOf } from '../../flat-ranges.js'
+import { KEYS_READ_BYTES_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
-import type { GroupReads, TopicBatch } from '../group-reads.js'
+import { type GroupReads, IN_ALL_TOPICS, type TopicBatch } from '../group-reads.js'
 import type { Tenant, Tenants } from './tenants.js'
 
 /** What {@link TenantsInWork} needs from the group. */
@@ -93,19 +93,11 @@ export class TenantsInWork {
 
   /** Reads the tenants that are not known. @returns whether all are known */
   read(): boolean {
-    const from = this.unread.min
-    if (from === undefined) return true
-    // A message in work may have a topic that the group no longer has.
-    const wants = (topic: string) => topic !== ''
-    this.#port.reads.read(this, from, KEYS_READ_BYTES_MAX, wants, (batches, nextOffset) => {
-      const end = this.unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
-      for (const found of batches) {
-        const base = baseOffsetOf(found.batch)
-        for (const [first, to] of pairsOf(this.unread.within(base, Math.min(nextOffsetOf(found.batch), end))))
-          for (const index of offsetsOf(presentRanges(found.batch, first - base, to - base)))
-            this.learn(base + index, this.#port.tenantAt(found, index))
-      }
-      this.unread.remove(from, end)
+    if (this.unread.count === 0) return true
+    this.#port.reads.readAgain(this.unread, KEYS_READ_BYTES_MAX, IN_ALL_TOPICS, (found) => {
+      for (const each of found)
+        for (const index of offsetsOf(each.positions))
+          this.learn(baseOffsetOf(each.batch) + index, this.#port.tenantAt(each, index))
     })
     return false
   }

@@ -173,7 +173,7 @@ export class UnfinishedTally {
   #handedOutIn(group: Group, work: GroupWork | undefined): StateAt {
     const { state, delivery } = this.#context
     const now = { state, group, work, nowMs: delivery.nowMs }
-    let held: GroupWork['held'] | undefined
+    let held: GroupWork['holders']['held'] | undefined
     return (offset) => messageState(now, offset, (held ??= work?.holders.held)?.has(offset) ? undefined : null)
   }
 
