@@ -66,6 +66,19 @@ test('queues delete counts with --dry-run, and asks on a terminal', async () => 
   expect((await run('queues delete old --dry-run')).code).toBe(65)
 })
 
+test.each([
+  ['with --json', ['stdin', 'stdout', 'stderr'], ['--json']],
+  ['if a script reads its output', ['stdin', 'stderr'], []],
+])('queues delete does not ask %s', async (_, terminals, options) => {
+  await run('jobs add --queue scripted x')
+  const preload = terminals.map((name) => `process.${name}.isTTY=true`).join(';')
+  const env = { NODE_OPTIONS: `--import=data:text/javascript,${preload}` }
+  expect(await gomqctlProcess(broker, ['queues', 'delete', 'scripted', ...options], { env })).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/^the queue scripted is removed/),
+  })
+})
+
 test('the audit line of a change names queue, filter and count', async () => {
   await using mq = await connect(broker.url)
   const [first] = await mq.queue('payouts').addAll(['a', 'b', 'b', 'c'].map((kind) => ({ value: 1, kind })))

@@ -1,3 +1,4 @@
+import { cleanOutput } from './rules/clean-output.js'
 import { commentWidth } from './rules/comment-width.js'
 import { cycles } from './rules/cycles.js'
 import { dependencies } from './rules/dependencies.js'
@@ -24,6 +25,7 @@ export const RULES: { readonly [name: string]: Rule } = {
   mirror,
   commentWidth,
   routes,
+  cleanOutput,
 }
 
 /** A violation as one line, which editors understand as a position. */

@@ -1,4 +1,4 @@
-import type { NoteStream } from '../output/notes.js'
+import { say, type TextStream } from '../output/output.js'
 import type { Progress } from '../output/progress.js'
 
 const PROGRESS_INTERVAL_MS = 100
@@ -16,7 +16,7 @@ export interface BenchProgress {
 export class BenchMonitor implements Disposable {
   readonly #look: () => BenchProgress
   readonly #progress: Progress
-  readonly #stderr: NoteStream
+  readonly #stderr: TextStream
   readonly #timer: NodeJS.Timeout
   readonly #now: () => number
   readonly #startedMs: number
@@ -27,7 +27,7 @@ export class BenchMonitor implements Disposable {
   constructor(
     look: () => BenchProgress,
     progress: Progress,
-    stderr: NoteStream,
+    stderr: TextStream,
     intervalMs: number | undefined,
     now: () => number,
   ) {
@@ -51,7 +51,7 @@ export class BenchMonitor implements Disposable {
     const rates = Object.entries(counts).map(
       ([name, count]) => `${name} ${Math.round((count - (this.#lastCounts[name] ?? 0)) / seconds)}/s`,
     )
-    this.#stderr.write(`${((nowMs - this.#startedMs) / 1000).toFixed(1)}s  ${rates.join('  ')}\n`)
+    say(this.#stderr, `${((nowMs - this.#startedMs) / 1000).toFixed(1)}s  ${rates.join('  ')}\n`)
     this.#lastMs = nowMs
     this.#lastCounts = counts
   }

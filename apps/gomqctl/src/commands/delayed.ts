@@ -37,7 +37,7 @@ export function addDelayed(program: Command): void {
     .alias('ls')
     .addOption(jobIdsOption())
     .action((topic: string, options: JobIdsOptions) => {
-      const columns = [...COLUMNS, jobIdColumn(options)]
+      const columns = [...COLUMNS, jobIdColumn(options, topic)]
       const globals = globalsOf(program)
       return withBroker(globals, new Notes(process.stderr, globals.quiet), (mq) =>
         printPages(pagesOf(mq, topic), { columns, emptyHint: `no message waits for ${topic}` }, globals),

@@ -97,7 +97,7 @@ export async function showGroup(
   const inWork = await ask(globals, 'listInProgress', { name }).catch(() => undefined)
   const waiting = await ask(globals, 'listWaiting', { name }).catch(() => undefined)
   const group = { ...about, inWorkList: inWork?.items ?? [], waitingList: waiting?.items ?? [] }
-  const hasJobIds = isOfQueue(name) || showsJobIds(options)
+  const hasJobIds = showsJobIds(options, name)
   if (about.waits && process.stdout.isTTY && !globals.json) await print(`${queueWaitsText(about.waits)}\n\n`)
   await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY, hasJobIds)}\n`)
   const hint = skippedHint(group)
@@ -237,7 +237,7 @@ Time, topic, key, attempts and cause are empty if the dead letter is gone.
             ['KEY', ({ key }) => key],
             ['ATTEMPTS', ({ attempts }) => attempts],
             ['CAUSE', ({ cause }) => cause],
-            jobIdColumn(options),
+            jobIdColumn(options, name),
           ],
         },
         globals,

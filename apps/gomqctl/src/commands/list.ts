@@ -75,9 +75,7 @@ async function printLines(
   let count = 0
   for await (const message of messages) {
     count++
-    const line = isJson
-      ? formatMessage(message, 'json')
-      : Buffer.from(`${fieldsOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`)
+    const line = isJson ? formatMessage(message, 'json') : `${fieldsOf(message, Number.POSITIVE_INFINITY).join('\t')}\n`
     const room = output.write(line)
     if (room !== undefined) await room
   }
@@ -93,7 +91,7 @@ export async function printTables(messages: AsyncIterable<Message>, output: Outp
   const printTable = async () => {
     const head = rows.some((row) => row.length > HEAD.length) ? [...HEAD, 'JOB'] : HEAD
     const cells = rows.map((row) => head.map((_, i) => orDash(row[i] ?? '')))
-    await output.write(Buffer.from(`${tableOf(head, cells)}\n`))
+    await output.write(`${tableOf(head, cells)}\n`)
     rows = []
   }
   try {

@@ -60,7 +60,7 @@ export async function dump(
     }
     if (!isWanted(piece.batch, topics, flags)) continue
     for (const line of linesOf(piece, flags, json, warn)) {
-      const room = output.write(Buffer.from(`${line}\n`))
+      const room = output.write(`${line}\n`)
       if (room !== undefined) await room
     }
     if (!hasReader) return

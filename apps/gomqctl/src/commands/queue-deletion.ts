@@ -4,7 +4,7 @@ import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
 import { ask } from '../connecting/admin.js'
 import { Exit, ExitCode } from '../output/exit.js'
 import { printable } from '../output/format.js'
-import { print } from '../output/output.js'
+import { print, say } from '../output/output.js'
 import type { AdminRun } from '../program/command.js'
 
 /** The action of `queues delete`. @param name  of the queue's group */
@@ -14,7 +14,7 @@ export async function deleteQueue(
   { dryRun, yes }: DryRunInput & { readonly yes?: boolean },
 ): Promise<void> {
   const queue = queueOf(name)!
-  if (dryRun || (!yes && process.stdin.isTTY && process.stderr.isTTY)) {
+  if (dryRun || (!yes && !globals.json && isInteractive())) {
     // A queue that does not exist would have counts too.
     const { members } = (await ask(globals, 'listGroups', { name })).items[0]!
     const counts = await ask(globals, 'countJobs', { queue })
@@ -35,8 +35,13 @@ export async function deleteQueue(
   await report(`the queue ${queue} is removed, with its jobs and its schedules`, await call({ name }))
 }
 
+/** A script that is started from a terminal inherits the streams that it does not redirect. */
+function isInteractive(): boolean {
+  return process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
+}
+
 async function isConfirmed(question: string): Promise<boolean> {
-  process.stderr.write(`${question} [y/N] `)
+  say(process.stderr, `${question} [y/N] `)
   const lines = createInterface({ input: process.stdin })
   const { value = '' } = await lines[Symbol.asyncIterator]().next()
   lines.close()

@@ -103,7 +103,7 @@ Examples:
   gomqctl queues delete emails --dry-run
   gomqctl queues delete emails
 
-On a terminal it asks before it removes unfinished or dead jobs.
+It asks before it removes unfinished or dead jobs, unless you redirect a stream or give --json.
 Exits with 75 if it has workers, and with 65 if there is no such queue.
 `,
     action: deleteQueue,

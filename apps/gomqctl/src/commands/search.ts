@@ -1,6 +1,8 @@
 import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/protocol/api/internal'
 import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
+import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
 import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
@@ -8,7 +10,7 @@ import { type Columns, printPages, timeCell } from '../output/lists.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
-import { parseCount, parseDurationMs } from '../program/options.js'
+import { type GlobalOptions, parseCount, parseDurationMs } from '../program/options.js'
 
 /** Most messages that one request asks the broker to find. */
 const PAGE_MESSAGES = 100
@@ -37,6 +39,7 @@ const COLUMNS: Columns<FoundMessage> = [
 ]
 
 const JOB_COLUMNS: Columns<FoundMessage> = [
+  ...COLUMNS,
   ['JOB', ({ job, copyOf }) => job?.id ?? copyOf, isOfJob],
   ['STATE', ({ job, copyOf }) => job?.state ?? (copyOf && 'dead letter'), isOfJob],
 ]
@@ -86,6 +89,8 @@ async function search(
   noteWildcards(globals.topic, notes)
   const [topic] = globals.topic
   const endMs = Date.now() + timeout
+  const namesAllJobs = globals.json || showsJobIds(options)
+  let ofQueues = new Set<FoundMessage>()
   let last: SearchPage | undefined
   async function* pages(): AsyncGenerator<readonly FoundMessage[]> {
     const printed = new Set<number>()
@@ -97,17 +102,34 @@ async function search(
       // A job that came first, by its name or before its dead letter, is found again at its own place.
       const items = last.items.filter((item) => !printed.has(item.offset)).slice(0, left)
       for (const item of items) if (item.job !== undefined) printed.add(item.offset)
+      if (!namesAllJobs) ofQueues = await messagesOfQueues(items, globals)
       yield items
       left -= items.length
       before = last.next
     } while (before !== undefined && left > 0 && Date.now() < endMs)
   }
-  const columns = showsJobIds(options) ? [...COLUMNS, ...JOB_COLUMNS] : COLUMNS
   await printPages(
     pages(),
-    { columns, emptyHint: 'no such message was found in the topics that you may read' },
+    {
+      columns: JOB_COLUMNS,
+      fieldsOf: namesAllJobs ? undefined : (item) => (ofQueues.has(item) ? JOB_COLUMNS : COLUMNS),
+      emptyHint: 'no such message was found in the topics that you may read',
+    },
     globals,
   )
   if (last?.next !== undefined)
     notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
+}
+
+/** Selects the jobs of queues and their dead letters, which may be in any topic. */
+async function messagesOfQueues(items: readonly FoundMessage[], globals: GlobalOptions): Promise<Set<FoundMessage>> {
+  const jobOf = async (id: string) =>
+    // The job may have been removed since the search.
+    items.find(({ job }) => job?.id === id) ?? ask(globals, 'getJob', { id }).catch(() => undefined)
+  const selected = new Set<FoundMessage>()
+  for (const item of items) {
+    const origin = item.copyOf === undefined || isOfQueue(item.topic) ? item : await jobOf(item.copyOf)
+    if (origin !== undefined && isOfQueue(origin.topic)) selected.add(item)
+  }
+  return selected
 }

@@ -1,6 +1,7 @@
 import { buffer } from 'node:stream/consumers'
 import { decodePasswordFile } from '@gomq/protocol'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
+import { say } from '../output/output.js'
 
 const ENTER: ReadonlySet<string> = new Set(['\r', '\n', '\u0004'])
 const INTERRUPT = '\u0003'
@@ -29,8 +30,8 @@ function passwordIn(input: Uint8Array): string {
 
 /** Reads a line from the terminal without echo. Handles Enter, Backspace, Ctrl-C and Ctrl-D. */
 function readHidden(question: string): Promise<string> {
-  const { stdin, stderr } = process
-  stderr.write(question)
+  const { stdin } = process
+  say(process.stderr, question)
   stdin.setRawMode(true)
   stdin.setEncoding('utf8')
   return new Promise((resolve, reject) => {
@@ -39,7 +40,7 @@ function readHidden(question: string): Promise<string> {
       stdin.off('data', take)
       stdin.setRawMode(false)
       stdin.pause()
-      stderr.write('\n')
+      say(process.stderr, '\n')
       settle()
     }
     const take = (chunk: string) => {

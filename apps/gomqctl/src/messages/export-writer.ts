@@ -14,7 +14,7 @@ export class ExportWriter {
   readonly #notes: Notes
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
   /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
-  readonly #parents: Uint8Array[] = []
+  readonly #parents: string[] = []
   readonly #filters: readonly string[]
   /** The filters that have matched nothing yet. */
   readonly #unmatched: Set<string>
@@ -57,7 +57,7 @@ export class ExportWriter {
     this.#count++
     if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
-    const line = Buffer.from(`${JSON.stringify(exportedMessage(batch, record, dueMs, job))}\n`)
+    const line = `${JSON.stringify(exportedMessage(batch, record, dueMs, job))}\n`
     return job?.state === 'blocked' ? void this.#parents.push(line) : this.#output.write(line)
   }
 

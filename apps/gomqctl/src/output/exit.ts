@@ -1,5 +1,6 @@
 import { ERROR_TABLE, GomqError } from '@gomq/client'
 import { CommanderError } from 'commander'
+import { say, type TextStream } from './output.js'
 
 /** Exit codes in addition to those in the error table: from sysexits, and the codes that shells use. */
 export const ExitCode = {
@@ -30,15 +31,16 @@ export function usageError(message: string, cause?: unknown): GomqError {
 }
 
 /** Prints the message of an error, and returns its exit code. */
-export function explain(error: unknown, stderr: { write(text: string): unknown }): number {
+export function explain(error: unknown, stderr: TextStream): number {
   if (error instanceof Exit) return error.exitCode
   // commander has already printed the error.
   if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.OK : ExitCode.USAGE
   if (error instanceof GomqError) {
-    stderr.write(`gomqctl: ${error.message}\n`)
+    say(stderr, `gomqctl: ${error.message}\n`)
     return ERROR_TABLE[error.code].exitCode
   }
-  stderr.write(
+  say(
+    stderr,
     `gomqctl: this is a bug, please report it: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`,
   )
   return ERROR_TABLE.INTERNAL.exitCode

@@ -10,19 +10,28 @@ export type PrintableMessage = Pick<Message, 'topic' | 'offset' | 'timestamp' | 
 const LINE_FEED = new Uint8Array([0x0a])
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
+/** Published bytes that the user has asked for. They are the only output that is not {@link cleaned}. */
+export interface Verbatim {
+  readonly verbatim: Uint8Array
+}
+
 /**
- * The bytes to print for a message.
- * - `text`: one line; JSON if a msgpack value was published, otherwise the published bytes.
+ * What to print for a message.
+ * - `text`: its {@link payloadOf} and a line feed.
  * - `raw`: only the published bytes.
  * - `screen`: for a person, with control characters escaped. With `withTopic` the topic comes before the value.
  */
-export function formatMessage(message: PrintableMessage, format: Format, withTopic = false): Uint8Array {
-  if (format === 'raw') return message.bytes
-  if (format === 'text')
-    return Buffer.concat([isPacked(message) ? Buffer.from(valueText(message)) : message.bytes, LINE_FEED])
-  if (format === 'json') return Buffer.from(`${JSON.stringify(toJson(message))}\n`)
+export function formatMessage(message: PrintableMessage, format: Format, withTopic = false): string | Verbatim {
+  if (format === 'raw') return { verbatim: message.bytes }
+  if (format === 'text') return { verbatim: Buffer.concat([payloadOf(message), LINE_FEED]) }
+  if (format === 'json') return `${JSON.stringify(toJson(message))}\n`
   const topic = withTopic ? `${printable(message.topic)}  ` : ''
-  return Buffer.from(`${topic}${printableLines(valueText(message))}\n`)
+  return `${topic}${cleaned(valueText(message), 'person')}\n`
+}
+
+/** JSON if a msgpack value was published, otherwise the published bytes. */
+export function payloadOf(message: PrintableMessage): Uint8Array {
+  return isPacked(message) ? Buffer.from(valueText(message)) : message.bytes
 }
 
 /** A message as an object for JSON, with `value` for text and msgpack values, and `valueBase64` for other bytes. */
@@ -107,6 +116,7 @@ const ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\
 /** Control characters, and characters that change the direction of text or break a line. */
 const UNPRINTABLE = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
 const UNPRINTABLE_IN_LINES = /(?![\n\t])[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
+const BELOW_SPACE_IN_LINES = /[^\n\t -\uffff]/g
 
 /** Text in one line, with characters escaped that would move the cursor or hide text. */
 export function printable(text: string): string {
@@ -118,9 +128,9 @@ export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`
 }
 
-/** Like {@link printable}, but keeps line feeds and tabs. */
-function printableLines(text: string): string {
-  return text.replace(UNPRINTABLE_IN_LINES, escaped)
+/** Like {@link printable}, but keeps line feeds and tabs. JSON keeps its value, and for a program also its bytes. */
+export function cleaned(text: string, reader: 'person' | 'program'): string {
+  return text.replace(reader === 'person' ? UNPRINTABLE_IN_LINES : BELOW_SPACE_IN_LINES, escaped)
 }
 
 function escaped(character: string): string {

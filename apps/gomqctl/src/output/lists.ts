@@ -19,6 +19,8 @@ export interface ListLayout<Entry> {
   readonly columns: Columns<Entry>
   /** In their place on a terminal, the most important first. Each entry then takes one line, without empty columns. */
   readonly lineColumns?: Columns<Entry> | undefined
+  /** In their place for the line of one entry in a pipe. */
+  readonly fieldsOf?: ((entry: Entry) => Columns<Entry>) | undefined
   readonly emptyHint: string
   /** Advice about an entry, which follows the list. */
   readonly hint?: ((entry: Entry) => string | undefined) | undefined
@@ -27,18 +29,22 @@ export interface ListLayout<Entry> {
 /** Prints a list page by page: tables on a terminal, tab-separated fields in a pipe, or JSON. */
 export async function printPages<Entry>(
   pages: AsyncIterable<readonly Entry[]>,
-  { columns, lineColumns, emptyHint, hint }: ListLayout<Entry>,
+  { columns, lineColumns, fieldsOf, emptyHint, hint }: ListLayout<Entry>,
   { json, quiet }: OutputOptions,
 ): Promise<void> {
   let hasReader = true
   const output = new Output(process.stdout, () => (hasReader = false))
   const hints: string[] = []
-  const textOf = (entries: readonly Entry[]) =>
-    lineColumns && process.stdout.isTTY && !json ? linesText(lineColumns, entries) : pageText(columns, entries, json)
+  const textOf = (entries: readonly Entry[]) => {
+    if (lineColumns && process.stdout.isTTY && !json) return linesText(lineColumns, entries)
+    if (fieldsOf && !process.stdout.isTTY)
+      return entries.map((entry) => pageText(fieldsOf(entry), [entry], json)).join('\n')
+    return pageText(columns, entries, json)
+  }
   let count = 0
   for await (const entries of pages) {
     count += entries.length
-    if (entries.length > 0) await output.write(Buffer.from(`${textOf(entries)}\n`))
+    if (entries.length > 0) await output.write(`${textOf(entries)}\n`)
     hints.push(...entries.flatMap((entry) => hint?.(entry) ?? []))
     if (!hasReader) return
   }

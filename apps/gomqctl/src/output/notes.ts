@@ -1,31 +1,27 @@
-/** The stream for notes. `isTTY` says whether it is a terminal. */
-export interface NoteStream {
-  readonly isTTY?: boolean
-  write(text: string): unknown
-}
+import { say, type TextStream } from './output.js'
 
 /** What a command prints on standard error, apart from its results. With `--quiet` only warnings are printed. */
 export class Notes {
-  readonly #stream: NoteStream
+  readonly #stream: TextStream
   readonly #isQuiet: boolean
 
-  constructor(stream: NoteStream, isQuiet: boolean) {
+  constructor(stream: TextStream, isQuiet: boolean) {
     this.#stream = stream
     this.#isQuiet = isQuiet
   }
 
   /** Prints a problem that does not end the command, even with `--quiet`. */
   warn(text: string): void {
-    this.#stream.write(`gomqctl: ${text}\n`)
+    say(this.#stream, `gomqctl: ${text}\n`)
   }
 
   /** Prints what the command did. */
   report(text: string): void {
-    if (!this.#isQuiet) this.#stream.write(`${text}\n`)
+    if (!this.#isQuiet) say(this.#stream, `${text}\n`)
   }
 
   /** Prints advice for a person, only if standard error is a terminal. */
   hint(text: string): void {
-    if (!this.#isQuiet && this.#stream.isTTY === true) this.#stream.write(`gomqctl: ${text}\n`)
+    if (!this.#isQuiet && this.#stream.isTTY === true) say(this.#stream, `gomqctl: ${text}\n`)
   }
 }

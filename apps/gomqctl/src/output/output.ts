@@ -1,4 +1,11 @@
 import type { Writable } from 'node:stream'
+import { cleaned, type Verbatim } from './format.js'
+
+/** A stream for text. `isTTY` says whether it is a terminal. */
+export interface TextStream {
+  readonly isTTY?: boolean
+  write(text: string): unknown
+}
 
 /** Bytes that are collected before they are written. */
 const FLUSH_BYTES: number = 64 * 1024
@@ -9,7 +16,7 @@ const FLUSH_BYTES: number = 64 * 1024
  * gone (`| head`) or a write has failed, later output is dropped.
  */
 export class Output {
-  readonly #stream: Writable
+  readonly #stream: Writable & TextStream
   readonly #onBroken: () => void
   #pieces: Uint8Array[] = []
   #callbacks: (() => void)[] = []
@@ -19,15 +26,17 @@ export class Output {
   #lastWrite: Promise<void> = Promise.resolve()
 
   /** @param onBroken  called once, when nothing can be written any more */
-  constructor(stream: Writable, onBroken: () => void = () => {}) {
+  constructor(stream: Writable & TextStream, onBroken: () => void = () => {}) {
     this.#stream = stream
     this.#onBroken = onBroken
     stream.on('error', this.#handleError)
   }
 
-  /** Adds bytes to the output. Returns a promise only if the buffer is full; await it before writing more. */
-  write(bytes: Uint8Array, onWritten?: () => void): Promise<void> | void {
+  /** Adds a piece, and cleans text. Returns a promise only if the buffer is full; await it before writing more. */
+  write(piece: string | Verbatim, onWritten?: () => void): Promise<void> | void {
     if (this.#isBroken) return
+    const reader = this.#stream.isTTY ? 'person' : 'program'
+    const bytes = typeof piece === 'string' ? Buffer.from(cleaned(piece, reader)) : piece.verbatim
     this.#pieces.push(bytes)
     if (onWritten !== undefined) this.#callbacks.push(onWritten)
     this.#bytes += bytes.byteLength
@@ -65,8 +74,13 @@ export class Output {
 /** Writes a text to standard output. Resolves when it was written. */
 export async function print(text: string): Promise<void> {
   const output = new Output(process.stdout)
-  await output.write(Buffer.from(text))
+  await output.write(text)
   await output.flush()
+}
+
+/** Cleans a text for a person, and writes it at once. */
+export function say(stream: TextStream, text: string): void {
+  stream.write(cleaned(text, 'person'))
 }
 
 /** Calls `onFailure` once if writing fails. A reader that has gone (`| head`) is not a failure. */

@@ -28,6 +28,7 @@ import { addVersion } from '../commands/version.js'
 import { addWhy } from '../commands/why.js'
 import { addWork } from '../commands/work.js'
 import { withOrigin } from '../connecting/origin.js'
+import { say } from '../output/output.js'
 import { ownVersion } from '../own-version.js'
 import { aboutOf } from './command.js'
 import { commandFirst, withBareRetain, withProgramApart } from './command-first.js'
@@ -86,7 +87,11 @@ export function buildProgram(): Command {
   for (const add of COMMANDS) add(program)
   setProgramHelp(program, 'full')
   for (const command of [program, ...descendantsOf(program)]) {
-    command.configureOutput({ outputError: (text, write) => write(errorText(withoutPasswords(text), command)) })
+    command.configureOutput({
+      writeOut: (text) => say(process.stdout, text),
+      writeErr: (text) => say(process.stderr, text),
+      outputError: (text, write) => write(errorText(withoutPasswords(text), command)),
+    })
     for (const option of command.options) {
       watchUnit(option)
       ignoreWhiteSpace(option)

@@ -1,10 +1,11 @@
 import type { Command } from 'commander'
+import { say } from '../output/output.js'
 import { descendantsOf } from './command-tree.js'
 
 /** Makes all help texts show their examples with the quotes of cmd.exe. */
 export function showWindowsQuotes(program: Command): void {
   for (const command of [program, ...descendantsOf(program)])
-    command.configureOutput({ writeOut: (text) => process.stdout.write(windowsQuoted(text)) })
+    command.configureOutput({ writeOut: (text) => say(process.stdout, windowsQuoted(text)) })
 }
 
 /**

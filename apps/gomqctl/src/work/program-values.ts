@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { GroupMessage } from '@gomq/client'
 import { jobTraitsOf } from '@gomq/protocol/internal'
-import { formatMessage } from '../output/format.js'
+import { payloadOf } from '../output/format.js'
 import type { ProgramEnd, ProgramInput } from './program-run.js'
 
 /**
@@ -25,7 +25,7 @@ export function inputOf(message: GroupMessage, words: readonly string[]): Progra
       GOMQ_JOB_ID: jobId,
       GOMQ_JOB_KIND: jobTraitsOf(topic).kind,
     },
-    stdin: formatMessage(message, 'text').subarray(0, -1),
+    stdin: payloadOf(message),
     keepsOutput: jobId !== undefined,
   }
 }

@@ -21,3 +21,21 @@ test.each([
   const { stderr } = await against(`search -t ${filter}`, [{ items: [] }])
   expect(stderr.replace("'+/eu'", '+/eu')).toContain(advice)
 })
+
+test("a pipe gets id and state for a queue's jobs and dead letters, and five fields for the lines beside them", async () => {
+  const items = [
+    { topic: '$queues/q/$0', job: { id: 'a', state: 'dead' } },
+    { topic: 'dead', copyOf: 'a' },
+    { topic: '$queues/q/$dead', copyOf: 'b' },
+    { topic: 'dead', copyOf: 'c'.repeat(24) },
+    { topic: 'orders', job: { id: 'd', state: 'dead' } },
+    { topic: 'dead', copyOf: 'd' },
+    { topic: 'dead', copyOf: 'e'.repeat(24) },
+    { topic: 'orders' },
+  ].map((item, offset) => ({ ...item, offset, storedAt: 0, preview: 'x' }))
+  const { stdout } = await against('search x', [{ items }, { topic: '$queues/q/$0' }])
+  expect(stdout.match(/x.*/g)).toEqual([
+    ...['x\ta\tdead', 'x\ta\tdead letter', 'x\tb\tdead letter', `x\t${'c'.repeat(24)}\tdead letter`],
+    ...['x', 'x', 'x', 'x'],
+  ])
+})

@@ -1,7 +1,7 @@
 import type { Message } from '@gomq/client'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { formatMessage, toJson, toRow } from '../../src/output/format.js'
+import { formatMessage, toJson, toRow, type Verbatim } from '../../src/output/format.js'
 
 interface Parts {
   readonly topic: string
@@ -26,15 +26,15 @@ function message(parts: Partial<Parts>): Message {
 }
 
 const ofText = (text: string) => message({ bytes: Buffer.from(text) })
-const text = (bytes: Uint8Array) => Buffer.from(bytes).toString()
+const text = (piece: string | Verbatim) => (typeof piece === 'string' ? piece : Buffer.from(piece.verbatim).toString())
 const notUtf8 = Uint8Array.from([0xff, 0x00, 0x41])
 
 describe('the formats text and raw', () => {
   test('give the bytes that were published, with a line feed for text and without one for raw', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
-        expect(Buffer.from(formatMessage(message({ bytes }), 'raw'))).toEqual(Buffer.from(bytes))
-        expect(Buffer.from(formatMessage(message({ bytes }), 'text'))).toEqual(Buffer.from([...bytes, 0x0a]))
+        expect(formatMessage(message({ bytes }), 'raw')).toEqual({ verbatim: bytes })
+        expect(formatMessage(message({ bytes }), 'text')).toEqual({ verbatim: Buffer.from([...bytes, 0x0a]) })
       }),
     )
   })
@@ -44,7 +44,7 @@ test('plain data is a line of JSON in the format text, and the stored bytes in t
   const bytes = Uint8Array.from([0x81, 0xa2, 0x69, 0x64, 0x07])
   const packed = message({ bytes, value: { id: 7 }, headers: { 'content-type': 'application/msgpack' } })
   expect(text(formatMessage(packed, 'text'))).toBe('{"id":7}\n')
-  expect(formatMessage(packed, 'raw')).toEqual(bytes)
+  expect(formatMessage(packed, 'raw')).toEqual({ verbatim: bytes })
 })
 
 test('a timestamp outside the range of dates is shown in milliseconds', () => {

@@ -18,13 +18,24 @@ class SlowStream extends Writable {
   }
 }
 
-const bytes = (text: string) => Buffer.from(text)
+test.each([
+  ['a terminal', true, '\\u001b[2J\\r\t\\u009b\\u202e😀\n'],
+  ['a pipe, whose JSON must not change,', false, '\\u001b[2J\\r\t\u009b\u202e😀\n'],
+])('%s gets cleaned text and verbatim bytes', async (_, isTTY, expected) => {
+  const text = '\x1b[2J\r\t\u009b\u202e😀\n'
+  const stream = Object.assign(new SlowStream(), { isTTY })
+  const output = new Output(stream)
+  void output.write(text)
+  void output.write({ verbatim: Buffer.from(text) })
+  await turn()
+  expect(stream.writes).toEqual([expected + text])
+})
 
 describe('Output', () => {
   test('pieces written in one turn of the event loop go out as one write, in order', async () => {
     const stream = new SlowStream()
     const output = new Output(stream)
-    for (const text of ['a', 'b', 'c']) void output.write(bytes(text))
+    for (const text of ['a', 'b', 'c']) void output.write(text)
     expect(stream.writes).toEqual([])
     await turn()
     expect(stream.writes).toEqual(['abc'])
@@ -34,8 +45,8 @@ describe('Output', () => {
     const stream = new SlowStream()
     const output = new Output(stream)
     const written: string[] = []
-    void output.write(bytes('a'), () => written.push('a'))
-    void output.write(bytes('b'), () => written.push('b'))
+    void output.write('a', () => written.push('a'))
+    void output.write('b', () => written.push('b'))
     await turn()
     expect(written).toEqual([])
     stream.finishWrite()
@@ -47,7 +58,7 @@ describe('Output', () => {
     const stream = new PassThrough()
     const output = new Output(stream)
     let written = 0
-    for (let i = 0; i < 10; i++) void output.write(bytes('x'), () => written++)
+    for (let i = 0; i < 10; i++) void output.write('x', () => written++)
     await output.flush()
     expect(written).toBe(10)
     await output.flush()
@@ -57,7 +68,7 @@ describe('Output', () => {
   test('a writer that is faster than the reader waits', async () => {
     const stream = new SlowStream()
     const output = new Output(stream)
-    const room = output.write(new Uint8Array(64 * 1024))
+    const room = output.write('.'.repeat(64 * 1024))
     expect(room).toBeInstanceOf(Promise)
     let hasRoom = false
     void (room as Promise<void>).then(() => (hasRoom = true))
@@ -73,7 +84,7 @@ describe('Output', () => {
     const output = new Output(stream)
     const before = stream.listenerCount('drain') + stream.listenerCount('close') + stream.listenerCount('error')
     for (let i = 0; i < 50; i++) {
-      const room = output.write(new Uint8Array(64 * 1024))
+      const room = output.write('.'.repeat(64 * 1024))
       stream.read()
       await room
     }
@@ -85,12 +96,12 @@ describe('Output', () => {
     let broken = 0
     const output = new Output(stream, () => broken++)
     let written = 0
-    void output.write(bytes('a'), () => written++)
+    void output.write('a', () => written++)
     const flushed = output.flush()
     stream.finishWrite(Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }))
     await flushed
     await turn()
-    await output.write(bytes('b'), () => written++)
+    await output.write('b', () => written++)
     await output.flush()
     expect({ broken, written, writes: stream.writes }).toEqual({ broken: 1, written: 0, writes: ['a'] })
   })
