@@ -40,7 +40,11 @@ test('a job prints and serialises with its id, queue and kind', async () => {
     expect(inspect(job, { breakLength: 999 })).toContain(`Job { id: '${job.id}', queue: 'mail', kind: 'welcome'`)
   }
   expect(inspect(await running)).toContain("value: { to: 'ann' }")
-  expect((await mail.add(1, { kind: 'other', unique: 'n' })).toJSON()).toEqual({ id: jobs[1]!.id, queue: 'mail' })
+  expect((await mail.add(1, { kind: 'other', unique: 'n' })).toJSON()).toEqual({
+    id: jobs[1]!.id,
+    queue: 'mail',
+    group: '$queues/mail',
+  })
   expect(group.job('a').toJSON()).toEqual({ id: 'a', group: 'g' })
 })
 

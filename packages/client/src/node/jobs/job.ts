@@ -124,7 +124,10 @@ interface Wait {
  */
 export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   static {
-    printAs(Job, 'Job', (job) => job.toJSON())
+    printAs(Job, 'Job', (job) => {
+      const { group, ...names } = job.toJSON()
+      return job.queue === undefined ? { ...names, group } : names
+    })
   }
 
   /** The name of the job's group. */
@@ -175,10 +178,10 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     return jobTraitsOf(this.#topic.slice(this.#topic.indexOf(this.group))).kind
   }
 
-  /** What `JSON.stringify` and `console.log` show: the id with the queue and the kind, or with the group. */
+  /** What `JSON.stringify` shows: the id and the group, and for a queue's job also the queue and the kind. */
   toJSON(): { id: string; queue?: string; kind?: string; group?: string } {
     const { id, queue, kind, group } = this
-    return queue === undefined ? { id, group } : { id, queue, ...(kind !== undefined && { kind }) }
+    return queue === undefined ? { id, group } : { id, queue, ...(kind !== undefined && { kind }), group }
   }
 
   /**
