@@ -51,7 +51,7 @@ export interface Commands {
   readonly answers: KeyedAnswers
   readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
-  readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'runningPriority'> & {
+  readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
     readonly add: Transacting['addJobs']
   }
   /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */

@@ -266,7 +266,7 @@ export class Engine extends DeprecatedEngineMethods {
         ask: (...given) => requests.ask(...given),
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
-        runningPriority: (...given) => requests.runningPriority(...given),
+        running: (...given) => requests.running(...given),
       },
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,

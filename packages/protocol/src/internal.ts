@@ -54,6 +54,7 @@ export {
   OUTBOX_HEADER,
   outboxIdOf,
 } from './packets/fence.js'
+export type { RunningMessages } from './packets/group.js'
 export type { UnappliedSettings } from './packets/group-settings-field.js'
 export {
   type BatchJobs,

@@ -447,6 +447,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       fence: null,
       isFollowUp: null,
       isUrgent: null,
+      addedBy: null,
     },
   ],
   [
@@ -606,6 +607,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         fence: null,
         isFollowUp: null,
         isUrgent: null,
+        addedBy: null,
       },
     },
   ],
@@ -640,13 +642,14 @@ export const samplePackets: [name: string, packet: Packet][] = [
       fence: null,
       isFollowUp: null,
       isUrgent: null,
+      addedBy: null,
     },
   ],
   [
     'transact-fenced',
     {
       ...{ type: PacketType.TRANSACT, requestId: 45, acks: [], batches: [plainBatch(1)], isRepeated: null, call: CALL },
-      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40, isFollowUp: null, isUrgent: null },
+      ...{ ids: null, jobs: null, results: null, fence: 2 ** 40, isFollowUp: null, isUrgent: null, addedBy: null },
     },
   ],
   [

@@ -197,6 +197,37 @@ test.for(['its client', 'another client', 'a thread'])('a tree of jobs runs in a
   await expect.poll(() => tree.counts()).toMatchObject({ queued: 0, inWork: 0, delayed: 639, dead: 0 })
 })
 
+test.for(['handlers', 'a batch', 'a thread', 'HTTP'])('a full broker keeps the children of %s', async (door) => {
+  const { mq, broker } = await queueWorld({ http: true, options: { 'jobs-max': '32' } })
+  const [books, pages] = [mq.queue<number>('books', { maxAttempts: 1 }), mq.queue<number>('pages')]
+  await pages.addAll(Array(26).fill({ value: 0, delayMs: 3_600_000 }))
+  const added = await books.addAll([{ value: 0 }, { value: 2_000 }])
+  // The first handler shares transactions with the second, and ends early.
+  const file = handlerFile(`let own
+    export default async (job) => run(job, (own ??= await connect('${broker.url}')).queue('pages'))
+    const post = async (body) => (await fetch('${broker.httpUrl}/v1/jobs', {
+      method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) })).json()
+    export async function run({ id, value: waitMs }, pages) {
+      const add = ${door === 'HTTP'} ? () => post({ queue: 'pages', body: 1, followUpOf: id }) : () => pages.add(1)
+      const children = []
+      while (children.length < 10) {
+        children.push(pages.job((await add()).id))
+        await children.at(-1).result()
+      }
+      await new Promise((resolve) => setTimeout(resolve, waitMs))
+      return Promise.all(children.map((child) => child.result()))
+    }`)
+  const { run } = await import(file)
+  const handle = (job: unknown) => run(job, pages)
+  pages.work(({ value }) => value)
+  if (door !== 'a batch') books.work(door === 'a thread' ? file : handle, { concurrency: 2 })
+  else
+    books.work((jobs) => Promise.all(jobs.map(async (job) => job.ack({ result: await handle(job) }))), {
+      batch: { size: 2 },
+    })
+  for (const book of added) expect(await book.result()).toEqual(Array(10).fill(1))
+})
+
 test('a tree of jobs runs in a full queue over HTTP', async () => {
   const { post, take } = await treeWorld()
   let count = 0

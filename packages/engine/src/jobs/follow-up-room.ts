@@ -1,3 +1,4 @@
+import type { RunningMessages } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
@@ -36,6 +37,8 @@ export interface JobSender {
   readonly isFollowUp?: boolean | null | undefined
   /** See `TransactPacket.isUrgent`. */
   readonly isUrgent?: boolean | null | undefined
+  /** See `TransactPacket.addedBy`. */
+  readonly addedBy?: RunningMessages | null | undefined
 }
 
 type UserSender = JobSender & { readonly user: string | null }
@@ -93,7 +96,7 @@ export class FollowUpRoom {
 
   /** Must be called before any job is added. May append records. */
   reviewOverfull(): void {
-    if (this.#overfull.all.size > 0 && this.#hasMemoryForUrgent(NOTHING)) this.#overfull.clear()
+    if (this.#overfull.all.size > 0 && this.hasMemoryForUrgent(NOTHING)) this.#overfull.clear()
   }
 
   /** Whether a full backlog of this size takes more jobs. May append records. */
@@ -115,7 +118,7 @@ export class FollowUpRoom {
     const growth = this.#growthOf(mark.size, grown)
     const running = this.#groups.workOf(group)?.holders.inWork ?? 0
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
+    if (from.isUrgent && running > 0 && this.hasMemoryForUrgent(added)) {
       mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)
       const rest = { ...mark.size, count: grown.count - URGENT_PER_JOB * Math.max(running, mark.runningMax) }
       return growth <= GROWTH_MAX.urgent || this.#growthOf(mark.size, rest) <= GROWTH_MAX.handler
@@ -125,7 +128,7 @@ export class FollowUpRoom {
       held === 0
         ? growth <= GROWTH_MAX.anyone && grown.count <= mark.size.count + running
         : growth <= GROWTH_MAX.worker && size.count < mark.size.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
-    if (!isFew || this.#hasMemoryForUrgent(NOTHING)) return isFew
+    if (!isFew || this.hasMemoryForUrgent(NOTHING)) return isFew
     if (!this.#overfull.all.has(backlog)) this.#overfull.set(backlog, size)
     return this.#growthOf(this.#overfull.all.get(backlog)!, grown) <= OVERFULL_GROWTH_MAX
   }
@@ -134,7 +137,8 @@ export class FollowUpRoom {
     return reserveDepthOf(this.#room.fillOf(after) / this.#room.fillOf(before))
   }
 
-  #hasMemoryForUrgent(added: Holding): boolean {
+  /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
+  hasMemoryForUrgent(added: Holding): boolean {
     const { keptJobs } = this.#context.budget
     return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
   }

@@ -12,12 +12,10 @@ import { backlogOf } from '../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import type { JobParents } from './flows/job-parents.js'
 import { FollowUpRoom, type JobSender } from './follow-up-room.js'
+import { SparedJobs } from './upkeep/spared-jobs.js'
 
 /** How deep into the reserve these may go. */
 const DEPTH_MAX = { notes: 1 / 8, smallerBacklogs: 1 / 2 }
-
-/** Share of the table for the newest results of the largest backlog, so that their callers can still read them. */
-const NEWEST_RESULTS_SHARE = 1 / 512
 
 /** Workers are warned when a backlog that is so many times as large would be refused. */
 const WARNING_GROWTH = 1.25
@@ -38,6 +36,7 @@ export interface JobsToBook extends JobSender {
 export class JobRoom {
   /** What this leader has had no room for. */
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
+  readonly spared: SparedJobs
   readonly #context: EngineContext
   readonly #parents: JobParents
   readonly #room: Room
@@ -51,6 +50,7 @@ export class JobRoom {
   constructor(context: EngineContext, groups: ConsumerGroups, parents: JobParents) {
     this.#context = context
     this.#followUps = new FollowUpRoom(context, groups, this.#coming)
+    this.spared = new SparedJobs(context, groups)
     this.#parents = parents
     this.#room = context.budget.rooms.jobs
     this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#room.fillOf(held))
@@ -93,6 +93,7 @@ export class JobRoom {
     const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
     const total = room.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
     if (room.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', room.messageOf(jobs.user, total))
+    if (jobs.addedBy) this.#checkHeld(jobs, added)
     if (room.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
     else this.#followUps.handleRoomForAll()
@@ -111,15 +112,15 @@ export class JobRoom {
   /** Whether an ended job of this backlog must go, if no backlog with ended jobs is larger. */
   mustGiveWay(backlog: string): boolean {
     const { state, budget } = this.#context
-    const total = budget.keptJobs.totalWith(NOTHING)
-    const depth = budget.keptJobs.depthOf(total)
+    const all = budget.keptJobs.totalWith(NOTHING)
+    const depth = budget.keptJobs.depthOf(all)
     if (depth <= 0) return false
+    // The jobs that handlers hold push out no results of other queues.
+    const total = restOf(all, this.spared.held)
     const endedFill = this.#room.fillOf(restOf(total, this.#room.held))
     const isBeyond = depth > 1 && budget.keptJobs.depthOf(restOf(total, this.#followUps.lent)) > 1
     if (endedFill > this.#room.fill || (isBeyond && endedFill > TABLE_RESERVE_SHARE / 2)) return true
-    const own = state.jobs.kept.backlogs.of(backlog)
-    const ownEnded = restOf(own, state.jobs.lasting.backlogs.of(backlog))
-    return this.#room.fillOf(own) >= this.#reserve.largestSize() && this.#room.fillOf(ownEnded) > NEWEST_RESULTS_SHARE
+    return this.#room.fillOf(state.jobs.kept.backlogs.of(backlog)) >= this.#reserve.largestSize()
   }
 
   /** Failed attempts and lines of logs cannot be refused. Those of a large backlog must not use up the reserve. */
@@ -147,12 +148,25 @@ export class JobRoom {
     )
       return this.#followUps.handleRoom(backlog, sumOf(size, added))
     if (this.#followUps.admits(group, jobs, size, added, depth)) return
-    this.counts.jobRefusals++
-    this.#refusedMs = this.#context.delivery.nowMs
     const why =
       room.depthOf(total) > 0
         ? room.messageOf(user, total)
         : room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
+    this.#refuse(why)
+  }
+
+  /** Ended jobs that their handlers hold cannot make room. */
+  #checkHeld({ byGroup }: JobsToBook, added: Holding): void {
+    const isCrowded = [...byGroup.keys()].some((group) => this.spared.isCrowdedBy(group))
+    if (isCrowded && !this.#followUps.hasMemoryForUrgent(added))
+      this.#refuse(
+        `the broker keeps ${this.spared.held.count} finished jobs for the running handlers that added them; add fewer jobs in one attempt, give them a short keepMs, or start the broker with more memory (--memory-bytes)`,
+      )
+  }
+
+  #refuse(why: string): never {
+    this.counts.jobRefusals++
+    this.#refusedMs = this.#context.delivery.nowMs
     throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)
   }
 

@@ -138,7 +138,12 @@ export class Room {
 
   /** Like {@link depthOf}, but ignores a limit of entries that is lower than the memory allows. */
   memoryDepthOf(total: Holding): number {
-    return Number.isFinite(this.bytesMax) ? this.#depthOf(total, this.#memoryFillOf(total)) : this.depthOf(total)
+    return this.#depthOf(total, this.memoryShareOf(total))
+  }
+
+  /** Like {@link fillOf}, but ignores a limit of entries that is lower than the memory allows. */
+  memoryShareOf(holding: Holding): number {
+    return Number.isFinite(this.bytesMax) ? this.#memoryFillOf(holding) : this.fillOf(holding)
   }
 
   #depthOf(total: Holding, fill: number): number {

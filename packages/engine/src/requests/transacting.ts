@@ -95,7 +95,7 @@ export class Transacting {
     added: Omit<JobBatch, 'topic'> | readonly Omit<JobBatch, 'topic'>[],
     nowMs: number,
     reply: Reply<Stored>,
-    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent'> = {},
+    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> = {},
   ): void {
     const all = [added].flat()
     const request = {
@@ -108,7 +108,13 @@ export class Transacting {
     const { given, checked } = this.#check(principal, undefined, request, nowMs)
     const { records } = this.#consumerGroups
     records.makeRoomFor(request.batches, nowMs)
-    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(principal, given, checked, 0, nowMs)
+    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(
+      principal,
+      given,
+      checked,
+      { ...marks, heldMs: 0 },
+      nowMs,
+    )
     const stored = { baseOffsets, knownJobs }
     if (batches.length === 0) return this.#context.queue.whenCommitted(() => reply(stored))
     const answer = () => {
@@ -132,6 +138,7 @@ export class Transacting {
       fence,
       isFollowUp,
       isUrgent,
+      addedBy,
     }: Omit<TransactPacket, 'type' | 'requestId'>,
     nowMs: number,
   ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
@@ -159,12 +166,12 @@ export class Transacting {
       }))
     checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
-    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent }
+    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent, addedBy }
     return { given, checked: this.#adding.check(principal, given, request, nowMs) }
   }
 
   #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
-    const { ids, call, isRepeated, results } = packet
+    const { ids, call, isRepeated, results, addedBy } = packet
     const principal = new Principal(this.#context.authorizer, connection.identity)
     const { given, checked } = this.#check(principal, connection, packet, nowMs)
     const own = new Map<Subscription, readonly number[]>()
@@ -195,7 +202,7 @@ export class Transacting {
       this.#consumerGroups.handOutLater(work)
     }
     const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
-    const filtered = this.#adding.filter(principal, given, checked, call?.heldMs ?? 0, nowMs)
+    const filtered = this.#adding.filter(principal, given, checked, { heldMs: call?.heldMs ?? 0, addedBy }, nowMs)
     const { baseOffsets, duplicates, knownJobs } = filtered
     const stored = {
       baseOffsets,

@@ -1,5 +1,11 @@
 import { PacketType } from '@gomq/protocol'
-import { groupOfQueue, JOB_ROWS_FEATURE, jobTopicOf, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import {
+  groupOfQueue,
+  JOB_ROWS_FEATURE,
+  jobTopicOf,
+  NO_ROOM_FOR_JOBS,
+  type RunningMessages,
+} from '@gomq/protocol/internal'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { CALLER, idOf, type JobBench } from '../support/job-bench.js'
@@ -17,6 +23,7 @@ class RoomBench extends QueueBench {
   refusal = ''
   isInHandler = false
   isUrgent = false
+  addedBy: RunningMessages | undefined
   readonly #working = new Set<number>()
 
   constructor(init: ConstructorParameters<typeof JobBench>[0] = { jobsMax: JOBS_MAX }) {
@@ -32,8 +39,7 @@ class RoomBench extends QueueBench {
     return this.sendAdd(
       Array.from({ length: count }, () => ({ ...job, number: ++this.last })),
       from,
-      this.isInHandler,
-      this.isUrgent,
+      this.isInHandler ? { isFollowUp: true, isUrgent: this.isUrgent, addedBy: this.addedBy } : {},
     )
   }
 
@@ -64,6 +70,28 @@ class RoomBench extends QueueBench {
     this.settle(queue, this.begin(queue, count))
   }
 
+  /** Like {@link run}, and the second passes for which even a full table keeps a result. */
+  runEarlier(queue: number, count: number): void {
+    this.run(queue, count)
+    this.pass(1_100)
+  }
+
+  /** Begins a job in the queue 3, and runs jobs in the queue 1 as its handler. */
+  runInHandler(count: number) {
+    this.takes(3)
+    const handed = this.begin(3, 1)
+    this.isInHandler = true
+    this.addedBy = { group: groupOf(3), offsets: [handed[0]!.offset] }
+    this.run(1, count)
+    this.isInHandler = false
+    return handed
+  }
+
+  /** How many of the jobs with these numbers are kept. */
+  keptOf(...numbers: number[]): number {
+    return numbers.filter((number) => this.state.jobs.keyOfId(idOf(number)) !== undefined).length
+  }
+
   countOf(queue: number): number {
     return this.state.jobs.ofGroup(groupOf(queue))!.count
   }
@@ -74,7 +102,7 @@ test.for(SEEDS)(
   (seed) => {
     const [bench, random] = [new RoomBench(), new SeededRandom(seed)]
     const results = [1 + random.below(70), 1 + random.below(70)]
-    for (const [i, count] of results.entries()) bench.run(2 + i, count)
+    for (const [i, count] of results.entries()) bench.runEarlier(2 + i, count)
     const { jobsMax } = bench.stats
     expect([bench.fill(1), bench.stats.jobsMax, jobsMax]).toEqual(Array(3).fill(JOBS_MAX - results[0]! - results[1]!))
     for (let step = 0; step < 15; step++) {
@@ -84,6 +112,7 @@ test.for(SEEDS)(
       expect([bench.takes(1), bench.countOf(2), bench.countOf(3)]).toEqual([false, ...results])
     }
     for (let step = 0; step < 10; step++) bench.run(2, 10)
+    bench.pass(1_100)
     expect(bench.stats).toMatchObject({ jobs: (17 / 16) * JOBS_MAX, jobsDroppedEarly: 95 })
   },
 )
@@ -92,14 +121,80 @@ test('a backlog takes the room of its own results, and half of a table that is f
   const [own, others] = [new RoomBench(), new RoomBench()]
   own.run(1, 100)
   for (const queue of [2, 3, 4, 5]) others.run(queue, JOBS_MAX / 4)
+  for (const bench of [own, others]) bench.pass(1_000)
   expect([own.fill(1), own.stats.jobs, others.fill(1), others.stats.jobs]).toEqual([320, 320, 160, 320])
 })
 
-test('the largest backlog keeps its newest results', () => {
-  const bench = new RoomBench({ jobsMax: 1024 })
+test.for([
+  [5, 5],
+  [50, JOBS_MAX / 16],
+] as const)('the largest backlog keeps %i results for a second, as far as a reserve goes', ([done, kept]) => {
+  const bench = new RoomBench()
   bench.fill(1)
-  bench.settle(1, bench.begin(1, 5))
-  expect([bench.fill(1), bench.countOf(1)]).toEqual([5, 1026])
+  bench.settle(1, bench.begin(1, done))
+  expect(bench.fill(1)).toBe(done)
+  bench.pass(900)
+  expect(bench.countOf(1)).toBe(JOBS_MAX + kept)
+  bench.pass(300)
+  expect(bench.countOf(1)).toBe(JOBS_MAX)
+})
+
+test.for(['done', 'retry', 'keepMs'] as const)(
+  "a full table keeps a handler's jobs, and only these, until: %s",
+  (end) => {
+    const bench = new RoomBench()
+    const first = bench.runInHandler(2)
+    bench.settle(3, bench.runInHandler(2))
+    bench.fill(1)
+    bench.pass(10_000)
+    expect([bench.keptOf(2, 3), bench.keptOf(5, 6)]).toEqual([2, 0])
+    if (end !== 'keepMs') bench.settle(3, first, end)
+    bench.pass(end === 'keepMs' ? KEEP_MS : 1_000)
+    expect(bench.keptOf(2, 3)).toBe(0)
+  },
+)
+
+test('a handler whose finished jobs use up the memory is refused, loses none, and stops no other queue', () => {
+  const bench = new RoomBench({ budgetBytes: 800_000 })
+  const handed = bench.runInHandler(20)
+  bench.isInHandler = true
+  let count = 20
+  for (; count < 10_000 && bench.takes(1, 20); count += 20) bench.settle(1, bench.begin(1, 20))
+  bench.pass(2_000)
+  expect([bench.takes(1, 20), bench.takes(2, 20), bench.countOf(1)]).toEqual([false, true, count])
+  expect(bench.refusal).toContain(`keeps ${count} finished jobs for the running handlers`)
+  bench.settle(3, handed)
+  bench.pass(1_000)
+  expect(bench.takes(1, 20)).toBe(true)
+})
+
+test('the jobs that a handler holds push out no results of other queues', () => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
+  bench.runEarlier(2, 50)
+  bench.runInHandler(200)
+  bench.pass(2_000)
+  expect(bench.takes(1, 250)).toBe(true)
+  expect([bench.countOf(1), bench.countOf(2)]).toEqual([450, 50])
+})
+
+test.for([
+  [{}, JOBS_MAX / 32],
+  [{ budgetBytes: 10_000_000 }, JOBS_MAX / 4],
+] as const)('some jobs stay for an earlier attempt, which may have added them: %j', ([memory, count]) => {
+  const bench = new RoomBench({ jobsMax: JOBS_MAX, ...memory })
+  bench.run(1, 1)
+  bench.pass(100)
+  bench.takes(3)
+  const handed = bench.begin(3, 1)
+  bench.sendBegin(3, handed)
+  bench.run(1, 100)
+  bench.pass(2_000)
+  bench.fill(1)
+  bench.pass(5_000)
+  expect([bench.keptOf(1), bench.keptOf(3, 4), bench.stats.jobs]).toEqual([0, 2, JOBS_MAX + count])
+  bench.settle(3, handed)
+  bench.pass(1_000)
+  expect(bench.stats.jobs).toBe(JOBS_MAX)
 })
 
 test('every queue has its reserve, however many have filled the table, and uncommitted jobs count', () => {
@@ -130,6 +225,7 @@ test.for(SEEDS)('handlers add their follow-up jobs while producers keep the tabl
       if (next === 'same' || next === 'other') bench.settle(1, [job])
       else bench.settle(1, [job], next, { delayMs: KEEP_MS })
     }
+    bench.pass(1_100)
     expect(bench.stats.jobs).toBeLessThanOrEqual(full + JOBS_MAX / 16)
   }
 })
@@ -211,8 +307,9 @@ test('urgent jobs get no more room in a queue in which nothing runs', () => {
 
 test('the queue with the most results drops them first', () => {
   const bench = new RoomBench()
-  bench.run(2, 20)
+  bench.runEarlier(2, 20)
   for (let i = 0; i < 4; i++) bench.run(1, 100)
+  bench.pass(1_100)
   expect([bench.countOf(1), bench.countOf(2)]).toEqual([300, 20])
 })
 
@@ -366,7 +463,7 @@ test('fewer workers keep the room for the trees that more have begun', () => {
 
 test.for(['time', 'log', 'snapshot'])('urgent jobs push out no results later either: %s', (how) => {
   const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
-  bench.run(2, 100)
+  bench.runEarlier(2, 100)
   bench.fill(1)
   bench.begin(1, 1)
   bench.isInHandler = bench.isUrgent = true
@@ -382,7 +479,7 @@ test.for(['time', 'log', 'snapshot'])('urgent jobs push out no results later eit
 
 test('a producer that keeps trying does not creep into the room of results', () => {
   const bench = new RoomBench()
-  bench.run(2, 150)
+  bench.runEarlier(2, 150)
   const full = bench.fill(1)
   bench.begin(1, 3)
   for (let step = 0; step < 10; step++) {
@@ -394,7 +491,7 @@ test('a producer that keeps trying does not creep into the room of results', () 
 
 test.for(['drained', 'given room'])('a queue that was full and is %s counts from its new size', (how) => {
   const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
-  bench.run(2, 100)
+  bench.runEarlier(2, 100)
   bench.fill(1)
   const handed = bench.begin(1, 31)
   expect(bench.fill(1)).toBe(1)
@@ -411,7 +508,7 @@ test.for(['drained', 'given room'])('a queue that was full and is %s counts from
   const results = bench.countOf(2)
   bench.isInHandler = bench.isUrgent = true
   expect([bench.takes(1, 80, 1), bench.countOf(2)]).toEqual([true, results])
-  for (let step = 0; step < 5; step++) bench.run(2, 10)
+  for (let step = 0; step < 5; step++) bench.runEarlier(2, 10)
   expect(bench.countOf(2) - results).toBeLessThan(JOBS_MAX / 16)
 })
 
@@ -419,7 +516,7 @@ test.for(SEEDS)('whatever a full queue and its leaders do, another queue keeps i
   const random = new SeededRandom(seed)
   const bench = new RoomBench({ jobsMax: JOBS_MAX, ...(seed % 2 === 0 && { budgetBytes: 10_000_000 }) })
   const results = 20 + random.below(100)
-  bench.run(2, results)
+  bench.runEarlier(2, results)
   bench.fill(1)
   let held = bench.begin(1, 2)
   for (const endMs = bench.nowMs + KEEP_MS - 10_000; bench.nowMs < endMs; bench.pass(random.below(2_000))) {
@@ -464,7 +561,7 @@ test('the log forgets the sizes of empty backlogs, and all when the table has ro
 
 test('a new leader that stores the size of a second backlog keeps that of the first', () => {
   const bench = new RoomBench({ jobsMax: JOBS_MAX, budgetBytes: 10_000_000 })
-  bench.run(2, 100)
+  bench.runEarlier(2, 100)
   const dropped = [1, 3].map((queue) => {
     bench.crash()
     bench.isInHandler = bench.isUrgent = false

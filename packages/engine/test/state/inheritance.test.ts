@@ -1,7 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { PRODUCER_IDLE_MS, PRODUCER_KEPT_MS, PUBLISHERS_NAMED_MS } from '../../src/limits.js'
+import { GROUP_RETURN_MS, PRODUCER_IDLE_MS, PRODUCER_KEPT_MS, PUBLISHERS_NAMED_MS } from '../../src/limits.js'
 import { LIMIT_KEYS, TABLES, type Table, type TableName } from '../../src/memory/tables.js'
 import { Uptime } from '../../src/requests/uptime.js'
 import { JOBS_LEVEL } from '../../src/state/jobs/job-records.js'
@@ -159,8 +159,11 @@ describe.each(['log', 'snapshot'])('from a %s,', (source) => {
       inherited.push(...addMore())
       bench.startWith(entries.limits)
       const first = addMore()
+      bench.pass(200)
       bench.restore(bench.logEnd, bench.logEnd + 1000)
       const second = [...addMore(), ...addMore()]
+      // A few results stay until the workers of the last leader have had their time to return.
+      bench.pass(GROUP_RETURN_MS + 1_000)
       expect(missingOf([...inherited, second.at(-1)!])).toEqual([])
       expect(missingOf(first)).toEqual(first)
       bench.goBack()

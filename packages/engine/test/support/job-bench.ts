@@ -1,4 +1,4 @@
-import { decodeUtf8, type Packet, PacketType } from '@gomq/protocol'
+import { decodeUtf8, type Packet, PacketType, type TransactPacket } from '@gomq/protocol'
 import type { BatchJobs, JobreqPacket, ListedJob } from '@gomq/protocol/internal'
 import { type BatchShape, batchOf } from './client-batch.js'
 import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'
@@ -42,10 +42,14 @@ export class JobBench extends GroupBench {
   }
 
   /** Sends one transaction. Nothing commits. */
-  sendAdd(jobs: readonly NewJob[], connectionId = CALLER, isFollowUp?: boolean, isUrgent?: boolean): number {
+  sendAdd(
+    jobs: readonly NewJob[],
+    connectionId = CALLER,
+    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> = {},
+  ): number {
     const requestId = this.requestId()
     this.packet(connectionId, {
-      ...{ type: PacketType.TRANSACT, requestId, acks: [], ...(isFollowUp && { isFollowUp, isUrgent }) },
+      ...{ type: PacketType.TRANSACT, requestId, acks: [], ...marks },
       batches: jobs.map(({ number, topic = 'jobs/a', after, ...shape }) =>
         batchOf(topic, [`job ${number}`], { ...(after && { delay: 1 }), ...shape }),
       ),

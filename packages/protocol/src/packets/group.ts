@@ -293,6 +293,12 @@ export interface TransactionAck {
   readonly messages: number[]
 }
 
+/** Messages of one group on which handlers work. */
+export interface RunningMessages {
+  readonly group: string
+  readonly offsets: number[]
+}
+
 /** Publishes batches and acknowledges messages, all together or not at all. */
 export interface TransactPacket {
   readonly type: typeof PacketType.TRANSACT
@@ -318,6 +324,8 @@ export interface TransactPacket {
   readonly isFollowUp?: boolean | null | undefined
   /** Whether these follow-up jobs were refused, and waiting makes no room. They get the last of it. */
   readonly isUrgent?: boolean | null | undefined
+  /** The messages whose handlers add the jobs. A full broker keeps the jobs while one of these is in work. */
+  readonly addedBy?: RunningMessages | null | undefined
 }
 
 /** The transaction is safe. */
@@ -397,6 +405,16 @@ const details: Field<FailureDetails> = {
 
 const group = text(GROUP_NAME_BYTES_MAX)
 const counter = integer(0, Number.MAX_SAFE_INTEGER)
+const runningOffsets = list(counter, TRANSACTION_BATCHES_MAX)
+
+const running: Field<RunningMessages> = {
+  description: `[group, array of at most ${TRANSACTION_BATCHES_MAX} offsets]`,
+  encode: (value) => [value.group, value.offsets],
+  decode: (value, where) => {
+    const [name, offsets] = Array.isArray(value) ? value : refuseField(where, running.description, value)
+    return { group: group.decode(name, where), offsets: runningOffsets.decode(offsets, where) }
+  },
+}
 
 /** Fields of JOIN, in their order on the wire. */
 export const JOIN: PacketTable<JoinPacket> = {
@@ -512,6 +530,7 @@ export const TRANSACT: PacketTable<TransactPacket> = {
     fence: addedLater(tokenField),
     isFollowUp: addedLater(bool),
     isUrgent: addedLater(bool),
+    addedBy: addedLater(running),
   },
 }
 

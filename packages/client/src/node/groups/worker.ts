@@ -115,8 +115,7 @@ export class Worker<T = unknown> {
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
-  /** By priority. */
-  readonly #tracked: TrackedJob[] = []
+  readonly #handlePromoted = () => this.#subscription!.handlePromoted()
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
   /**
@@ -578,13 +577,17 @@ export class Worker<T = unknown> {
   }
 
   #trackedOf(work: Work<T>): TrackedJob {
-    const priority = Math.max(...('topic' in work ? [work] : work).map(({ topic }) => jobTraitsOf(topic).priority ?? 0))
-    this.#tracked[priority] ??= {
+    const messages = 'topic' in work ? [work] : work
+    return {
       group: this.#group,
-      priority,
-      handlePromoted: () => this.#subscription!.handlePromoted(),
+      priority: Math.max(...messages.map(({ topic }) => jobTraitsOf(topic).priority ?? 0)),
+      // The handler of a batch may have settled some of its messages.
+      get offsets() {
+        const open = messages.findLast(({ isSettled }) => !isSettled)
+        return open === undefined ? [] : [open.offset]
+      },
+      handlePromoted: this.#handlePromoted,
     }
-    return this.#tracked[priority]
   }
 
   #handle(work: Work<T>): unknown {

@@ -42,8 +42,10 @@ interface Gathering {
   readonly timeoutMs: number
   /** An older broker refuses jobs with a time limit, and must not refuse others with them. */
   readonly hasTimeLimits: boolean
-  /** See `followUps.running`. */
+  /** See `followUps.running`. The handlers of one worker and priority share a transaction. */
   readonly running: TrackedJob | undefined
+  /** The messages of all these handlers. */
+  readonly addedBy: Set<number>
   readonly openedMs: number
   readonly batches: TransactionBatches
   readonly jobs: Job[]
@@ -86,6 +88,7 @@ export class JobAdder {
     const job = new Job(this.#port, asked.group, asked.id, undefined, request.topic)
     gathering.batches.add(request, asked)
     gathering.jobs.push(job)
+    if (gathering.running) for (const offset of followUps.running!.offsets) gathering.addedBy.add(offset)
     gathering.bytes += bytes
     this.#count++
     this.#bytes += bytes
@@ -119,7 +122,8 @@ export class JobAdder {
     if (
       isAlike(open) &&
       open.hasTimeLimits === hasTimeLimits &&
-      open.running === running &&
+      open.running?.handlePromoted === running?.handlePromoted &&
+      open.running?.priority === running?.priority &&
       hasRoom(open, bytes, nowMs)
     )
       return open
@@ -133,6 +137,7 @@ export class JobAdder {
       timeoutMs,
       hasTimeLimits,
       running,
+      addedBy: new Set<number>(),
       openedMs: nowMs,
       batches,
       jobs: [],
@@ -156,7 +161,8 @@ export class JobAdder {
   }
 
   async #commit(gathering: Gathering): Promise<void> {
-    const { topic, batches, jobs, timeoutMs, openedMs, running } = gathering
+    const { topic, batches, jobs, timeoutMs, openedMs, addedBy } = gathering
+    const running = gathering.running && { ...gathering.running, offsets: [...addedBy] }
     try {
       const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
       Job.handleStored(jobs, await this.#port.commit(batches.finish(), running, leftMs))

@@ -1,7 +1,7 @@
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 
-/** A job that runs while its broker is nearly full. Those of one worker and priority share one object. */
-export interface TrackedJob extends Pick<FollowUp, 'group' | 'handlePromoted'> {
+/** A job that runs while its broker is nearly full. Those of one worker share `handlePromoted`. */
+export interface TrackedJob extends Pick<FollowUp, 'group' | 'offsets' | 'handlePromoted'> {
   readonly priority: number
 }
 

@@ -128,7 +128,7 @@ export class HandlerThread {
     try {
       return await new Promise((resolve, reject) => {
         const tracked = followUps.running
-        const running = tracked && { group: tracked.group, priority: tracked.priority }
+        const running = tracked && { group: tracked.group, offsets: tracked.offsets, priority: tracked.priority }
         this.#work = { id, message, tracked, resolve, reject }
         const { attempt, traits, parsesJson, resultBytesMax } = message
         this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, running, ...extras }, [

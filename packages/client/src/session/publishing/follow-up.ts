@@ -1,3 +1,4 @@
+import type { TransactPacket } from '@gomq/protocol'
 import type { TransactionForm } from './transaction-form.js'
 
 /** Pause between two attempts to store follow-up jobs in a full broker. */
@@ -13,6 +14,8 @@ const DEADLOCK_KEPT_MS = 30_000
 export interface FollowUp {
   /** The group of the running job. */
   readonly group: string
+  /** The message of the running job. Several, if their handlers share the transaction. */
+  readonly offsets: number[]
   /** The same jobs, of which those without a key run before the backlog. */
   readonly promoted?: (() => TransactionForm) | undefined
   /**
@@ -44,9 +47,10 @@ export class RoomWait {
     this.#waitMsMax = timeoutMs / 2
   }
 
-  /** Whether waiting alone makes no room. See `TransactPacket.isUrgent`. */
-  get isUrgent(): boolean {
-    return this.#isUrgent
+  /** What TRANSACT says of these jobs now. */
+  get marks(): Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> {
+    const { group, offsets } = this.followUp
+    return { isFollowUp: true, isUrgent: this.#isUrgent, addedBy: { group, offsets } }
   }
 
   /** When to send the jobs again; 'promote': at once, as urgent ones; undefined: the handler gets the refusal. */

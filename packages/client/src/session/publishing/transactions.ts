@@ -322,8 +322,7 @@ export class Transactions {
     const isRepeated = isDoubted || null
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
-    const marks = roomWait &&
-      this.#port.hasFeature(JOB_ROWS_FEATURE) && { isFollowUp: true, isUrgent: roomWait.isUrgent }
+    const marks = this.#port.hasFeature(JOB_ROWS_FEATURE) && roomWait?.marks
     const ofJobs = { ...(jobs && { jobs }), ...marks, ...(results.length > 0 && { results }) }
     const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs, ...(fence !== undefined && { fence }) }
     this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })

@@ -42,7 +42,7 @@ class Handler {
   ): void {
     const { batches, jobs } = formOf(group, 0)
     const handlePromoted = () => void this.promotedMs.push(this.nowMs)
-    const followUp = { group: OWN, promoted: () => formOf(group, 9), orderNames, handlePromoted }
+    const followUp = { group: OWN, offsets: [7], promoted: () => formOf(group, 9), orderNames, handlePromoted }
     const options = { jobs: hasJobs ? jobs : undefined, followUp }
     this.transactions.transact(batches, [], { resolve() {}, reject() {} }, this.nowMs, options)
   }

@@ -105,7 +105,7 @@ export class JobAdding {
   check(
     principal: Principal,
     given: readonly JobBatch[],
-    { heldMs, hasAcks, connection, isFollowUp, isUrgent }: { heldMs: number; hasAcks: boolean } & JobSender,
+    { heldMs, hasAcks, ...sender }: { heldMs: number; hasAcks: boolean } & JobSender,
     nowMs: number,
   ): CheckedJobs | undefined {
     const earlier = new Set<string>()
@@ -137,7 +137,7 @@ export class JobAdding {
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
     const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
-    if (stored > 0) this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, byGroup })
+    if (stored > 0) this.#room.book({ user: principal.user ?? null, ...sender, byGroup })
     if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.columns))
@@ -187,7 +187,7 @@ export class JobAdding {
     principal: Principal,
     given: readonly JobBatch[],
     checked: CheckedJobs | undefined,
-    heldMs: number,
+    { heldMs, addedBy }: { heldMs: number } & JobSender,
     nowMs: number,
   ): FilteredJobs {
     const user = principal.user ?? null
@@ -211,6 +211,9 @@ export class JobAdding {
       baseOffsets.push(baseOffset)
       duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
     }
+    // A duplicate stands for the earlier job, which the handler needs just as much.
+    const isJob = (key: number) => this.#context.jobs.get(key) !== undefined
+    if (addedBy) this.#room.spared.handleAdded(addedBy, adding.keys.filter(isJob))
     for (const [key, dueMs] of debounced) {
       const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
       if (replaced && allows(replaced.state, 'cancel'))

@@ -7,6 +7,7 @@ import {
   LISTED_JOBS_MAX,
   type ListedJob,
   type ProgressPacket,
+  type RunningMessages,
 } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
@@ -98,10 +99,10 @@ export class JobRequests {
   }
 
   /** Undefined: no job with this id runs that the user may see. */
-  runningPriority(principal: Principal, id: string): number | undefined {
+  running(principal: Principal, id: string): (RunningMessages & { readonly priority: number }) | undefined {
     const job = this.#context.jobs.withId(id)
     if (job?.state !== 'inWork' || !maySeeJob(principal, job.kind)) return undefined
-    return jobTraitsOf(job.kind.topic).priority ?? 0
+    return { group: job.kind.group, offsets: [job.offset], priority: jobTraitsOf(job.kind.topic).priority ?? 0 }
   }
 
   /** The id of the job whose message is, or was, at this offset. It checks no rights. */

@@ -73,8 +73,9 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   get nextDeadlineMs(): number | undefined {
-    const { nextMs } = this.#kept
-    return nextMs === undefined ? this.#looks.firstMs : Math.min(nextMs, this.#looks.firstMs ?? nextMs)
+    const never = Number.POSITIVE_INFINITY
+    const nextMs = Math.min(this.#kept.nextMs ?? never, this.#looks.firstMs ?? never, this.#room.spared.nextMs ?? never)
+    return nextMs === never ? undefined : nextMs
   }
 
   /** Whether the open job is looked at again at a certain time. */
@@ -113,6 +114,8 @@ export class JobSweep implements Timed, TableWatcher {
   /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
   handleTick(nowMs: number): void {
     const { state, options, turns, queue } = this.#context
+    const freed = this.#room.spared.review(nowMs)
+    if (freed !== undefined) this.#sweeps.set(freed, freed)
     if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
       return
     const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -208,6 +211,7 @@ export class JobSweep implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     this.#kept.delete(job, state.jobs.rows.rowOfKey(job.key))
     this.#drop(job.key)
+    this.#room.spared.forget(job)
     jobs.forget(job)
     this.#kept.handleLeaving(job)
     this.release(job.key)
@@ -290,6 +294,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (job === undefined || !jobs.file(job) || jobs.isPending(key)) return
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
+    this.#room.spared.release(job)
     const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
     if (fate === 'open' && job.state !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs)
@@ -313,6 +318,7 @@ export class JobSweep implements Timed, TableWatcher {
     const { parents } = this.#parts
     const row = state.jobs.rows.rowOfKey(key)
     this.#kept.delete(job, row)
+    this.#room.spared.release(job)
     this.#drop(key)
     if (!needsChildren(job)) this.release(key)
     // The name and the result may quote the message.
@@ -400,7 +406,12 @@ export class JobSweep implements Timed, TableWatcher {
     for (const { row, untilMs } of this.#kept.takeDue(nowMs)) {
       const key = state.jobs.rows.keyAt(row)
       const job = jobs.isPending(key) ? undefined : jobs.get(key)
-      if (job !== undefined && isJobEnd(job.stage) && !this.#parts.parents.isHeld(key)) {
+      if (
+        job !== undefined &&
+        isJobEnd(job.stage) &&
+        !this.#parts.parents.isHeld(key) &&
+        !this.#spares(job, untilMs, nowMs)
+      ) {
         this.forget(job)
         // A job that `keep` no longer wants stays for a moment, too.
         if (untilMs > Math.max(nowMs, job.atMs + JOB_KEEP_MS_MIN + JOB_LOOK_MS)) {
@@ -411,7 +422,16 @@ export class JobSweep implements Timed, TableWatcher {
       }
       if (--left === 0) break
     }
+    // Spared jobs cause no commit, after which the next portion would follow.
+    if (left === 0) this.#context.turns.wake()
     for (const [group, untilMs] of early ?? []) records.push({ kind: 'jobsDroppedEarly', group, untilMs })
+  }
+
+  /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */
+  #spares(job: Job, untilMs: number, nowMs: number): boolean {
+    const lookMs = untilMs > nowMs ? this.#room.spared.spare(job, nowMs) : undefined
+    if (lookMs !== undefined) this.lookAt(job.key, Math.min(JOB_LOOK_MS * Math.ceil(lookMs / JOB_LOOK_MS), untilMs))
+    return lookMs !== undefined
   }
 }
 

@@ -98,13 +98,13 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     }
     const { answer } = await storedChange(broker, memory, outcomeOf, ({ jobs }, nowMs, reply) => {
       const id = batches.find(({ followUpOf }) => followUpOf !== undefined)?.followUpOf
-      const above = id === undefined ? undefined : jobs.runningPriority(requester, id)
+      const addedBy = id === undefined ? undefined : jobs.running(requester, id)
       try {
-        jobs.add(requester, batches, nowMs, reply, { isFollowUp: above !== undefined })
+        jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
       } catch (error) {
-        if (above === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
-        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(above) }))
-        jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true })
+        if (addedBy === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
+        const promoted = batches.map((each) => ({ ...each, batch: each.promoted(addedBy.priority) }))
+        jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true, addedBy })
       }
     })
     for (const { batch } of batches) broker.clientMeasures?.trafficOf(HTTP).handlePublished(batch)

@@ -1,0 +1,158 @@
+import { JOB_KEEP_MS_MIN, type RunningMessages } from '@gomq/protocol/internal'
+import type { EngineContext } from '../../engine-context.js'
+import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import { TABLE_RESERVE_SHARE } from '../../limits.js'
+import { DueOffsets } from '../../state/delays/due-offsets.js'
+import { type Holding, Holdings, sumOf } from '../../state/holdings.js'
+import type { Job } from '../../state/jobs/job.js'
+import { ENDED_JOB_BYTES } from '../../state/jobs/job-holdings.js'
+import { OffsetNumbers } from '../../state/offset-numbers.js'
+import { HandlerHolds } from '../flows/handler-holds.js'
+
+/** Milliseconds between two looks at which handlers still run. */
+const REVIEW_MS = 500
+
+/** Share of the table's entries for the jobs that an unknown handler may have added. */
+const UNKNOWN_COUNT_SHARE = 1 / 4
+
+/** Ended jobs, with the memory that each took when it came. */
+class SizedJobs {
+  readonly byGroup = new Holdings()
+  readonly #bytes = new OffsetNumbers()
+
+  add({ key, kind }: Job, extraBytes: number): void {
+    this.#bytes.set(key, extraBytes)
+    this.byGroup.add(kind.group, 1, extraBytes)
+  }
+
+  /** @returns its bytes; undefined: it was not here */
+  delete({ key, kind }: Job): number | undefined {
+    const extraBytes = this.#bytes.size === 0 ? undefined : this.#bytes.get(key)
+    if (extraBytes === undefined) return undefined
+    this.#bytes.delete(key)
+    this.byGroup.add(kind.group, -1, -extraBytes)
+    return extraBytes
+  }
+}
+
+/**
+ * The ended jobs that a full table would drop, although their callers may still name them in `after` or read their
+ * results (docs/decisions/0062). A job is _held_ while the handler that added it runs. If its caller is unknown, it
+ * _lingers_ beside the table as far as a reserve goes: for a second, and while an attempt from before its end runs.
+ */
+export class SparedJobs {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #holds = new HandlerHolds()
+  readonly #held = new SizedJobs()
+  readonly #lingering = new SizedJobs()
+  /** By key: the ends of the jobs that linger for an earlier attempt. */
+  readonly #ends = new DueOffsets()
+  #reviewMs = 0
+  /** See {@link #firstStartMs}; undefined: not needed since the last review. */
+  #startMs: number | undefined
+
+  constructor(context: EngineContext, groups: ConsumerGroups) {
+    this.#context = context
+    this.#groups = groups
+  }
+
+  /** The held jobs. They take room in the table. */
+  get held(): Holding {
+    return this.#held.byGroup
+  }
+
+  /** When {@link review} may free a job. */
+  get nextMs(): number | undefined {
+    return this.#holds.isEmpty && this.#ends.count === 0 ? undefined : this.#reviewMs
+  }
+
+  /** Whether the held jobs take more memory than a reserve, and some of them are in this group. */
+  isCrowdedBy(group: string): boolean {
+    const { keptJobs } = this.#context.budget
+    // A low limit of entries is no reason to refuse a handler, also in a broker without a budget.
+    const share = Number.isFinite(keptJobs.bytesMax)
+      ? keptJobs.memoryShareOf(this.held)
+      : this.held.count / keptJobs.fixedCountMax
+    return this.#held.byGroup.of(group).count > 0 && share > TABLE_RESERVE_SHARE
+  }
+
+  handleAdded(by: RunningMessages, keys: readonly number[]): void {
+    this.#holds.add(by, keys)
+  }
+
+  /**
+   * Takes a job that would be dropped before its time, if it must stay.
+   * @returns when to look at it again, unless {@link review} frees it before; undefined: it may go
+   */
+  spare(job: Job, nowMs: number): number | undefined {
+    const { keptJobs } = this.#context.budget
+    const extraBytes = ENDED_JOB_BYTES + this.#context.state.jobs.extraBytesOf(job.key)
+    this.release(job)
+    if (this.#holds.has(job.key)) {
+      this.#held.add(job, extraBytes)
+      return Number.POSITIVE_INFINITY
+    }
+    const reserves =
+      keptJobs.memoryShareOf(sumOf(this.#lingering.byGroup, { count: 1, extraBytes })) / TABLE_RESERVE_SHARE
+    const isFresh = nowMs < job.atMs + JOB_KEEP_MS_MIN
+    if (isFresh ? reserves > 1 : reserves > 1 / 2 || !this.#waitsForAttempt(job, nowMs)) return undefined
+    this.#lingering.add(job, extraBytes)
+    keptJobs.expect(null, -1, -extraBytes)
+    if (isFresh) return job.atMs + JOB_KEEP_MS_MIN
+    this.#ends.set(job.key, job.atMs)
+    return Number.POSITIVE_INFINITY
+  }
+
+  /** Makes the job an ordinary one again. Does nothing if it is not spared. */
+  release(job: Job): void {
+    this.#held.delete(job)
+    const extraBytes = this.#lingering.delete(job)
+    if (extraBytes === undefined) return
+    this.#context.budget.keptJobs.expect(null, 1, extraBytes)
+    this.#ends.delete(job.key)
+  }
+
+  forget(job: Job): void {
+    this.release(job)
+    this.#holds.delete(job.key)
+  }
+
+  /** The keys of the jobs whose callers have ended, if it is time to find out. Each needs a look. */
+  review(nowMs: number): Iterator<number> | undefined {
+    if (nowMs < this.#reviewMs) return undefined
+    this.#reviewMs = nowMs + REVIEW_MS
+    this.#startMs = undefined
+    return this.nextMs === undefined ? undefined : this.#freed(nowMs)
+  }
+
+  *#freed(nowMs: number): Generator<number> {
+    yield* this.#holds.review((group, offset) => {
+      const work = this.#groups.workOf(group)
+      return work !== undefined && work.holders.of(offset).kind !== 'none'
+    })
+    while (this.#ends.count > 0 && this.#ends.firstMs! < this.#firstStartMs(nowMs)) {
+      const key = this.#ends.first!
+      this.#ends.delete(key)
+      yield key
+    }
+  }
+
+  #waitsForAttempt({ atMs }: Job, nowMs: number): boolean {
+    const countMax = UNKNOWN_COUNT_SHARE * this.#context.budget.keptJobs.countMax
+    return this.#ends.count < countMax && atMs >= this.#firstStartMs(nowMs)
+  }
+
+  /** When the oldest running attempt of any job began. */
+  #firstStartMs(nowMs: number): number {
+    if (this.#startMs !== undefined) return this.#startMs
+    const { stored, states, runs } = this.#context.jobs
+    const startMsOf = (key: number) => runs.of(key)?.begunMs ?? stored.get(key)!.atMs
+    this.#startMs = this.#groups.awaitsMembers(nowMs) ? 0 : Number.POSITIVE_INFINITY
+    for (const group of stored.groupNames) {
+      const first = states.listOf(group, 'inWork')?.earliest((keys) => keys.map((key) => [key, startMsOf(key)]))
+      if (first !== undefined) this.#startMs = Math.min(this.#startMs, startMsOf(first))
+    }
+    return this.#startMs
+  }
+}
