@@ -21,7 +21,7 @@ import {
   messagesInWork,
   messagesWaiting,
 } from './groups/operating/message-views.js'
-import { recentFailuresOf } from './jobs/operating/job-reports.js'
+import { recentFailuresOf } from './jobs/operating/job-errors.js'
 import type { JobsView } from './jobs/operating/jobs-view.js'
 import { type MessageStanding, messageStanding } from './jobs/operating/message-standing.js'
 import { type Removal, UnfinishedTally } from './jobs/operating/unfinished-tally.js'

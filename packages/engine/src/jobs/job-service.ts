@@ -18,12 +18,14 @@ import { JobRoom } from './job-room.js'
 import { CommandWaits } from './operating/command-waits.js'
 import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
+import { JobErrors } from './operating/job-errors.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
 import { JobRequests } from './operating/job-requests.js'
 import { JobUpdating } from './operating/job-updating.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
+import { RecordReads } from './operating/record-reads.js'
 import { JobSweep } from './upkeep/job-sweep.js'
 import { verifyJobs } from './verify-jobs.js'
 import { ComingStarts } from './waiting/coming-starts.js'
@@ -58,14 +60,16 @@ export class JobService {
     const parents = new JobParents()
     const room = new JobRoom(context, groups, parents)
     const cancelling = new JobCancelling(context, groups, delayed)
-    const reports = new JobReports(context, groups, reads)
+    const records = new RecordReads(context, reads)
+    const errors = new JobErrors(context, records)
+    const reports = new JobReports(context, groups, records, errors)
     const waiters = new JobWaiters(context, reports)
     const sweep = new JobSweep(context, { groups, delayed, cancelling, parents }, room)
     this.#room = room
     context.jobs.watcher = sweep
     this.#context = context
     this.#waiters = waiters
-    this.#parts = { groups, reports, sweep }
+    this.#parts = { groups, reports, errors, sweep }
     const queries = new JobQueries(context, this.#parts)
     const waits = new CommandWaits(context, this.#parts)
     const updating = new JobUpdating(context, { groups, delayed, cancelling, waits, reports, room })

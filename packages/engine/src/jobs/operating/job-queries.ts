@@ -15,6 +15,7 @@ import { checkSeesJob, maySeeJob, visibleInQueue } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { Child } from './job-children.js'
 import { childrenOf } from './job-children.js'
+import type { JobErrors } from './job-errors.js'
 import type { JobConditions } from './job-filter.js'
 import { type JobFilter, jobChooser, kindChooser, NO_CONDITIONS, statesOf } from './job-filter.js'
 import { noLongerKept } from './job-refusals.js'
@@ -45,6 +46,7 @@ export interface JobPage {
 export interface JobQueryParts {
   readonly groups: ConsumerGroups
   readonly reports: JobReports
+  readonly errors: JobErrors
   readonly sweep: JobSweep
 }
 
@@ -180,9 +182,9 @@ export class JobQueries {
     this.#parts.reports.linesOf(this.#context.state.jobs.keyOfId(id) ?? -1, then)
   }
 
-  /** See {@link JobReports.failuresOf}. It checks no rights. */
-  failuresOf(...given: Parameters<JobReports['failuresOf']>): void {
-    this.#parts.reports.failuresOf(...given)
+  /** See {@link JobErrors.failuresOf}. It checks no rights. */
+  failuresOf(...given: Parameters<JobErrors['failuresOf']>): void {
+    this.#parts.errors.failuresOf(...given)
   }
 
   /** The ids of the jobs that the user may see, and that have this text as their id or their `unique` name. */
@@ -323,7 +325,7 @@ export class JobQueries {
 
   #withError(keys: readonly number[], { hasError }: JobFilter, then: (keys: readonly number[]) => void): void {
     if (hasError === undefined) return then(keys)
-    this.#parts.reports.errorsOf(keys, (errors) =>
+    this.#parts.errors.lastOf(keys, (errors) =>
       then(keys.filter((key) => errors.has(key) && hasError(...errors.get(key)!))),
     )
   }
