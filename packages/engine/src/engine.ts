@@ -30,6 +30,7 @@ import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
 import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
+import { groupsForJobs } from './groups/groups-for-jobs.js'
 import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
@@ -200,7 +201,8 @@ export class Engine extends DeprecatedEngineMethods {
       (group) => this.#scheduling.removeOfQueue(group),
     )
     this.#groupCommands = groups
-    this.#jobs = new JobService(this.#context, this.#consumerGroups, groups, this.#delayed, this.#idFilter, this.#reads)
+    const groupPort = groupsForJobs(this.#context, this.#consumerGroups, groups)
+    this.#jobs = new JobService(this.#context, groupPort, this.#delayed, this.#idFilter, this.#reads)
     this.#transacting = new Transacting(
       this.#context,
       this.#publishing,
@@ -211,8 +213,12 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.adding,
     )
     this.#fences = new Fences(this.#context, new LookingBack(this.#context, this.#consumerGroups, this.#reads))
-    this.listing = new Listing(this.#context, this.#naming, this.#consumerGroups, (name, principal) =>
-      this.#jobs.queries.view(name, principal),
+    this.listing = new Listing(
+      this.#context,
+      this.#naming,
+      this.#consumerGroups,
+      this.#jobs.queueWaits,
+      (name, principal) => this.#jobs.queries.view(name, principal),
     )
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
     this.#users = new UserKeeper(this.#context, this.#consumerGroups, (nowMs) => {

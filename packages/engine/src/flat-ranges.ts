@@ -58,3 +58,11 @@ export function firstFrom(keys: readonly number[], key: number): number {
   }
   return low
 }
+
+/** Like `Array.filter`, for the offsets in ascending half-open ranges. */
+export function filterRanges(ranges: readonly number[], isKept: (offset: number) => boolean): number[] {
+  const kept: number[] = []
+  for (let i = 0; i < ranges.length; i += 2)
+    for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) if (isKept(offset)) appendTo(kept, offset)
+  return kept
+}

@@ -16,7 +16,6 @@ export type { ChangedJobs, JobFilter } from './jobs/operating/job-filter.js'
 export type { JobPage } from './jobs/operating/job-queries.js'
 export type { JobDetails } from './jobs/operating/job-reports.js'
 export type { JobsView } from './jobs/operating/jobs-view.js'
-export type { Removal } from './jobs/operating/unfinished-tally.js'
 export type { QueueWait } from './jobs/waiting/queue-waits.js'
 export { TABLE_RESERVE_SHARE } from './limits.js'
 export { reserveDepthOf, TableReserve } from './memory/table-reserve.js'
@@ -29,6 +28,7 @@ export {
   type TableName,
   tableLimitsOf,
 } from './memory/tables.js'
+export type { Removal } from './requests/unfinished-tally.js'
 export { ScatteredOffsets } from './scattered-offsets.js'
 export { Holdings } from './state/holdings.js'
 export { hashOfMessageKey } from './state/jobs/message-keys.js'

@@ -14,6 +14,7 @@ import { countOf, isWithin } from './flat-ranges.js'
 import type { ConsumerGroups } from './groups/consumer-groups.js'
 import type { GroupWork } from './groups/group-work.js'
 import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
+import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
 import type { GroupNow } from './groups/operating/message-state.js'
 import {
   type MessageInWork,
@@ -23,11 +24,10 @@ import {
 } from './groups/operating/message-views.js'
 import { recentFailuresOf } from './jobs/operating/job-errors.js'
 import type { JobsView } from './jobs/operating/jobs-view.js'
-import { type MessageStanding, messageStanding } from './jobs/operating/message-standing.js'
-import { type Removal, UnfinishedTally } from './jobs/operating/unfinished-tally.js'
-import { QueueWaits } from './jobs/waiting/queue-waits.js'
+import type { QueueWaits } from './jobs/waiting/queue-waits.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
+import { type Removal, UnfinishedTally } from './requests/unfinished-tally.js'
 import { scheduleWarning } from './schedules/schedule-warning.js'
 import type { ScheduleRun } from './state/delays/schedule-runs.js'
 import type { Schedule } from './state/delays/schedules.js'
@@ -150,10 +150,11 @@ export class Listing {
     context: EngineContext,
     naming: NamingPublishers,
     groups: ConsumerGroups,
+    waits: QueueWaits,
     jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined = () => undefined,
   ) {
     this.jobsOf = jobsOf
-    this.waits = new QueueWaits(context, groups)
+    this.waits = waits
     this.#context = context
     this.#naming = naming
     this.#workOf = (group) => groups.workOf(group)
@@ -509,7 +510,7 @@ export class Listing {
     key?: string | Uint8Array | null,
   ): MessageStanding | undefined {
     const now = this.#groupNow(name)
-    return now && messageStanding(now, topic, offset, key)
+    return now && messageStanding(this.#context.jobPort, now, topic, offset, key)
   }
 
   #groupNow(name: string): GroupNow | undefined {

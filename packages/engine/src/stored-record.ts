@@ -15,3 +15,9 @@ export function storedRecord(batch: Uint8Array, index: number): DecodedRecord {
     return { timestampDeltaMs: 0, key: null, value: batch.subarray(start, end), isText: false, headers: null }
   }
 }
+
+/** Null if the record has no such header with a text. */
+export function headerOf(record: DecodedRecord, name: string): string | null {
+  const value = record.headers?.[name]
+  return typeof value === 'string' ? value : null
+}

@@ -8,6 +8,7 @@ import { entryPoints } from './rules/entry-points.js'
 import { honesty } from './rules/honesty.js'
 import { mirror } from './rules/mirror.js'
 import { names } from './rules/names.js'
+import { owners } from './rules/owners.js'
 import { rings } from './rules/rings.js'
 import { routes } from './rules/routes.js'
 import type { Rule, Violation } from './violation.js'
@@ -16,6 +17,7 @@ import type { Rule, Violation } from './violation.js'
 export const RULES: { readonly [name: string]: Rule } = {
   rings,
   directions,
+  owners,
   cycles,
   entryPoints,
   dependencies,

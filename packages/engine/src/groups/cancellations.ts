@@ -1,6 +1,7 @@
 import type { EngineContext } from '../engine-context.js'
 import { pairsOf } from '../flat-ranges.js'
 import { ScatteredOffsets } from '../scattered-offsets.js'
+import type { ControlRecord } from '../state/control-record.js'
 import type { Member } from './members/member.js'
 import type { Notices } from './members/notices.js'
 import { rangeSetOf } from './range-sets.js'
@@ -12,9 +13,11 @@ export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string
   readonly #notices: Notices
+  readonly #notes: CancellationNotes
   readonly #pending = new ScatteredOffsets()
 
-  constructor(context: EngineContext, name: string, notices: Notices) {
+  constructor(context: EngineContext, name: string, notices: Notices, notes: CancellationNotes) {
+    this.#notes = notes
     this.#context = context
     this.#name = name
     this.#notices = notices
@@ -26,15 +29,16 @@ export class Cancellations {
     return this.#pending.count === 0 ? committed : [...committed, ...this.#pending.within(from, to)]
   }
 
-  /**
-   * Must be called with the messages of a record `cancelled` that is about to be appended.
-   * @returns a function to call at its commit
-   */
-  expect(offsets: readonly number[]): () => void {
+  /** Notes messages for the next record. When that has committed, those of `members` that hold one are told. */
+  add(offsets: readonly number[], members: ReadonlySet<Member>): void {
     for (const offset of offsets) this.#pending.add(offset, offset + 1)
-    return () => {
+    this.#notes.add(this.#name, offsets, () => {
       for (const offset of offsets) this.#pending.remove(offset, offset + 1)
-    }
+      for (const member of members) {
+        const held = offsets.flatMap((offset) => (member.has(offset) ? [offset, offset + 1] : []))
+        this.tell(member, held)
+      }
+    })
   }
 
   /** Tells a member which of these messages have a committed cancellation. @param ranges  half-open */
@@ -44,5 +48,28 @@ export class Cancellations {
     if (committed === undefined || !member.reportsStarts) return
     const cancelled = rangeSetOf([...pairsOf(ranges)].flatMap(([from, to]) => committed.within(from, to)))
     this.#notices.sendRanges(member, 'cancelled', cancelled.toArray())
+  }
+}
+
+interface NotedCancellation {
+  readonly record: ControlRecord
+  readonly onCommitted: (() => void) | undefined
+}
+
+/** The cancellations that join the next record of the groups. The only writer of the record `cancelled`. */
+export class CancellationNotes {
+  readonly #noted: NotedCancellation[] = []
+
+  get isEmpty(): boolean {
+    return this.#noted.length === 0
+  }
+
+  /** The group need not exist. */
+  add(name: string, offsets: readonly number[], onCommitted?: () => void): void {
+    if (offsets.length > 0) this.#noted.push({ record: { kind: 'cancelled', name, offsets }, onCommitted })
+  }
+
+  take(): NotedCancellation[] {
+    return this.#noted.splice(0)
   }
 }

@@ -32,7 +32,7 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
-import { type GroupPort, GroupWork } from './group-work.js'
+import { GroupWork, type GroupWorkPort } from './group-work.js'
 import type { Takeover } from './holders/absent-members.js'
 import { Idling } from './idling.js'
 import type { Member } from './members/member.js'
@@ -62,7 +62,7 @@ export class ConsumerGroups {
   /** Number of erasures that have not committed. */
   pendingErasures = 0
   readonly #context: EngineContext
-  readonly #port: GroupPort
+  readonly #port: GroupWorkPort
   readonly #works = new Map<string, GroupWork>()
   /** By connection id, then by the subscription id that the client has chosen. */
   readonly #memberships = new Map<number, Map<number, Membership>>()
@@ -98,6 +98,7 @@ export class ConsumerGroups {
     const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
     this.#port = {
       context,
+      cancellations: this.records.cancellations,
       readable: inflate && new ReadableBatches(inflate, crc32),
       read: this.read,
       get groupBufferBytesMax() {

@@ -1,10 +1,9 @@
 import { baseOffsetOf, isExpired, nextOffsetOf, type Offset, presentRanges, topicOf } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
-import { offsetsOf, pairsOf } from '../flat-ranges.js'
+import { filterRanges, offsetsOf, pairsOf } from '../flat-ranges.js'
 import { DOOMED_RANGES_MAX, READ_BYTES_MAX } from '../limits.js'
 import type { EngineRead } from '../outbox.js'
 import { type MessageKey, orderNameOf } from './messages/message-key.js'
-import { filterRanges } from './range-sets.js'
 
 /** What a {@link DoomedBatches} searches. */
 export interface DoomedRange {

@@ -16,6 +16,7 @@ import type { GroupProgress } from '../state/groups/group-records.js'
 import { extraBytesOfGroup } from '../state/groups/groups.js'
 import type { TenantRecord } from '../state/groups/tenant-limits.js'
 import { periodsAfterSeek, placesAfterChange, priorityLevels, type TopicPlaces } from '../state/groups/topic-periods.js'
+import { CancellationNotes } from './cancellations.js'
 import type { GroupWork } from './group-work.js'
 import type { SettleAnswer } from './settling.js'
 
@@ -51,6 +52,7 @@ export class GroupRecords {
    * meanwhile, because that would undo the change.
    */
   readonly changing: Map<string, (() => void)[]> = new Map()
+  readonly cancellations: CancellationNotes = new CancellationNotes()
   readonly #context: EngineContext
   readonly #port: GroupRecordsPort
   /** Groups whose progress is not recorded yet either, but can wait for the next record. */
@@ -72,7 +74,7 @@ export class GroupRecords {
 
   /** Whether there are changes that should not wait for a later record. */
   get isUrgent(): boolean {
-    if (this.#context.jobPort.notes.hasUrgentNotes) return true
+    if (this.#context.jobPort.notes.hasUrgentNotes || !this.cancellations.isEmpty) return true
     for (const { name } of this.dirty) if (!this.changing.has(name)) return true
     return false
   }
@@ -127,6 +129,7 @@ export class GroupRecords {
   /** Forgets all unrecorded progress, because this broker no longer leads. */
   clear(): void {
     this.dirty.clear()
+    this.cancellations.take()
     this.#putOff.clear()
   }
 
@@ -161,6 +164,7 @@ export class GroupRecords {
     }
     const end = batches.reduce((offset: number, { batch }) => offset + recordCountOf(batch), queue.logEndOffset)
     const jobs = jobPort.notes.take(end)
+    const cancelled = this.cancellations.take()
     const answer = () => {
       jobs?.handleCommitted()
       for (const { work, record } of written) {
@@ -174,9 +178,10 @@ export class GroupRecords {
         send(connectionId, { type: PacketType.SETTLED, ...settled })
       }
       for (const noted of leases) noted.handleCommitted()
+      for (const noted of cancelled) noted.onCommitted?.()
       onCommitted?.()
     }
-    const progress = [...written, ...leases].flatMap(({ record }) => record ?? [])
+    const progress = [...cancelled, ...written, ...leases].flatMap(({ record }) => record ?? [])
     const records = [...more, ...progress, ...beside, ...(jobs?.records ?? []), ...skippable]
     return queue.appendAtomic(jobs === undefined ? batches : [...batches, ...jobs.batches], records, nowMs, answer)
   }

@@ -15,16 +15,16 @@ import {
   SPARSE_READ_BYTES_MAX,
 } from '../limits.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
+import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
-import { Cancellations } from './cancellations.js'
+import { type CancellationNotes, Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupMemory } from './group-memory.js'
 import { GroupRates } from './group-rates.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
-import { GroupTopics } from './group-topics.js'
 import type { Takeover } from './holders/absent-members.js'
 import { Holders } from './holders/holders.js'
 import { LeaseWatch } from './holders/lease-watch.js'
@@ -45,7 +45,8 @@ import type { Hold } from './tenants/tenants.js'
 import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
-export interface GroupPort {
+export interface GroupWorkPort {
+  readonly cancellations: CancellationNotes
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly read: GroupReadsPort['read']
@@ -123,7 +124,7 @@ export class GroupWork {
   /** The HTTP requests that wait for messages. */
   readonly takes: WaitingTakes
   readonly memory: GroupMemory
-  readonly #port: GroupPort
+  readonly #port: GroupWorkPort
   #group: Group
   #settings: GroupSettings
   #isPaused: boolean
@@ -147,7 +148,7 @@ export class GroupWork {
   readonly #cancellations: Cancellations
 
   /** @param inherited  undefined: the group had no earlier leader */
-  constructor(port: GroupPort, group: Group, nowMs: number, inherited: Takeover | undefined) {
+  constructor(port: GroupWorkPort, group: Group, nowMs: number, inherited: Takeover | undefined) {
     const { context, readable } = port
     this.#port = port
     this.name = group.name
@@ -193,7 +194,7 @@ export class GroupWork {
     })
     const shared = { context, name: group.name, reads: this.#reads, settings: () => this.#settings }
     this.notices = new Notices(context, shared.settings, () => this.#mayFetchAhead)
-    this.#cancellations = new Cancellations(context, group.name, this.notices)
+    this.#cancellations = new Cancellations(context, group.name, this.notices, port.cancellations)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
       wants: (topic) => this.wants(topic),
@@ -297,17 +298,17 @@ export class GroupWork {
   }
 
   /**
-   * Cancels messages. Those that wait in the group are done at once. The caller must append a record `cancelled` with
-   * the `marked` ones, together with the progress.
+   * Cancels messages. Those that wait in the group are done at once. The next record marks the others.
    * @param marks  which of the other messages are cancelled; all by default
    * @param by  who has asked for it
+   * @returns how many are cancelled
    */
   cancel(
     offsets: readonly number[],
     nowMs: number,
     marks: (offset: number) => boolean = () => true,
     by?: string,
-  ): { readonly count: number; readonly marked: readonly number[]; handleCommitted(): void } {
+  ): number {
     const { done, marked } = this.#messages.cancel(
       offsets,
       nowMs,
@@ -315,16 +316,9 @@ export class GroupWork {
       marks,
       (offset) => this.holders.of(offset).kind !== 'none',
     )
-    const settle = this.#cancellations.expect(marked)
-    const handleCommitted = () => {
-      settle()
-      for (const member of this.members) {
-        const held = marked.flatMap((offset) => (member.has(offset) ? [offset, offset + 1] : []))
-        this.#cancellations.tell(member, held)
-      }
-    }
+    this.#cancellations.add(marked, this.members)
     this.#port.handOutLater(this)
-    return { count: done.length + marked.length, marked, handleCommitted }
+    return done.length + marked.length
   }
 
   wants(topic: string): boolean {

@@ -2,6 +2,7 @@ import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { EngineReadResult } from '../outbox.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
+import type { Job } from '../state/jobs/job.js'
 import type { JobRules } from '../state/jobs/job-rules.js'
 
 /** All that groups know of jobs. Groups deliver messages, and report here what becomes of them. */
@@ -69,6 +70,8 @@ export interface JobsOfGroup {
   traitsAt(offset: number): JobTraits | undefined
   /** The topic of a message: the long one in the row of a queue's job, or else that of its batch. */
   topicAt(offset: number, ofBatch: string): string
+  /** The committed job of a message; `isMissed`: a policy has cancelled it. Undefined: it is no job. */
+  storedAt(offset: number): (Pick<Job, 'stage' | 'atMs' | 'attempt'> & { readonly isMissed: boolean }) | undefined
   /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** @param handleFree  gets a parked message that may pass now */
@@ -113,4 +116,11 @@ export interface Admission {
   stop(from: number, to: number): void
   /** Takes out a message. @returns whether it was parked */
   unpark(offset: number): boolean
+}
+
+/** The queued jobs of a queue that have one topic: how many, and the message of the first. */
+export interface QueuedOfTopic {
+  readonly topic: string
+  readonly count: number
+  readonly first: number
 }

@@ -1,5 +1,4 @@
 import { OffsetRanges } from '@gomq/protocol'
-import { appendTo } from '../flat-ranges.js'
 
 /** The offsets that are in `ranges` and not in `without`. Both are half-open, in any order, and may overlap. */
 export function rangeSetOf(ranges: readonly number[], without: readonly number[] = []): OffsetRanges {
@@ -7,12 +6,4 @@ export function rangeSetOf(ranges: readonly number[], without: readonly number[]
   for (let i = 0; i < ranges.length; i += 2) set.add(ranges[i]!, ranges[i + 1]!)
   for (let i = 0; i < without.length; i += 2) set.remove(without[i]!, without[i + 1]!)
   return set
-}
-
-/** Like `Array.filter`, for the offsets in ascending half-open ranges. */
-export function filterRanges(ranges: readonly number[], isKept: (offset: number) => boolean): number[] {
-  const kept: number[] = []
-  for (let i = 0; i < ranges.length; i += 2)
-    for (let offset = ranges[i]!; offset < ranges[i + 1]!; offset++) if (isKept(offset)) appendTo(kept, offset)
-  return kept
 }

@@ -1,7 +1,7 @@
 import type { RunningMessages } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
-import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupPort } from '../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import { reserveDepthOf } from '../memory/table-reserve.js'
@@ -55,7 +55,7 @@ interface Mark {
 /** Lends a full backlog the room for follow-up jobs, which a handler adds before its own job makes room. */
 export class FollowUpRoom {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
   readonly #room: Room
   readonly #coming: Holding
   readonly #marks = new Map<string, Mark>()
@@ -63,7 +63,7 @@ export class FollowUpRoom {
   readonly #overfull: StoredSizes
 
   /** @param coming  always the new jobs that have not committed */
-  constructor(context: EngineContext, groups: ConsumerGroups, coming: Holding) {
+  constructor(context: EngineContext, groups: GroupPort, coming: Holding) {
     this.#context = context
     this.#groups = groups
     this.#room = context.budget.rooms.jobs
@@ -116,7 +116,7 @@ export class FollowUpRoom {
     const mark = this.#markOf(backlog, size, depth)
     const grown = sumOf(size, added)
     const growth = this.#growthOf(mark.size, grown)
-    const running = this.#groups.workOf(group)?.holders.inWork ?? 0
+    const running = this.#groups.of(group).inWork
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
     if (from.isUrgent && running > 0 && this.hasMemoryForUrgent(added)) {
       mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)

@@ -50,6 +50,11 @@ export class GroupReports implements JobsOfGroup {
     return (this.rules.ownsMessages && this.#table.stored.kindAt(offset)?.topic) || ofBatch
   }
 
+  storedAt(offset: number): ReturnType<JobsOfGroup['storedAt']> {
+    const job = this.#table.stored.ofMessage(this.#name, offset)
+    return job && { ...job, isMissed: job.stage === 'cancelled' && cancelReasonOf(job) === 'missed' }
+  }
+
   isDone(offset: number, by?: Parameters<JobsOfGroup['isDone']>[1]): boolean | undefined {
     const job = this.#table.ofMessage(this.#name, offset)
     if (job?.state !== 'done') return job && false

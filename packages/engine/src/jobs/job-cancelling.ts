@@ -1,6 +1,6 @@
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
-import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupPort } from '../groups/group-port.js'
 import type { TakenChanges } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
@@ -10,13 +10,13 @@ import type { JobRow } from '../state/jobs/transition.js'
 /** Ends jobs, and sees to it that their messages do not run. {@link flush} stores both in one atomic unit. */
 export class JobCancelling {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
   readonly #delayed: DelayedMessages
   readonly #unpublished: number[] = []
   /** The published messages, by group. */
   readonly #queued = new Map<string, number[]>()
 
-  constructor(context: EngineContext, groups: ConsumerGroups, delayed: DelayedMessages) {
+  constructor(context: EngineContext, groups: GroupPort, delayed: DelayedMessages) {
     this.#context = context
     this.#groups = groups
     this.#delayed = delayed
@@ -46,16 +46,12 @@ export class JobCancelling {
     const ended =
       unpublished.length === 0 ? [] : [endOfWait(unpublished), ...state.dedupeIds.freeing(unpublished, nowMs)]
     const all = [...ended, ...records]
-    const then = [...this.#queued].map(([name, offsets]) => {
-      const { marked = offsets, handleCommitted } = this.#groups.workOf(name)?.cancel(offsets, nowMs) ?? {}
-      if (marked.length > 0) all.push({ kind: 'cancelled', name, offsets: marked })
-      return handleCommitted
-    })
+    for (const [name, offsets] of this.#queued) this.#groups.of(name).cancel(offsets)
     this.#queued.clear()
     const handleCommitted = () => {
       this.#delayed.forgetRead(unpublished)
-      for (const run of [...then, onCommitted]) run?.()
+      onCommitted?.()
     }
-    if (all.length > 0 || jobs.hasUrgentNotes) this.#groups.records.write(batches, nowMs, handleCommitted, all)
+    if (all.length > 0 || jobs.hasUrgentNotes) this.#groups.write(batches, all, handleCommitted)
   }
 }

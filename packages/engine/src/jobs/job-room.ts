@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/protocol'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import { tableFull } from '../fenced-request.js'
-import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupPort } from '../groups/group-port.js'
 import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
@@ -47,7 +47,7 @@ export class JobRoom {
   readonly #followUps: FollowUpRoom
   #refusedMs = Number.NEGATIVE_INFINITY
 
-  constructor(context: EngineContext, groups: ConsumerGroups, parents: JobParents) {
+  constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
     this.#followUps = new FollowUpRoom(context, groups, this.#coming)
     this.spared = new SparedJobs(context, groups)

@@ -2,10 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { IdFilter } from '../dedupe/id-filter.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
-import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import { DeadLimits } from '../groups/failures/dead-limits.js'
-import type { GroupCommands } from '../groups/operating/group-commands.js'
-import { verifyGroups } from '../groups/verify-groups.js'
+import type { GroupPort } from '../groups/group-port.js'
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { verifyJobTable } from '../state/jobs/verify-job-table.js'
@@ -39,6 +36,7 @@ export class JobService {
   readonly commands: JobCommands
   readonly updating: JobUpdating
   readonly queueRequests: QueueRequests
+  readonly queueWaits: QueueWaits
   readonly deaths: DeathNotices
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
@@ -47,21 +45,14 @@ export class JobService {
   readonly #sweep: JobSweep
   readonly #waiters: JobWaiters
   readonly #waits: CommandWaits
-  readonly #deadLimits: DeadLimits
+  readonly #deadLimits: GroupPort['deadLimits']
 
-  constructor(
-    context: EngineContext,
-    groups: ConsumerGroups,
-    groupCommands: GroupCommands,
-    delayed: DelayedMessages,
-    ids: IdFilter,
-    reads: LogReads,
-  ) {
+  constructor(context: EngineContext, groups: GroupPort, delayed: DelayedMessages, ids: IdFilter, reads: LogReads) {
     const parents = new JobParents()
     const room = new JobRoom(context, groups, parents)
     const cancelling = new JobCancelling(context, groups, delayed)
     const records = new RecordReads(context, reads)
-    const errors = new JobErrors(context, records)
+    const errors = new JobErrors(context, groups, records)
     const reports = new JobReports(context, groups, records, errors)
     const waiters = new JobWaiters(context, reports)
     const sweep = new JobSweep(context, { groups, delayed, cancelling, parents }, room)
@@ -87,13 +78,14 @@ export class JobService {
     this.#waits = waits
     this.updating = updating
     this.#sweep = sweep
-    this.#deadLimits = new DeadLimits(context, groups)
-    this.adding = new JobAdding(context, groups, groupCommands, ids, { parents, room })
+    this.#deadLimits = groups.deadLimits
+    this.adding = new JobAdding(context, groups, ids, { parents, room })
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
     this.queries = queries
     this.commands = commands
-    const starts = new ComingStarts(context, new QueueWaits(context, groups), queries.scans)
-    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, groups: groupCommands })
+    this.queueWaits = new QueueWaits(context, groups)
+    const starts = new ComingStarts(context, this.queueWaits, queries.scans)
+    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, groups })
     this.deaths = new DeathNotices(context, groups, reports)
     this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
   }
@@ -150,14 +142,12 @@ export class JobService {
   verify(nowMs: number): string[] | undefined {
     const { state, queue, turns } = this.#context
     const { groups, sweep } = this.#parts
-    const isDue = [groups, sweep].some(({ nextDeadlineMs }) => (nextDeadlineMs ?? nowMs + 1) <= nowMs)
-    if (isDue || !queue.isEmpty || turns.isAsked) return undefined
+    if ((sweep.nextDeadlineMs ?? nowMs + 1) <= nowMs || !queue.isEmpty || turns.isAsked) return undefined
     const pinned = new Set<number>(pinnedOffsetsOf(state).offsets)
-    return [
-      ...verifyGroups(state, groups, pinned),
-      ...verifyJobTable(state.jobs, pinned),
-      ...verifyJobs(this.#context, this.#parts, nowMs),
-    ]
+    const ofGroups = groups.verify(pinned, nowMs)
+    return (
+      ofGroups && [...ofGroups, ...verifyJobTable(state.jobs, pinned), ...verifyJobs(this.#context, this.#parts, nowMs)]
+    )
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */

@@ -1,14 +1,12 @@
-import type { Offset } from '@gomq/protocol'
 import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
-import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupPort } from '../groups/group-port.js'
 import { isOpen, type Job } from '../state/jobs/job.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import { type JobRow, transition } from '../state/jobs/transition.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
 import { isPassing } from './job-states.js'
 import type { JobQueryParts } from './operating/job-queries.js'
-import { messageStanding } from './operating/message-standing.js'
 
 /**
  * Describes each open job that nothing will move, and where the lists and the groups differ from the rows of the jobs.
@@ -39,7 +37,7 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
 function whyMisfiled({ groups, sweep }: JobQueryParts, job: JobRow, nowMs: number): string | undefined {
   // The next tick finds that it is due.
   if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
-  if (groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset)) return undefined
+  if (groups.of(job.kind.group).notesOf(job.offset).isDying) return undefined
   const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
   const [told, found] = [job, isPassing(job) ? transition(job, sweep.restore(job), nowMs) : job].map(textOf)
   return told === found ? undefined : `its row says ${told}, and its message ${found}`
@@ -54,17 +52,10 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): st
   return stage === 'done' && group.dead.has(offset) ? 'its message is dead' : undefined
 }
 
-function whyStranded({ state }: EngineContext, groups: ConsumerGroups, job: Job, nowMs: number): string | undefined {
+function whyStranded({ state }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
   const { key, offset, stage, wait, kind } = job
   if (stage === 'delayed') return state.delays.dueMsOf(key) === undefined ? 'has no due time' : undefined
   if (stage === 'blocked')
     return wait!.after.some((child) => isOpen(state.jobs.get(child))) ? undefined : 'has no open child'
-  const group = state.groups.get(kind.group)
-  // The first worker creates the group.
-  if (group === undefined) return undefined
-  const work = groups.workOf(kind.group)
-  const standing = messageStanding({ state, group, work, nowMs }, kind.topic, offset as Offset)
-  if (standing?.state === 'inWork' || standing?.state === 'waiting') return undefined
-  if (standing?.state !== 'ahead' && standing?.state !== 'returned') return `its message is ${standing?.state}`
-  return work?.couldHandOut(kind.topic, offset, nowMs) ? 'a free member does not get it' : undefined
+  return groups.of(kind.group).whyStranded(kind.topic, offset, nowMs)
 }

@@ -1,7 +1,7 @@
 import { topicOf } from '@gomq/protocol'
 import { QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
-import { GroupTopics } from '../groups/group-topics.js'
 import type { Schedule } from '../state/delays/schedules.js'
+import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group, Groups } from '../state/groups/groups.js'
 
 /**

@@ -40,6 +40,8 @@ const CASES: [rule: string, isFound: boolean, path: string, text: string][] = [
   ['cleanOutput', true, 'apps/gomqctl/src/x.ts', 'lines.pipe(process.stdout)'],
   ['cleanOutput', true, 'apps/gomqctl/src/x.ts', 'const { stderr: out } = process'],
   ['cleanOutput', false, 'apps/gomqctl/src/x.ts', 'if (process.stdout.isTTY) say(process.stderr, text)'],
+  ['owners', true, 'packages/engine/src/jobs/x.ts', "write({ kind: 'cancelled' })"],
+  ['owners', false, 'packages/engine/src/groups/cancellations.ts', "write({ kind: 'cancelled' })"],
   ['routes', true, 'apps/console/src/x.ts', "fetch('/v1/groups')"],
   ['routes', false, 'apps/broker/src/x.ts', "paths: ['/v1/groups']"],
   ['rings', true, 'packages/storage/src/x.ts', "import { open } from 'node:fs'"],
@@ -194,6 +196,19 @@ describe('planted violations', () => {
         'apps/broker/src/node/b.ts': "import 'fastify'",
       }),
     ).toHaveLength(1)
+  })
+
+  test.for([
+    ['jobs/x', 'group-work', 1],
+    ['groups/group-port', 'group-work', 1],
+    ['jobs/x', 'group-port', 0],
+    ['requests/x', 'group-work', 0],
+  ] as const)('%s goes past the port if it imports %s: %i', ([from, to, count]) => {
+    const texts = {
+      [`packages/engine/src/${from}.ts`]: `import type { X } from '../groups/${to}.js'`,
+      [`packages/engine/src/groups/${to}.ts`]: '',
+    }
+    expect(found('owners', texts)).toHaveLength(count)
   })
 
   test('a test file that is named after neither a source nor a theme is found', () => {

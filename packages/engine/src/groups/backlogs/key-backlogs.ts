@@ -1,7 +1,7 @@
 import { baseOffsetOf } from '@gomq/protocol'
+import { filterRanges } from '../../flat-ranges.js'
 import { GROUP_BACKLOGS_MAX, KEY_BACKLOG_NAME_LENGTH_MAX } from '../../limits.js'
 import type { KeyOrder } from '../messages/key-order.js'
-import { filterRanges } from '../range-sets.js'
 import type { BacklogReader } from './backlog-reader.js'
 import type { Backlog, Backlogs } from './backlogs.js'
 

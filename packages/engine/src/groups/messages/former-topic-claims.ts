@@ -2,8 +2,8 @@ import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
+import type { GroupTopics } from '../../state/groups/group-topics.js'
 import type { GroupReads } from '../group-reads.js'
-import type { GroupTopics } from '../group-topics.js'
 
 /**
  * Finds the claimed messages whose topic has left the group before their handout was recorded. The positions pass such

@@ -256,8 +256,8 @@ export class GroupCommands {
       (offset) => offset < position && work!.messages.jobs.handleCancelled(offset, 'skipped', by),
     )
     if (offsets.length === 0) return
-    const { marked, handleCommitted } = work!.cancel(offsets, nowMs)
-    this.#consumerGroups.records.write([], nowMs, handleCommitted, [{ kind: 'cancelled', name, offsets: marked }])
+    work!.cancel(offsets, nowMs)
+    this.#consumerGroups.records.flush(nowMs)
   }
 
   #changeMessages(

@@ -3,9 +3,9 @@ import { partsOfProcess } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'
+import { GroupTopics } from '../../state/groups/group-topics.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { GroupTopics } from '../group-topics.js'
 import { type GroupCounts, type GroupWork, NO_COUNTS } from '../group-work.js'
 
 /** A consumer of a group, as operators see it. */

@@ -11,7 +11,8 @@ import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
-import { type QueuedOfTopic, sampleOffsets, type TenantView, tenantViews, withoutMessages } from './tenant-views.js'
+import type { QueuedOfTopic } from '../job-port.js'
+import { sampleOffsets, type TenantView, tenantViews, withoutMessages } from './tenant-views.js'
 
 /** Finds the queued jobs of a queue. */
 export type FindQueued = (group: string, then: (queued: readonly QueuedOfTopic[]) => void) => void

@@ -3,6 +3,7 @@ import { tenantOf } from '@gomq/protocol/internal'
 import { countOf } from '../../flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupWork } from '../group-work.js'
+import type { QueuedOfTopic } from '../job-port.js'
 import { tenantOfOrderName } from '../messages/message-key.js'
 import { limitsOf } from '../tenants/tenants.js'
 
@@ -16,11 +17,6 @@ export interface TenantView extends Omit<TenantInfo, 'oldestAt'> {
 interface Queued {
   count: number
   first: number
-}
-
-/** The queued jobs of a queue that have one topic. */
-export interface QueuedOfTopic extends Queued {
-  readonly topic: string
 }
 
 /**

@@ -3,7 +3,6 @@ import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
 import { levelRefusal, tryFeatureLevel } from '../../feature-gate.js'
 import type { LogReads } from '../../log-reads.js'
-import type { ControlRecord } from '../../state/control-record.js'
 import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
@@ -75,14 +74,9 @@ export class UnbegunCancelling {
       const { isAbsent, isBegun } = holders.of(offset)
       return !(isAbsent && isBegun)
     })
-    const { count, marked, handleCommitted } = work.cancel(left, delivery.nowMs, isMarked, reply.by)
+    const count = work.cancel(left, delivery.nowMs, isMarked, reply.by)
     if (count === 0) return queue.whenCommitted(() => reply(0))
-    const records: ControlRecord[] = marked.length === 0 ? [] : [{ kind: 'cancelled', name, offsets: marked }]
-    const answer = () => {
-      handleCommitted()
-      reply(count)
-    }
-    this.#groups.records.write([], delivery.nowMs, answer, [...records, ...recordsOf(reply, count)])
+    this.#groups.records.write([], delivery.nowMs, () => reply(count), recordsOf(reply, count))
   }
 
   /** Keeps no reference to the batch, because there may be thousands. */

@@ -23,8 +23,8 @@ export type ReceiptErrors = readonly (GomqError | undefined)[]
 
 /** Keeps what a worker tells of the job at an offset, if the message is a job of the group. */
 interface JobNotes {
-  setProgress(work: GroupWork, offset: number, value: Uint8Array): void
-  addLines(work: GroupWork, offset: number, lines: readonly string[]): void
+  setProgress(group: string, offset: number, value: Uint8Array): void
+  addLines(group: string, offset: number, lines: readonly string[]): void
 }
 
 /** Handles one receipt. Must call `onNoted` when the group's next record has the change. */
@@ -123,8 +123,8 @@ export class Taking {
     const step: ReceiptStep = (work, receipt, _, onNoted) => {
       const lease = work.taken.findToExtend(receipt, holderOf(worker))
       const error = lease && work.taken.extend(lease, leaseMs, delivery.nowMs)
-      if (lease !== undefined && progress !== undefined) this.#notes.setProgress(work, receipt.offset, progress)
-      if (lease !== undefined && log !== undefined) this.#notes.addLines(work, receipt.offset, log)
+      if (lease !== undefined && progress !== undefined) this.#notes.setProgress(work.name, receipt.offset, progress)
+      if (lease !== undefined && log !== undefined) this.#notes.addLines(work.name, receipt.offset, log)
       onNoted()
       return lease === undefined ? work.taken.refusalOf(receipt) : error
     }
@@ -147,7 +147,8 @@ export class Taking {
         onNoted()
         return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
       }
-      if (log !== undefined && work.taken.findToExtend(receipt, holder)) this.#notes.addLines(work, receipt.offset, log)
+      if (log !== undefined && work.taken.findToExtend(receipt, holder))
+        this.#notes.addLines(work.name, receipt.offset, log)
       const result = value && { offset: receipt.offset, value, code: null, error: null }
       if (result && jobPort.notes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
       const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, results: result && [result] }

@@ -28,10 +28,8 @@ import {
 import type { Principal } from '../../access/principal.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
-import type { GroupCommands } from '../../groups/operating/group-commands.js'
-import { filterRanges } from '../../groups/range-sets.js'
+import { filterRanges } from '../../flat-ranges.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { type Holding, NOTHING, sumOf } from '../../state/holdings.js'
 import type { Job } from '../../state/jobs/job.js'
@@ -74,23 +72,20 @@ interface Adding {
 /** Turns messages of a transaction into jobs, and takes out those that are duplicates. */
 export class JobAdding {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
-  readonly #commands: Pick<GroupCommands, 'makeQueue'>
+  readonly #groups: GroupPort
   readonly #filter: IdFilter
   readonly #parents: JobParents
   readonly #room: JobRoom
 
   constructor(
     context: EngineContext,
-    groups: ConsumerGroups,
-    commands: Pick<GroupCommands, 'makeQueue'>,
+    groups: GroupPort,
     filter: IdFilter,
     { parents, room }: { readonly parents: JobParents; readonly room: JobRoom },
   ) {
     this.#room = room
     this.#context = context
     this.#groups = groups
-    this.#commands = commands
     this.#filter = filter
     this.#parents = parents
   }
@@ -144,7 +139,7 @@ export class JobAdding {
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)
       if (each !== null && jobRulesOf(each.group).ownsMessages)
-        this.#commands.makeQueue(each.group, each.settings ?? {}, principal, nowMs)
+        this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
     if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
       this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
     this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
@@ -160,7 +155,7 @@ export class JobAdding {
     const topic = topicOf(batch)
     const group = laneOf(topic)
     this.#room.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
-    this.#commands.makeQueue(group, {}, undefined, nowMs)
+    this.#groups.of(group).makeQueue({}, undefined, nowMs)
     const jobKind = { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
       ...{ kind: 'jobsAdded', jobKind, stage: 'queued' },
@@ -172,8 +167,7 @@ export class JobAdding {
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
     const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
     const mayRun = ({ stage, offset, kind }: Job) =>
-      stage === 'queued' &&
-      (this.#groups.awaitsMembers(nowMs) || (this.#groups.workOf(kind.group)?.holders.of(offset).isInWork ?? false))
+      stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork)
     const holderOf = (group: string, name: string, topic: string) =>
       this.#holderOf(principal, group, name, topic, nowMs)
     return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf, isEnding }
@@ -327,16 +321,9 @@ export class JobAdding {
 
   /** A topic that has left the group may be back in a moment: its workers are being deployed. */
   #checkGroup(name: string, topic: string, nowMs: number): void {
-    const topics = this.#topicsOf(name)
+    const topics = this.#groups.of(name).topics
     if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
       refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
-  }
-
-  /** Undefined: there is no such group. */
-  #topicsOf(name: string): GroupTopics | undefined {
-    const { records } = this.#groups
-    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
-    return group && topicsOf(group)
   }
 
   /**
@@ -347,7 +334,7 @@ export class JobAdding {
     return this.#context.jobs.withName(group, name).find(({ stage, kind }) => {
       if (isJobEnd(stage)) return false
       if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
-      const topics = this.#topicsOf(group)
+      const topics = this.#groups.of(group).topics
       if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
       return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
     })

@@ -1,7 +1,6 @@
 import type { JobState } from '@gomq/protocol/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
-import type { GroupWork } from '../../groups/group-work.js'
 import { FETCHED_WAIT_MS, JOB_LOOK_MS } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { Timed } from '../../timed.js'
@@ -55,8 +54,8 @@ export class CommandWaits implements Timed {
   }
 
   /** Those of the jobs that a worker has, and has not reported as begun. */
-  fetched(some: readonly JobRow[], work: GroupWork | undefined): JobRow[] {
-    const held = work?.holders.held
+  fetched(some: readonly JobRow[], group: string): JobRow[] {
+    const held = this.#parts.groups.of(group).held()
     const waits = (state: JobState = 'done') => state !== 'inWork' && !isJobEnd(state)
     return some.filter(({ key, offset }) => held?.has(offset) && waits(this.#context.jobs.get(key)?.state))
   }
@@ -80,7 +79,7 @@ export class CommandWaits implements Timed {
    */
   whenSure(group: string, needsHeld: boolean, then: () => void): void {
     const { groups, sweep } = this.#parts
-    groups[needsHeld ? 'whenMembersAreKnown' : 'whenReady'](group, () => sweep.whenSwept(then))
+    groups.of(group)[needsHeld ? 'whenMembersAreKnown' : 'whenReady'](() => sweep.whenSwept(then))
   }
 }
 

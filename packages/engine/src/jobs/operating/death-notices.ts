@@ -3,9 +3,7 @@ import type { DeathreqPacket } from '@gomq/protocol/internal'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import type { GroupWork } from '../../groups/group-work.js'
-import type { Member } from '../../groups/members/member.js'
+import type { GroupPort, Worker } from '../../groups/group-port.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { Timed } from '../../timed.js'
@@ -17,10 +15,15 @@ const PAGE_JOBS = 100
 /** Milliseconds between two looks at a queue whose listeners are busy or silent. */
 const LOOK_MS = 250
 
+interface Queue {
+  readonly name: string
+  readonly members: ReadonlySet<Worker>
+}
+
 /** Jobs that one worker is being told of. */
 interface Notice {
   /** Undefined: the worker has confirmed them, and that is not stored yet. */
-  readonly member: Member | undefined
+  readonly member: Worker | undefined
   /** On which they were sent; missing while they are read. */
   readonly connection?: Connection
   readonly offsets: readonly number[]
@@ -31,15 +34,16 @@ interface Notice {
 export class DeathNotices implements Timed {
   nextDeadlineMs: number | undefined
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
   readonly #reports: JobReports
   /** The members whose DEATHREQ has no answer. */
-  readonly #listening = new WeakSet<Member>()
-  readonly #notices = new WeakMap<GroupWork, Notice>()
+  readonly #listening = new WeakSet<Worker>()
+  /** By the members, so that a later queue of the same name has none. */
+  readonly #notices = new WeakMap<Queue['members'], Notice>()
   /** The groups that may have something to tell. */
   readonly #due = new Set<string>()
 
-  constructor(context: EngineContext, groups: ConsumerGroups, reports: JobReports) {
+  constructor(context: EngineContext, groups: GroupPort, reports: JobReports) {
     this.#context = context
     this.#groups = groups
     this.#reports = reports
@@ -47,14 +51,15 @@ export class DeathNotices implements Timed {
 
   /** The request of a worker that has left is ignored. */
   handle(connection: Connection, { subscriptionId, isListening }: DeathreqPacket): void {
-    const { member, work } = this.#groups.membershipOf(connection, subscriptionId) ?? {}
-    if (member === undefined || work === undefined) return
+    const { member, group } = this.#groups.membershipOf(connection, subscriptionId) ?? {}
+    const queue = group === undefined ? undefined : this.#queueOf(group)
+    if (member === undefined || queue === undefined) return
     if (isListening) this.#listening.add(member)
     else this.#listening.delete(member)
-    const notice = this.#notices.get(work)
-    if (notice?.member === member && isListening && notice.connection === connection) this.#store(work, notice.offsets)
-    else if (notice?.member === member) this.#notices.delete(work)
-    this.review(work.name)
+    const notice = this.#notices.get(queue.members)
+    if (notice?.member === member && isListening && notice.connection === connection) this.#store(queue, notice.offsets)
+    else if (notice?.member === member) this.#notices.delete(queue.members)
+    this.review(queue.name)
   }
 
   /** Must be called when the death of a group's messages has committed. */
@@ -67,20 +72,25 @@ export class DeathNotices implements Timed {
   handleTick(nowMs: number): void {
     if (nowMs < (this.nextDeadlineMs ?? Number.POSITIVE_INFINITY)) return
     for (const group of this.#due) {
-      const work = this.#groups.workOf(group)
-      if (work === undefined || !this.#look(work, nowMs)) this.#due.delete(group)
+      const queue = this.#queueOf(group)
+      if (queue === undefined || !this.#look(queue, nowMs)) this.#due.delete(group)
     }
     this.nextDeadlineMs = this.#due.size > 0 ? nowMs + LOOK_MS : undefined
   }
 
+  #queueOf(name: string): Queue | undefined {
+    const { members } = this.#groups.of(name)
+    return members && { name, members }
+  }
+
   /** @returns whether to look again without a new request or death */
-  #look(work: GroupWork, nowMs: number): boolean {
-    const notice = this.#notices.get(work)
-    if (notice && nowMs < notice.untilMs && (notice.member === undefined || work.members.has(notice.member)))
+  #look(queue: Queue, nowMs: number): boolean {
+    const notice = this.#notices.get(queue.members)
+    if (notice && nowMs < notice.untilMs && (notice.member === undefined || queue.members.has(notice.member)))
       return true
     const { state, jobs } = this.#context
-    const unheard = state.unheardDeaths.of(work.name)
-    const listeners = unheard ? [...work.members].filter((each) => this.#listening.has(each)) : []
+    const unheard = state.unheardDeaths.of(queue.name)
+    const listeners = unheard ? [...queue.members].filter((each) => this.#listening.has(each)) : []
     const member = listeners.find(({ isSilent }) => !isSilent)
     if (member === undefined) return listeners.length > 0
     const [dead, gone]: [JobRow[], number[]] = [[], []]
@@ -89,34 +99,35 @@ export class DeathNotices implements Timed {
       if (job?.stage === 'dead' && dead.push(job) === PAGE_JOBS) break
       if (job?.stage !== 'dead' && job?.stage !== 'queued') gone.push(offset)
     }
-    if (dead.length > 0) this.#tell(work, member, dead, nowMs)
-    else if (gone.length > 0) this.#store(work, gone)
+    if (dead.length > 0) this.#tell(queue, member, dead, nowMs)
+    else if (gone.length > 0) this.#store(queue, gone)
     return dead.length > 0
   }
 
-  #tell(work: GroupWork, member: Member, dead: readonly JobRow[], nowMs: number): void {
+  #tell(queue: Queue, member: Worker, dead: readonly JobRow[], nowMs: number): void {
     const { connection, id: subscriptionId } = member
-    const untilMs = nowMs + Math.max(work.settings.ackTimeoutMs, GROUP_SILENCE_MS_MIN)
+    const untilMs =
+      nowMs + Math.max(this.#context.state.groups.get(queue.name)!.settings.ackTimeoutMs, GROUP_SILENCE_MS_MIN)
     const notice: Notice = { member, untilMs, offsets: [] }
-    this.#notices.set(work, notice)
+    this.#notices.set(queue.members, notice)
     this.#reports.describe(new Principal(this.#context.authorizer, connection.identity), dead, (jobs) => {
       const isMember = this.#groups.membershipOf(connection, subscriptionId)?.member === member
-      if (this.#notices.get(work) !== notice || !isMember) return
+      if (this.#notices.get(queue.members) !== notice || !isMember) return
       // A damaged job must not hold up the others. After another error the notice is tried again.
       if (jobs instanceof GomqError)
-        return jobs.code === 'CORRUPT_BATCH' ? this.#store(work, [dead[0]!.offset]) : undefined
-      this.#notices.set(work, { ...notice, connection, offsets: jobs.map(({ job }) => job.offset) })
+        return jobs.code === 'CORRUPT_BATCH' ? this.#store(queue, [dead[0]!.offset]) : undefined
+      this.#notices.set(queue.members, { ...notice, connection, offsets: jobs.map(({ job }) => job.offset) })
       this.#listening.delete(member)
       this.#context.send(connection.id, { type: PacketType.DEATHS, subscriptionId, jobs })
     })
   }
 
-  #store(work: GroupWork, offsets: readonly number[]): void {
-    const { queue, delivery } = this.#context
-    this.#notices.set(work, { member: undefined, offsets, untilMs: Number.POSITIVE_INFINITY })
-    queue.appendControl([{ kind: 'deathsHeard', name: work.name, offsets }], delivery.nowMs, () => {
-      this.#notices.delete(work)
-      this.review(work.name)
+  #store(queue: Queue, offsets: readonly number[]): void {
+    const { delivery } = this.#context
+    this.#notices.set(queue.members, { member: undefined, offsets, untilMs: Number.POSITIVE_INFINITY })
+    this.#context.queue.appendControl([{ kind: 'deathsHeard', name: queue.name, offsets }], delivery.nowMs, () => {
+      this.#notices.delete(queue.members)
+      this.review(queue.name)
     })
   }
 }

@@ -4,7 +4,7 @@ import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { GroupWork } from '../../groups/group-work.js'
+import type { MessagesOfGroup } from '../../groups/group-port.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
@@ -142,7 +142,7 @@ export class JobCommands {
     this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
       if (error) return reply(error)
       const expired = new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))
-      this.#parts.groups.whenReady(step.group, (work) => this.#apply(step, work, expired, reply))
+      this.#parts.groups.of(step.group).whenReady(() => this.#apply(step, expired, reply))
     })
   }
 
@@ -152,29 +152,30 @@ export class JobCommands {
     const release = this.#parts.waits.withhold(step.keys)
     let fetched = found
     const isAnyFetched = () => {
-      fetched = this.#parts.waits.fetched(fetched, groups.workOf(step.group))
+      fetched = this.#parts.waits.fetched(fetched, step.group)
       return fetched.length > 0
     }
-    const remove = (work: GroupWork | undefined) => {
-      this.#apply(step, work, new Set(), reply)
+    const remove = () => {
+      this.#apply(step, new Set(), reply)
       release()
     }
-    this.#parts.waits.waitWhile(isAnyFetched, () => groups.whenReady(step.group, remove))
+    this.#parts.waits.waitWhile(isAnyFetched, () => groups.of(step.group).whenReady(remove))
   }
 
   /** Stores the step in one atomic unit. */
-  #apply(step: Step, work: GroupWork | undefined, expired: ReadonlySet<number>, reply: ChangeReply): void {
+  #apply(step: Step, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
     const { action, states, dryRun, next } = step
-    const facts = { held: work?.holders.held, expired, ending: dryRun ?? new Map<number, number>() }
+    const messages = this.#parts.groups.of(step.group)
+    const facts = { held: messages.held(), expired, ending: dryRun ?? new Map<number, number>() }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
-    const unsure = action === 'remove' && !dryRun ? this.#parts.waits.fetched(chosen, work).length : 0
+    const unsure = action === 'remove' && !dryRun ? this.#parts.waits.fetched(chosen, step.group).length : 0
     const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
-    if (action === 'remove') this.#remove(chosen, work, recordsOf(reply, result), reply.by)
-    else this.#hurry(chosen, work, recordsOf(reply, result))
-    this.#parts.groups.records.flush(delivery.nowMs)
+    if (action === 'remove') this.#remove(chosen, messages, recordsOf(reply, result), reply.by)
+    else this.#hurry(chosen, messages, recordsOf(reply, result))
+    this.#parts.groups.flush()
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action !== 'remove') this.#parts.delayed.handleTick(delivery.nowMs)
@@ -222,19 +223,18 @@ export class JobCommands {
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */
-  #hurry(chosen: readonly JobRow[], work: GroupWork | undefined, records: readonly ControlRecord[]): void {
+  #hurry(chosen: readonly JobRow[], messages: MessagesOfGroup, records: readonly ControlRecord[]): void {
     const { nowMs } = this.#context.delivery
     const offsetsAt = (wanted: Job['stage']) =>
       chosen.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
     const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
-    if (dead.length > 0) work!.messages.revive(dead)
-    if (waiting.length > 0) work!.messages.retryNow(waiting, nowMs)
-    if (work !== undefined) this.#parts.groups.handOutLater(work)
+    if (dead.length > 0) messages.revive(dead)
+    if (waiting.length > 0) messages.retryNow(waiting)
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
   }
 
-  #remove(chosen: JobRow[], work: GroupWork | undefined, records: readonly ControlRecord[], by?: string): void {
+  #remove(chosen: JobRow[], messages: MessagesOfGroup, records: readonly ControlRecord[], by?: string): void {
     const { state, jobs, delivery } = this.#context
     const { cancelling, parents, sweep, ids } = this.#parts
     const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.key)!]))
@@ -246,7 +246,7 @@ export class JobCommands {
       if (parents.isHeld(key)) sweep.release(key)
       else sweep.forget(job)
     }
-    if (dead.length > 0) work!.messages.discard(dead, delivery.nowMs)
+    if (dead.length > 0) messages.discard(dead)
     cancelling.flush([...ids.removing(removed, delivery.nowMs), ...records], delivery.nowMs)
   }
 }

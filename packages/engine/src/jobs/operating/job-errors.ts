@@ -1,7 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
-import { CAUSES } from '../../groups/failures/causes.js'
-import { DEAD_LETTER_HEADERS } from '../../groups/failures/dead-letter.js'
+import type { GroupPort, MessagesOfGroup } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { FailedAttempt } from '../../state/groups/failed-attempts.js'
@@ -9,7 +8,7 @@ import { CANCEL_REASONS, cancelReasonOf, NO_DETAIL } from '../../state/jobs/job.
 import type { JobRow } from '../../state/jobs/transition.js'
 import { failureIn } from '../job-results.js'
 import type { JobError } from './job-filter.js'
-import { decodedAt, type Find, headerOf, type RecordReads } from './record-reads.js'
+import { decodedAt, type Find, type RecordReads } from './record-reads.js'
 
 /** The last error of a job. Null: it has none, or that part is not known. */
 interface LastError {
@@ -36,9 +35,11 @@ const NO_ERROR: LastError = { error: null, code: null, causes: null }
  */
 export class JobErrors {
   readonly #context: EngineContext
+  readonly #groups: GroupPort
   readonly #reads: RecordReads
 
-  constructor(context: EngineContext, reads: RecordReads) {
+  constructor(context: EngineContext, groups: GroupPort, reads: RecordReads) {
+    this.#groups = groups
     this.#context = context
     this.#reads = reads
   }
@@ -65,7 +66,7 @@ export class JobErrors {
       if (offsets.some((at) => found(at) === undefined)) return undefined
       const own = decodedAt(ownAt, found, failureIn)
       const last = lastErrorOf(isKnown ? recent : (own ?? recent), [recent, own])
-      return letterAt === NO_DETAIL ? last : withLetter(last, kind.group, letterAt, found)
+      return letterAt === NO_DETAIL ? last : withLetter(last, this.#groups.of(kind.group), letterAt, found)
     }
     return { known: lastErrorOf(recent, [recent]), offsets, find }
   }
@@ -125,13 +126,9 @@ function lastErrorOf(failed: FailedAttempt | undefined, copies: readonly (Failed
   return { error, code: details?.code ?? null, causes: causes ?? null }
 }
 
-function withLetter(last: LastError, group: string, offset: number, find: Find): LastError | GomqError {
+function withLetter(last: LastError, group: MessagesOfGroup, offset: number, find: Find): LastError | GomqError {
   const stored = find(offset)
   if (stored instanceof GomqError) return stored
-  const letter = decodedAt(offset, find, (record) => record)
-  const header = (name: keyof typeof DEAD_LETTER_HEADERS) => headerOf(letter, DEAD_LETTER_HEADERS[name])
-  // A message that is a dead letter itself gets no new one, and its headers tell of another group.
-  if (header('group') !== group) return last
-  if (header('cause') === CAUSES.forgotten && last.error !== null) return last
-  return { error: header('cause'), code: header('code'), causes: header('causes') }
+  const told = decodedAt(offset, find, (letter) => group.errorIn(letter))
+  return told === undefined || (told.isForgotten && last.error !== null) ? last : told
 }

@@ -4,9 +4,9 @@ import { isJobEnd, JOB_STATES, type JobState, jobTopicOf, LISTED_JOBS_MAX } from
 import { checkReadsGroup, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import { topicsOf } from '../../groups/group-topics.js'
-import type { QueuedOfTopic } from '../../groups/operating/tenant-views.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { QueuedOfTopic } from '../../groups/job-port.js'
+import { topicsOf } from '../../state/groups/group-topics.js'
 import type { JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/transition.js'
@@ -44,7 +44,7 @@ export interface JobPage {
 
 /** The parts with which {@link JobQueries} works. */
 export interface JobQueryParts {
-  readonly groups: ConsumerGroups
+  readonly groups: GroupPort
   readonly reports: JobReports
   readonly errors: JobErrors
   readonly sweep: JobSweep
@@ -113,10 +113,9 @@ export class JobQueries {
   /** Whether an operator or a handler has paused the group. It checks no rights. */
   pauseOf(group: string): { isPaused: boolean; awaitsResume: boolean } {
     const { state, delivery } = this.#context
-    const untilMs =
-      this.#parts.groups.workOf(group)?.pauses.untilMsOf(null) ?? state.tenantLimits.pausesOf(group).get(null)
+    const untilMs = this.#parts.groups.of(group).pausedUntilMs
     const awaitsResume = state.groups.get(group)?.isPaused === true
-    return { isPaused: awaitsResume || (untilMs ?? 0) > delivery.nowMs, awaitsResume }
+    return { isPaused: awaitsResume || untilMs > delivery.nowMs, awaitsResume }
   }
 
   /** The groups of the queues that have jobs, and whose topics are allowed. */
@@ -312,10 +311,10 @@ export class JobQueries {
     fail: (error: GomqError) => void,
     then: (job: JobRow) => void,
   ): void {
-    const { jobs, queue, delivery } = this.#context
+    const { jobs, queue } = this.#context
     const { key, kind } = findJob(jobs, principal, address)
     checkSeesJob(principal, kind)
-    this.#parts.groups.records.flush(delivery.nowMs)
+    this.#parts.groups.flush()
     queue.whenCommitted(() => {
       const job = jobs.committed(key)
       if (job === undefined) fail(noLongerKept())

@@ -3,16 +3,16 @@ import type { LoggedLine } from '@gomq/protocol/internal'
 import { batchOfRanges, type DescribedJob, isJobEnd, jobTraitsOf, type ListedJob } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
 import { type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { storedRecord } from '../../stored-record.js'
+import { headerOf, storedRecord } from '../../stored-record.js'
 import { lineIn } from '../job-results.js'
 import { mayChangeJob } from './job-access.js'
 import type { ErrorSources, JobErrors } from './job-errors.js'
-import { decodedAt, type Find, headerOf, type RecordReads } from './record-reads.js'
+import { decodedAt, type Find, type RecordReads } from './record-reads.js'
 
 /** A job whose report needs a record from the log. */
 export interface Report {
@@ -49,11 +49,11 @@ export const HIDDEN_CHILD: Report = {
 /** Describes committed jobs for their callers. */
 export class JobReports {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
   readonly #reads: RecordReads
   readonly #errors: JobErrors
 
-  constructor(context: EngineContext, groups: ConsumerGroups, reads: RecordReads, errors: JobErrors) {
+  constructor(context: EngineContext, groups: GroupPort, reads: RecordReads, errors: JobErrors) {
     this.#context = context
     this.#groups = groups
     this.#reads = reads
@@ -137,7 +137,7 @@ export class JobReports {
   /** What {@link describe} knows without the log. */
   #knownOf(principal: Principal, { key, offset, name, kind, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
-    const member = this.#groups.workOf(kind.group)?.holders.of(offset).member
+    const { member, isBegun } = this.#groups.of(kind.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
     const run = taken
@@ -155,7 +155,7 @@ export class JobReports {
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,
       cancelledBy: (seesClients && cancelledBy) || null,
-      isStopping: stage === 'cancelled' && member?.hasBegun(offset) === true,
+      isStopping: stage === 'cancelled' && member !== undefined && isBegun,
       mayChange: mayChangeJob(principal, kind),
       progress: jobs.runs.progressOf(key)?.value ?? state.jobs.runs.progressOf(key) ?? null,
     }

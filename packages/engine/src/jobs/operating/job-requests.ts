@@ -14,8 +14,7 @@ import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import { runFenced } from '../../fenced-request.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import type { GroupWork } from '../../groups/group-work.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
 import { type Job, needsChildren } from '../../state/jobs/job.js'
 import { allows } from '../../state/jobs/transition.js'
@@ -34,7 +33,7 @@ type Answer = (ListedJob | null)[] | GomqError
 
 /** The parts with which {@link JobRequests} works. */
 export interface JobRequestParts {
-  readonly groups: ConsumerGroups
+  readonly groups: GroupPort
   readonly reports: JobReports
   readonly waiters: JobWaiters
   readonly cancelling: JobCancelling
@@ -72,28 +71,28 @@ export class JobRequests {
   handleProgress(connection: Connection, { subscriptionId, offset, value, lines }: ProgressPacket): void {
     if (value.byteLength > JOB_PROGRESS_BYTES_MAX)
       throw new GomqError('PROTOCOL_ERROR', `the progress of a job has at most ${JOB_PROGRESS_BYTES_MAX} bytes`)
-    const { member, work } = this.#parts.groups.membershipOf(connection, subscriptionId) ?? {}
-    if (work === undefined || !member!.has(offset)) return
-    if (lines == null) return this.setProgress(work, offset, value)
-    this.addLines(work, offset, lines)
+    const { member, group } = this.#parts.groups.membershipOf(connection, subscriptionId) ?? {}
+    if (group === undefined || !member!.has(offset)) return
+    if (lines == null) return this.setProgress(group, offset, value)
+    this.addLines(group, offset, lines)
   }
 
   /** Adds to the log of a message that is in work, if it is a job of the group, and disk and memory have room. */
-  addLines(work: GroupWork, offset: number, lines: readonly string[]): void {
-    const { jobs, state, reserve, delivery } = this.#context
-    const job = jobs.ofMessage(work.name, offset)
+  addLines(group: string, offset: number, lines: readonly string[]): void {
+    const { jobs, state, reserve } = this.#context
+    const job = jobs.ofMessage(group, offset)
     if (job === undefined || !allows(job.state, 'log') || state.erasures.has(offset) || lines.length === 0) return
     if (reserve.noRoom !== undefined || !jobs.watcher.admitNotes(job, lines.length)) return
-    jobs.step(job, { type: 'log', attempt: work.messages.attempts.attemptOf(offset), lines })
-    if (jobs.isFullWith()) this.#parts.groups.records.flush(delivery.nowMs)
+    jobs.step(job, { type: 'log', attempt: this.#parts.groups.of(group).attemptOf(offset), lines })
+    if (jobs.isFullWith()) this.#parts.groups.flush()
   }
 
   /** Keeps the progress of a message that is in work, if it is a job of the group. */
-  setProgress(work: GroupWork, offset: number, value: Uint8Array): void {
+  setProgress(group: string, offset: number, value: Uint8Array): void {
     const { waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
-    if (job?.stage !== 'queued' || job.kind.group !== work.name) return
-    this.#context.jobs.runs.setProgress(job.key, work.messages.attempts.attemptOf(offset), value)
+    if (job?.stage !== 'queued' || job.kind.group !== group) return
+    this.#context.jobs.runs.setProgress(job.key, this.#parts.groups.of(group).attemptOf(offset), value)
     waiters.handleChanged(job.key)
     waiters.answerDue()
   }
@@ -153,10 +152,10 @@ export class JobRequests {
     const { groups, cancelling } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
-    groups.whenReady(kind.group, () => {
+    groups.of(kind.group).whenReady(() => {
       const job = jobs.get(key)
       if (job === undefined || isJobEnd(job.stage)) {
-        groups.records.flush(delivery.nowMs)
+        groups.flush()
         return queue.whenCommitted(() => reply(false))
       }
       cancelling.cancel(job, 'asked', reply.by)

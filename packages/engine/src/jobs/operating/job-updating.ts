@@ -117,7 +117,7 @@ export class JobUpdating {
 
   /** Takes the step of a job whose group is ready. @returns the records that the caller must flush at once */
   #step(job: JobRow, { kind, dueMs, batch }: Change): ControlRecord[] {
-    const { state, jobs, queue, delivery } = this.#context
+    const { state, jobs, queue } = this.#context
     const { key, stage, offset } = job
     const known = state.jobs.updates.byKey.get(key) ?? { copies: [], placedAt: key }
     const left = dueMs !== undefined && isPublished(job) ? [offset] : []
@@ -130,7 +130,7 @@ export class JobUpdating {
 
     jobs.step(job, { type: 'requeue', kind, dueMs })
     if (stage === 'queued') this.#parts.cancelling.withdraw(job)
-    if (stage === 'dead') this.#parts.groups.workOf(kind.group)!.messages.discard([offset], delivery.nowMs)
+    if (stage === 'dead') this.#parts.groups.of(kind.group).discard([offset])
     const requeued = { ...record, placedAt: queue.logEndOffset }
     return stage === 'blocked' ? [requeued] : [{ kind: 'delays', due: [key, key + 1, dueMs] }, requeued]
   }
@@ -171,17 +171,17 @@ export class JobUpdating {
     const { waits, groups } = this.#parts
     waits.waitWhile(
       () => this.#whyBusy(key) !== undefined,
-      () => groups.whenReady(group, then),
+      () => groups.of(group).whenReady(then),
     )
   }
 
   #whyBusy(key: number): string | undefined {
     const { jobs } = this.#context
-    const { waits, groups, delayed } = this.#parts
+    const { waits, delayed } = this.#parts
     const job = jobs.get(key)
     if (job === undefined) return undefined
     if (jobs.isPending(key) || delayed.isLeaving(key)) return BEING_CHANGED
-    if (waits.fetched([job], groups.workOf(job.kind.group)).length === 0) return undefined
+    if (waits.fetched([job], job.kind.group).length === 0) return undefined
     return 'a worker that does not answer has fetched the job, and may have started it; nothing is changed'
   }
 
@@ -191,7 +191,7 @@ export class JobUpdating {
       return `only a waiting or dead job can be updated, and this one is ${job.state}; ${ADVICE[job.state]}`
     const refusal = this.#whyBusy(job.key)
     if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
-    const fate = fateOf(state, job, delivery.nowMs, delivery.nowMs)
+    const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)
     return fate === 'open' || fate === 'overlooked' ? undefined : `the job will not run: ${CANCEL_REASONS[fate]}`
   }
 
@@ -210,10 +210,10 @@ export class JobUpdating {
     const refusal = this.#refusalOf(job)
     if (refusal !== undefined) throw new GomqError('WRONG_JOB_STATE', refusal)
     const change = { ...placeAfter(job, update, delivery.nowMs), batch }
-    groups.records.flush(delivery.nowMs)
+    groups.flush()
     this.#checkRoom(job, change)
     needFeatureLevel(JOB_ROWS_LEVEL, 'updating a job', delivery.nowMs)
-    if (change.retryMs !== undefined && !groups.workOf(job.kind.group)!.messages.retryAt(job.offset, change.retryMs))
+    if (change.retryMs !== undefined && !groups.of(job.kind.group).retryAt(job.offset, change.retryMs))
       throw new GomqError('WRONG_JOB_STATE', BEING_CHANGED)
 
     const free = delayed.takeOut(key)
@@ -221,12 +221,8 @@ export class JobUpdating {
     const handleCommitted = () => {
       delayed.forgetRead([key])
       free()
-      const work = groups.workOf(job.kind.group)
-      if (work !== undefined && isPublished(job)) {
-        if (change.kind !== job.kind) work.messages.ready.handlePriority(job.offset)
-        if (batch !== undefined) work.messages.ready.readAnew()
-        groups.handOutLater(work)
-      }
+      const changed = { priority: change.kind !== job.kind, value: batch !== undefined }
+      if (isPublished(job)) groups.of(job.kind.group).handleUpdated(job.offset, changed)
       delayed.handleTick(delivery.nowMs)
       waits.waitWhile(isOnItsWay, then)
     }

@@ -5,7 +5,7 @@ import { checkManagesGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { GroupCommands } from '../../groups/operating/group-commands.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
@@ -20,7 +20,7 @@ export interface QueueRequestParts {
   readonly starts: ComingStarts
   readonly commands: JobCommands
   readonly updating: JobUpdating
-  readonly groups: Pick<GroupCommands, 'makeQueue' | 'put'>
+  readonly groups: GroupPort
 }
 
 /** Handles QUEUEREQ. */
@@ -96,10 +96,10 @@ export class QueueRequests {
     const done = { count: 1, next: null }
     if (action === 'create') principal.publishes(jobTopicOf(group, {}))
     else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
-    groups.makeQueue(group, settings ?? {}, principal, nowMs)
+    groups.of(group).makeQueue(settings ?? {}, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
     const answer = Object.assign(() => reply(done), { records: () => reply.records?.(done) ?? [] })
-    groups.put(group, { isPaused: action === 'pause', by: reply.by }, undefined, nowMs, answer)
+    groups.of(group).setPaused(action === 'pause', reply.by, nowMs, answer)
   }
 }
 

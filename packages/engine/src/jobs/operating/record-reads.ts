@@ -43,9 +43,3 @@ export function decodedAt<T>(offset: number, find: Find, decode: (record: Decode
   const stored = find(offset)
   return stored && !(stored instanceof GomqError) ? decode(storedRecord(stored.batch, stored.index)) : undefined
 }
-
-/** Null if the record has no such header with a text. */
-export function headerOf(record: DecodedRecord | undefined, name: string): string | null {
-  const value = record?.headers?.[name]
-  return typeof value === 'string' ? value : null
-}

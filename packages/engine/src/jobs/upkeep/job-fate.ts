@@ -1,10 +1,9 @@
-import type { Offset } from '@gomq/protocol'
-import { type GroupTopics, topicsOf } from '../../groups/group-topics.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
+import { type GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
 import type { CancelReason, Job } from '../../state/jobs/job.js'
-import { messageStanding } from '../operating/message-standing.js'
 
 /**
  * What has become of an open job. `open`: it can still run, or its group will report its end. `overlooked`: its group
@@ -17,7 +16,7 @@ export type JobFate = 'open' | 'overlooked' | CancelReason
  * jobs: whatever it does, the job ends or runs.
  * @param ledSinceMs  when this broker began to lead
  */
-export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): JobFate {
+export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSinceMs: number, nowMs: number): JobFate {
   const { key, offset, stage, atMs } = job
   const { group: name, topic, ttlMs } = job.kind
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
@@ -45,8 +44,7 @@ export function fateOf(state: CommittedState, job: Job, ledSinceMs: number, nowM
   const isNew = offset >= topics.firstNewFrom(topic, group.positions[level]!)
   if (!isNew && offset < skippedBefore) return 'skipped'
   const isRemoved = offset < state.policies.floorOf(topic)
-  const now = { state, group, work: undefined, nowMs }
-  if (isRemoved && messageStanding(now, topic, offset as Offset)?.state === 'missed') return 'missed'
+  if (isRemoved && groups.of(group.name).hasMissed(topic, offset)) return 'missed'
   return isNew ? 'open' : 'overlooked'
 }
 

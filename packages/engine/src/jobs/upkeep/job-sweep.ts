@@ -2,12 +2,11 @@ import { isJobEnd, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import { topicsOf } from '../../groups/group-topics.js'
-import { messageState } from '../../groups/operating/message-state.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
+import { topicsOf } from '../../state/groups/group-topics.js'
 import { cancelReasonOf, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
@@ -29,7 +28,7 @@ const SHORT_RANGE = 4_096
 
 /** The parts with which {@link JobSweep} works. */
 export interface JobSweepParts {
-  readonly groups: ConsumerGroups
+  readonly groups: GroupPort
   readonly delayed: DelayedMessages
   readonly cancelling: JobCancelling
   readonly parents: JobParents
@@ -86,7 +85,7 @@ export class JobSweep implements Timed, TableWatcher {
   /** Calls `then` when all changes so far have committed, and so have the steps that follow from them here. */
   whenSwept(then: () => void): void {
     const { queue, delivery } = this.#context
-    this.#parts.groups.records.flush(delivery.nowMs)
+    this.#parts.groups.flush()
     queue.whenCommitted(() => {
       this.#waiting.push(then)
       this.handleTick(delivery.nowMs)
@@ -182,10 +181,9 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   restore({ key, stage, offset, kind }: Job, member?: null): PassingEvent {
-    const { state, delivery } = this.#context
+    const { state } = this.#context
     if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(key) ?? 0 }
-    const [group, work] = [state.groups.get(kind.group), this.#parts.groups.workOf(kind.group)]
-    const now = group && messageState({ state, group, work, nowMs: delivery.nowMs }, offset, member)
+    const now = this.#parts.groups.of(kind.group).stateOf(offset, member)
     if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
     return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
   }
@@ -295,9 +293,9 @@ export class JobSweep implements Timed, TableWatcher {
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
     this.#room.spared.release(job)
-    const fate = fateOf(state, job, this.#ledSinceMs, nowMs)
+    const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
     if (fate === 'open' && job.state !== 'blocked') return this.#keepOpen(job, nowMs)
-    const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate, nowMs)
+    const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
     this.#looks.set(key, nowMs + JOB_LOOK_MS)
     if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
@@ -307,9 +305,9 @@ export class JobSweep implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
     if (Number.isFinite(nextMs)) this.#looks.set(job.key, nextMs)
-    const isDying = this.#parts.groups.workOf(job.kind.group)?.messages.dying.unread.has(job.offset)
+    if (job.state === 'queued' || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
     // Its time may have come, or a seek may have taken its retries and its worker.
-    if (job.state !== 'queued' && !isDying) jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
+    jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
   }
 
   #handleEnded(job: JobRow, nowMs: number): void {
@@ -325,13 +323,16 @@ export class JobSweep implements Timed, TableWatcher {
     if (state.erasures.has(offset) || state.erasures.has(key)) return jobs.hasEnded(key) ? this.forget(job) : undefined
     if (parents.isHeld(key)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
-    if (job.state === 'cancelled' && this.#parts.groups.pendingErasures > 0)
-      return this.lookAt(key, nowMs + JOB_LOOK_MS)
+    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.lookAt(key, nowMs + JOB_LOOK_MS)
     // The next leader finds the name of a cancelled job whose handler still runs only in its row.
-    const work = job.state === 'cancelled' && this.#parts.groups.workOf(job.kind.group)
-    if (work && (work.messages.isLoading ? work.messages.progress.isNoted(offset) : work.holders.of(offset).isInWork))
-      this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#looks.set(key, nowMs + JOB_LOOK_MS)
     else this.#kept.add(job, row)
+  }
+
+  #mayStillRun({ kind, offset }: Job): boolean {
+    const messages = this.#parts.groups.of(kind.group)
+    const { isLoading, isNoted } = messages.notesOf(offset)
+    return isLoading ? isNoted : messages.holderOf(offset).isInWork
   }
 
   /** Lets a blocked job be published if all its children have ended. @returns false if that must be tried again */
@@ -342,7 +343,7 @@ export class JobSweep implements Timed, TableWatcher {
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
-    if (isSkipped) return this.#settle(job, 'skipped', nowMs)
+    if (isSkipped) return this.#settle(job, 'skipped')
     jobs.step(job, { type: 'unblock' })
     records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
     return true
@@ -361,12 +362,12 @@ export class JobSweep implements Timed, TableWatcher {
       const child = jobs.get(childKey)
       if (child?.kind.group !== kind.group) return false
       if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
-      return child.stage === 'queued' && fateOf(state, child, this.#ledSinceMs, nowMs) === 'skipped'
+      return child.stage === 'queued' && fateOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
     })
   }
 
   /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
-  #settle(job: JobRow, fate: Exclude<JobFate, 'open'>, nowMs: number): boolean {
+  #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
     const { groups, cancelling } = this.#parts
     const { key, offset, kind } = job
     const reason = fate === 'overlooked' ? 'gone' : fate
@@ -375,22 +376,20 @@ export class JobSweep implements Timed, TableWatcher {
       cancelling.cancel(job, reason, by)
       return true
     }
-    const ready = groups.ifReady(kind.group, nowMs)
-    if (ready === undefined) return false
-    const { work } = ready
+    const messages = groups.of(kind.group)
+    if (!messages.prepare()) return false
+    const { isUnrecorded, isNoted } = messages.notesOf(offset)
     // The group has handed the message out since its last record.
-    if (work?.messages.progress.isUnrecorded(offset) && (fate === 'expired' || fate === 'overlooked')) return false
+    if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
     if (fate === 'overlooked' && !this.#handed.has(key)) {
       this.#handed.add(key)
-      work!.messages.revive([offset])
-      groups.handOutLater(work!)
+      messages.revive([offset])
       return true
     }
-    const isInWork = work !== undefined && work.holders.of(offset).kind !== 'none'
-    if (isInWork && !OPERATORS_REASONS.includes(reason)) return false
+    if (messages.holderOf(offset).mayBeInWork && !OPERATORS_REASONS.includes(reason)) return false
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
-      (reason === 'expired' && work?.messages.progress.isNoted(offset)) ||
+      (reason === 'expired' && isNoted) ||
       ['erased', 'topicDeleted', 'topicLeft'].includes(reason) ||
       (reason === 'skipped' && offset !== key)
     if (isInGroup) cancelling.cancel(job, reason, by)

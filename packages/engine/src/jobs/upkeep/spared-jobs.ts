@@ -1,6 +1,6 @@
 import { JOB_KEEP_MS_MIN, type RunningMessages } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../../limits.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { type Holding, Holdings, sumOf } from '../../state/holdings.js'
@@ -42,7 +42,7 @@ class SizedJobs {
  */
 export class SparedJobs {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
   readonly #holds = new HandlerHolds()
   readonly #held = new SizedJobs()
   readonly #lingering = new SizedJobs()
@@ -52,7 +52,7 @@ export class SparedJobs {
   /** See {@link #firstStartMs}; undefined: not needed since the last review. */
   #startMs: number | undefined
 
-  constructor(context: EngineContext, groups: ConsumerGroups) {
+  constructor(context: EngineContext, groups: GroupPort) {
     this.#context = context
     this.#groups = groups
   }
@@ -96,7 +96,7 @@ export class SparedJobs {
     const reserves =
       keptJobs.memoryShareOf(sumOf(this.#lingering.byGroup, { count: 1, extraBytes })) / TABLE_RESERVE_SHARE
     const isFresh = nowMs < job.atMs + JOB_KEEP_MS_MIN
-    if (isFresh ? reserves > 1 : reserves > 1 / 2 || !this.#waitsForAttempt(job, nowMs)) return undefined
+    if (isFresh ? reserves > 1 : reserves > 1 / 2 || !this.#waitsForAttempt(job)) return undefined
     this.#lingering.add(job, extraBytes)
     keptJobs.expect(null, -1, -extraBytes)
     if (isFresh) return job.atMs + JOB_KEEP_MS_MIN
@@ -123,32 +123,29 @@ export class SparedJobs {
     if (nowMs < this.#reviewMs) return undefined
     this.#reviewMs = nowMs + REVIEW_MS
     this.#startMs = undefined
-    return this.nextMs === undefined ? undefined : this.#freed(nowMs)
+    return this.nextMs === undefined ? undefined : this.#freed()
   }
 
-  *#freed(nowMs: number): Generator<number> {
-    yield* this.#holds.review((group, offset) => {
-      const work = this.#groups.workOf(group)
-      return work !== undefined && work.holders.of(offset).kind !== 'none'
-    })
-    while (this.#ends.count > 0 && this.#ends.firstMs! < this.#firstStartMs(nowMs)) {
+  *#freed(): Generator<number> {
+    yield* this.#holds.review((group, offset) => this.#groups.of(group).holderOf(offset).mayBeInWork)
+    while (this.#ends.count > 0 && this.#ends.firstMs! < this.#firstStartMs()) {
       const key = this.#ends.first!
       this.#ends.delete(key)
       yield key
     }
   }
 
-  #waitsForAttempt({ atMs }: Job, nowMs: number): boolean {
+  #waitsForAttempt({ atMs }: Job): boolean {
     const countMax = UNKNOWN_COUNT_SHARE * this.#context.budget.keptJobs.countMax
-    return this.#ends.count < countMax && atMs >= this.#firstStartMs(nowMs)
+    return this.#ends.count < countMax && atMs >= this.#firstStartMs()
   }
 
   /** When the oldest running attempt of any job began. */
-  #firstStartMs(nowMs: number): number {
+  #firstStartMs(): number {
     if (this.#startMs !== undefined) return this.#startMs
     const { stored, states, runs } = this.#context.jobs
     const startMsOf = (key: number) => runs.of(key)?.begunMs ?? stored.get(key)!.atMs
-    this.#startMs = this.#groups.awaitsMembers(nowMs) ? 0 : Number.POSITIVE_INFINITY
+    this.#startMs = this.#groups.awaitsMembers ? 0 : Number.POSITIVE_INFINITY
     for (const group of stored.groupNames) {
       const first = states.listOf(group, 'inWork')?.earliest((keys) => keys.map((key) => [key, startMsOf(key)]))
       if (first !== undefined) this.#startMs = Math.min(this.#startMs, startMsOf(first))

@@ -1,7 +1,7 @@
 import { isDueWait, type JobWaitFacts, type QueueWaitInfo } from '@gomq/protocol/api/internal'
 import { isJobEnd, isOfQueue, JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
@@ -15,9 +15,9 @@ const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
 /** Tells why the jobs of queues wait. It checks no rights, and waits for no commit. */
 export class QueueWaits {
   readonly #context: EngineContext
-  readonly #groups: ConsumerGroups
+  readonly #groups: GroupPort
 
-  constructor(context: EngineContext, groups: ConsumerGroups) {
+  constructor(context: EngineContext, groups: GroupPort) {
     this.#context = context
     this.#groups = groups
   }
@@ -74,7 +74,7 @@ export class QueueWaits {
     const open = keys
       .map((key) => jobs.get(key))
       .filter((job): job is JobRow => isOpen(job) && job!.kind.group === name)
-    const reasons = new JobReasons(this.#context, { state, group, work: this.#groups.workOf(name), nowMs }, open)
+    const reasons = new JobReasons(this.#context, this.#groups.of(name), open, nowMs)
     return open.map((job) => [job.key, reasons.of(job)])
   }
 }

@@ -1,11 +1,11 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import { isWithin } from '../../flat-ranges.js'
-import { firstNewIn } from '../../groups/backlogs/first-new.js'
-import { topicsOf } from '../../groups/group-topics.js'
-import type { MessageKey } from '../../groups/messages/message-key.js'
-import { type GroupNow, messageState } from '../../groups/operating/message-state.js'
-import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from '../../groups/operating/message-views.js'
-import { cancelReasonOf } from '../../state/jobs/job.js'
+import { topicsOf } from '../../state/groups/group-topics.js'
+import { firstNewIn } from '../backlogs/first-new.js'
+import type { JobPort } from '../job-port.js'
+import type { MessageKey } from '../messages/message-key.js'
+import { type GroupNow, messageState } from './message-state.js'
+import { consumerOf, type MessageInWork, type MessageWaiting, retryOf } from './message-views.js'
 
 interface BehindKey {
   /** The earlier message with the same key for which this one waits. */
@@ -41,6 +41,7 @@ export type MessageStanding =
  * @param key  of the message. If it is not known, a message that is done may seem to be ahead
  */
 export function messageStanding(
+  jobs: JobPort,
   now: GroupNow,
   topic: string,
   offset: Offset,
@@ -49,9 +50,8 @@ export function messageStanding(
   const { state, group, work, nowMs } = now
   const { missed, policies } = state
   if (group.dead.has(offset)) return { state: 'dead' }
-  const job = state.jobs.ofMessage(group.name, offset)
-  if (job?.stage === 'cancelled')
-    return cancelReasonOf(job) === 'missed' ? { state: 'missed' } : { state: 'cancelled', atMs: job.atMs }
+  const job = jobs.of(group.name).storedAt(offset)
+  if (job?.stage === 'cancelled') return job.isMissed ? { state: 'missed' } : { state: 'cancelled', atMs: job.atMs }
   const barred = state.cancelled.of(group.name)
   const cancelled = () => {
     const note = group.failed.of(offset).findLast(({ isCancelled }) => isCancelled)

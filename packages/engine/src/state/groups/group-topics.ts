@@ -1,8 +1,8 @@
 import { GROUP_PRIORITY_MAX, topicMatches } from '@gomq/protocol'
 import { isOfQueue, shortTopicOf } from '@gomq/protocol/internal'
-import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../limits.js'
-import type { Group } from '../state/groups/groups.js'
-import { floorOf, formerFilters, highestFloor, priorityLevels } from '../state/groups/topic-periods.js'
+import { GROUP_AWAY_KEYS_MS, GROUP_TOPIC_AWAY_MS } from '../../limits.js'
+import type { Group } from './groups.js'
+import { floorOf, formerFilters, highestFloor, priorityLevels } from './topic-periods.js'
 
 /** Number of topics whose level is cached. */
 const REMEMBERED_MAX = 1024

@@ -10,14 +10,14 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { isJobEnd } from '@gomq/protocol/internal'
-import type { EngineContext } from '../../engine-context.js'
-import { offsetsOf } from '../../flat-ranges.js'
-import { firstNewIn } from '../../groups/backlogs/first-new.js'
-import type { ConsumerGroups } from '../../groups/consumer-groups.js'
-import type { GroupWork } from '../../groups/group-work.js'
-import { CompactedMessages } from '../../groups/operating/compacted-messages.js'
-import { messageState } from '../../groups/operating/message-state.js'
-import type { Group } from '../../state/groups/groups.js'
+import type { EngineContext } from '../engine-context.js'
+import { offsetsOf } from '../flat-ranges.js'
+import { firstNewIn } from '../groups/backlogs/first-new.js'
+import type { ConsumerGroups } from '../groups/consumer-groups.js'
+import type { GroupWork } from '../groups/group-work.js'
+import { CompactedMessages } from '../groups/operating/compacted-messages.js'
+import { messageState } from '../groups/operating/message-state.js'
+import type { Group } from '../state/groups/groups.js'
 
 /** What an operator is about to do. A policy leaves a group the messages that it has handed out; the others do not. */
 export type Removal =

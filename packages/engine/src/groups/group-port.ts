@@ -1,0 +1,166 @@
+import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
+import type { JobWaitFacts } from '@gomq/protocol/api/internal'
+import type { Principal } from '../access/principal.js'
+import type { Reply } from '../calls/reply.js'
+import type { Connection } from '../connection.js'
+import type { ControlRecord } from '../state/control-record.js'
+import type { GroupTopics } from '../state/groups/group-topics.js'
+import type { Timed } from '../timed.js'
+import type { TakenChanges } from './job-port.js'
+
+/** All that jobs know of groups. Jobs have the rows, and ask here about their messages. */
+export interface GroupPort {
+  /** The messages of a group, which need not exist. */
+  of(group: string): MessagesOfGroup
+  /** Whether members of an earlier leader may still return, perhaps with messages that no record lists. */
+  readonly awaitsMembers: boolean
+  /** Whether an erasure has not committed. */
+  readonly isErasing: boolean
+  /** Undefined: the connection has no such membership. */
+  membershipOf(connection: Connection, id: number): { readonly group: string; readonly member: Worker } | undefined
+  /** Number of messages that the connection holds for groups with jobs. */
+  jobsHeldBy(connection: Connection): number
+  /** Appends all noted changes of groups and jobs, in one atomic unit with these batches and records. */
+  write(batches: TakenChanges['batches'], records: readonly ControlRecord[], onCommitted: () => void): void
+  /** Appends the noted changes, if there are any. */
+  flush(): void
+  /** Keeps to the setting `keep.dead`. It runs with the upkeep of jobs, which follow their dead letters. */
+  readonly deadLimits: Timed & {
+    start(): void
+    handleRecord(record: ControlRecord): void
+    work(nowMs: number): void
+    clear(): void
+  }
+  /** Describes the contradictions in groups; undefined: they are not at rest. */
+  verify(pinned: ReadonlySet<number>, nowMs: number): Iterable<string> | undefined
+}
+
+/** One group, always as it is now. Offsets are those of messages. */
+export interface MessagesOfGroup {
+  /** With pending changes; undefined: there is no such group. */
+  readonly topics: GroupTopics | undefined
+  /** When a pause ends that a handler has asked for; 0: there is none. */
+  readonly pausedUntilMs: number
+  /** The connected members; undefined: it is not loaded. One object for as long as the group exists. */
+  readonly members: ReadonlySet<Worker> | undefined
+  /** Number of messages that members hold. */
+  readonly inWork: number
+  /** The messages that members have, or may have from an earlier leader. Takes a pass over all members. */
+  held(): OffsetRanges | undefined
+
+  /** Undefined: it is new, done or dead. @param member  null: the caller knows that no member has it */
+  stateOf(offset: number, member?: null): HandedState | undefined
+  holderOf(offset: number): MessageHolder
+  /** What the group is doing with the message that the log does not show yet. */
+  notesOf(offset: number): MessageNotes
+  /** The attempt of a message that is in work. */
+  attemptOf(offset: number): number
+  /** Whether the log says that a policy has removed the message before the group delivered it. */
+  hasMissed(topic: string, offset: number): boolean
+  /** What a dead letter says; undefined: this group has not written it. */
+  errorIn(letter: DecodedRecord): LetterError | undefined
+  /** Why these messages of an existing group wait. */
+  waitsOf(offsets: readonly number[], nowMs: number): WaitFacts
+  /** For a check at rest: why nothing will move an unfinished message; undefined: something will. */
+  whyStranded(topic: string, offset: number, nowMs: number): string | undefined
+
+  /** Makes the group of a queue unless it exists. @param principal  undefined: the broker itself */
+  makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void
+  setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void
+
+  /** Begins to load the group if need be. @returns whether its messages can be changed now */
+  prepare(): boolean
+  /** Calls `run` as soon as they can, perhaps at once. */
+  whenReady(run: () => void): void
+  /** The same, after the members of an earlier leader have had their time to return. */
+  whenMembersAreKnown(run: () => void): void
+
+  // These need a ready group, and join its next record.
+
+  /** Keeps messages from running, also in a later group of this name. */
+  cancel(offsets: readonly number[]): void
+  /** Ends the waits of failed messages. */
+  retryNow(offsets: readonly number[]): void
+  /** Moves the next attempt of a failed message. @returns false if it does not wait any more */
+  retryAt(offset: number, dueMs: number): boolean
+  /** Hands out messages that are dead, or that the group has passed. */
+  revive(offsets: readonly number[]): void
+  /** Forgets dead messages. */
+  discard(offsets: readonly number[]): void
+  /** Called when an update of a published job has committed. */
+  handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void
+}
+
+/** A member of a group. */
+export interface Worker {
+  /** Its subscription id. */
+  readonly id: number
+  readonly connection: Connection
+  readonly process: string | undefined
+  readonly isSilent: boolean
+  /** Whether it sends BEGIN. */
+  readonly reportsStarts: boolean
+  has(offset: number): boolean
+  /** Its first messages from an offset on, with the time at which it got each. */
+  heldFrom(from: number, countMax: number): { readonly sinceMs: number }[]
+}
+
+/** A message that was handed out, and is neither done nor dead. */
+export type HandedState = { readonly failures: number } & (
+  | {
+      readonly state: 'inWork'
+      readonly attempt: number
+      readonly isBegun: boolean
+      readonly member: Worker | undefined
+    }
+  | { readonly state: 'waiting'; readonly dueMs: number }
+  | { readonly state: 'returned' }
+)
+
+/** Who has a message. */
+export interface MessageHolder {
+  /** Undefined also if a member of an earlier leader has it. */
+  readonly member: Worker | undefined
+  readonly isInWork: boolean
+  /** Also true while it is not known what the members of an earlier leader have. */
+  readonly mayBeInWork: boolean
+  readonly isBegun: boolean
+}
+
+/** See {@link MessagesOfGroup.notesOf}. */
+export interface MessageNotes {
+  /** The group is loading, so that it may not know the holder. */
+  readonly isLoading: boolean
+  /** The group has it as unfinished. */
+  readonly isNoted: boolean
+  /** It was handed out since the last record. */
+  readonly isUnrecorded: boolean
+  /** It waits for its dead letter. */
+  readonly isDying: boolean
+}
+
+/** The error in a dead letter. */
+export interface LetterError {
+  readonly error: string | null
+  readonly code: string | null
+  readonly causes: string | null
+  /** Whether `error` only says that the real one was lost in a restart. */
+  readonly isForgotten: boolean
+}
+
+/** What holds up a message. */
+export interface WaitCause extends Omit<JobWaitFacts, 'since' | 'heldBy'> {
+  /** For the reason `key`: the message that has the turn. */
+  readonly behind?: number
+}
+
+/** Why some messages wait at one moment. */
+export interface WaitFacts {
+  stateOf(offset: number): HandedState | undefined
+  /** Whether it was postponed for lack of room, which is still short. */
+  lacksRoom(offset: number): boolean
+  /** For a message in work: when its worker was last heard, if that worker is lost. */
+  lostSinceMs(offset: number): number | undefined
+  /** For a message that is due. Of several causes it is the one that an operator must end first. */
+  causeOf(offset: number, tenant: string, isNew: boolean): WaitCause
+}

@@ -1,0 +1,180 @@
+import type { DecodedRecord, GroupSettingsPart, Offset, OffsetRanges } from '@gomq/protocol'
+import type { Principal } from '../../access/principal.js'
+import type { Reply } from '../../calls/reply.js'
+import type { EngineContext } from '../../engine-context.js'
+import { type GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
+import { headerOf } from '../../stored-record.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import { CAUSES } from '../failures/causes.js'
+import { DEAD_LETTER_HEADERS } from '../failures/dead-letter.js'
+import type {
+  HandedState,
+  LetterError,
+  MessageHolder,
+  MessageNotes,
+  MessagesOfGroup,
+  WaitFacts,
+  Worker,
+} from '../group-port.js'
+import type { GroupWork } from '../group-work.js'
+import type { GroupCommands } from './group-commands.js'
+import { messageStanding } from './message-standing.js'
+import { type GroupNow, messageState } from './message-state.js'
+import { MessageWaits } from './message-waits.js'
+
+/** Answers the questions of jobs about the messages of a group, and carries out their commands. */
+export class JobMessages implements MessagesOfGroup {
+  readonly #context: EngineContext
+  readonly #groups: ConsumerGroups
+  readonly #commands: GroupCommands
+  readonly #name: string
+
+  constructor(context: EngineContext, groups: ConsumerGroups, commands: GroupCommands, name: string) {
+    this.#context = context
+    this.#groups = groups
+    this.#commands = commands
+    this.#name = name
+  }
+
+  get topics(): GroupTopics | undefined {
+    const [{ records }, name] = [this.#groups, this.#name]
+    const group = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    return group && topicsOf(group)
+  }
+
+  get pausedUntilMs(): number {
+    return this.#work?.pauses.untilMsOf(null) ?? this.#context.state.tenantLimits.pausesOf(this.#name).get(null) ?? 0
+  }
+
+  get members(): ReadonlySet<Worker> | undefined {
+    return this.#work?.members
+  }
+
+  get inWork(): number {
+    return this.#work?.holders.inWork ?? 0
+  }
+
+  held(): OffsetRanges | undefined {
+    return this.#work?.holders.held
+  }
+
+  stateOf(offset: number, member?: null): HandedState | undefined {
+    const now = this.#at(this.#nowMs)
+    return now && messageState(now, offset, member)
+  }
+
+  holderOf(offset: number): MessageHolder {
+    const { kind = 'none', member, isInWork = false, isBegun = false } = this.#work?.holders.of(offset) ?? {}
+    return { member, isInWork, mayBeInWork: kind !== 'none', isBegun }
+  }
+
+  notesOf(offset: number): MessageNotes {
+    const messages = this.#work?.messages
+    return {
+      isLoading: messages?.isLoading ?? false,
+      isNoted: messages?.progress.isNoted(offset) ?? false,
+      isUnrecorded: messages?.progress.isUnrecorded(offset) ?? false,
+      isDying: messages?.dying.unread.has(offset) ?? false,
+    }
+  }
+
+  attemptOf(offset: number): number {
+    return this.#work!.messages.attempts.attemptOf(offset)
+  }
+
+  hasMissed(topic: string, offset: number): boolean {
+    const now = this.#at(this.#nowMs)
+    return now !== undefined && this.#standingOf({ ...now, work: undefined }, topic, offset) === 'missed'
+  }
+
+  errorIn(letter: DecodedRecord): LetterError | undefined {
+    const header = (name: keyof typeof DEAD_LETTER_HEADERS) => headerOf(letter, DEAD_LETTER_HEADERS[name])
+    // A message that is a dead letter itself gets no new one, and its headers tell of another group.
+    if (header('group') !== this.#name) return undefined
+    const error = header('cause')
+    return { error, code: header('code'), causes: header('causes'), isForgotten: error === CAUSES.forgotten }
+  }
+
+  waitsOf(offsets: readonly number[], nowMs: number): WaitFacts {
+    return new MessageWaits(this.#context.jobPort, this.#at(nowMs)!, offsets)
+  }
+
+  whyStranded(topic: string, offset: number, nowMs: number): string | undefined {
+    const now = this.#at(nowMs)
+    // The first worker creates the group.
+    if (now === undefined) return undefined
+    const standing = this.#standingOf(now, topic, offset)
+    if (standing === 'inWork' || standing === 'waiting') return undefined
+    if (standing !== 'ahead' && standing !== 'returned') return `its message is ${standing}`
+    return now.work?.couldHandOut(topic, offset, nowMs) ? 'a free member does not get it' : undefined
+  }
+
+  makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
+    this.#commands.makeQueue(this.#name, settings, principal, nowMs)
+  }
+
+  setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void {
+    this.#commands.put(this.#name, { isPaused, by }, undefined, nowMs, reply)
+  }
+
+  prepare(): boolean {
+    return this.#groups.ifReady(this.#name, this.#nowMs) !== undefined
+  }
+
+  whenReady(run: () => void): void {
+    this.#groups.whenReady(this.#name, () => run())
+  }
+
+  whenMembersAreKnown(run: () => void): void {
+    this.#groups.whenMembersAreKnown(this.#name, () => run())
+  }
+
+  cancel(offsets: readonly number[]): void {
+    if (this.#work === undefined) this.#groups.records.cancellations.add(this.#name, offsets)
+    else this.#work.cancel(offsets, this.#nowMs)
+  }
+
+  retryNow(offsets: readonly number[]): void {
+    this.#work!.messages.retryNow(offsets, this.#nowMs)
+    this.#groups.handOutLater(this.#work!)
+  }
+
+  retryAt(offset: number, dueMs: number): boolean {
+    return this.#work!.messages.retryAt(offset, dueMs)
+  }
+
+  revive(offsets: readonly number[]): void {
+    this.#work!.messages.revive(offsets)
+    this.#groups.handOutLater(this.#work!)
+  }
+
+  discard(offsets: readonly number[]): void {
+    this.#work!.messages.discard(offsets, this.#nowMs)
+  }
+
+  handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void {
+    const work = this.#work
+    if (work === undefined) return
+    if (changed.priority) work.messages.ready.handlePriority(offset)
+    if (changed.value) work.messages.ready.readAnew()
+    this.#groups.handOutLater(work)
+  }
+
+  get #work(): GroupWork | undefined {
+    return this.#groups.workOf(this.#name)
+  }
+
+  get #nowMs(): number {
+    return this.#context.delivery.nowMs
+  }
+
+  #at(nowMs: number): GroupNow | undefined {
+    const { state } = this.#context
+    const group = state.groups.get(this.#name)
+    return group && { state, group, work: this.#work, nowMs }
+  }
+
+  #standingOf(now: GroupNow, topic: string, offset: number) {
+    return messageStanding(this.#context.jobPort, now, topic, offset as Offset)?.state
+  }
+}
