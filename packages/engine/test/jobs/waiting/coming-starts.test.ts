@@ -7,7 +7,7 @@ import { teamBench } from '../../support/team-bench.js'
 
 const [MINUTE_MS, DAY_MS] = [60_000, 86_400_000]
 const QUESTION = {
-  ...{ type: PacketType.QUEUEREQ, requestId: 1, action: 'counts', group: QUEUE },
+  ...{ type: PacketType.QUEUEREQ, requestId: 1, action: 'counts' as const, group: QUEUE },
   ...{ id: null, selection: null, settings: null, soonMs: 2 * MINUTE_MS },
 } as const
 const TENANTS = { by: { topicLevel: tenantLevelOf(QUEUE) } }
