@@ -174,6 +174,7 @@ test('the jobs that a handler holds push out no results of other queues', () => 
   bench.runInHandler(200)
   bench.pass(2_000)
   expect(bench.takes(1, 250)).toBe(true)
+  bench.pass(5_000)
   expect([bench.countOf(1), bench.countOf(2)]).toEqual([450, 50])
 })
 
