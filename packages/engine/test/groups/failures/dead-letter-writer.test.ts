@@ -14,3 +14,12 @@ test('dead letters wait while they would take the rest of the reserve, and go on
   bench.commitAll()
   expect(bench.stored('dead/g')).toHaveLength(2)
 })
+
+test('a message that is read while its group changes becomes a dead letter afterwards', () => {
+  const bench = working(['a'])
+  bench.sendSettle(1, bench.takeHanded(1), 'dead')
+  bench.engine.commands.groups.put('g', { maxAttempts: 7 }, undefined, bench.nowMs)
+  bench.answerRead()
+  bench.commitAll()
+  expect(bench.stored('dead/g')).toMatchObject([{ text: 'a' }])
+})
