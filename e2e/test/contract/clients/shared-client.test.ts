@@ -38,6 +38,23 @@ test('the same arguments give the same client, also in another copy of the packa
   expect(sharedClient(url, { ...options(), hooks: [] })).not.toBe(mq)
 })
 
+test('options that differ in one late byte, or in a hidden property, give different clients', async () => {
+  const url = `gomq://127.0.0.1:${await freePort()}`
+  const bytes = (end: string) => Buffer.from(end.padStart(200))
+  for (const optionsOf of [
+    (end: string) => ({ will: { topic: 't', value: bytes(end) } }),
+    (end: string) => ({ will: { topic: 't', value: new Map([['a', bytes(end)]]) } }),
+    (end: string) => ({ will: { topic: 't', value: 1, headers: { a: bytes(end) } } }),
+    (end: string) => Object.create({ username: end }),
+  ]) {
+    await using mq = sharedClient(url, optionsOf('a'))
+    await using other = sharedClient(url, optionsOf('b'))
+    const madeMs = Date.now()
+    await expect.poll(Date.now).toBeGreaterThan(madeMs)
+    expect([sharedClient(url, optionsOf('a')) === mq, other === mq]).toEqual([true, false])
+  }
+})
+
 test('without a broker calls time out with a warning, and work when it has come', async () => {
   const { broker } = await queueWorld()
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})

@@ -1,8 +1,11 @@
-import { inspect } from 'node:util'
 import { checkRealTimers } from '@gomq/protocol/node/internal'
 import { GomqClient } from './client.js'
-import { parseAddress } from './connecting/address.js'
-import { type ConnectOptions, resolveConnectOptions } from './connecting/connect-options.js'
+import { type Address, parseAddress } from './connecting/address.js'
+import {
+  type ConnectOptions,
+  type ResolvedConnectOptions,
+  resolveConnectOptions,
+} from './connecting/connect-options.js'
 import { addressesOf, withCredentials } from './connecting/given-addresses.js'
 import { optionsObject } from './option-rules.js'
 
@@ -23,7 +26,7 @@ import { optionsObject } from './option-rules.js'
  * @throws GomqError ABORTED           the signal fired
  */
 export async function connect(urls: string | readonly string[], options: ConnectOptions = {}): Promise<GomqClient> {
-  const client = newClient('connect', urls, options)
+  const client = new GomqClient(...resolveArguments('connect', urls, options))
   await client.open(options?.signal)
   return client
 }
@@ -47,26 +50,33 @@ export function sharedClient(
   urls: string | readonly string[],
   options: Omit<ConnectOptions, 'signal' | 'waitForBrokerMs'> = {},
 ): GomqClient {
-  const unused = newClient('sharedClient', urls, options)
-  const hooks = options?.hooks?.map(({ publish, handle, request }) => [publish, handle, request].join())
-  const key = inspect([urls, { ...options, hooks }], {
-    sorted: true,
-    depth: null,
-    maxArrayLength: null,
-    maxStringLength: null,
-  })
+  const [addresses, resolved] = resolveArguments('sharedClient', urls, options)
+  const key = JSON.stringify([urls, Object.keys(options ?? {}).sort(), comparable(resolved)])
   const scope = globalThis as { [SHARED_CLIENTS]?: Map<string, GomqClient> }
   // Not enumerable, because a key may hold a password.
   if (!(SHARED_CLIENTS in scope)) Object.defineProperty(scope, SHARED_CLIENTS, { value: new Map() })
   const clients = scope[SHARED_CLIENTS]!
   for (const [other, { isClosed }] of clients) if (isClosed) clients.delete(other)
-  if (!clients.has(key)) clients.set(key, unused)
+  if (!clients.has(key)) clients.set(key, new GomqClient(addresses, resolved))
   return clients.get(key)!
 }
 
-function newClient(call: string, urls: string | readonly string[], given: ConnectOptions): GomqClient {
+/** All that a client uses of its options, as data. The time of the will differs from call to call. */
+function comparable({ hooks, will, ...rest }: ResolvedConnectOptions): object {
+  return {
+    ...rest,
+    hooks: hooks.map(({ publish, handle, request }) => [publish, handle, request].map(String)),
+    will: will && { ...will, request: { ...will.request, timestampMs: 0 } },
+  }
+}
+
+function resolveArguments(
+  call: string,
+  urls: string | readonly string[],
+  given: ConnectOptions,
+): [Address[], ResolvedConnectOptions] {
   checkRealTimers()
   const options = optionsObject(given)
   const addresses = addressesOf(call, urls, options, parseAddress)
-  return new GomqClient(addresses, resolveConnectOptions(withCredentials(options, addresses)))
+  return [addresses, resolveConnectOptions(withCredentials(options, addresses))]
 }
