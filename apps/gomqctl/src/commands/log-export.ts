@@ -2,6 +2,7 @@ import { appendTimeMsOf, baseOffsetOf, GomqError, isControl, isDelayed, type Off
 import { isOfQueue, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
+import { readLogOrigin } from '@gomq/storage/internal'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { ExportWriter } from '../messages/export-writer.js'
 import type { StoredRecord, UnreadableRecord } from '../messages/stored-records.js'
@@ -34,7 +35,7 @@ export async function exportMessages(
   }: { readonly directory: string; readonly topics: readonly string[] } & ExportFlags,
   notes: Notes,
 ): Promise<void> {
-  const writer = new ExportWriter(notes, topics)
+  const writer = new ExportWriter(notes, topics, await readLogOrigin(nodeFileSystem(), directory, crc32))
   const range = {
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),

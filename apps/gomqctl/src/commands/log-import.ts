@@ -1,11 +1,14 @@
 import { createReadStream } from 'node:fs'
 import { GomqError } from '@gomq/client'
+import { fenceOf } from '@gomq/client/internal'
 import { decodeUtf8 } from '@gomq/protocol'
 import { selectsStored } from '@gomq/protocol/internal'
 import { withBroker } from '../connecting/connection.js'
+import { storeIdsAt } from '../connecting/same-broker.js'
 import { importedMessage } from '../messages/exported-message.js'
 import { JobImporter } from '../messages/job-importer.js'
 import { splitLines } from '../messages/lines.js'
+import type { TargetLog } from '../messages/target-log.js'
 import { utf8Of } from '../messages/text-stream.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { Notes } from '../output/notes.js'
@@ -19,12 +22,22 @@ const UNDER_WAY_BYTES_MAX: number = 16 * 1024 * 1024
 /** Most messages that may be published and not yet acknowledged. */
 const UNDER_WAY_MAX = 10_000
 
+/** Options of `log import`. */
+export interface ImportFlags {
+  /** Also add jobs that came from the broker's own log. */
+  readonly allJobs?: boolean
+}
+
 /**
  * Publishes the output of `log export`, in its order. Settles when everything is stored.
  * @param file  undefined: standard input
  * @throws GomqError  the first failure, with the line number
  */
-export async function importMessages(file: string | undefined, globals: GlobalOptions): Promise<void> {
+export async function importMessages(
+  file: string | undefined,
+  { allJobs = false }: ImportFlags,
+  globals: GlobalOptions,
+): Promise<void> {
   const { topic: topics } = globals
   const notes = new Notes(process.stderr, globals.quiet)
   const input: AsyncIterable<Uint8Array> = file === undefined ? process.stdin : createReadStream(file)
@@ -33,7 +46,10 @@ export async function importMessages(file: string | undefined, globals: GlobalOp
   await withBroker(globals, notes, async (mq) => {
     const underWay: { readonly line: number; readonly bytes: number; readonly stored: Promise<unknown> }[] = []
     let [line, count, expired, bytes] = [0, 0, 0, 0]
-    const jobs = new JobImporter(mq, notes)
+    const jobs = new JobImporter(mq, notes, (queue) => allJobs || topics.includes(queue))
+    // Asked before the import makes the log longer.
+    const view = await fenceOf(mq, 'import').look()
+    let log: TargetLog | undefined
     const settleOldest = async () => {
       const oldest = underWay.shift()!
       const outcome = await oldest.stored.catch((error: unknown) => {
@@ -46,7 +62,8 @@ export async function importMessages(file: string | undefined, globals: GlobalOp
       if (message === undefined) return void expired++
       const { topic, value, job, ...options } = message
       if (topics.length > 0 && !topics.some((filter) => selectsStored(filter, topic))) return
-      const stored = job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options })
+      const stored =
+        job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options }, log)
       // Awaited later, when it is the oldest one.
       stored.catch(() => undefined)
       underWay.push({ line, bytes: byteLength, stored })
@@ -64,6 +81,7 @@ export async function importMessages(file: string | undefined, globals: GlobalOp
           while (underWay.length > 0) await settleOldest()
           throw atLine(line, error)
         }
+        if (message?.job && view) log ??= { ...view, storeIds: await storeIdsAt('connect', globals) }
         // The children may be in other queues, whose jobs the client sends in any order.
         if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
         publish(message, each.byteLength)

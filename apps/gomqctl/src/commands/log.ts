@@ -18,7 +18,7 @@ import { type BackupFlags, backup, restoreBackup } from './log-backup.js'
 import { backups } from './log-backups.js'
 import { type DumpFlags, dump } from './log-dump.js'
 import { type ExportFlags, exportMessages } from './log-export.js'
-import { importMessages } from './log-import.js'
+import { type ImportFlags, importMessages } from './log-import.js'
 import { repair } from './log-repair.js'
 import { verify } from './log-verify.js'
 
@@ -146,11 +146,13 @@ Examples:
 
 Topics, keys, headers, timestamps and bytes stay the same. Offsets are new. Messages that have
 expired are left out. Delayed messages wait until their time, or come at once if it has passed.
+A job returns to the log that it came from only if -t names its queue, here or in the export.
 If it fails, it prints the line to continue from.
 `,
   })
     .argument('[file]', 'file with the messages; standard input by default', userPath)
-    .action((file: string | undefined) => importMessages(file, globalsOf(program)))
+    .option('--all-jobs', "also add jobs that came from this broker's log, and may have run since")
+    .action((file: string | undefined, flags: ImportFlags) => importMessages(file, flags, globalsOf(program)))
   addCommand(log, 'repair', {
     description: 'print what a repair of a damaged data directory would do and lose; --apply repairs it',
     needs: null,

@@ -29,7 +29,7 @@ export async function checkSameBroker(globals: GlobalOptions, notes: Notes): Pro
 }
 
 /** The identities of the data directories of a broker and its cluster; undefined if it does not tell. */
-async function storeIdsAt(namedBy: AddressKind, globals: GlobalOptions): Promise<string[] | undefined> {
+export async function storeIdsAt(namedBy: AddressKind, globals: GlobalOptions): Promise<string[] | undefined> {
   try {
     const cluster = await ask({ ...globals, namedBy }, 'getCluster', {}, ANSWER_TIMEOUT_MS)
     return isObjectList(cluster?.brokers) ? cluster.brokers.map(({ storeId }) => storeId) : undefined

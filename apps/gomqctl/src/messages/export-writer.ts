@@ -1,4 +1,4 @@
-import { selectsStored, shown } from '@gomq/protocol/internal'
+import { isJobEnd, selectsStored, shown } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
@@ -16,6 +16,7 @@ export class ExportWriter {
   /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
   readonly #parents: string[] = []
   readonly #filters: readonly string[]
+  readonly #origin: readonly string[] | undefined
   /** The filters that have matched nothing yet. */
   readonly #unmatched: Set<string>
   #count = 0
@@ -23,8 +24,12 @@ export class ExportWriter {
   #jobCount = 0
   #isComplete = true
 
-  /** @param filters  none: all topics and queues */
-  constructor(notes: Notes, filters: readonly string[]) {
+  /**
+   * @param filters  none: all topics and queues
+   * @param origin  the ids of the log
+   */
+  constructor(notes: Notes, filters: readonly string[], origin: readonly string[] = []) {
+    this.#origin = origin.length > 0 ? origin : undefined
     this.#notes = notes
     this.#filters = filters
     this.#unmatched = new Set(filters)
@@ -57,7 +62,9 @@ export class ExportWriter {
     this.#count++
     if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
-    const line = `${JSON.stringify(exportedMessage(batch, record, dueMs, job))}\n`
+    // An ended job is imported only after a user has changed its state.
+    const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
+    const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, job), notInto })}\n`
     return job?.state === 'blocked' ? void this.#parents.push(line) : this.#output.write(line)
   }
 

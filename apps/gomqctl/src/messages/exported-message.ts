@@ -29,6 +29,16 @@ export interface ExportedMessage {
   readonly headers?: Readonly<Record<string, ExportedBytes>>
   readonly value: ExportedBytes
   readonly job?: ExportedJob
+  /**
+   * For a job: the ids of the log into which it is not imported unasked. Empty if the export has named its queue, or
+   * the job has ended. Missing if that is not known, as in exports of 0.6.0.
+   */
+  readonly notInto?: readonly string[] | undefined
+}
+
+/** A job to import, and where it came from. */
+export interface ImportedJob extends ExportedJob {
+  readonly origin: Pick<ExportedMessage, 'offset' | 'notInto'>
 }
 
 /**
@@ -69,7 +79,7 @@ export function exportedMessage(
 export function importedMessage(
   line: string,
   nowMs: number,
-): (OutgoingMessage & Pick<ExportedMessage, 'job'>) | undefined {
+): (OutgoingMessage & { readonly job?: ImportedJob }) | undefined {
   const message = parsed(line)
   const { topic, timestamp, qos, retain = false, expiresAt, deliverAt, ttlMs, key, headers } = message
   if (topic.startsWith(DELAYED_PREFIX))
@@ -90,7 +100,7 @@ export function importedMessage(
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),
     }),
     value: imported(message.value),
-    ...(message.job && { job: message.job }),
+    ...(message.job && { job: { ...message.job, origin: { offset: message.offset, notInto: message.notInto } } }),
   }
 }
 
@@ -109,6 +119,7 @@ function parsed(line: string): ExportedMessage {
     if (
       typeof topic === 'string' &&
       (message.job === undefined || JOB_ID_PATTERN.test(message.job.id)) &&
+      (message.notInto === undefined || Array.isArray(message.notInto)) &&
       typeof timestamp === 'number' &&
       [key, value, ...Object.values(headers)].every(isExported)
     )

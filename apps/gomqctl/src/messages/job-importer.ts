@@ -2,7 +2,10 @@ import { type GomqClient, GomqError, type OutgoingMessage } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { Notes } from '../output/notes.js'
-import type { ExportedJob } from './exported-job.js'
+import type { ImportedJob } from './exported-message.js'
+import { cameFrom, type TargetLog } from './target-log.js'
+
+const HOW_TO_ASK = 'to add them, name their queue with -t, or use --all-jobs'
 
 /** Adds exported jobs to their queues. They keep their ids, so a job that the broker still has is not added twice. */
 export class JobImporter {
@@ -10,18 +13,34 @@ export class JobImporter {
   isComplete = true
   readonly #mq: GomqClient
   readonly #notes: Notes
+  readonly #isAskedFor: (queue: string) => boolean
+  readonly #leftOut = { yes: 0, maybe: 0 }
   #endedCount = 0
   #knownCount = 0
 
-  constructor(mq: GomqClient, notes: Notes) {
+  constructor(mq: GomqClient, notes: Notes, isAskedFor: (queue: string) => boolean) {
+    this.#isAskedFor = isAskedFor
     this.#mq = mq
     this.#notes = notes
   }
 
-  /** @returns whether the job was added */
-  async add({ queue, id, state, ...own }: ExportedJob, message: OutgoingMessage): Promise<boolean> {
+  /**
+   * @param log  undefined: the broker is too old to tell, and has no queues
+   * @returns whether the job was added
+   */
+  async add(
+    { queue, id, state, origin, ...own }: ImportedJob,
+    message: OutgoingMessage,
+    log: TargetLog | undefined,
+  ): Promise<boolean> {
     if (isJobEnd(state)) {
       this.#endedCount++
+      return false
+    }
+    const isAsked = origin.notInto?.length === 0 || this.#isAskedFor(queue)
+    const answer = isAsked || log === undefined ? 'no' : cameFrom(log, origin)
+    if (answer !== 'no') {
+      this.#leftOut[answer]++
       return false
     }
     const { topic: _topic, retain: _retain, qos: _qos, value, ...options } = message
@@ -39,8 +58,13 @@ export class JobImporter {
     }
   }
 
-  /** Tells of the jobs that needed no import. */
+  /** Tells of the jobs that were not added. */
   report(): void {
+    const { yes, maybe } = this.#leftOut
+    if (yes > 0)
+      this.#notes.warn(`jobs left out: ${yes}; they came from this log, and may have run since; ${HOW_TO_ASK}`)
+    if (maybe > 0)
+      this.#notes.warn(`jobs left out: ${maybe}; they may have come from this log, and run since; ${HOW_TO_ASK}`)
     if (this.#endedCount > 0)
       this.#notes.report(`ended jobs left out: ${this.#endedCount}; to run one again, set its "state" to "queued"`)
     if (this.#knownCount > 0)

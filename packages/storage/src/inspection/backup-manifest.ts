@@ -18,6 +18,8 @@ export interface BackupFile extends FileSum {
 export interface BackupManifest {
   /** Identity of the log from which the backup was made. */
   readonly storeId: string
+  /** The cluster of that directory. Missing for a single broker, and in backups before 0.7.0. */
+  readonly clusterUuid?: string
   /** When the backup began, ms since 1970. */
   readonly createdAtMs: number
   readonly logStartOffset: Offset
@@ -33,9 +35,10 @@ export function writeManifest(
   manifest: BackupManifest,
   crc32: Crc32,
 ): Promise<void> {
-  const { storeId, createdAtMs, logStartOffset, logEndOffset, files } = manifest
+  const { storeId, createdAtMs, logStartOffset, logEndOffset, files, clusterUuid } = manifest
   const flat = files.flatMap(({ name, bytes, crc }) => [name, bytes, crc])
-  const record = encodeSealed(MAGIC, VERSION, [storeId, createdAtMs, logStartOffset, logEndOffset, flat], crc32)
+  const elements = [storeId, createdAtMs, logStartOffset, logEndOffset, flat, ...(clusterUuid ? [clusterUuid] : [])]
+  const record = encodeSealed(MAGIC, VERSION, elements, crc32)
   return replaceFile(fs, directory, MANIFEST_NAME, (file) => file.writev([record], 0))
 }
 
@@ -62,12 +65,12 @@ export async function readManifest(fs: FileSystem, directory: string, crc32: Crc
       `the backup ${directory} has format version ${record.version} and this program reads version ${VERSION}; use the program that wrote it`,
     )
   // The list grows with the number of segments, so the size limit for network frames does not apply.
-  const [storeId, createdAtMs, logStartOffset, logEndOffset, flat] = decodeMsgpack(
+  const [storeId, createdAtMs, logStartOffset, logEndOffset, flat, clusterUuid] = decodeMsgpack(
     record.body,
     Number.POSITIVE_INFINITY,
-  ) as [string, number, Offset, Offset, (string | number)[]]
+  ) as [string, number, Offset, Offset, (string | number)[], string?]
   const files: BackupFile[] = []
   for (let i = 0; i < flat.length; i += 3)
     files.push({ name: String(flat[i]), bytes: Number(flat[i + 1]), crc: Number(flat[i + 2]) })
-  return { storeId, createdAtMs, logStartOffset, logEndOffset, files }
+  return { storeId, createdAtMs, logStartOffset, logEndOffset, files, ...(clusterUuid && { clusterUuid }) }
 }

@@ -53,7 +53,8 @@ export async function backUp(options: BackupOptions): Promise<BackupManifest> {
   await checkIsDataDirectory(fs, directory)
   await checkIsEmpty(fs, target)
   const before = await readCheckpoint(fs, directory, crc32)
-  if (before?.isEmptying === true || (await readReplicaRecord(fs, directory, crc32))?.isFilling === true)
+  const replica = await readReplicaRecord(fs, directory, crc32)
+  if (before?.isEmptying === true || replica?.isFilling === true)
     throw new GomqError(
       'INVALID_ARGUMENT',
       `the log in ${directory} is still being copied from the other brokers of its cluster; back up one of them, or wait`,
@@ -82,6 +83,7 @@ export async function backUp(options: BackupOptions): Promise<BackupManifest> {
   ]
   const manifest: BackupManifest = {
     storeId: before?.storeId ?? '',
+    ...(replica && { clusterUuid: replica.clusterUuid }),
     createdAtMs: nowMs,
     logStartOffset,
     logEndOffset,

@@ -4,6 +4,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import type { FileSystem } from '../../src/file-system.js'
 import { backUp } from '../../src/inspection/backup.js'
+import { readLogOrigin } from '../../src/inspection/log-origin.js'
 import { planRepair } from '../../src/inspection/repair.js'
 import { restore, verifyBackup } from '../../src/inspection/restore.js'
 import { verifyDirectory } from '../../src/inspection/verification.js'
@@ -64,6 +65,9 @@ describe('a backup', () => {
     await expect(planRepair({ fs, directory: 'data', crc32 })).rejects.toThrow('still being copied')
     await store.save({ ...record, isFilling: false })
     expect((await backupOf(fs)).files.map(({ name }) => name)).not.toContain('replica')
+    const origin = await readLogOrigin(fs, 'data', crc32)
+    expect(origin).toContain(record.clusterUuid)
+    expect(await readLogOrigin(fs, 'backup', crc32)).toEqual(expect.arrayContaining(origin))
     await restoreOn(fs)
     expect(await fs.list('restored')).not.toContain('replica')
     expect((await verifyDirectory({ fs, directory: 'data', crc32 })).findings).toEqual([])

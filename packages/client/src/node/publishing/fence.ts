@@ -1,6 +1,7 @@
 import {
   type ConnackPacket,
   GomqError,
+  type LogRun,
   type Offset,
   PacketType,
   partingOffset,
@@ -38,6 +39,10 @@ export interface LogPosition {
 export interface BrokerView {
   /** The position of the newest record. */
   readonly end: LogPosition
+  /** The newest runs of the log, oldest first. */
+  readonly runs: readonly LogRun[]
+  /** The half-open ranges of offsets that the log has skipped, as a restore does. */
+  readonly skipped: readonly (readonly [from: number, to: number])[]
   /** Of the topics that were asked about, those to which the user may not publish. */
   readonly denied: ReadonlySet<string>
   /** The half-open ranges of offsets at which this log lacks what a run has stored. */
@@ -142,6 +147,8 @@ export class Fence {
     const ranges = skipped.flatMap((from, i) => (i % 2 === 0 ? [[from, skipped[i + 1]!] as const] : []))
     return {
       end: { run: runs.at(-1)?.id ?? '', offset: logEndOffset - 1 },
+      runs,
+      skipped: ranges,
       denied: new Set(denied),
       lostOf(id) {
         const parting = partingOffset([{ id, startOffset: 0 as Offset }], runs)
