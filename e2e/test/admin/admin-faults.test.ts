@@ -96,7 +96,7 @@ test('a broker of 0.3.0 gets no change twice', async () => {
   const api = admin(`http://${proxy.address}`)
   await api.schedules.set('report', SCHEDULE)
   void proxy.loseReplyTo(beginsWith('POST'))
-  await expect(api.schedules.run('report')).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+  await expect(api.schedules.run('report')).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', retriable: false })
   expect(await allOf(api.messages.read('reports'))).toHaveLength(1)
 })
 
@@ -105,7 +105,7 @@ test('a change that is still unanswered at its timeout has an unknown outcome', 
   await using proxy = await FaultProxy.start(hostOf(broker.url))
   void proxy.loseReplyTo(beginsWith('PUT')).then(() => proxy.treat(undefined, BLACK_HOLE))
   const policy = admin(proxy.address, { timeoutMs: 4_000 }).policies.set('a/#', { maxCount: 5 })
-  await expect(policy).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' })
+  await expect(policy).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN', retriable: true })
 })
 
 test('while the disk is too full for publishes, policies are set and topics deleted', async ({ skip }) => {

@@ -144,7 +144,7 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
     false,
     409,
     TEMPORARY,
-    'It is not known whether the message was stored, or the change was made.',
+    'It is not known whether the message was stored, or the change was made. The client makes it retriable if the call is safe to repeat.',
   ),
   BAD_RECORD: entry(47, false, 422, DATA, 'A record that cannot be decoded.'),
   LIMIT_EXCEEDED: entry(48, false, 429, REFUSED, 'A limit is reached; the message names it.'),
@@ -227,9 +227,11 @@ export class GomqError extends Error {
   /** What went wrong, such as `TIMEOUT`. */
   readonly code: ErrorCode
 
-  constructor(code: ErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(code: ErrorCode, message: string, options?: { cause?: unknown; retriable?: boolean }) {
     super(message, options)
     this.code = code
+    // A private field would make the types of two copies of this class incompatible.
+    if (code === 'OUTCOME_UNKNOWN' && options?.retriable) Object.defineProperty(this, 'retriable', { value: true })
   }
 
   /**
@@ -247,6 +249,7 @@ export class GomqError extends Error {
   /**
    * Whether the same request may succeed later without changes. This does not mean that the first attempt had no
    * effect: after the `TIMEOUT` of a publish the message may be stored, and a second publish may store it twice.
+   * `OUTCOME_UNKNOWN` is retriable only if the call is safe to repeat, such as `cancel`, or `add` with a `dedupeId`.
    */
   get retriable(): boolean {
     return ERROR_TABLE[this.code].retriable

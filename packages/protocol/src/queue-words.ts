@@ -49,7 +49,7 @@ export function inQueueWords(text: string): string {
 export function asQueueError<Thrown>(error: Thrown): Thrown | GomqError {
   if (!(error instanceof GomqError) || error.code === 'INVALID_TOPIC') return error
   const message = inQueueWords(error.message)
-  return message === error.message ? error : new GomqError(error.code, message, 'cause' in error ? error : undefined)
+  return message === error.message ? error : new GomqError(error.code, message, error)
 }
 
 /** {@link asQueueError} if this is the group, or a topic, of a queue. */

@@ -37,6 +37,7 @@ import {
   type TenantrespPacket,
 } from '@gomq/protocol/internal'
 import type { OpenCall } from './open-calls.js'
+import { asRepeatable, repeatAdvice } from './repeatable.js'
 import type { Waiter } from './waiter.js'
 
 const NO_LISTS = 'the broker does not list the messages of groups; that came with @gomq/broker 0.3.0'
@@ -219,8 +220,11 @@ export class Inquiries {
     const type = this.#asked.get(requestId)?.inquiry.type
     if (PASSING_REFUSALS.has(error.code) && (type === PacketType.JOBREQ || type === PacketType.QUEUEREQ)) return true
     const asked = this.#take(requestId)
-    if (asked !== undefined) fail(asked, error)
-    return asked !== undefined
+    if (asked === undefined) return false
+    // The broker doubts whether a removed job has started. A second removal would hide that.
+    if (asked.inquiry.type === PacketType.QUEUEREQ && asked.inquiry.action === 'remove') reject(asked, error)
+    else fail(asked, error)
+    return true
   }
 
   handleTick(nowMs: number): void {
@@ -300,12 +304,19 @@ function isLate(asked: Asked, nowMs: number): boolean {
   else
     fail(
       asked,
-      new GomqError('OUTCOME_UNKNOWN', `${silence}, and may still make the change; check that before you repeat it`),
+      new GomqError(
+        'OUTCOME_UNKNOWN',
+        `${silence}, and may still make the change; ${repeatAdvice(!isOnce(asked.inquiry))}`,
+      ),
     )
   return true
 }
 
-function fail({ waiters, call }: Asked, error: GomqError): void {
+function fail(asked: Asked, error: GomqError): void {
+  reject(asked, isOnce(asked.inquiry) ? error : asRepeatable(error))
+}
+
+function reject({ waiters, call }: Asked, error: GomqError): void {
   call?.close()
   for (const waiter of waiters) waiter.reject(error)
 }

@@ -1,4 +1,4 @@
-import { CALLS_FEATURE, type ListrespPacket, type Packet, PacketType } from '@gomq/protocol'
+import { CALLS_FEATURE, GomqError, type ListrespPacket, type Packet, PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { Inquiries, type Inquiry, type InquiryAnswer } from '../../src/session/inquiries.js'
@@ -109,6 +109,23 @@ test('a request with a short timeout can end before an earlier request', () => {
   inquiries.handleTick(200)
   expect(hurried.error).toMatchObject({ code: 'TIMEOUT', message: expect.stringContaining('200 ms') })
   expect([patient.error, inquiries.nextDeadlineMs()]).toEqual([undefined, 1000])
+})
+
+const OF_QUEUE = { type: PacketType.QUEUEREQ, group: 'g', id: 'a', selection: null, settings: null } as const
+
+test.for<[Inquiry, late: boolean, refused: boolean]>([
+  [{ ...OF_QUEUE, action: 'pause' }, true, true],
+  [{ ...OF_QUEUE, action: 'remove' }, true, false],
+  [{ type: PacketType.SCHEDREQ, action: 'remove', name: 's' }, true, true],
+  [{ type: PacketType.SCHEDREQ, action: 'run', name: 's' }, false, false],
+])('an unknown outcome is retriable if the call is safe to repeat: %j', ([inquiry, ...expected]) => {
+  const { inquiries, ask } = asking()
+  const [refused, late] = [ask(inquiry), ask(inquiry)]
+  expect(inquiries.handleRefused(1, new GomqError('OUTCOME_UNKNOWN', 'unsure'))).toBe(true)
+  inquiries.handleTick(1000)
+  expect([late.error, refused.error]).toMatchObject(
+    expected.map((retriable) => ({ code: 'OUTCOME_UNKNOWN', retriable })),
+  )
 })
 
 test('a change without an answer in time has an unknown outcome, unless it was never sent', () => {

@@ -13,6 +13,7 @@ import {
   type Page,
   requestOf,
 } from '@gomq/protocol/api/internal'
+import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
 import { operationRefusal } from '../older-brokers.js'
 import { refuse } from '../option-rules.js'
@@ -20,6 +21,7 @@ import { after } from '../timer.js'
 import type { AdminAddress } from './admin-address.js'
 import { exchange, type HttpAnswer, type HttpRequest, openAdminConnection } from './admin-connection.js'
 import { type AddressAdvice, AdminFailures, isPassing } from './admin-failures.js'
+import { isRepeatableOperation } from './repeatable-operations.js'
 
 /** Milliseconds for a call with all its attempts. The broker itself gives up a request after the same time. */
 const TIMEOUT_MS_DEFAULT = 30_000
@@ -132,9 +134,14 @@ export class AdminTransport {
       return (await this.#persist(call)) as AnswerOf<Name>
     } catch (error) {
       if (signal?.aborted) throw abortError(signal, name)
-      if (!call.isInDoubt) throw error
-      const message = `it is not known whether the change was made (${GomqError.from(error).message}); check that before you repeat it`
-      throw new GomqError('OUTCOME_UNKNOWN', message, { cause: error })
+      const failure = GomqError.from(error)
+      if (!call.isInDoubt && failure.code !== 'OUTCOME_UNKNOWN') throw error
+      // The broker may doubt whether a removed job has started. A second removal would hide that.
+      const isUnsureRemoval = failure.code === 'OUTCOME_UNKNOWN' && (name === 'removeJob' || name === 'removeJobs')
+      const retriable = !isUnsureRemoval && isRepeatableOperation(name, input)
+      if (!call.isInDoubt) throw retriable ? asRepeatable(failure) : failure
+      const message = `it is not known whether the change was made (${failure.message}); ${repeatAdvice(retriable)}`
+      throw new GomqError('OUTCOME_UNKNOWN', message, { cause: error, retriable })
     } finally {
       limit.stop()
     }

@@ -172,7 +172,7 @@ export async function changeJobs(
   const explain = (cause: unknown) => {
     if (count === 0 || GomqError.from(cause).code !== 'TIMEOUT') throw cause
     const message = `${count} jobs were ${action === 'retry' ? 'retried' : 'removed'} before the broker stopped answering; call ${action} again for the others`
-    throw new GomqError('OUTCOME_UNKNOWN', message, { cause })
+    throw new GomqError('OUTCOME_UNKNOWN', message, { cause, retriable: true })
   }
   for (const group of [scope ?? (await askAboutQueue(port, '', { action: 'queues' })).queues!].flat()) {
     let next: number | null = null

@@ -373,7 +373,7 @@ export class Producer {
       if (packet.code === 'PRODUCER_FENCED') this.#needsNewIdentity = true
       this.#takeInflight(packet.requestId)
       this.#release(batch)
-      batch.reject(new GomqError(packet.code, packet.message))
+      batch.reject(new GomqError(packet.code, packet.message, { retriable: batch.ids !== undefined }))
     }
     this.#recoverIfAnswered()
     return true

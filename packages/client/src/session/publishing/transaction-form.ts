@@ -33,6 +33,14 @@ export interface TransactionForm {
   readonly withLongTopics?: (() => TransactionForm) | undefined
 }
 
+/** Whether each message has a `dedupeId` or a `unique` name, by which the broker recognises it in another call. */
+export function isDeduplicated({ batches, ids, jobs }: TransactionForm): boolean {
+  return batches.every((_, i) => {
+    const [own, names] = [ids?.[i]?.ids, jobs?.[i]?.names]
+    return (own ?? names)?.every((_, at) => own?.[at] || names?.[at])
+  })
+}
+
 /** Why a transaction is too large for a broker with these limits; undefined: it is not. */
 export function refusalOfSize(
   { batches, ids, jobs }: TransactionForm,

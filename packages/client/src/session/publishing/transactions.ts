@@ -22,11 +22,12 @@ import { reassigned } from '../groups/membership.js'
 import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_TIME_LIMITS } from '../inquiries.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
+import { asRepeatable, repeatAdvice } from '../repeatable.js'
 import type { Waiter } from '../waiter.js'
 import { CallsAhead } from './calls-ahead.js'
 import { type FollowUp, RoomWait } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
-import { refusalOfSize, type TransactionForm } from './transaction-form.js'
+import { isDeduplicated, refusalOfSize, type TransactionForm } from './transaction-form.js'
 
 const NO_IDS =
   'the broker takes no dedupeId in a transaction; that came with @gomq/broker 0.4.0; upgrade it, or publish the message by itself'
@@ -366,10 +367,12 @@ export class Transactions {
   #timeOut(transaction: Pending): void {
     const isUnknown = transaction.isDoubted || transaction.requestId !== undefined
     this.#remove(transaction)
+    const retriable = isSafeToRepeat(transaction)
+    const advice = retriable ? repeatAdvice(true) : 'give jobs a dedupeId if you repeat such calls'
     const message = isUnknown
-      ? 'the broker did not answer in time; the job may still be stored, so give it a unique name before you add it again'
+      ? `the broker did not answer in time; the job may still be stored; ${advice}`
       : 'no broker accepted the job in time; it is not stored'
-    transaction.waiter.reject(new GomqError(isUnknown ? 'OUTCOME_UNKNOWN' : 'TIMEOUT', message))
+    transaction.waiter.reject(new GomqError(isUnknown ? 'OUTCOME_UNKNOWN' : 'TIMEOUT', message, { retriable }))
   }
 
   #giveUp(transaction: Pending): void {
@@ -381,8 +384,14 @@ export class Transactions {
     this.#remove(transaction)
     // The retry has failed, but the broker may have stored the first attempt.
     const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
-    transaction.waiter.reject(isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error)
+    const failure = isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error
+    transaction.waiter.reject(isSafeToRepeat(transaction) ? asRepeatable(failure) : failure)
   }
+}
+
+/** Messages that a failed transaction acknowledges come again, so the program has nothing to repeat. */
+function isSafeToRepeat({ form, done }: Pending): boolean {
+  return done.length === 0 && isDeduplicated(form)
 }
 
 function dropColumns(transaction: Pending): void {

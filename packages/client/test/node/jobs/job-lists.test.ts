@@ -8,7 +8,10 @@ test.each([
 ])('a removal that finds no broker after %i jobs ends with %s', async (count, code) => {
   const answers = [{ counts: [count], next: 7 }]
   const ask = async () => answers.pop() ?? Promise.reject(new GomqError('TIMEOUT', 'late'))
-  await expect(changeJobs({ ask } as never, 'g', 'remove', { states: ['queued'] })).rejects.toMatchObject({ code })
+  await expect(changeJobs({ ask } as never, 'g', 'remove', { states: ['queued'] })).rejects.toMatchObject({
+    code,
+    retriable: true,
+  })
 })
 
 test.each([
