@@ -2,13 +2,15 @@ import { ACCEPTED_TYPE_CHANGES } from './accepted-type-changes.js'
 
 /**
  * Why a difference may stay. There are no other grounds.
- * - `wrong`, `unsafe`: so was the old result.
+ * - `wrong`: the old result contradicted the old manual.
+ * - `unsafe`: the old result exposed data, or endangered it or the broker.
  * - `kept`: a later release has changed it, its programs rely on that, and no behaviour serves both.
+ * - `restored`: a release has broken programs of the one before, and this behaviour serves both.
  * - `words`: only a text for people differs.
  * - `inner`: only a part differs that no release exported.
  * - `added`: a result only has more fields, which every release may add, and an old test compares all of it.
  */
-type Ground = 'wrong' | 'unsafe' | 'kept' | 'words' | 'inner' | 'added'
+type Ground = 'wrong' | 'unsafe' | 'kept' | 'restored' | 'words' | 'inner' | 'added'
 
 /** Something that this version does otherwise than a release, on purpose. */
 export interface AcceptedDifference {
@@ -30,7 +32,47 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
-    ground: 'wrong',
+    ground: 'added',
+    reason: 'Scripts of 0.5.0 read these fields, and those of 0.6.0 find theirs in the same places.',
+    line: "In a pipe, `search`, `groups dead` and `delayed list` print the id of a queue's job",
+    releases: ['0.6.0'],
+    shownBy: [
+      'piped search letter',
+      'piped search -t returned',
+      'piped groups dead $queues/mail',
+      'piped delayed list $queues/mail/$0',
+    ],
+  },
+  {
+    ground: 'added',
+    reason: 'Programs of 0.5.0 read it.',
+    line: "The JSON of a queue's job has `group` again",
+    releases: ['0.6.0'],
+    shownBy: ['a job prints and serialises with its id, queue and kind'],
+  },
+  {
+    ground: 'kept',
+    reason: 'Scripts of 0.4.0 and 0.6.0 read the last field to the end of the line.',
+    line: 'Add `--job-ids` if a script reads job ids',
+    releases: ['0.5.0'],
+    shownBy: [
+      'piped -t orders list',
+      'piped list returned',
+      'piped search parcel',
+      'piped delayed list orders',
+      'piped groups show billing',
+      'piped groups dead billing',
+    ],
+  },
+  {
+    ground: 'added',
+    reason: 'Each line begins with its name.',
+    line: '`gomqctl groups show` prints more lines',
+    releases: ['0.2.0', '0.3.0'],
+    shownBy: ['piped groups show billing'],
+  },
+  {
+    ground: 'words',
     reason: 'The cause depended on whether the job had been retried when it was dead.',
     line: 'A job that a purge cancels names the purge as its cause',
     releases: ['0.5.0'],
@@ -44,8 +86,8 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     shownBy: ['14. a worker holds no more than it works on, also after many quick jobs'],
   },
   {
-    ground: 'wrong',
-    reason: 'The age was 0 while such jobs waited for hours.',
+    ground: 'kept',
+    reason: 'The alerts of 0.6.0 rely on it.',
     line: "A queue's `lagSec` and `gomq_group_lag_seconds` now include jobs behind a key and overdue retries.",
     releases: ['0.5.0'],
     shownBy: [],
@@ -53,9 +95,11 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'added',
     reason: 'They did not say what the job waits for.',
-    line: '`gomqctl why` and `jobs show` print two more lines for a job that waits.',
+    line: '`gomqctl why` and `jobs show` print more lines',
     releases: ['0.5.0'],
-    shownBy: [],
+    shownBy: ['done', 'dead', 'retrying', 'inWork', 'queued', 'delayed'].map(
+      (name) => `piped jobs show --queue mail ${name}`,
+    ),
   },
   {
     ground: 'added',
@@ -571,11 +615,15 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         "A user could reach another user's jobs.",
         'Permission to publish no longer lets a user replace, list or cancel',
       ],
-      ['wrong', 'An erasure reported success and left the jobs.', 'Check scripts that erase or export with a filter'],
-      ['wrong', 'It reported success for a misspelt name.', 'An erasure in an unknown queue fails'],
       [
-        'wrong',
-        'A call that had acted was reported as failed.',
+        'kept',
+        'Scripts of 0.6.0 erase and export jobs with such filters.',
+        'Check scripts that erase or export with a filter',
+      ],
+      ['unsafe', 'It reported success for a misspelt name.', 'An erasure in an unknown queue fails'],
+      [
+        'kept',
+        'Programs of 0.6.0 take `TIMEOUT` for a call that was never sent.',
         'Handle `OUTCOME_UNKNOWN` where you handle `TIMEOUT`** of `add`',
       ],
       [
@@ -588,22 +636,22 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'The jobs of a living worker ran twice.',
         'If a worker exits while its broker is down after a crash, the jobs that it',
       ],
-      ['wrong', 'A program ended while jobs were waiting.', 'The worker of a queue emits no `drained`'],
+      ['kept', 'Programs of 0.6.0 would end while jobs wait for their rate.', 'The event `drained` of a queue'],
       ['unsafe', 'Old versions kept the erased data.', 'Allow `s3:ListBucketVersions`'],
-      ['wrong', 'Each render made another secret.', 'Set `existingSecret` under `helm template`'],
-      ['wrong', 'It passed while a member of etcd was down.', '`helm test` needs the image of 0.6.0'],
-      ['wrong', 'It counted all jobs.', '`counts` applies the filter'],
-      ['wrong', 'No listener heard of such a death.', 'A listener for `dead` also gets the jobs'],
-      ['wrong', 'The next job of a key ran beside the handler.', 'After `timeoutMs` a worker'],
-      ['wrong', 'Queues took three times the memory that was counted.', 'Set `--groups-max` if you need more queues'],
-      ['wrong', 'The broker planned with memory that it did not have.', 'A memory limit on a parent cgroup'],
-      ['wrong', 'A backlog cost other queues their results, and its own jobs died.', 'The largest queue is'],
+      ['unsafe', 'Each render made another secret.', 'Set `existingSecret` under `helm template`'],
+      ['kept', 'Pipelines of 0.6.0 rely on its check of etcd.', '`helm test` needs the image of 0.6.0'],
+      ['kept', 'It took no filter, and programs of 0.6.0 give one.', '`counts` applies the filter'],
+      ['kept', 'Programs of 0.6.0 clean up after such deaths.', 'A listener for `dead` also gets the jobs'],
+      ['kept', 'Programs of 0.6.0 rely on a handler holding its key and its slot.', 'After `timeoutMs` a worker'],
+      ['unsafe', 'Queues took three times the memory that was counted.', 'Set `--groups-max` if you need more queues'],
+      ['unsafe', 'The broker planned with memory that it did not have.', 'A memory limit on a parent cgroup'],
+      ['unsafe', 'A backlog cost other queues their results, and its own jobs died.', 'The largest queue is'],
       [
-        'wrong',
-        'Libraries threw on a value without a prototype.',
+        'kept',
+        'Programs of 0.6.0 pass payloads to libraries that need a prototype.',
         'Payloads and results are now plain objects, which inherit `constructor`',
       ],
-      ['wrong', 'It had an internal name, and no id.', "The JSON of a queue's job has `id`"],
+      ['added', 'It had no id.', "The JSON of a queue's job has `id`"],
       ['words', 'They spoke of groups and topics.', 'Error messages of queues are reworded, and keep their codes'],
       ['inner', 'Editors offered them.', 'The types no longer have the members that were marked'],
       [
@@ -616,12 +664,37 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'A setting turned off the order that queues promise.',
         'Enqueue jobs without a key if they need no order',
       ],
-      ['wrong', 'All failures of fetch were one kind.', 'The filter `error` also searches the causes'],
+      ['kept', 'Scripts of 0.6.0 select jobs by their causes.', 'The filter `error` also searches the causes'],
       ['wrong', 'Two jobs of one key ran at once, against the guide.', 'Put the tenant into the key'],
       [
         'inner',
         'The client forms other batches; the jobs run in the same order.',
         'Overlapping calls of `add` with different priorities',
+      ],
+    ],
+  ),
+  ...withoutCalls(
+    ['0.6.0'],
+    [
+      [
+        'unsafe',
+        'A script of 0.5.0 that brought back messages also repeated a charge.',
+        'to import jobs into the log that they came from',
+      ],
+      ['restored', 'A script of 0.5.0 waited for an answer.', '`queues delete` does not ask'],
+      ['unsafe', "A job's error could control the terminal.", 'Control characters are escaped'],
+      ['restored', 'A retry loop of 0.5.0 gave up.', '`OUTCOME_UNKNOWN` is `retriable` if'],
+      ['restored', 'A batch program of 0.5.0 never ended.', '`drained` waits only for jobs that will start'],
+      ['unsafe', 'Two client certificates got the same connection.', '`sharedClient` shares a connection only'],
+      [
+        'unsafe',
+        "A user counted another user's jobs by tenant and kind.",
+        'Counts include only the jobs that the user may list',
+      ],
+      [
+        'wrong',
+        'The job ran for ever, beyond its `maxAttempts`.',
+        'An error that only quotes the refusal of a full broker',
       ],
     ],
   ),

@@ -60,12 +60,12 @@ for (const folder of ['.', ...folders]) {
     if (existsSync(join(installed, file))) return
     cpSync(join(checkout, folder, file), join(installed, file))
     const text = readFileSync(join(installed, file), 'utf8')
-    for (const [, path, kind] of text.matchAll(/(?:from |import\(?) ?['"](\.[^'"]*)\.(c?)js['"]/g))
+    for (const [, path, kind] of text.matchAll(/(?:from |import\(?) ?['"](\.[^'"]*)\.([cm]?)js['"]/g))
       copy(join(dirname(file), `${path}.d.${kind}ts`))
   }
   mkdirSync(installed, { recursive: true })
   writeFileSync(join(installed, 'package.json'), JSON.stringify({ name, type, exports }))
-  for (const [file] of JSON.stringify(exports).matchAll(/[^"]+\.d\.c?ts/g)) copy(file)
+  for (const [file] of JSON.stringify(exports).matchAll(/[^"]+\.d\.[cm]?ts/g)) copy(file)
 }
 pack('types.tgz', directory, ['node_modules'])
 rmSync(directory, { recursive: true })

@@ -6,7 +6,9 @@ import { promisify } from 'node:util'
 import type { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
+import { ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { expectJobRows, leaveJobRows } from '../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../support/released/one-of-everything.js'
 import { expectQueues, leaveQueues, QUEUES_ARGS } from '../support/released/queue-uses.js'
@@ -38,6 +40,14 @@ const USES: readonly Uses[] = [
     leave: leaveQueues,
     check: expectQueues,
   },
+  {
+    level: 6,
+    directory: 'job-rows',
+    archive: 'job-rows-archive',
+    args: QUEUES_ARGS,
+    leave: leaveJobRows,
+    check: expectJobRows,
+  },
 ]
 
 /** Writes the data directory and the archive of one run of the release. */
@@ -48,7 +58,8 @@ async function write(version: string, uses: Uses): Promise<void> {
   await using broker = await BrokerProcess.start({ main: release.broker, args })
   const left = await uses.leave(broker, (await release.client()).connect, async () => {
     const nowMs = Date.now()
-    const status = async () => JSON.parse((await gomqctl(broker, ['archive', '--json'])).stdout)
+    const login = ['--username', ROOT.name, '--password', ROOT.password]
+    const status = async () => JSON.parse((await gomqctl(broker, ['archive', '--json', ...login])).stdout)
     await expect.poll(async () => (await status()).archivedAt ?? 0).toBeGreaterThan(nowMs)
   })
   for (const name of readdirSync(broker.dataDirectory))

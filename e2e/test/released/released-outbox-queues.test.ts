@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from '@gomq/client'
@@ -61,6 +62,7 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
     await add('parent', value, { ...VARIANTS[value], after: [ids['sent']![i]!, child.id, id] })
     await commit((tx) => outbox.cancel(tx, { queue: 'cancelled', id }))
   }
+  if (levelOf(version) >= 6) await add('limited', 'slow', { attemptTimeoutMs: 20, maxAttempts: 1 })
   await leaveWaitingJobs('waiting', add)
   const rows: Record<string, string> = {}
   for (const { name } of (await pool.query("select tablename as name from pg_tables where schemaname = 'gomq'")).rows)
@@ -128,5 +130,8 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
       VALUES.map(() => 'JOB_CANCELLED'),
     ])
     expect(await mq.queue('sent').counts(), 'two were duplicates').toMatchObject({ done: 4, queued: 0 })
+    if (levelOf(version) < 6) return
+    mq.queue('limited').work(({ signal }) => once(signal, 'abort'))
+    await expect(jobsIn('limited')[0]!.result()).rejects.toThrow('20 ms')
   },
 )

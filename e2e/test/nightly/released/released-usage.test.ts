@@ -25,6 +25,7 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.3.0': ['dedupe', 'schedules', 'group-messages', 'workers'],
   '0.4.0': ['jobs-after', 'jobs-results', 'tenants', 'worker-batches'],
   '0.5.0': ['queues', 'queue-settings', 'queue-doors'],
+  '0.6.0': ['queue-attempts', 'queue-commands', 'queue-kinds', 'queue-objects', 'queue-schedules'],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */
@@ -129,7 +130,7 @@ test.each(RELEASED)(
   isLong ? 3_600_000 : 600_000,
 )
 
-test('a difference from the newest release corrects a wrong or unsafe result', () => {
+test('no difference from the newest release is excused by a later one', () => {
   const newest = ACCEPTED_DIFFERENCES.filter(({ releases }) => releases.includes(RELEASED.at(-1)!))
   expect(newest.filter(({ ground }) => ground === 'kept')).toEqual([])
 })

@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs'
 import { type GomqClient, type QueueJob, type QueueJobOptions, connect as today } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
+import { authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { soonAfter } from './one-of-everything.js'
 import {
@@ -17,7 +19,7 @@ import {
 /** The broker writes one snapshot, between the {@link HALVES}. */
 export const QUEUES_ARGS: readonly string[] = ['--snapshot-interval-bytes', '512KiB']
 /** The first half is in a snapshot, and the second in the log behind it. */
-const HALVES = ['early', 'late'] as const
+export const HALVES = ['early', 'late'] as const
 
 /** The queues that have each of the {@link VARIANTS}, with the state in which these are left. */
 const STATES = {
@@ -48,14 +50,24 @@ export async function leaveQueues(
   beforeKill: () => Promise<void>,
 ): Promise<LeftQueues> {
   const mq = await connect(broker.url)
+  return leaveHalves(broker, mq, beforeKill, (half) => leaveHalf(mq, half))
+}
+
+/** Calls `leave` for each of the {@link HALVES}. Then kills the broker, and closes the client. */
+export async function leaveHalves(
+  broker: BrokerProcess,
+  mq: GomqClient,
+  beforeKill: () => Promise<void>,
+  leave: (half: string) => Promise<void>,
+): Promise<LeftQueues> {
   const snapshots = () =>
     readdirSync(broker.dataDirectory, { recursive: true }).filter((name) => `${name}`.endsWith('.snapshot'))
-  await leaveHalf(mq, 'early')
+  await leave('early')
   expect(snapshots()).toEqual([])
   await mq.publish('padding', '.'.repeat(600_000))
   await expect.poll(snapshots).toHaveLength(1)
   const between = snapshots()
-  await leaveHalf(mq, 'late')
+  await leave('late')
   await beforeKill()
   const left = { queues: await describeQueues(broker, mq), writtenAtMs: Date.now() }
   await broker.kill()
@@ -118,16 +130,18 @@ async function leaveHalf(mq: GomqClient, half: string): Promise<void> {
 }
 
 /** All that a broker says about its queues, as JSON. */
-async function describeQueues({ httpUrl }: BrokerProcess, mq: GomqClient): Promise<LeftQueues['queues']> {
-  type Listed = { items: { name: string; settings: object; isPaused: boolean }[] }
-  const { items } = (await (await fetch(`${httpUrl}/v1/groups`)).json()) as Listed
-  const described = items.map(async ({ name: group, settings, isPaused }) => {
+export async function describeQueues({ httpUrl }: BrokerProcess, mq: GomqClient): Promise<LeftQueues['queues']> {
+  type Listed = { items: { name: string; isPaused: boolean; [setting: string]: unknown }[] }
+  const headers = { authorization: authorizationOf(ROOT) }
+  const { items } = (await (await fetch(`${httpUrl}/v1/groups`, { headers })).json()) as Listed
+  const described = items.map(async ({ name: group, isPaused, ...fields }) => {
+    const settings = Object.fromEntries([...Object.keys(SETTINGS), 'maxInterruptions'].map((key) => [key, fields[key]]))
     const name = group.replace('$queues/', '')
     const queue = mq.queue(name)
     // The progress of an attempt is stored at its end.
     const jobs = (await jobsOf(mq, name)).map((job) => (job.state === 'inWork' ? { ...job, progress: undefined } : job))
     const schedules = (await queue.schedules.list()).map(({ topic: _, ...schedule }) => schedule)
-    const stopped = (await queue.tenants()).find((tenant) => tenant.name === 'stopped')
+    const stopped = settings['tenants'] && (await queue.tenants()).find((tenant) => tenant.name === 'stopped')
     return [name, { settings, isPaused, jobs, schedules, stopped, counts: await queue.counts() }]
   })
   return JSON.parse(JSON.stringify(Object.fromEntries(await Promise.all(described))))
@@ -152,6 +166,8 @@ export async function expectQueues(broker: BrokerProcess, left: LeftQueues): Pro
     }),
   )
   await Promise.all(again)
+  // From 0.6.0 on the log names the workers, and each start waits this long for those that are missing.
+  for (const half of HALVES) await admin(mq).groups.set(`$queues/${half}/running`, { ackTimeoutMs: 2000 })
   await broker.stop()
   await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
   await Promise.all(HALVES.map((half) => workOffHalf(mq, half, left)))
