@@ -53,6 +53,8 @@ export interface Commands {
   /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
     readonly add: Transacting['addJobs']
+    /** @deprecated  use `running` */
+    runningPriority(...given: Parameters<JobRequests['running']>): number | undefined
   }
   /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */
   readonly jobQueries?: Pick<

@@ -273,6 +273,7 @@ export class Engine extends DeprecatedEngineMethods {
         cancel: (...given) => requests.cancel(...given),
         idAt: (offset) => requests.idAt(offset),
         running: (...given) => requests.running(...given),
+        runningPriority: (...given) => requests.running(...given)?.priority,
       },
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,

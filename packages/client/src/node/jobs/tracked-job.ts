@@ -1,7 +1,8 @@
 import type { FollowUp } from '../../session/publishing/follow-up.js'
 
 /** A job that runs while its broker is nearly full. Those of one worker share `handlePromoted`. */
-export interface TrackedJob extends Pick<FollowUp, 'group' | 'offsets' | 'handlePromoted'> {
+export interface TrackedJob extends Pick<FollowUp, 'group' | 'handlePromoted'> {
+  readonly offsets: number[]
   readonly priority: number
 }
 

@@ -15,7 +15,7 @@ export interface FollowUp {
   /** The group of the running job. */
   readonly group: string
   /** The message of the running job. Several, if their handlers share the transaction. */
-  readonly offsets: number[]
+  readonly offsets?: number[]
   /** The same jobs, of which those without a key run before the backlog. */
   readonly promoted?: (() => TransactionForm) | undefined
   /**
@@ -50,7 +50,7 @@ export class RoomWait {
   /** What TRANSACT says of these jobs now. */
   get marks(): Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> {
     const { group, offsets } = this.followUp
-    return { isFollowUp: true, isUrgent: this.#isUrgent, addedBy: { group, offsets } }
+    return { isFollowUp: true, isUrgent: this.#isUrgent, addedBy: offsets && { group, offsets } }
   }
 
   /** When to send the jobs again; 'promote': at once, as urgent ones; undefined: the handler gets the refusal. */
