@@ -96,7 +96,7 @@ export class FollowUpRoom {
 
   /** Must be called before any job is added. May append records. */
   reviewOverfull(): void {
-    if (this.#overfull.all.size > 0 && this.hasMemoryForUrgent(NOTHING)) this.#overfull.clear()
+    if (this.#overfull.all.size > 0 && this.#hasMemoryForUrgent(NOTHING)) this.#overfull.clear()
   }
 
   /** Whether a full backlog of this size takes more jobs. May append records. */
@@ -118,7 +118,7 @@ export class FollowUpRoom {
     const growth = this.#growthOf(mark.size, grown)
     const running = this.#groups.of(group).inWork
     const held = from.connection === undefined ? 0 : this.#groups.jobsHeldBy(from.connection)
-    if (from.isUrgent && running > 0 && this.hasMemoryForUrgent(added)) {
+    if (from.isUrgent && running > 0 && this.#hasMemoryForUrgent(added)) {
       mark.runningMax = Math.max(mark.runningMax, this.#context.jobs.states.listOf(group, 'inWork')?.count ?? 0)
       const rest = { ...mark.size, count: grown.count - URGENT_PER_JOB * Math.max(running, mark.runningMax) }
       return growth <= GROWTH_MAX.urgent || this.#growthOf(mark.size, rest) <= GROWTH_MAX.handler
@@ -128,7 +128,7 @@ export class FollowUpRoom {
       held === 0
         ? growth <= GROWTH_MAX.anyone && grown.count <= mark.size.count + running
         : growth <= GROWTH_MAX.worker && size.count < mark.size.count + FOLLOW_UPS_PER_JOB * Math.max(held, running)
-    if (!isFew || this.hasMemoryForUrgent(NOTHING)) return isFew
+    if (!isFew || this.#hasMemoryForUrgent(NOTHING)) return isFew
     if (!this.#overfull.all.has(backlog)) this.#overfull.set(backlog, size)
     return this.#growthOf(this.#overfull.all.get(backlog)!, grown) <= OVERFULL_GROWTH_MAX
   }
@@ -138,7 +138,7 @@ export class FollowUpRoom {
   }
 
   /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
-  hasMemoryForUrgent(added: Holding): boolean {
+  #hasMemoryForUrgent(added: Holding): boolean {
     const { keptJobs } = this.#context.budget
     return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
   }

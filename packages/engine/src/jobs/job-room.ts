@@ -93,7 +93,6 @@ export class JobRoom {
     const children = Math.max(0, this.#parents.heldCount - state.jobs.lastingCount)
     const total = room.totalWith({ count: added.count + children, extraBytes: added.extraBytes })
     if (room.fillOf(added) > 1) throw new GomqError('LIMIT_EXCEEDED', room.messageOf(jobs.user, total))
-    if (jobs.addedBy) this.#checkHeld(jobs, added)
     if (room.depthOf(sumOf(total, total)) > 0)
       for (const group of jobs.byGroup.keys()) this.#check(jobs, group, added, total)
     else this.#followUps.handleRoomForAll()
@@ -152,19 +151,6 @@ export class JobRoom {
       room.depthOf(total) > 0
         ? room.messageOf(user, total)
         : room.messageOf(user, withEnded, 'jobs, with the finished ones that other queues keep')
-    this.#refuse(why)
-  }
-
-  /** Ended jobs that their handlers hold cannot make room. */
-  #checkHeld({ byGroup }: JobsToBook, added: Holding): void {
-    const isCrowded = [...byGroup.keys()].some((group) => this.spared.isCrowdedBy(group))
-    if (isCrowded && !this.#followUps.hasMemoryForUrgent(added))
-      this.#refuse(
-        `the broker keeps ${this.spared.held.count} finished jobs for the running handlers that added them; add fewer jobs in one attempt, give them a short keepMs, or start the broker with more memory (--memory-bytes)`,
-      )
-  }
-
-  #refuse(why: string): never {
     this.counts.jobRefusals++
     this.#refusedMs = this.#context.delivery.nowMs
     throw tableFull(`${NO_ROOM_FOR_JOBS}: ${why}`)

@@ -154,18 +154,19 @@ test.for(['done', 'retry', 'keepMs'] as const)(
   },
 )
 
-test('a handler whose finished jobs use up the memory is refused, loses none, and stops no other queue', () => {
+test('a handler may add more jobs than the memory holds, and a smaller one keeps its own', () => {
   const bench = new RoomBench({ budgetBytes: 800_000 })
-  const handed = bench.runInHandler(20)
+  const { jobsMax } = bench.stats
+  bench.runInHandler(2)
+  bench.runInHandler(20)
   bench.isInHandler = true
-  let count = 20
-  for (; count < 10_000 && bench.takes(1, 20); count += 20) bench.settle(1, bench.begin(1, 20))
+  for (let count = 0; count < 4 * jobsMax; count += 20) {
+    expect(bench.takes(1, 20)).toBe(true)
+    bench.settle(1, bench.begin(1, 20))
+    expect(bench.stats.jobs).toBeLessThan(1.2 * jobsMax)
+  }
   bench.pass(2_000)
-  expect([bench.takes(1, 20), bench.takes(2, 20), bench.countOf(1)]).toEqual([false, true, count])
-  expect(bench.refusal).toContain(`keeps ${count} finished jobs for the running handlers`)
-  bench.settle(3, handed)
-  bench.pass(1_000)
-  expect(bench.takes(1, 20)).toBe(true)
+  expect([bench.keptOf(2, 3), bench.keptOf(jobsMax), bench.keptOf(bench.last)]).toEqual([2, 0, 1])
 })
 
 test('the jobs that a handler holds push out no results of other queues', () => {

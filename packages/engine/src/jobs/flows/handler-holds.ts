@@ -61,6 +61,17 @@ export class HandlerHolds {
     return this.#release(ended)
   }
 
+  /** The jobs of each hold. Those that the caller goes through are held no longer. */
+  largestFirst(): Iterable<number>[] {
+    return [...this.#holds.values()].sort((a, b) => b.keys.size - a.keys.size).map((hold) => this.#end(hold))
+  }
+
+  *#end(hold: Hold): Generator<number> {
+    this.#holds.delete(hold.number)
+    if (this.#byName.get(nameOf(hold)) === hold) this.#byName.delete(nameOf(hold))
+    yield* this.#release([hold])
+  }
+
   *#release(ended: readonly Hold[]): Generator<number> {
     for (const { number, keys } of ended)
       for (const [key] of keys.ascendingFrom(0)) {

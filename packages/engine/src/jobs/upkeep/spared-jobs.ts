@@ -3,7 +3,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../../limits.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
-import { type Holding, Holdings, sumOf } from '../../state/holdings.js'
+import { type Holding, Holdings, NOTHING, sumOf } from '../../state/holdings.js'
 import type { Job } from '../../state/jobs/job.js'
 import { ENDED_JOB_BYTES } from '../../state/jobs/job-holdings.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
@@ -39,6 +39,7 @@ class SizedJobs {
  * The ended jobs that a full table would drop, although their callers may still name them in `after` or read their
  * results (docs/decisions/0062). A job is _held_ while the handler that added it runs. If its caller is unknown, it
  * _lingers_ beside the table as far as a reserve goes: for a second, and while an attempt from before its end runs.
+ * At the edge of memory the largest holds end. A refusal would stop a handler that adds more jobs than fit, for ever.
  */
 export class SparedJobs {
   readonly #context: EngineContext
@@ -49,6 +50,7 @@ export class SparedJobs {
   /** By key: the ends of the jobs that linger for an earlier attempt. */
   readonly #ends = new DueOffsets()
   #reviewMs = 0
+  #isReviewing = false
   /** See {@link #firstStartMs}; undefined: not needed since the last review. */
   #startMs: number | undefined
 
@@ -65,16 +67,6 @@ export class SparedJobs {
   /** When {@link review} may free a job. */
   get nextMs(): number | undefined {
     return this.#holds.isEmpty && this.#ends.count === 0 ? undefined : this.#reviewMs
-  }
-
-  /** Whether the held jobs take more memory than a reserve, and some of them are in this group. */
-  isCrowdedBy(group: string): boolean {
-    const { keptJobs } = this.#context.budget
-    // A low limit of entries is no reason to refuse a handler, also in a broker without a budget.
-    const share = Number.isFinite(keptJobs.bytesMax)
-      ? keptJobs.memoryShareOf(this.held)
-      : this.held.count / keptJobs.fixedCountMax
-    return this.#held.byGroup.of(group).count > 0 && share > TABLE_RESERVE_SHARE
   }
 
   handleAdded(by: RunningMessages, keys: readonly number[]): void {
@@ -118,16 +110,32 @@ export class SparedJobs {
     this.#holds.delete(job.key)
   }
 
-  /** The keys of the jobs whose callers have ended, if it is time to find out. Each needs a look. */
+  /** The keys of the jobs that are spared no longer, if it is time to find out. Each needs a look before the next. */
   review(nowMs: number): Iterator<number> | undefined {
-    if (nowMs < this.#reviewMs) return undefined
+    if (this.#isReviewing || (nowMs < this.#reviewMs && (this.#holds.isEmpty || !this.#isCrowded))) return undefined
     this.#reviewMs = nowMs + REVIEW_MS
     this.#startMs = undefined
-    return this.nextMs === undefined ? undefined : this.#freed()
+    this.#isReviewing = this.nextMs !== undefined
+    return this.#isReviewing ? this.#freed() : undefined
+  }
+
+  /** Whether the held jobs take more memory than a reserve, and the table has used its own up. */
+  get #isCrowded(): boolean {
+    const { keptJobs } = this.#context.budget
+    // A low limit of entries is no reason to drop them, also in a broker without a budget.
+    const share = Number.isFinite(keptJobs.bytesMax)
+      ? keptJobs.memoryShareOf(this.held)
+      : this.held.count / keptJobs.fixedCountMax
+    return share > TABLE_RESERVE_SHARE && keptJobs.memoryDepthOf(keptJobs.totalWith(NOTHING)) > 1
   }
 
   *#freed(): Generator<number> {
     yield* this.#holds.review((group, offset) => this.#groups.of(group).holderOf(offset).mayBeInWork)
+    for (const keys of this.#isCrowded ? this.#holds.largestFirst() : []) {
+      if (!this.#isCrowded) break
+      yield* keys
+    }
+    this.#isReviewing = false
     while (this.#ends.count > 0 && this.#ends.firstMs! < this.#firstStartMs()) {
       const key = this.#ends.first!
       this.#ends.delete(key)
