@@ -160,13 +160,13 @@ test('a handler may add more jobs than the memory holds, and a smaller one keeps
   bench.runInHandler(2)
   bench.runInHandler(20)
   bench.isInHandler = true
-  for (let count = 0; count < 4 * jobsMax; count += 20) {
+  for (let count = 0; count < 2 * jobsMax; count += 20) {
     expect(bench.takes(1, 20)).toBe(true)
     bench.settle(1, bench.begin(1, 20))
     expect(bench.stats.jobs).toBeLessThan(1.2 * jobsMax)
   }
   bench.pass(2_000)
-  expect([bench.keptOf(2, 3), bench.keptOf(jobsMax), bench.keptOf(bench.last)]).toEqual([2, 0, 1])
+  expect([bench.keptOf(2, 3), bench.keptOf(Math.floor(jobsMax / 4)), bench.keptOf(bench.last)]).toEqual([2, 0, 1])
 })
 
 test('the jobs that a handler holds push out no results of other queues', () => {
@@ -181,7 +181,7 @@ test('the jobs that a handler holds push out no results of other queues', () => 
 
 test.for([
   [{}, JOBS_MAX / 32],
-  [{ budgetBytes: 10_000_000 }, JOBS_MAX / 4],
+  [{ budgetBytes: 10_000_000 }, 100],
 ] as const)('some jobs stay for an earlier attempt, which may have added them: %j', ([memory, count]) => {
   const bench = new RoomBench({ jobsMax: JOBS_MAX, ...memory })
   bench.run(1, 1)

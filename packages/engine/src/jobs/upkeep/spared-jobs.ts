@@ -12,9 +12,6 @@ import { HandlerHolds } from '../flows/handler-holds.js'
 /** Milliseconds between two looks at which handlers still run. */
 const REVIEW_MS = 500
 
-/** Share of the table's entries for the jobs that an unknown handler may have added. */
-const UNKNOWN_COUNT_SHARE = 1 / 4
-
 /** Ended jobs, with the memory that each took when it came. */
 class SizedJobs {
   readonly byGroup = new Holdings()
@@ -88,7 +85,7 @@ export class SparedJobs {
     const reserves =
       keptJobs.memoryShareOf(sumOf(this.#lingering.byGroup, { count: 1, extraBytes })) / TABLE_RESERVE_SHARE
     const isFresh = nowMs < job.atMs + JOB_KEEP_MS_MIN
-    if (isFresh ? reserves > 1 : reserves > 1 / 2 || !this.#waitsForAttempt(job)) return undefined
+    if (isFresh ? reserves > 1 : reserves > 1 / 2 || job.atMs < this.#firstStartMs()) return undefined
     this.#lingering.add(job, extraBytes)
     keptJobs.expect(null, -1, -extraBytes)
     if (isFresh) return job.atMs + JOB_KEEP_MS_MIN
@@ -141,11 +138,6 @@ export class SparedJobs {
       this.#ends.delete(key)
       yield key
     }
-  }
-
-  #waitsForAttempt({ atMs }: Job): boolean {
-    const countMax = UNKNOWN_COUNT_SHARE * this.#context.budget.keptJobs.countMax
-    return this.#ends.count < countMax && atMs >= this.#firstStartMs()
   }
 
   /** When the oldest running attempt of any job began. */
