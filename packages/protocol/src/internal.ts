@@ -117,6 +117,7 @@ export * from './run-outcome.js'
 export { hasNextRun, ignoredChange, isBounded } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { shown } from './shown-value.js'
+export { START_PERMIT_MS } from './start-permit.js'
 export * from './take-limits.js'
 export {
   fromRateField,

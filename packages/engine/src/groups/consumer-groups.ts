@@ -187,7 +187,7 @@ export class ConsumerGroups {
     const later = (result: Result) => {
       const work = this.#works.get(name)
       if (work === undefined) reply(result)
-      else work.whenRecalled(() => reply(result))
+      else work.recalls.whenOver(() => reply(result))
     }
     return Object.assign(later, reply)
   }
@@ -283,7 +283,7 @@ export class ConsumerGroups {
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes, resetId }: CreditPacket): boolean {
+  credit(connection: Connection, { subscriptionId, messages, bytes, resetId, recalls }: CreditPacket): boolean {
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
@@ -291,6 +291,7 @@ export class ConsumerGroups {
       member.creditMessages = 0
       this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
     }
+    member.recalls.answered += recalls ?? 0
     member.addCredit(messages, bytes)
     work.handleWritable(member)
     return true
@@ -395,7 +396,7 @@ export class ConsumerGroups {
       this.records.dirty.delete(work)
       // Clients that wait to rejoin get an error, or create the group again.
       work.holders.claims.runWaiting()
-      work.notices.reviewRecall([])
+      work.recalls.review(Number.POSITIVE_INFINITY)
     } else {
       work.handleChanged(group, hasMoved)
       work.noteMemory()

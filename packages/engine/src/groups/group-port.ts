@@ -68,6 +68,9 @@ export interface MessagesOfGroup {
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void
 
+  /** Asks the members to give back those of the messages that they have fetched and not started. */
+  recall(offsets: readonly number[]): void
+
   /** Begins to load the group if need be. @returns whether its messages can be changed now */
   prepare(): boolean
   /** Calls `run` as soon as they can, perhaps at once. */

@@ -173,9 +173,13 @@ export class GroupRecords {
       }
       for (const record of beside)
         if (record.kind === 'pauses') this.#port.workOf(record.name)?.pauses.handleCommitted(record.pauses)
-      for (const { connectionId, tellCancelled, ...settled } of answers) {
-        tellCancelled?.()
-        send(connectionId, { type: PacketType.SETTLED, ...settled })
+      for (const { connectionId, tellCancelled, recalls, ...settled } of answers) {
+        const tell = () => {
+          tellCancelled?.()
+          send(connectionId, { type: PacketType.SETTLED, ...settled })
+        }
+        if (recalls === undefined) tell()
+        else recalls.whenOver(tell)
       }
       for (const noted of leases) noted.handleCommitted()
       for (const noted of cancelled) noted.onCommitted?.()

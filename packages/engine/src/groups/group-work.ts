@@ -1,5 +1,5 @@
 import { continuesUnit, type GroupSettings, PacketType, topicMatches } from '@gomq/protocol'
-import { bearsNoInterruption } from '@gomq/protocol/internal'
+import { bearsNoInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -32,6 +32,7 @@ import type { HeldByStart, Member } from './members/member.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { Notices } from './members/notices.js'
+import { Recalls } from './members/recalls.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { rangeSetOf } from './range-sets.js'
 import { Settling } from './settling.js'
@@ -117,6 +118,7 @@ export class GroupWork {
   readonly holders: Holders
   readonly rates: GroupRates
   readonly notices: Notices
+  readonly recalls: Recalls
   readonly settling: Settling
   readonly pauses: Pauses
   /** The messages that workers have taken over HTTP. */
@@ -194,6 +196,15 @@ export class GroupWork {
     })
     const shared = { context, name: group.name, reads: this.#reads, settings: () => this.#settings }
     this.notices = new Notices(context, shared.settings, () => this.#mayFetchAhead)
+    this.recalls = new Recalls({
+      notices: this.notices,
+      members: this.members,
+      away: () => this.holders.away.members,
+      nowMs: () => context.delivery.nowMs,
+      absentUntilMs: () =>
+        this.holders.absent.areAwaited(context.delivery.nowMs) ? this.inheritedMs + START_PERMIT_MS : 0,
+      emptyRequest: (member) => this.takes.empty(member, context.delivery.nowMs),
+    })
     this.#cancellations = new Cancellations(context, group.name, this.notices, port.cancellations)
     this.#deadLetterWriter = new DeadLetterWriter({
       ...shared,
@@ -238,6 +249,7 @@ export class GroupWork {
       ...ofMembers,
       leases: this.#leases,
       cancellations: this.#cancellations,
+      recalls: this.recalls,
       pauseGroup: (untilMs) => this.#pause(null, untilMs),
       flush: port.flush,
     })
@@ -347,22 +359,18 @@ export class GroupWork {
   }
 
   /** Called when the limits or the pause of a tenant have changed. */
-  handleTenantChanged(name: string): void {
+  handleTenantChanged(name: string, mustRecall = true): void {
     const tenants = this.#messages.ready.tenantQueues?.tenants
     const tenant = tenants?.get(name)
     if (tenant !== undefined) tenants!.review(tenant)
+    if (mustRecall)
+      this.recalls.recall((offset) => this.#messages.ready.tenantQueues?.inWork.mayBeOf(name, offset) ?? false)
     this.notices.reviewFetching(this.members)
     this.#port.handOutLater(this)
   }
 
   handleTurn(nowMs: number): void {
     this.#messages.handleTurn(nowMs, !this.holders.absent.isUnsure(nowMs))
-    this.#port.handOutLater(this)
-  }
-
-  /** See {@link Notices.whenRecalled}. */
-  whenRecalled(then: () => void): void {
-    this.notices.whenRecalled(this.members, then)
     this.#port.handOutLater(this)
   }
 
@@ -470,6 +478,8 @@ export class GroupWork {
   handleChanged(group: Group, hasMoved: boolean): void {
     this.#port.handOutLater(this)
     this.#group = group
+    const mustRecall =
+      (group.isPaused && !this.#isPaused) || limitsTextOf(this.#settings) !== limitsTextOf(group.settings)
     const mustRestart = changeBacklogs(this.#settings, group.settings)
     this.#settings = group.settings
     this.#isPaused = group.isPaused
@@ -480,6 +490,7 @@ export class GroupWork {
     for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
     const areTold = this.notices.reviewFetching(this.members)
+    if (mustRecall) this.recalls.recall()
     if (hasMoved) return this.#handleMoved()
     if (!areTold) for (const member of this.members) this.notices.send(member)
     if (mustRestart) return this.#messages.restart(this.holders.held.toArray())
@@ -535,7 +546,7 @@ export class GroupWork {
       this.#port.handleProgress(this)
     if (this.settling.reviewFailed()) this.#port.handleProgress(this)
     this.takes.look(nowMs)
-    this.notices.reviewRecall(this.members)
+    this.recalls.review(nowMs)
     this.#port.schedule(this, this.#nextDeadlineMs(nowMs))
   }
 
@@ -673,10 +684,12 @@ export class GroupWork {
   #pause(tenant: string | null, untilMs: number): void {
     const { context } = this.#port
     const isStored = tryFeatureLevel(context, TENANTS_LEVEL, 'a pause', context.delivery.nowMs)
+    const wasPaused = this.pauses.untilMsOf(tenant) > context.delivery.nowMs
     this.pauses.add(tenant, Math.ceil(untilMs), isStored)
     this.#port.handleProgress(this)
-    if (tenant === null) this.notices.reviewFetching(this.members)
-    else this.handleTenantChanged(tenant)
+    if (tenant !== null) return this.handleTenantChanged(tenant, !wasPaused)
+    this.notices.reviewFetching(this.members)
+    if (!wasPaused) this.recalls.recall()
   }
 
   #backlogsFill(): number {
@@ -729,7 +742,7 @@ export class GroupWork {
       this.#watch.nextMs,
       this.#leases.nextMs,
       this.takes.nextMs,
-      this.notices.nextMs,
+      this.recalls.nextMs,
       Math.max(this.taken.nextMs, this.holders.absent.returnUntilMs),
       this.#keysFreeMs,
       this.rates.ofTenants.nextMs ?? Number.POSITIVE_INFINITY,
@@ -812,4 +825,10 @@ export class GroupWork {
     const { outbox } = this.#port.context.options
     outbox.send(connection.id, { type: PacketType.WINDOW, subscriptionId: id, isFull: this.#window.isFull, open })
   }
+}
+
+/** Equal for settings that let the same number of messages start. */
+function limitsTextOf({ inWorkMax, ratePerSec, rate, tenants }: GroupSettings): string {
+  const rates = [rate, tenants?.rate].map((each) => [each?.count, each?.perMs, each?.burst])
+  return String([inWorkMax, ratePerSec, tenants?.inWorkMax, rates])
 }

@@ -22,6 +22,7 @@ import type { LeaseWatch } from './holders/lease-watch.js'
 import type { WorkerRun } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
+import type { Recalls } from './members/recalls.js'
 import type { MessageStates } from './messages/message-states.js'
 import { rangeSetOf } from './range-sets.js'
 
@@ -31,6 +32,8 @@ export interface SettleAnswer {
   readonly requestId: number
   readonly late: number[] | null
   readonly dying?: number[]
+  /** Set if the member has asked for a pause. The answer then waits until these are over. */
+  readonly recalls?: Recalls
   /** Tells the member which of these messages were cancelled. Must be called directly before the answer is sent. */
   readonly tellCancelled?: (() => void) | undefined
 }
@@ -41,6 +44,7 @@ export interface SettlingPort {
   readonly name: string
   readonly memberSet: MemberSet
   readonly leases: LeaseWatch
+  readonly recalls: Recalls
   readonly cancellations: Cancellations
   readonly counts: { done: number; failed: number; failedBeforeDone: number; workMs: number }
   settings(): GroupSettings
@@ -147,7 +151,8 @@ export class Settling {
       } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
       else for (const bound of ranges) failed.push(bound)
     }
-    const answer = this.#answerOf(member, requestId, late, rangeSetOf(cancelled))
+    const usual = this.#answerOf(member, requestId, late, rangeSetOf(cancelled))
+    const answer = packet.pauses == null ? usual : { ...usual, recalls: this.#port.recalls }
     const answerLater = () => {
       if (requestId !== 0) this.#answers.push(outcome === 'done' ? answer : this.#withDying(answer, messages))
       onNoted?.()

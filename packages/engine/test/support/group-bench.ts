@@ -57,6 +57,7 @@ export interface JoinOptions {
   consumer?: 'loop' | 'worker'
   /** Whether the member gives back the messages that a seek takes from it. */
   returnsRevoked?: boolean
+  answersRecalls?: boolean
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -88,6 +89,7 @@ export class GroupBench extends EngineBench {
       filters,
       consumer,
       returnsRevoked,
+      answersRecalls,
       ownSettings,
     }: JoinOptions = {},
   ): void {
@@ -104,6 +106,7 @@ export class GroupBench extends EngineBench {
       filters,
       consumer,
       returnsRevoked,
+      answersRecalls,
       ownSettings,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),

@@ -48,6 +48,8 @@ export interface CreditPacket {
    * SETTLED and this request id, after all messages for the old credit. It needs the feature `credit-reset`.
    */
   readonly resetId?: number | null | undefined
+  /** How many more JOINED packets with `recalled` the member has obeyed. */
+  readonly recalls?: number | null | undefined
 }
 
 /**
@@ -113,7 +115,7 @@ export const ACKED: PacketTable<AckedPacket> = { name: 'ACKED', fields: { reques
 /** Fields of CREDIT, in their order on the wire. */
 export const CREDIT: PacketTable<CreditPacket> = {
   name: 'CREDIT',
-  fields: { subscriptionId: u32, messages: u32, bytes: u32, resetId: addedLater(u32) },
+  fields: { subscriptionId: u32, messages: u32, bytes: u32, resetId: addedLater(u32), recalls: addedLater(u32) },
 }
 
 /** Fields of TAIL, in their order on the wire. */

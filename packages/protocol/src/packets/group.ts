@@ -133,6 +133,8 @@ export interface JoinPacket {
   readonly ownSettings?: GroupSettingsPart | null | undefined
   /** The member's process id and host, as `4211@web-7`. It is shown to people. */
   readonly process?: string | null | undefined
+  /** Whether the member understands `recalled` in JOINED. */
+  readonly answersRecalls?: boolean | null | undefined
 }
 
 /**
@@ -180,6 +182,12 @@ export interface JoinedPacket {
   readonly mayFetchAhead?: boolean | null | undefined
   /** For a queue, in the answer to JOIN: the names of the settings that a worker has given last. */
   readonly setByWorkers?: string[] | null | undefined
+  /**
+   * Half-open ranges of offsets that the member must give back unless it has started on them. It then confirms that
+   * with `recalls` in CREDIT. The broker waits one second for this, so a member starts a message only if the broker has
+   * answered a request that it sent within the last second.
+   */
+  readonly recalled?: number[] | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -436,6 +444,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     returnsRevoked: addedLater(bool),
     ownSettings: addedLater(settings),
     process: addedLater(message(PROCESS_NAME_LENGTH_MAX)),
+    answersRecalls: addedLater(bool),
   },
 }
 
@@ -454,6 +463,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     revoked: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
     mayFetchAhead: addedLater(bool),
     setByWorkers: addedLater(settingNamesField),
+    recalled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
   },
 }
 

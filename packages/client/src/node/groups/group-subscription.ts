@@ -261,6 +261,25 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     return answer
   }
 
+  /**
+   * Like {@link begin}, for all messages of a batch or none. Those that are no longer here are left out.
+   * @returns the message for which to wait; undefined: they have begun
+   * @internal
+   */
+  beginAll(messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {
+    const nowMs = this.#owner.nowMs()
+    const [waiting] = messages.filter(({ held }) => this.#membership.prepare(held as HeldMessage, nowMs) === 'later')
+    this.#owner.flushAfterTurn()
+    // They follow each other, so only the first can wait for its turn.
+    return waiting ?? messages.find((message) => this.begin(message, true) === 'later')
+  }
+
+  /** See `Membership.putBack`. @internal */
+  putBack({ held }: GroupMessage<T>): void {
+    this.#membership.putBack(held as HeldMessage)
+    this.#owner.flushSoon()
+  }
+
   /** Resolves when {@link begin} is to be called again, after it has answered `later`. @internal */
   answerFor({ held }: GroupMessage<T>): Promise<void> {
     return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
@@ -373,8 +392,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     for (;;) {
       if (starting.length >= startingMax && (starting.length > 0 || membership.mustAskForNext(nowMs))) return undefined
       const message = this.#takeMessage(nowMs)
-      if (message === undefined || this.begin(message, true) !== 'later') return message
+      if (message === undefined || (starting.length === 0 && this.begin(message, true) !== 'later')) return message
       const held = message.held as HeldMessage
+      membership.prepare(held, nowMs)
+      this.#owner.flushAfterTurn()
       held.onAnswer = this.listener.handleReadable
       starting.push(message)
     }

@@ -124,6 +124,8 @@ export class Worker<T = unknown> {
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
+  /** The parts of divided batches that have not begun. Any loop takes the oldest, because they start in order. */
+  readonly #batches: GroupMessage<T>[][] = []
   /** Number of outcomes whose events wait for the broker. */
   #storingCount = 0
   /** Set when the worker has joined. */
@@ -425,8 +427,10 @@ export class Worker<T = unknown> {
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
-      for (const call of callsFor(gathered, batch.size).flatMap((call) => this.#splitByLimit(call)))
-        await this.#workOnBatch(subscription, call, loop * batch.size)
+      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) => this.#splitByLimit(call))
+      this.#batches.push(...usual!)
+      while (this.#batches.length > 0) await this.#workOnBatch(subscription, this.#batches.shift()!, loop * batch.size)
+      for (const call of suspects.flat()) await this.#workOnBatch(subscription, call, loop * batch.size)
       this.#runningCount--
       this.#expectDrained()
     }
@@ -435,7 +439,7 @@ export class Worker<T = unknown> {
   /** Gives back the messages that a loop has waited for, if the concurrency was lowered meanwhile. */
   #givesBack(messages: readonly GroupMessage<T>[], loop: number): boolean {
     if (!this.#loops.retires(loop)) return false
-    for (const message of messages) if (!message.isSettled) message.giveUp('returned', 'its worker has no room')
+    for (const message of messages) this.#subscription!.putBack(message)
     this.#expectDrained()
     return true
   }
@@ -449,17 +453,15 @@ export class Worker<T = unknown> {
       if (this.#listeners.has('lost')) this.#watch(message)
       return message
     }
-    for (let open = taken; open.length > 0; ) {
+    for (;;) {
       while (this.#turn !== undefined) await this.#turn
-      open = open.filter((message) => {
-        if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
-        const answer = subscription.begin(message, false)
-        if (answer === 'later' || answer === 'never') return answer === 'later'
-        run(message).keep()
-        return false
-      })
-      if (open.length > 0) await Promise.all(open.map((message) => subscription.answerFor(message)))
+      if (this.#isClosing) for (const message of taken) subscription.putBack(message)
+      const waiting = subscription.beginAll(taken)
+      if (waiting === undefined) break
+      await subscription.answerFor(waiting)
     }
+    const begun = taken.filter(({ held }) => !held.isSettled && held.lostBy === undefined)
+    for (const message of begun) run(message).keep()
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
       else this.#handleFailure(message, error)
@@ -475,7 +477,6 @@ export class Worker<T = unknown> {
       return this.#handleBatch(open)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message.renewed()))
-    const begun = taken.filter(({ held }) => places.has(held))
     const failed = await this.#handleBatch(begun)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
     for (const message of begun) message.handleEnded()
@@ -541,7 +542,7 @@ export class Worker<T = unknown> {
    * @throws UnusableHandler  there is no other thread
    */
   async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
-    if (!message.isSettled) message.giveUp('returned', 'its worker has no thread')
+    this.#subscription!.putBack(message)
     if (this.#threads!.isEmpty) throw error
     warnOnce(`thread of ${this.#group}`, `${asError(error).message}; the worker goes on with its other threads`)
     this.#over ??= new Promise((resolve) => this.#subscription!.onEnd(resolve))
@@ -562,13 +563,13 @@ export class Worker<T = unknown> {
   /** Divides a batch, so that no job fails by the time limit of another. */
   #splitByLimit(messages: GroupMessage<T>[]): GroupMessage<T>[][] {
     if (!this.#isQueue) return [messages]
-    const calls = new Map<number, GroupMessage<T>[]>()
+    const calls: GroupMessage<T>[][] = []
     for (const message of messages) {
-      const limitMs = this.#timeoutMsOf(message)
-      if (!calls.has(limitMs)) calls.set(limitMs, [])
-      calls.get(limitMs)!.push(message)
+      const last = calls.at(-1)
+      if (last !== undefined && this.#timeoutMsOf(last) === this.#timeoutMsOf(message)) last.push(message)
+      else calls.push([message])
     }
-    return [...calls.values()]
+    return calls
   }
 
   /** A job's own limit replaces the worker's. All jobs of a batch have the same. */

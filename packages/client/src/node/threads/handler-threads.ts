@@ -16,6 +16,9 @@ export class HandlerThreads {
   readonly #idle: HandlerThread[] = []
   /** So many of the first idle threads were not taken since the last look. */
   #unusedCount = 0
+  /** The callers of {@link reserve} that have no thread yet. At least as many threads are starting. */
+  readonly #waiting: { resolve(thread: HandlerThread): void; reject(error: unknown): void }[] = []
+  #startingCount = 0
   #timer: NodeJS.Timeout | undefined
 
   /** @throws GomqError INVALID_ARGUMENT  the file does not exist */
@@ -37,19 +40,14 @@ export class HandlerThreads {
   }
 
   /**
-   * Takes a thread that has loaded the file, and starts one if necessary.
+   * Takes a thread that has loaded the file, and starts one if necessary. The callers get threads in their order,
+   * whichever is free first.
    *
    * @returns a function that frees the thread for the next call of {@link run}
    * @throws GomqError INVALID_ARGUMENT  the file cannot be loaded
    */
   async reserve(): Promise<() => void> {
-    const thread = this.#takeIdle() ?? this.#add()
-    try {
-      await thread.ready
-    } catch (error) {
-      this.#all.delete(thread)
-      throw error
-    }
+    const thread = this.#takeIdle() ?? (await this.#waitForThread())
     return () => void this.#idle.push(thread)
   }
 
@@ -73,7 +71,7 @@ export class HandlerThreads {
         return await thread.run(message, extras)
       }
     } finally {
-      if (!thread.hasEnded) this.#idle.push(thread)
+      if (!thread.hasEnded) this.#free(thread)
       else this.#all.delete(thread)
     }
   }
@@ -90,6 +88,31 @@ export class HandlerThreads {
   async close(): Promise<void> {
     clearInterval(this.#timer)
     await Promise.all([...this.#all].map((thread) => thread.end()))
+  }
+
+  #waitForThread(): Promise<HandlerThread> {
+    return new Promise((resolve, reject) => {
+      if (this.#waiting.push({ resolve, reject }) > this.#startingCount) void this.#startThread()
+    })
+  }
+
+  async #startThread(): Promise<void> {
+    let thread: HandlerThread | undefined
+    this.#startingCount++
+    try {
+      thread = this.#add()
+      await thread.ready
+      this.#free(thread)
+    } catch (error) {
+      this.#all.delete(thread!)
+      if (this.#waiting.length >= this.#startingCount) this.#waiting.pop()!.reject(error)
+    }
+    this.#startingCount--
+  }
+
+  #free(thread: HandlerThread): void {
+    if (this.#waiting.length === 0) this.#idle.push(thread)
+    else this.#waiting.shift()!.resolve(thread)
   }
 
   #add(): HandlerThread {

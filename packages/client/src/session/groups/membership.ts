@@ -28,6 +28,7 @@ import {
   type Settlement,
   Settlements,
 } from './settlements.js'
+import { StartLine } from './start-line.js'
 import { limitsOf, type Startable, type StartReport, Starts } from './starts.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
@@ -137,9 +138,11 @@ export class Membership {
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
   readonly #starts = new Starts<HeldMessage>()
+  readonly #line = new StartLine<HeldMessage>()
   readonly #shares = new TenantShares<Handout>(() => this.#stopFetchingAhead())
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
     if (message.tenant !== undefined) this.#shares.countRunning(message, change)
+    if (change < 0 && message.start !== 'begun') this.#callNext()
   })
   /** Messages that a transaction without an answer acknowledges. */
   readonly #reserved = new Set<HeldMessage>()
@@ -160,6 +163,10 @@ export class Membership {
   #exactUntilMs = Number.NEGATIVE_INFINITY
   /** Set while the credit is being taken back. */
   #recall: { isSent: boolean; readonly waiting: (() => void)[] } | undefined
+  /** Whether the messages that arrive until then go back, because they would pass earlier ones that have. */
+  #isReturning = false
+  /** Number of the broker's recalls that are obeyed and not confirmed. */
+  #obeyedRecalls = 0
   /** Number of loops that wait for a message. */
   #readers = 0
   readonly #speed = new WorkSpeed()
@@ -280,6 +287,7 @@ export class Membership {
       returnsRevoked: true,
       ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
       process: this.request.process,
+      answersRecalls: true,
     }
   }
 
@@ -315,6 +323,11 @@ export class Membership {
       for (const message of this.#revoked) if (offsets.has(message.offset)) this.#revoked.delete(message)
     }
     if (revoked != null) this.#revoke(rangesOf(revoked))
+    if (packet.recalled != null) {
+      this.#obeyedRecalls++
+      const offsets = rangesOf(packet.recalled)
+      this.#giveBackUnbegun(({ offset }) => offsets.has(offset))
+    }
     this.#markDirty()
   }
 
@@ -349,7 +362,7 @@ export class Membership {
   handleClosed(asked: readonly Settlement[]): void {
     this.#starts.doubt()
     this.#giveBackUnbegun()
-    this.#grantedBytes = 0
+    this.#grantedBytes = this.#obeyedRecalls = 0
     this.handleRecalled()
     this.#settlements.handleClosed(asked)
     if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
@@ -375,9 +388,7 @@ export class Membership {
     }
     if (this.#queue === this.#plain) this.#plain.push(handout, records)
     else if (!this.#shares.push(handout, records, this.#settings!, turns)) return this.#giveBack()
-    // These left the broker before it knew of the messages that were given back, and must not start before them.
-    const isOutOfTurn = this.#shares.isAhead && this.#recall !== undefined
-    if (this.#isLeaving || isOutOfTurn) return this.#giveBack()
+    if (this.#isLeaving || this.#isReturning) return this.#giveBack()
     this.#waitingSinceMs ??= nowMs
     this.#listener.handleReadable()
   }
@@ -478,6 +489,7 @@ export class Membership {
       onAnswer: undefined,
     }
     this.#held.add(message)
+    this.#line.add(message)
     if (this.#wantsCredit) this.#markDirty()
     return message
   }
@@ -487,28 +499,37 @@ export class Membership {
    * @param nowMs  may be left out directly after {@link take}
    */
   begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {
-    this.#nowMs = nowMs
-    if (message.isSettled || !this.#isHere(message)) return 'never'
-    if (message.start === 'asked') return 'later'
-    if (this.#reportsStarts && this.#starts.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs)) {
-      this.#starts.ask(message)
-      this.#markDirty()
-      return 'later'
-    }
+    const answer = this.prepare(message, nowMs)
+    if (answer !== 'now') return answer
+    if (this.#isWorker && !this.#line.hasTurn(message)) return 'later'
     if (!this.#start(message, nowMs)) return 'now'
     // A message that may have ended a process is always reported first. So it counts if it does that again.
     if (message.handout.afterCrash !== undefined) return 'after a flush'
     return this.#starts.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
-  /** Gives back a message that the program has taken and will not start on. */
-  putBack(message: HeldMessage): void {
-    if (message.isSettled) return
-    this.#held.settle(message)
-    const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
-    settlement.takesBackStart ||= diesOfInterruption(message.handout, limitsOf(message.handout, this.#settings!))
+  /** Like {@link begin}, but only gets the broker's permission. For messages that start together. @internal */
+  prepare(message: HeldMessage, nowMs: number): Exclude<StartAnswer, 'after a flush'> {
+    this.#nowMs = nowMs
+    if (message.isSettled || !this.#isHere(message)) return 'never'
+    if (message.start === 'asked') return 'later'
+    if (!this.#reportsStarts || !this.#starts.mustAsk(message.handout, message.isStartStored, this.#settings!, nowMs))
+      return 'now'
+    this.#starts.ask(message)
     this.#markDirty()
-    message.onAnswer?.()
+    return 'later'
+  }
+
+  /** Gives back a message that the program has taken and will not start on, and the later ones with it. */
+  putBack(message: HeldMessage): void {
+    if (!message.isSettled) this.#putBack([message, ...this.#line.takeBehind(message)])
+  }
+
+  /** The number of recalls to confirm, after the outcomes and starts. @internal */
+  takeObeyedRecalls(): number {
+    const count = this.#obeyedRecalls
+    this.#obeyedRecalls = 0
+    return count
   }
 
   /** Removes and returns the starts to report. They are sent after the outcomes. */
@@ -563,7 +584,10 @@ export class Membership {
     if (outcome === 'retry' || outcome === 'dead')
       settlement.onFinished(() => (message.isDying = rangesOf(settlement.dying).has(message.offset)))
     // The pause is for the messages that wait here, too.
-    if (details?.pauses !== undefined) this.#giveBack()
+    if (details?.pauses !== undefined)
+      this.#giveBackUnbegun(
+        ({ tenant }) => details.pauses === 'group' || (tenant !== undefined && tenant === message.tenant),
+      )
     return settlement
   }
 
@@ -635,6 +659,7 @@ export class Membership {
   handleRecalled(): void {
     const waiting = this.#recall?.waiting ?? []
     this.#recall = undefined
+    this.#isReturning = false
     this.#grantedMessages = 0
     if (this.#shares.isAhead) this.#giveBack()
     this.#shares.isAhead = false
@@ -687,10 +712,22 @@ export class Membership {
     const isReported = this.#reportsStarts && !message.isStartStored
     message.start = 'begun'
     message.onAnswer = undefined
+    this.#callNext()
     message.deadlineMs = nowMs + this.#settings!.ackTimeoutMs
     if (!isReported) return false
     if (this.#starts.report(message) === 1) this.#markDirty()
     return true
+  }
+
+  /** Whether several loops begin messages side by side. Any other consumer keeps their order itself. */
+  get #isWorker(): boolean {
+    return (this.request.consumer ?? 'loop') !== 'loop'
+  }
+
+  /** Wakes the loop whose message has the turn now. */
+  #callNext(): void {
+    const { first } = this.#line
+    if (first !== undefined && first.start !== 'asked' && this.#isWorker) first.onAnswer?.()
   }
 
   /** Whether messages have waited here for so long that the group may have a more urgent one by now. */
@@ -725,7 +762,13 @@ export class Membership {
 
   #stopFetchingAhead(): void {
     this.#giveBack()
+    this.#returnComing()
+  }
+
+  /** Takes the credit back, and returns the messages that are on their way. */
+  #returnComing(): void {
     this.#recall ??= { isSent: false, waiting: [] }
+    this.#isReturning = true
   }
 
   /**
@@ -745,11 +788,14 @@ export class Membership {
     return here > 0 && 4 * wanted < target && !isExact ? 0 : wanted
   }
 
-  /** @param cancelled  these messages are done instead */
-  #giveBack(cancelled?: OffsetRanges): void {
-    // Later messages of the same tenants may be on their way.
-    if (this.#shares.isAhead && this.#queue.messages > 0 && this.#grantedMessages > 0 && !this.isOver)
-      this.#recall ??= { isSent: false, waiting: [] }
+  /**
+   * Gives back the messages that the program has not taken.
+   * @param cancelled  these messages are done instead
+   * @param followsOthers  whether earlier messages have just gone back
+   */
+  #giveBack(cancelled?: OffsetRanges, followsOthers = false): void {
+    const mayBePassed = (followsOthers || this.#queue.messages > 0) && this.#grantedMessages > 0 && !this.isOver
+    if (mayBePassed && (this.canResetCredit || this.#shares.isAhead)) this.#returnComing()
     this.#waitingSinceMs = undefined
     this.#queue.drain((handout, offset) =>
       this.#settlements.add(handout, offset, cancelled?.has(offset) ? 'done' : 'returned'),
@@ -757,9 +803,20 @@ export class Membership {
     this.#markDirty()
   }
 
-  #giveBackUnbegun(): void {
-    this.#giveBack()
-    for (const message of this.#held.toArray()) if (message.start !== 'begun') this.putBack(message)
+  /** @param isAffected  which of the messages go back that the program has taken; the others that wait here all do */
+  #giveBackUnbegun(isAffected: (message: HeldMessage) => boolean = () => true): void {
+    this.#putBack(this.#held.toArray().filter((message) => message.start !== 'begun' && isAffected(message)))
+  }
+
+  #putBack(taken: readonly HeldMessage[]): void {
+    this.#giveBack(undefined, taken.length > 0)
+    for (const message of taken) {
+      this.#held.settle(message)
+      const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
+      settlement.takesBackStart ||= diesOfInterruption(message.handout, limitsOf(message.handout, this.#settings!))
+    }
+    // A loop would start the next message at once.
+    for (const message of taken) message.onAnswer?.()
   }
 
   /** The program loses these messages. Those that it has begun are given back when it has finished with them. */

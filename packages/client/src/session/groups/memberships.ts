@@ -178,10 +178,14 @@ export class Memberships {
     for (const membership of dirty) {
       const entry = this.#entries.get(membership.id)
       if (entry === undefined || !entry.isStanding) continue
+      // This comes first, or the messages that go back would be handed out again for the old credit.
+      if (membership.takeRecall()) this.#sendRecall(entry)
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
       if (membership.onDeaths !== undefined && !entry.isListening && !membership.isOver) this.#askForDeaths(entry, true)
-      if (membership.takeRecall()) this.#sendRecall(entry)
+      const recalls = membership.takeObeyedRecalls()
+      if (recalls > 0)
+        this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, messages: 0, bytes: 0, recalls })
       const credit = membership.takeCredit()
       if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
     }

@@ -1,5 +1,5 @@
 import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, diesOfInterruption } from '@gomq/protocol/internal'
+import { type AttemptLimits, diesOfInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
 import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
 import type { NumberedHandout } from './settlements.js'
 
@@ -15,14 +15,14 @@ const UNREPORTED_COST = 1 / 4
 /** Share of the time for which a broker keeps a member's messages that the client relies on. */
 const SURE_SHARE = 3 / 4
 
-/**
- * A process that misses its ticks for this many ms has stalled. That is less than the time for which a broker waits for
- * a worker before it confirms a pause.
- */
+/** A process that misses its ticks for this many ms has stalled. */
 const STALL_MS = 200
 
 /** A process that stalls in every turn must still work. After so many stalls it trusts the answer that it just read. */
 const STALLS_MAX = 3
+
+/** A worker on a very slow link must still work. After so many late answers in a row, a permit runs from the answer. */
+const LATE_ANSWERS_MAX = 3
 
 /**
  * How far the start of a message has come.
@@ -62,8 +62,8 @@ export interface StartReport<M> {
  *
  * - The message is dead if it is interrupted. The start must be in the log, or a crash could cause one more attempt.
  * - The process was blocked or frozen. The news that the message is cancelled may still be unread.
- * - The broker has answered nothing for so long that it may have given the message to another member. For example, the
- *   process was stopped, and the news of the loss is still unread.
+ * - The broker has answered nothing for so long that it may have confirmed a pause without this member, or given the
+ *   message to another. The news of that may be unread, or stuck in the network.
  */
 export class Starts<M extends Startable> {
   #unreported: M[] = []
@@ -73,6 +73,11 @@ export class Starts<M extends Startable> {
    * has told it of all earlier losses.
    */
   #reachedMs = Number.NEGATIVE_INFINITY
+  /** Until then messages may start; see {@link START_PERMIT_MS}. */
+  #permitEndMs = Number.NEGATIVE_INFINITY
+  /** The answers to BEGIN in a row that came after the end of their permit. */
+  #lateAnswers = 0
+  #lateMs = Number.NEGATIVE_INFINITY
   /** The last tick, or the end of a later stall. */
   #awakeMs = Number.POSITIVE_INFINITY
   /** The end of the last stall. Answers to earlier requests do not show what the broker has said meanwhile. */
@@ -90,11 +95,16 @@ export class Starts<M extends Startable> {
   /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
   handleAnswer(sentMs: number): void {
     this.#reachedMs = Math.max(this.#reachedMs, sentMs)
+    this.#permitEndMs = Math.max(this.#permitEndMs, sentMs + START_PERMIT_MS)
   }
 
   /** Called when the answer to a BEGIN is read. */
   handleAllowed(nowMs: number): void {
     this.#noteStall(nowMs)
+    if (nowMs - this.#reachedMs < START_PERMIT_MS) this.#lateAnswers = 0
+    // Answers that were held up together count as one.
+    else if (this.#reachedMs >= this.#lateMs) [this.#lateAnswers, this.#lateMs] = [this.#lateAnswers + 1, nowMs]
+    if (this.#lateAnswers >= LATE_ANSWERS_MAX) this.#permitEndMs = nowMs + START_PERMIT_MS
     if ((this.#stalls ?? 0) >= STALLS_MAX) this.#stalledMs = Number.NEGATIVE_INFINITY
   }
 
@@ -118,7 +128,7 @@ export class Starts<M extends Startable> {
   mustAsk(handout: Startable['handout'], isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
     this.#noteStall(nowMs)
     this.#stalls = this.#reachedMs < this.#stalledMs ? (this.#stalls ?? 1) : undefined
-    if (this.#stalls !== undefined) return true
+    if (this.#stalls !== undefined || nowMs >= this.#permitEndMs) return true
     const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
     return (
       (diesOfInterruption(handout, limitsOf(handout, settings)) && !isStored) ||

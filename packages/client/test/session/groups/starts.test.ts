@@ -1,4 +1,5 @@
 import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
+import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { Starts } from '../../../src/session/groups/starts.js'
@@ -153,7 +154,7 @@ test.each([true, false])(
     story.membership.handleCancelled([10, 11], [])
     story.answer()
     expect([story.begin(cancelled), story.begin(other)]).toEqual(['never', 'after a flush'])
-    story.live(1000)
+    story.live(START_PERMIT_MS - 100)
     expect(story.begin(story.next())).toBe('after a flush')
   },
 )
@@ -177,4 +178,40 @@ test('a very fast worker writes for no single start, until it slows down', () =>
     Array.from({ length: 200 * perMs }).filter((_, i) => starts.takePromptReport(fromMs + i / perMs)).length
   writes(0, 16)
   expect([writes(200, 16), writes(510, 1)]).toEqual([0, 200])
+})
+
+test('a member that the broker has not answered for a second asks before it starts, also if it never stalled', () => {
+  const story = new Story({ ackTimeoutMs: 30_000 })
+  story.live(START_PERMIT_MS - 100)
+  expect(story.begin(story.next())).toBe('after a flush')
+  story.live(100)
+  expect(story.begin(story.next())).toBe('later')
+})
+
+test('a member whose answers all take longer than its permit still works', () => {
+  const story = new Story({ ackTimeoutMs: 30_000 })
+  story.live(START_PERMIT_MS)
+  const message = story.next()
+  for (let round = 0; round < 3; round++) {
+    expect(story.begin(message)).toBe('later')
+    const [{ requestId } = { requestId: 0 }] = story.flushed(PacketType.BEGIN)
+    story.live(START_PERMIT_MS + 200)
+    story.receive({ type: PacketType.SETTLED, requestId, late: null })
+  }
+  expect(story.begin(message)).toBe('after a flush')
+})
+
+test('a recall takes back what has not started and what is on its way, and is confirmed', () => {
+  const story = new Story()
+  const { membership } = story
+  membership.handleReaders(5)
+  story.session.flush(story.nowMs)
+  story.begin(story.next())
+  const [spared, recalled] = [story.next(), story.next({ count: 2 })]
+  membership.canResetCredit = true
+  const news = { requestId: 0, subscriptionId: membership.id, settings: SETTINGS, recalled: [10, 11, 12, 14] }
+  membership.handleJoined({ type: PacketType.JOINED, ...news }, false)
+  expect([story.begin(spared), story.begin(recalled), story.next()]).toEqual(['after a flush', 'never', undefined])
+  story.session.flush(story.nowMs)
+  expect(story.takeAll(PacketType.CREDIT).slice(-2)).toMatchObject([{ resetId: expect.any(Number) }, { recalls: 1 }])
 })

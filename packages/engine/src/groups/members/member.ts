@@ -38,6 +38,10 @@ export class Member {
   readonly isRequest: boolean = false
   /** Whether the member reports the end of its work on a message that a seek has taken from it. */
   readonly returnsRevoked: boolean
+  /** See `JoinPacket.answersRecalls`. */
+  readonly answersRecalls: boolean
+  /** The numbers of recalls so far. */
+  readonly recalls = { asked: 0, answered: 0 }
   /** See `JoinPacket.process`. */
   readonly process: string | undefined
   /** Undefined: only its credit limits the member. */
@@ -103,6 +107,7 @@ export class Member {
     this.key = join.member ?? undefined
     this.isSubscriber = join.isSubscriber ?? false
     this.returnsRevoked = join.returnsRevoked ?? false
+    this.answersRecalls = join.answersRecalls ?? false
     this.process = join.process ?? undefined
     this.pace = join.isPaced ? new Pace() : undefined
     this.filters = join.filters ?? join.settings.filters ?? undefined
@@ -348,6 +353,8 @@ export class Member {
     this.creditMessages = creditMessages
     this.creditBytes = creditBytes
     this.isSilent = false
+    // A client gives back what it has not started when its connection ends.
+    this.recalls.answered = this.recalls.asked
     const claimed = new Map<number, OffsetRanges>()
     const lost = new OffsetRanges()
     this.#answered = new HeldMessages()

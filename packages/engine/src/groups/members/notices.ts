@@ -1,6 +1,5 @@
 import { ACK_RANGES_MAX, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
-import { GROUP_STUCK_MS } from '../../limits.js'
 import type { Member } from './member.js'
 
 /** Sends members the JOINED packets that answer no request. Each has the current settings of the group. */
@@ -10,10 +9,6 @@ export class Notices {
   readonly #mayFetchAhead: () => boolean
   /** What the members were told last. */
   #couldFetchAhead: boolean
-  /** When they were last told to stop fetching ahead. */
-  #recalledMs = Number.NEGATIVE_INFINITY
-  /** The callers of {@link whenRecalled}. */
-  readonly #waiting: (() => void)[] = []
 
   /** @param mayFetchAhead  see {@link JoinedPacket.mayFetchAhead} */
   constructor(context: EngineContext, settings: () => GroupSettings, mayFetchAhead: () => boolean) {
@@ -28,40 +23,16 @@ export class Notices {
     return this.#couldFetchAhead || undefined
   }
 
-  /** When {@link reviewRecall} must be called; infinity: never. */
-  get nextMs(): number {
-    return this.#waiting.length > 0 ? this.#recalledMs + GROUP_STUCK_MS : Number.POSITIVE_INFINITY
-  }
-
-  /**
-   * Calls `then` when the workers have begun or given back what they had fetched when they were told to stop that. A
-   * worker that hangs is not waited for: it gives these messages back when it continues.
-   */
-  whenRecalled(members: Iterable<Member>, then: () => void): void {
-    this.#waiting.push(then)
-    this.reviewRecall(members)
-  }
-
-  /** Must be called when members have reported or left, and with none when the group is deleted. */
-  reviewRecall(members: Iterable<Member>): void {
-    if (this.#waiting.length === 0) return
-    const { nowMs } = this.#context.delivery
-    if (nowMs >= this.#recalledMs && nowMs < this.nextMs)
-      for (const member of members) if (!member.unbegunSince(this.#recalledMs + 1).next().done) return
-    for (const then of this.#waiting.splice(0)) then()
-  }
-
   /** Tells the members if they may now fetch ahead, or no longer. @returns whether they were told */
   reviewFetching(members: Iterable<Member>): boolean {
     if (this.#couldFetchAhead === this.#mayFetchAhead()) return false
     this.#couldFetchAhead = !this.#couldFetchAhead
-    if (!this.#couldFetchAhead) this.#recalledMs = this.#context.delivery.nowMs
     for (const member of members) this.send(member)
     return true
   }
 
   /** Does nothing for MQTT subscribers and HTTP requests, which cannot be told. */
-  send(member: Member, news: Pick<JoinedPacket, RangeList | 'passedOver'> = {}): void {
+  send(member: Member, news: Pick<JoinedPacket, RangeList | 'passedOver' | 'recalled'> = {}): void {
     if (member.isSubscriber || member.isRequest) return
     this.#context.send(member.connection.id, {
       ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: member.id, settings: this.#settings() },

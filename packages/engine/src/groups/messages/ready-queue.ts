@@ -59,7 +59,7 @@ export class ReadyQueue {
   #formerClaims!: FormerTopicClaims
   #tenantQueues: TenantQueues | undefined
   #unrecorded!: Generator<void>
-  /** The messages of {@link addGivenBack} that are not read yet are below this offset; 0: there are none. */
+  /** The messages of {@link addGivenBack} that others could still pass are below this offset; 0: there are none. */
   #givenBackEnd = 0
 
   /** The parameters are those of {@link restart}. */
@@ -114,14 +114,20 @@ export class ReadyQueue {
    * offsets are read first, so other redeliveries that are added meanwhile prolong this.
    */
   get isReadingGivenBack(): boolean {
-    const end = this.#givenBackEnd
-    return end > 0 && this.#levels.some(({ redeliveries }) => (redeliveries.unread.min ?? end) < end)
+    return (
+      this.#tenantQueues !== undefined &&
+      this.#givenBackEnd > 0 &&
+      this.#levels.some((level) => this.#hasUnreadGivenBack(level))
+    )
   }
 
-  /** Like {@link addAgain}, for messages that may not have begun. No later message of their tenant passes them. */
+  /**
+   * Like {@link addAgain}, for messages that may not have begun.
+   * No later one of their priority and tenant passes them.
+   */
   addGivenBack(from: number, to: number): void {
     this.addAgain(from, to)
-    if (this.#port.settings().tenants !== undefined) this.#givenBackEnd = Math.max(this.#givenBackEnd, to)
+    this.#givenBackEnd = Math.max(this.#givenBackEnd, to)
   }
 
   /** Adds the messages in [from, to), which were handed out before. */
@@ -186,10 +192,15 @@ export class ReadyQueue {
     // This comes first for all levels: a message that ends lets the next one of its key into the highest level.
     for (const { redeliveries } of this.#levels)
       while (redeliveries.count > 0 && this.#port.endIfGone(redeliveries.slices[0]!)) redeliveries.dropFirst()
+    if (this.#givenBackEnd > 0 && !this.hasRedeliveries) this.#givenBackEnd = 0
     /** Whether a higher level is being read. Lower levels then only read ahead. */
     let isWaiting = false
     for (const level of this.#levels) {
       const { redeliveries } = level
+      if (this.#hasUnreadGivenBack(level)) {
+        if (redeliveries.isOutOfOrder) redeliveries.release()
+        isWaiting ||= redeliveries.count === 0
+      }
       if (redeliveries.count > 0) return isWaiting ? undefined : redeliveries
       if (!redeliveries.isEmpty) this.#readAgain(level)
       const takesNew = !this.#port.isWindowFull()
@@ -380,6 +391,11 @@ export class ReadyQueue {
       if (queues.isReading(index) || !level.redeliveries.isEmpty || this.#hasUnsorted(level)) break
     }
     return undefined
+  }
+
+  #hasUnreadGivenBack({ redeliveries }: PriorityLevel): boolean {
+    const end = this.#givenBackEnd
+    return end > 0 && (redeliveries.unread.min ?? end) < end
   }
 
   #hasUnsorted(level: PriorityLevel): boolean {

@@ -30,6 +30,11 @@ export class Redeliveries {
     return this.count === 0 && this.unread.min === undefined
   }
 
+  /** Whether an unread message comes before the next one that is read. */
+  get isOutOfOrder(): boolean {
+    return this.count > 0 && (this.unread.min ?? Number.POSITIVE_INFINITY) < this.slices[0]!.firstOffset
+  }
+
   add(from: number, to: number): void {
     this.unread.add(from, to)
   }

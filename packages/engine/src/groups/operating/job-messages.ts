@@ -117,6 +117,13 @@ export class JobMessages implements MessagesOfGroup {
     this.#commands.put(this.#name, { isPaused, by }, undefined, nowMs, reply)
   }
 
+  recall(offsets: readonly number[]): void {
+    if (this.#work === undefined || offsets.length === 0) return
+    const wanted = new Set(offsets)
+    this.#work.recalls.recall((offset) => wanted.has(offset))
+    this.#groups.handOutLater(this.#work)
+  }
+
   prepare(): boolean {
     return this.#groups.ifReady(this.#name, this.#nowMs) !== undefined
   }

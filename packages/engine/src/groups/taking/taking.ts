@@ -155,7 +155,8 @@ export class Taking {
       return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)
-    this.#forEach(worker.principal, receipts, step, then)
+    const pauses = items.some((item) => item.pauses != null)
+    this.#forEach(worker.principal, receipts, step, then, pauses)
   }
 
   /** Called when this broker stops or no longer leads. @param error  for the callers that wait */
@@ -167,12 +168,14 @@ export class Taking {
   /**
    * Runs `step` for each valid receipt, as soon as its group is ready.
    * @param principal  undefined: the broker itself
+   * @param pauses  whether a step may pause a tenant or a group
    */
   #forEach(
     principal: Principal | undefined,
     texts: readonly string[],
     step: ReceiptStep,
     then: (errors: ReceiptErrors | GomqError) => void,
+    pauses = false,
   ): void {
     const { delivery, state } = this.#context
     const { records } = this.#groups
@@ -196,7 +199,8 @@ export class Taking {
         }
         if (work === undefined || valid.length === 0) return handleGroupEnded()
         if (work.messages.progress.areNotesFull) records.flush(delivery.nowMs)
-        const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleGroupEnded))
+        const handleStored = pauses ? () => work.recalls.whenOver(handleGroupEnded) : handleGroupEnded
+        const onNoted = countdown(valid.length + 1, () => work.taken.afterCommit(handleStored))
         for (const index of valid) errors[index] = step(work, receipts[index]!, index, onNoted)
         onNoted()
         this.#groups.handOutLater(work)

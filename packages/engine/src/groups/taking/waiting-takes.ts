@@ -3,6 +3,7 @@ import { checkWorksIn, type GuardedGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
+import type { Member } from '../members/member.js'
 import type { TakenLeases, TakenMessage } from './taken-leases.js'
 import { type TakenPart, Taker } from './taker.js'
 import type { TakingPort } from './taking-port.js'
@@ -102,7 +103,7 @@ export class WaitingTakes {
       const { taker, untilMs, searchUntilMs } = waiting
       const mayGetMore = taker.isReady && nowMs < searchUntilMs && port.isSearching(nowMs)
       if (taker.heldCount === 0 && nowMs < untilMs) {
-        // The group was moved, and has taken the messages back.
+        // The group has taken the messages back.
         this.#due.delete(waiting)
         this.#deadlines.set(waiting, untilMs)
       } else if (mayGetMore || (taker.heldCount > 0 && (port.isChanging() || port.messages().progress.areNotesFull)))
@@ -113,12 +114,13 @@ export class WaitingTakes {
 
   /** Called when the group has another position. It has taken back the messages of its members. */
   handleMoved(): void {
-    for (const { taker, request, parts } of this.#waiting) {
-      parts.length = 0
-      taker.creditMessages = request.messagesMax
-      taker.creditBytes = request.bytesMax
-      this.#port.memberSet.update(taker)
-    }
+    for (const waiting of this.#waiting) this.#beginAgain(waiting)
+  }
+
+  /** Takes back the messages that a request has gathered. The request goes on waiting. */
+  empty(member: Member, nowMs: number): void {
+    this.#port.messages().giveBack(this.#port.memberSet.releaseAll(member), nowMs)
+    for (const waiting of this.#due) if (waiting.taker === member) this.#beginAgain(waiting)
   }
 
   /** Ends the requests whose users may no longer work in the group. */
@@ -132,6 +134,13 @@ export class WaitingTakes {
       this.#withdraw(waiting, nowMs)
       waiting.then(error)
     }
+  }
+
+  #beginAgain({ taker, request, parts }: Waiting): void {
+    parts.length = 0
+    taker.creditMessages = request.messagesMax
+    taker.creditBytes = request.bytesMax
+    this.#port.memberSet.update(taker)
   }
 
   #answer(waiting: Waiting, nowMs: number): void {

@@ -46,6 +46,11 @@ export class TenantsInWork {
     return new Map(Array.from(this.#known, ([offset, { name }]) => [name, offset]))
   }
 
+  /** Whether a message in work is of this tenant, or its tenant is not read yet. */
+  mayBeOf(name: string, offset: number): boolean {
+    return (this.#known.get(offset)?.name ?? name) === name
+  }
+
   /** A member gets a message of the tenant. */
   serve(offset: number, tenant: Tenant): void {
     this.#known.set(offset, tenant)

@@ -38,13 +38,15 @@ export class CommandWaits implements Timed {
     this.#looks.clear()
   }
 
-  /** Lets no worker get these jobs, until the returned function is called. */
-  withhold(keys: readonly number[]): () => void {
+  /** Recalls these jobs from their workers, and lets no worker get them until the returned function is called. */
+  withhold(group: string, keys: readonly number[]): () => void {
     const { withheld } = this.#context.jobs
     for (const key of keys) {
       const { count = 0, waiting = [] } = withheld.get(key) ?? {}
       withheld.set(key, { count: count + 1, waiting })
     }
+    const found = keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
+    this.#parts.groups.of(group).recall(this.fetched(found, group).map(({ offset }) => offset))
     return () => {
       for (const key of keys) {
         const hold = withheld.get(key)!

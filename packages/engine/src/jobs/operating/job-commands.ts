@@ -149,7 +149,7 @@ export class JobCommands {
   /** Only its worker knows whether it has begun a job that it has fetched. It soon says so, or gives the job back. */
   #removeWhenBack(step: Step, found: readonly JobRow[], reply: ChangeReply): void {
     const { groups } = this.#parts
-    const release = this.#parts.waits.withhold(step.keys)
+    const release = this.#parts.waits.withhold(step.group, step.keys)
     let fetched = found
     const isAnyFetched = () => {
       fetched = this.#parts.waits.fetched(fetched, step.group)

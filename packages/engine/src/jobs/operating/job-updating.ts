@@ -90,7 +90,7 @@ export class JobUpdating {
     if (this.#waiting.get(key)?.length === WAITING_UPDATES_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `${WAITING_UPDATES_MAX} updates of the job are waiting; await them first`)
 
-    const release = waits.withhold([key])
+    const release = waits.withhold(kind.group, [key])
     const end = (error?: GomqError) => {
       release()
       reply(error ?? UPDATED)

@@ -1,6 +1,5 @@
 import { PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { GROUP_STUCK_MS } from '../../../src/limits.js'
 import { JobBench } from '../../support/job-bench.js'
 
 const WORKER = 1
@@ -59,42 +58,3 @@ describe('workers of a group with tenants', () => {
     expect(told(bench, 2)).toEqual([true])
   })
 })
-
-describe.each(['the pause of a tenant', 'the pause of the group', 'a new limit'] as const)(
-  'the answer to %s',
-  (what) => {
-    function changed({ bench, handed } = running()) {
-      let answers = 0
-      const answer = () => void answers++
-      bench.command(({ groups }, nowMs) => {
-        if (what === 'the pause of a tenant') groups.tenants.set('g', '', { isPaused: true }, nowMs, answer)
-        else if (what === 'the pause of the group') groups.pause('g', true, nowMs, answer)
-        else groups.put('g', { inWorkMax: 5 }, undefined, nowMs, answer)
-      })
-      return { bench, handed, answers: () => answers }
-    }
-
-    test.each(['given back', 'begun', 'left'] as const)('waits until a worker that has fetched ahead has %s', (how) => {
-      const { bench, handed, answers } = changed()
-      expect(answers()).toBe(0)
-      if (how === 'given back') bench.settle(WORKER, handed, 'returned')
-      else if (how === 'begun') bench.sendBegin(WORKER, handed)
-      else bench.leave(WORKER)
-      expect(answers()).toBe(1)
-    })
-
-    test('waits only a moment for a worker that hangs', () => {
-      const { bench, answers } = changed()
-      bench.pass(GROUP_STUCK_MS - 1)
-      expect(answers()).toBe(0)
-      bench.pass(1)
-      expect(answers()).toBe(1)
-    })
-
-    test('does not wait for running jobs', () => {
-      const started = running()
-      started.bench.sendBegin(WORKER, started.handed)
-      expect(changed(started).answers()).toBe(1)
-    })
-  },
-)

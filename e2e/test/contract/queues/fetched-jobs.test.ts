@@ -1,0 +1,103 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
+import { connect } from '@gomq/client'
+import { expect, test } from 'vitest'
+import { BLACK_HOLE, FaultProxy } from '../../support/faults/fault-proxy.js'
+import { embeddedBroker } from '../../support/processes/embedded-broker.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+
+const numbers = (length: number) => Array.from({ length }, (_, value) => value)
+const jobsOf = (count: number) => numbers(count).map((value) => ({ value }))
+
+test.each([
+  { concurrency: 1, size: 0 },
+  { concurrency: 8, size: 0 },
+  { concurrency: 3, size: 7 },
+])('one worker starts jobs in their order, at concurrency $concurrency with batches of $size', async (shape) => {
+  const { concurrency, size } = shape
+  await using mq = await connect((await embeddedBroker()).url)
+  const queue = mq.queue<number>('q')
+  // The start of a last attempt waits for the disk, and a time limit divides a batch.
+  const traitsOf = (n: number) => (n % 50 === 7 ? { maxAttempts: 1 } : n % 50 === 9 ? { attemptTimeoutMs: 90_000 } : {})
+  await queue.addAll(numbers(400).map((value) => ({ value, ...traitsOf(value) })))
+  const started: number[] = []
+  const run = async (jobs: readonly { readonly value: number }[]) => {
+    for (const { value } of jobs) started.push(value)
+    if (started.length > 300) worker.concurrency = 1
+    if (jobs.some(({ value }) => value % 100 === 80)) await sleep(250)
+    else if (started.length % 3 === 0) await nextTurn()
+  }
+  const worker = size
+    ? queue.work(run, { concurrency, batch: { size } })
+    : queue.work((job) => run([job]), { concurrency })
+  await queue.whenEmpty()
+  expect(started).toEqual(numbers(400))
+})
+
+test('a job does not wait for a thread that is still loading while another is free', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(
+    file,
+    `import { mkdirSync } from 'node:fs'
+    try { mkdirSync(new URL('first', import.meta.url)) } catch { await new Promise(() => setInterval(() => {}, 1000)) }
+    let count = 0
+    export default () => count++`,
+  )
+  const jobs = await mq.queue('q').addAll(jobsOf(20))
+  mq.queue('q').work(pathToFileURL(file), { concurrency: 3 })
+  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(numbers(20))
+})
+
+test.each(['pause', 'postpone'] as const)('no job starts after a %s has resolved, in any worker', async (how) => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const queue = mq.queue<number>('q')
+  await queue.addAll(jobsOf(3000))
+  let [isPaused, late] = [false, 0]
+  for (const concurrency of [1, 4])
+    queue.work(
+      async (job) => {
+        if (isPaused) late++
+        if (job.value !== 500) return nextTurn()
+        await (how === 'pause' ? queue.pause() : job.postpone(600_000, { wholeGroup: true }))
+        isPaused = true
+      },
+      { concurrency },
+    )
+  await expect.poll(() => isPaused).toBe(true)
+  await sleep(200)
+  expect(late).toBe(0)
+})
+
+test('a worker that is cut off starts nothing that it has fetched after a pause has resolved', async () => {
+  const { url } = await embeddedBroker()
+  await using network = await FaultProxy.start(new URL(url).host)
+  await using mq = await connect(url)
+  await using far = await connect(network.address)
+  let [isPaused, late] = [false, 0]
+  await far.queue('q').work(() => void (late += Number(isPaused)), { batch: { size: 10, waitMs: 1_800 } }).ready
+  await mq.queue('q').add(1)
+  await sleep(200)
+  network.treat(undefined, BLACK_HOLE)
+  await mq.queue('q').pause()
+  isPaused = true
+  await sleep(1_000)
+  network.cut()
+  network.heal()
+  expect(late).toBe(0)
+})
+
+test('a job is removed from a batch that is still filling', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const queue = mq.queue<number>('q')
+  const started: number[] = []
+  const batch = { size: 3, waitMs: 600_000 }
+  await queue.work((jobs) => void started.push(...jobs.map(({ value }) => value)), { batch }).ready
+  const [first] = await queue.addAll(jobsOf(2))
+  await sleep(100)
+  await first!.remove()
+  await queue.addAll([{ value: 2 }, { value: 3 }])
+  await expect.poll(() => started.slice(0, 2)).toEqual([1, 2])
+})

@@ -1,0 +1,118 @@
+import { PacketType } from '@gomq/protocol'
+import { START_PERMIT_MS } from '@gomq/protocol/internal'
+import { describe, expect, test } from 'vitest'
+import { texts } from '../../support/group-bench.js'
+import { JobBench } from '../../support/job-bench.js'
+import { TakingBench } from '../../support/taking-bench.js'
+
+const [WORKER, OTHER] = [1, 2]
+
+describe.each([
+  ['the pause of a tenant', true],
+  ['a postponed tenant', true],
+  ['the pause of the group', true],
+  ['the pause of the group', false],
+  ['a postponed group', false],
+  ['a new limit', true],
+  ['a new limit', false],
+] as const)('the answer to %s (tenants: %s)', (what, hasTenants) => {
+  /** A worker has fetched a message of each of the tenants `a` and `b`. Another worker has one of `a`. */
+  function fetched(answersRecalls: boolean) {
+    const bench = new JobBench()
+    const settings = { filters: ['jobs/#'], ...(hasTenants && { tenants: { by: 'key' as const } }) }
+    bench.work(WORKER, { settings, answersRecalls, messages: 2 })
+    bench.publishFrom('jobs/a', ['a', 'b'], { keys: ['a', 'b'] })
+    bench.work(OTHER, { settings, messages: 1 })
+    bench.publishFrom('jobs/a', ['a'], { keys: ['a'] })
+    const [handed, others] = [bench.takeHanded(WORKER), bench.takeHanded(OTHER)]
+    bench.sendBegin(OTHER, others)
+    let count = 0
+    const answer = () => void count++
+    const change = () => {
+      if (what === 'a postponed tenant' || what === 'a postponed group')
+        return bench.settle(OTHER, others, 'returned', { delayMs: 60_000, pauses: hasTenants ? 'tenant' : 'group' })
+      bench.command(({ groups }, nowMs) => {
+        if (what === 'the pause of a tenant') groups.tenants.set('g', 'a', { isPaused: true }, nowMs, answer)
+        else if (what === 'the pause of the group') groups.pause('g', true, nowMs, answer)
+        else groups.put('g', { inWorkMax: 1 }, undefined, nowMs, answer)
+      })
+    }
+    return { bench, handed, change, answers: () => (count += bench.takeSettled(OTHER).length) }
+  }
+
+  test('waits until the worker confirms the recall, even of messages whose start is stored', () => {
+    const { bench, handed, change, answers } = fetched(true)
+    bench.sendBegin(WORKER, handed, 'stored')
+    change()
+    const { offset } = handed[0]!
+    const recalled = bench.take(WORKER).flatMap((each) => (each.type === PacketType.JOINED && each.recalled) || [])
+    expect([answers(), recalled]).toEqual([0, [offset, offset + (what.includes('tenant') ? 1 : 2)]])
+    bench.packet(WORKER, { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes: 0, recalls: 1 })
+    expect(answers()).toBe(1)
+  })
+
+  test.each(['given back', 'begun', 'left'] as const)('waits until a worker of an older release has %s', (how) => {
+    const { bench, handed, change, answers } = fetched(false)
+    change()
+    expect(answers()).toBe(0)
+    if (how === 'given back') bench.settle(WORKER, handed, 'returned')
+    else if (how === 'begun') bench.sendBegin(WORKER, handed)
+    else bench.leave(WORKER)
+    expect(answers()).toBe(1)
+  })
+
+  test.each(['hangs', 'is cut off'])('waits for the end of the permit of a worker that %s', (how) => {
+    const { bench, change, answers } = fetched(true)
+    if (how === 'is cut off') bench.engine.handleClosed(WORKER, bench.nowMs)
+    change()
+    bench.pass(START_PERMIT_MS - 1)
+    expect(answers()).toBe(0)
+    bench.pass(1)
+    expect(answers()).toBe(1)
+  })
+
+  test('does not wait for the running jobs of an older worker', () => {
+    const { bench, handed, change, answers } = fetched(false)
+    bench.sendBegin(WORKER, handed)
+    change()
+    expect(answers()).toBe(1)
+  })
+})
+
+test('a new leader confirms a pause only when the permits of absent workers have ended', () => {
+  const bench = new JobBench({ groupReturnMs: 2000 })
+  bench.work(WORKER, { answersRecalls: true })
+  bench.add({ number: 1 })
+  bench.crash()
+  let answers = 0
+  bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs, () => void answers++))
+  expect(answers).toBe(0)
+  bench.pass(START_PERMIT_MS)
+  expect(answers).toBe(1)
+})
+
+test('an HTTP request that is still gathering gets nothing after a pause', () => {
+  const bench = new TakingBench()
+  bench.publishFrom('jobs/a', ['a'])
+  bench.finish(bench.takeNow(), 'retry', 0)
+  bench.publishFrom('jobs/a', ['b'])
+  const asked = bench.sendTake({ waitMs: 10_000 })
+  bench.answerRead()
+  expect(bench.view.inWork).toBe(1)
+  bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs))
+  bench.pass(1000)
+  expect([asked.answer, bench.view.inWork]).toEqual([undefined, 0])
+  bench.command(({ groups }, nowMs) => groups.pause('g', false, nowMs))
+  expect(asked.answer).toMatchObject([{ text: 'a' }, { text: 'b' }])
+})
+
+test('no later message passes those that were given back, in whatever order they return', () => {
+  const bench = new JobBench()
+  bench.work(WORKER, { messages: 2 })
+  for (const text of 'abc') bench.publishFrom('jobs/a', [text])
+  const [a, b] = bench.takeHanded(WORKER)
+  bench.sendSettle(WORKER, [b!], 'returned')
+  bench.packet(WORKER, { type: PacketType.CREDIT, subscriptionId: 1, messages: 3, bytes: 0 })
+  bench.settle(WORKER, [a!], 'returned')
+  expect(texts(bench.takeHanded(WORKER))).toEqual(['a', 'b', 'c'])
+})
