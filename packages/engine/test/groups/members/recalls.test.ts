@@ -30,7 +30,10 @@ describe.each([
     const answer = () => void count++
     const change = () => {
       if (what === 'a postponed tenant' || what === 'a postponed group')
-        return bench.settle(OTHER, others, 'returned', { delayMs: 60_000, pauses: hasTenants ? 'tenant' : 'group' })
+        return void bench.settle(OTHER, others, 'returned', {
+          delayMs: 60_000,
+          pauses: hasTenants ? 'tenant' : 'group',
+        })
       bench.command(({ groups }, nowMs) => {
         if (what === 'the pause of a tenant') groups.tenants.set('g', 'a', { isPaused: true }, nowMs, answer)
         else if (what === 'the pause of the group') groups.pause('g', true, nowMs, answer)
