@@ -15,6 +15,9 @@ test.for([
   ['a run that may be forgotten', 'maybe', { ...OLD, storeIds: undefined }, 5, ['other']],
   ['an offset that was restored', 'maybe', RESTORED, 19, ['other']],
   ['an offset that a restore has lost', 'no', RESTORED, 20, ['other']],
+  ['an old backup, with hidden members', 'maybe', YOUNG, 5, ['unknown-cluster']],
+  ['an old backup, in a cluster', 'maybe', { ...YOUNG, storeIds: ['a', 'b'] }, 5, ['unknown-cluster']],
+  ['an old backup, on another single broker', 'no', OLD, 5, ['unknown-cluster']],
   ['an export of 0.6.0', 'maybe', YOUNG, 99, undefined],
   ['an export of 0.6.0 from a longer log', 'no', YOUNG, 100, undefined],
 ] as const)('a job of %s came from this log: %s', ([, answer, log, offset, notInto]) => {

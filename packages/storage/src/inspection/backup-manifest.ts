@@ -18,7 +18,7 @@ export interface BackupFile extends FileSum {
 export interface BackupManifest {
   /** Identity of the log from which the backup was made. */
   readonly storeId: string
-  /** The cluster of that directory. Missing for a single broker, and in backups before 0.7.0. */
+  /** The cluster of that directory. Empty for a single broker, and missing in backups before 0.7.0. */
   readonly clusterUuid?: string
   /** When the backup began, ms since 1970. */
   readonly createdAtMs: number
@@ -37,7 +37,8 @@ export function writeManifest(
 ): Promise<void> {
   const { storeId, createdAtMs, logStartOffset, logEndOffset, files, clusterUuid } = manifest
   const flat = files.flatMap(({ name, bytes, crc }) => [name, bytes, crc])
-  const elements = [storeId, createdAtMs, logStartOffset, logEndOffset, flat, ...(clusterUuid ? [clusterUuid] : [])]
+  const elements = [storeId, createdAtMs, logStartOffset, logEndOffset, flat]
+  if (clusterUuid !== undefined) elements.push(clusterUuid)
   const record = encodeSealed(MAGIC, VERSION, elements, crc32)
   return replaceFile(fs, directory, MANIFEST_NAME, (file) => file.writev([record], 0))
 }
@@ -72,5 +73,12 @@ export async function readManifest(fs: FileSystem, directory: string, crc32: Crc
   const files: BackupFile[] = []
   for (let i = 0; i < flat.length; i += 3)
     files.push({ name: String(flat[i]), bytes: Number(flat[i + 1]), crc: Number(flat[i + 2]) })
-  return { storeId, createdAtMs, logStartOffset, logEndOffset, files, ...(clusterUuid && { clusterUuid }) }
+  return {
+    storeId,
+    createdAtMs,
+    logStartOffset,
+    logEndOffset,
+    files,
+    ...(clusterUuid !== undefined && { clusterUuid }),
+  }
 }

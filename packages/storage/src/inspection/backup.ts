@@ -83,7 +83,7 @@ export async function backUp(options: BackupOptions): Promise<BackupManifest> {
   ]
   const manifest: BackupManifest = {
     storeId: before?.storeId ?? '',
-    ...(replica && { clusterUuid: replica.clusterUuid }),
+    clusterUuid: replica?.clusterUuid ?? '',
     createdAtMs: nowMs,
     logStartOffset,
     logEndOffset,
