@@ -14,8 +14,8 @@ test('an unanswered call is retriable if it is safe to repeat', async () => {
     [true, job.remove()],
     [true, mq.queue('q').pause()],
     [true, mq.queue('a').add(1, { dedupeId: 'a' })],
-    [true, mq.queue('b').add(1, { unique: 'a' })],
-    [true, mq.queue('c').addAll([withId, { value: 2, unique: 'b' }])],
+    [false, mq.queue('b').add(1, { unique: 'a' })],
+    [true, mq.queue('c').addAll([withId, { value: 2, dedupeId: 'b' }])],
     [false, mq.queue('d').addAll([withId, { value: 2 }])],
     [false, mq.queue('e').add(1)],
   ] as const

@@ -17,6 +17,6 @@ export function isRepeatableOperation<Name extends OperationName>(name: Name, in
   return EXCEPTIONS[name]?.(input) ?? OPERATIONS[name].method !== 'POST'
 }
 
-function isRecognisable({ dedupeId, unique }: Pick<InputOf<'addJob'>, 'dedupeId' | 'unique'>): boolean {
-  return Boolean(dedupeId ?? unique)
+function isRecognisable({ dedupeId }: Pick<InputOf<'addJob'>, 'dedupeId'>): boolean {
+  return Boolean(dedupeId)
 }

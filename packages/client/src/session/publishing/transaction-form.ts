@@ -33,12 +33,9 @@ export interface TransactionForm {
   readonly withLongTopics?: (() => TransactionForm) | undefined
 }
 
-/** Whether each message has a `dedupeId` or a `unique` name, by which the broker recognises it in another call. */
-export function isDeduplicated({ batches, ids, jobs }: TransactionForm): boolean {
-  return batches.every((_, i) => {
-    const [own, names] = [ids?.[i]?.ids, jobs?.[i]?.names]
-    return (own ?? names)?.every((_, at) => own?.[at] || names?.[at])
-  })
+/** Whether each message has a `dedupeId`. A `unique` name is not enough, because it is free once its job has ended. */
+export function isDeduplicated({ batches, ids }: TransactionForm): boolean {
+  return batches.every((_, i) => ids?.[i]?.ids.every(Boolean))
 }
 
 /** Why a transaction is too large for a broker with these limits; undefined: it is not. */
