@@ -12,9 +12,14 @@ export interface Attempt {
   readonly interruptions?: number
 }
 
+/** The number of the attempt whose failure is final, unless more are interrupted. Users see it as `maxAttempts`. */
+export function lastAttemptOf({ attempt, interruptions = 0 }: Attempt, maxAttempts: number): number {
+  return Math.max(attempt, maxAttempts + interruptions)
+}
+
 /** Whether the message is dead if this attempt fails. */
-export function diesOfFailure({ attempt, interruptions = 0 }: Attempt, { maxAttempts }: AttemptLimits): boolean {
-  return attempt - interruptions >= maxAttempts
+export function diesOfFailure(run: Attempt, { maxAttempts }: AttemptLimits): boolean {
+  return run.attempt === lastAttemptOf(run, maxAttempts)
 }
 
 /** Whether the message is dead if its consumer is lost in this attempt. */

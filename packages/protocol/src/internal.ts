@@ -6,6 +6,7 @@ export {
   bearsNoInterruption,
   diesOfFailure,
   diesOfInterruption,
+  lastAttemptOf,
 } from './attempt-limits.js'
 export { batchOfRanges, batchWithRecords, partsByTopic } from './batch/batch-part.js'
 export { endOfDelay } from './batch/delay.js'

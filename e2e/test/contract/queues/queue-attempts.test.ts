@@ -1,7 +1,11 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { QueueJob } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const never = () => new Promise<never>(() => {})
 
@@ -39,6 +43,29 @@ test.each([{}, { batch: { size: 2, waitMs: 0 } }])('an interrupted job keeps all
   worker.on('failed', ({ message }) => events.push(`failed ${message.attempt}`))
   worker.on('dead', async ({ message }) => events.push(`${(await job.status()).state} ${message.attempt}`))
   await expect.poll(() => events).toEqual(['failed 2', 'dead 3'])
+})
+
+test.for(['handler', 'batch', 'thread'])('only the last attempt reaches maxAttempts: %s', async (door) => {
+  const { queue, job } = await interrupted(1, { maxAttempts: 5, maxInterruptions: 3 }, { maxAttempts: 2 })
+  const file = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(file, "export default (job) => { throw new Error(job.attempt + ' of ' + job.maxAttempts) }")
+  const { default: fail } = await import(pathToFileURL(file).href)
+  const worker =
+    door === 'batch'
+      ? queue.work(([first]) => fail(first), { batch: { size: 2, waitMs: 0 } })
+      : queue.work(door === 'thread' ? file : fail)
+  const seen: string[] = []
+  for (const event of ['failed', 'dead'] as const)
+    worker.on(event, ({ error }) => seen.push(`${event} ${error.message}`))
+  await expect.poll(() => seen).toEqual(['failed 2 of 3', 'dead 3 of 3'])
+  expect(await job.get()).toMatchObject({ attempt: 3, maxAttempts: 3 })
+})
+
+test('the details of an interrupted job show the attempts that it has left, also over HTTP', async () => {
+  const { mq, queue, job } = await interrupted(2, { maxAttempts: 2, maxInterruptions: 3 })
+  await expect.poll(() => job.get()).toMatchObject({ state: 'retrying', attempt: 2, maxAttempts: 4 })
+  queue.work(never)
+  await expect.poll(() => admin(mq).jobs.get(job.id)).toMatchObject({ state: 'inWork', attempt: 3, maxAttempts: 4 })
 })
 
 test('a worker that listens hears of a job that has died without a worker', async () => {

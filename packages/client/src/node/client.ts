@@ -49,6 +49,7 @@ import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
 import { JobAdder } from './jobs/job-adder.js'
 import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
+import { PendingAdds } from './jobs/pending-adds.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
 import {
@@ -95,7 +96,7 @@ import { silent } from './subscribing/silent.js'
 import { subscribeRequest } from './subscribing/subscribe-request.js'
 import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
-import { after } from './timer.js'
+import { after, atMost } from './timer.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
@@ -141,7 +142,11 @@ export class GomqClient {
     ask: (inquiry, timeoutMs) => this.#inquire(inquiry, timeoutMs),
     add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
     checkValue: (job, value) => this.#schemas.check(job, value),
+    whenAdded: (group) => this.#pendingAdds.whenAdded(group),
   }
+  readonly #pendingAdds = new PendingAdds()
+  /** One promise for each question that waits for adds. `close` waits for their answers, too. */
+  readonly #heldQuestions = new Set<Promise<unknown>>()
   readonly #schemas = new QueueSchemas()
   readonly #settingWarnings = new SettingWarnings()
   readonly #adder: JobAdder
@@ -154,6 +159,7 @@ export class GomqClient {
   #flushIsDue = false
   /** Whether the next call makes the first connection. */
   #isUnused = true
+  #isFinished = false
   #closing: Promise<void> | undefined
   #whenIdle: (() => void) | null = null
   #fatal: GomqError | null = null
@@ -684,6 +690,7 @@ export class GomqClient {
       commit: (content, done, checking) => {
         const commit = () => send(content, done)
         const committing = checking?.then(commit) ?? commit()
+        for (const group of groupsOf(content.jobs)) void silent(this.#pendingAdds.track(group, committing))
         // The broker reports one offset per batch, and messages may share a batch, so the hooks get no offset.
         for (const call of calls) void silent(call.settle(committing, () => ({ count: 1, lastOffset: NO_OFFSET })))
         return committing
@@ -768,6 +775,7 @@ export class GomqClient {
         await Promise.race([timeUp, new Promise<void>((resolve) => (this.#whenIdle = resolve))])
     }
     await idle()
+    if (this.#heldQuestions.size > 0) await Promise.race([timeUp, Promise.all(this.#heldQuestions)])
     const lastWord = new Promise<void>((resolve) => this.#session.askLastWord(resolve, this.#clock.nowMs()))
     await Promise.race([timeUp, lastWord])
     // A handler that was still running may have acknowledged a message.
@@ -779,6 +787,7 @@ export class GomqClient {
   /** Ends the session and closes the connection. Calling it again does nothing. */
   #finish(error: GomqError, reason: GomqError | null): Promise<void> {
     this.#closing ??= Promise.resolve()
+    this.#isFinished = true
     clearInterval(this.#ticker)
     clearTimeout(this.#gathering)
     this.#session.end(error, reason)
@@ -877,7 +886,7 @@ export class GomqClient {
       const request = jobRequest(group, given)
       const { name, checking } = checkTyped(topic, value)
       const add = () => this.#storeJob(name, value, request)
-      return name === topic ? add() : this.#typedOrder.run(name, checking, add)
+      return this.#pendingAdds.track(group, name === topic ? add() : this.#typedOrder.run(name, checking, add))
     } catch (error) {
       return Promise.reject(error)
     }
@@ -887,7 +896,8 @@ export class GomqClient {
     try {
       const request = queueJobRequest(queue, given)
       const checking = checkJob(queue, value, given)
-      return this.#typedOrder.run(queue.group, checking, () => this.#storeJob(request.topic, value, request))
+      const add = () => this.#storeJob(request.topic, value, request)
+      return this.#pendingAdds.track(queue.group, this.#typedOrder.run(queue.group, checking, add))
     } catch (error) {
       return Promise.reject(error)
     }
@@ -928,6 +938,9 @@ export class GomqClient {
         const isOfQueues = jobs?.[0]?.settings !== undefined && jobs.every((each) => each && isOfQueue(each.group))
         fail(isOfQueues ? asQueueError(error) : error)
       }
+      const handleNoRoom = () => {
+        for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
+      }
       const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
       const nowMs = this.#clock.nowMs()
       this.#session.transact(
@@ -940,7 +953,7 @@ export class GomqClient {
         timeoutMs,
         fence,
         withLongTopics,
-        running && { ...running, promoted: promoted && (() => promoted(running.priority)), orderNames },
+        running && { ...running, promoted: promoted && (() => promoted(running.priority)), orderNames, handleNoRoom },
       )
     })
   }
@@ -1007,17 +1020,30 @@ export class GomqClient {
     return this.#encoder.encode(topic, value, options, this.#clock.wallMs(nowMs), isChecked, added, job)
   }
 
-  async #inquire(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer> {
+  async #inquire(inquiry: Inquiry, timeoutMs = this.#options.requestTimeoutMs): Promise<InquiryAnswer> {
     this.#assertOpen()
     const bytes = ('update' in inquiry && inquiry.update?.value?.bytes.byteLength) || 0
     const { messageBytesMax } = this.#encoder
     // The broker would close the connection for a frame that is too large.
     if (bytes > messageBytesMax)
       throw new GomqError('MESSAGE_TOO_LARGE', `the value has ${bytes} bytes; the limit is ${messageBytesMax}`)
+    const adding = this.#pendingAdds.before(inquiry)
+    const leftMs = adding === undefined ? timeoutMs : await this.#waitForAdds(adding, timeoutMs)
+    if (this.#isFinished) throw closedError()
     return new Promise((resolve, fail) => {
       const reject = (error: unknown) => fail('group' in inquiry ? errorOfGroup(inquiry.group, error) : error)
-      this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs(), timeoutMs)
+      this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs(), leftMs)
     })
+  }
+
+  /** Uses only half of the time, so that slow adds cannot make a question fail. @returns the ms that are left */
+  async #waitForAdds(adding: Promise<unknown>, timeoutMs: number): Promise<number> {
+    const sinceMs = this.#clock.nowMs()
+    const held = atMost(timeoutMs / 2, adding)
+    this.#heldQuestions.add(held)
+    await held
+    this.#heldQuestions.delete(held)
+    return Math.ceil(timeoutMs - Math.min(this.#clock.nowMs() - sinceMs, timeoutMs / 2))
   }
 
   #bufferSpace(share: number): Promise<void> | undefined {
@@ -1123,6 +1149,10 @@ async function untilAborted<S extends Subscription | GroupSubscription>(
     subscription.onEnd(onAbort(signal, leave))
   }
   return subscription
+}
+
+function groupsOf(jobs: TransactionContent['jobs']): Set<string> {
+  return new Set(jobs?.flatMap((each) => each?.group ?? []))
 }
 
 function closedError(): GomqError {

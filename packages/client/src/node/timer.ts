@@ -22,13 +22,13 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => setTimeout(() => setImmediate(resolve), 0))
 }
 
-/** Resolves when `promise` has settled, or after `ms`. */
-export function atMost(ms: number, promise: Promise<unknown>): Promise<void> {
+/** Resolves with true when `promise` has settled, or with false after `ms`. */
+export function atMost(ms: number, promise: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve) => {
-    const stop = after(ms, resolve)
+    const stop = after(ms, () => resolve(false))
     const end = () => {
       stop()
-      resolve()
+      resolve(true)
     }
     promise.then(end, end)
   })

@@ -65,6 +65,8 @@ export interface GroupTraits {
   /** Whether it keeps the logs of jobs. */
   readonly canLog?: boolean
   readonly maxAttempts?: number | undefined
+  /** How many earlier attempts of the message do not count against that. */
+  readonly interruptions?: number | undefined
   /** Undefined: the group has no tenants. */
   readonly tenantsBy: TenantSettings['by'] | undefined
 }

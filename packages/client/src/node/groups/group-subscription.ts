@@ -122,9 +122,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         if (ms === Number.POSITIVE_INFINITY) held.deadlineMs = ms
         else held.deadlineMs = Math.max(held.deadlineMs, owner.nowMs() + (ms ?? this.settings!.ackTimeoutMs))
       },
-      traits: ({ handout }) => {
-        const { canPostpone, canPause, canLog, settings } = handout.membership
-        return { canPostpone, canPause, canLog, maxAttempts: settings?.maxAttempts, tenantsBy: settings?.tenants?.by }
+      traits: ({ handout: { membership, interruptions } }) => {
+        const { canPostpone, canPause, canLog, settings } = membership
+        const { maxAttempts, tenants } = settings ?? {}
+        return { canPostpone, canPause, canLog, maxAttempts, interruptions, tenantsBy: tenants?.by }
       },
       transacted: (held, result) => held.handout.membership.transacted(held, result),
       resultBytesMax: () => owner.messageBytesMax(),

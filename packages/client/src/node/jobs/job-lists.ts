@@ -5,7 +5,7 @@ import type { Inquiry } from '../../session/inquiries.js'
 import { abortError, withSignal } from '../abort.js'
 import { checkOptions, closest, integer, isRecord, listOf, oneOf, refuse } from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
-import { after } from '../timer.js'
+import { after, atMost } from '../timer.js'
 import type { JobPort, JobWaitOptions } from './job.js'
 import { Job, WAIT_RULES } from './job.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
@@ -96,7 +96,7 @@ export function isMeantAsFilter(argument: unknown): boolean {
   return [argument].flat(3).some((each) => typeof each === 'string' || (isRecord(each) && !(each instanceof Job)))
 }
 
-/** Counts a group's jobs until none is open. */
+/** Counts a group's jobs until none is open, and none that this client has added before is still on its way. */
 export async function whenEmpty(port: JobPort, group: string, options: JobWaitOptions): Promise<void> {
   const { timeoutMs, signal } = checkOptions(checkNames('whenEmpty', options, ['timeoutMs', 'signal']), WAIT_RULES)
   const endMs = port.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY)
@@ -109,6 +109,15 @@ export async function whenEmpty(port: JobPort, group: string, options: JobWaitOp
   }
   for (let pauseMs = 10; port.nowMs() < endMs; pauseMs = Math.min(2 * pauseMs, COUNT_AGAIN_MS_MAX)) {
     if (signal?.aborted) throw abortError(signal, 'whenEmpty')
+    const adding = port.whenAdded?.(group)
+    if (
+      adding !== undefined &&
+      !(await withSignal(atMost(endMs - port.nowMs(), adding), signal, 'whenEmpty', () => {}))
+    )
+      throw new GomqError(
+        'TIMEOUT',
+        `jobs that this client has added were not stored within ${timeoutMs} ms; await add to learn why`,
+      )
     const counts = await withSignal(countJobs(patient, group), signal, 'whenEmpty', () => {}).catch(explain)
     hasCounted = true
     if (JOB_STATES.every((state) => isJobEnd(state) || counts[state] === 0)) return

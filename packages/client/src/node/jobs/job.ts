@@ -90,6 +90,8 @@ export interface JobPort {
   nowMs(): number
   /** @param timeoutMs  `requestTimeoutMs` by default */
   ask(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer>
+  /** See `PendingAdds.whenAdded`. */
+  whenAdded?(group: string): Promise<void> | undefined
   /** Checks a job's new value, if the program has given its queue a schema or kinds. */
   checkValue?(job: Job, value: unknown): Promise<void> | undefined
 }

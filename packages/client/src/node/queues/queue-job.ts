@@ -1,6 +1,6 @@
 import { format } from 'node:util'
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, jobTraitsOf, logLineOf, queueOf } from '@gomq/protocol/internal'
+import { isOfQueue, jobTraitsOf, lastAttemptOf, logLineOf, queueOf } from '@gomq/protocol/internal'
 import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { printAs } from '../jobs/printing.js'
@@ -31,9 +31,13 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     return jobTraitsOf(this.topic).priority ?? 0
   }
 
-  /** The option `maxAttempts` of `add`, or else the queue's setting. */
+  /**
+   * The `attempt` whose failure is final: the option `maxAttempts` of `add`, or else the queue's setting, plus the
+   * attempts that have counted against `maxInterruptions`.
+   */
   get maxAttempts(): number {
-    return jobTraitsOf(this.topic).maxAttempts ?? this.traits.maxAttempts!
+    const { maxAttempts, interruptions = 0 } = this.traits
+    return lastAttemptOf({ attempt: this.attempt, interruptions }, jobTraitsOf(this.topic).maxAttempts ?? maxAttempts!)
   }
 
   /** The option `tenant` of `add`; undefined if the job has none. */

@@ -188,7 +188,8 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   }
 
   /**
-   * Waits until the queue has no open job: each is done, dead or cancelled. The wait goes on over reconnects.
+   * Waits until the queue has no open job: each is done, dead or cancelled. That includes the jobs of this client's
+   * earlier calls that were not awaited. The wait goes on over reconnects.
    *
    * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the jobs go on
    */

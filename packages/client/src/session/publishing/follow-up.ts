@@ -25,6 +25,8 @@ export interface FollowUp {
   readonly orderNames?: readonly string[] | undefined
   /** Tells the worker of the running job that the jobs are promoted. */
   handlePromoted(): void
+  /** Called each time that the jobs were refused, and wait. */
+  handleNoRoom?(): void
 }
 
 /**

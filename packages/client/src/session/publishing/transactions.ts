@@ -296,6 +296,7 @@ export class Transactions {
       if (!transaction.isDoubted) transaction.form = roomWait.followUp.promoted?.() ?? form
       roomWait.followUp.handlePromoted()
     }
+    if (typeof next === 'number') roomWait.followUp.handleNoRoom?.()
     return next !== undefined
   }
 
