@@ -18,6 +18,8 @@ function collect(name, isTerminal) {
   return chunks
 }
 
+const ofNode = process.listeners('warning')
+
 process.on('disconnect', () => process.exit())
 process.on('message', async ({ main, args, input, changes, cwd, isTerminal }) => {
   const [stdout, stderr] = [collect('stdout', isTerminal), collect('stderr', isTerminal)]
@@ -31,5 +33,6 @@ process.on('message', async ({ main, args, input, changes, cwd, isTerminal }) =>
   const code = process.exitCode ?? 0
   process.exitCode = undefined
   for (const event of ['uncaughtException', 'SIGINT', 'SIGTERM']) process.removeAllListeners(event)
+  for (const listener of process.listeners('warning')) if (!ofNode.includes(listener)) process.off('warning', listener)
   process.send({ code, stdout: Buffer.concat(stdout), stderr: Buffer.concat(stderr) })
 })

@@ -79,11 +79,11 @@ const FOREIGN_STATES: ReadonlyMap<unknown, JobState> = new Map<unknown, JobState
 /** Asks for the number of jobs in each state. */
 export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter: JobFilter = {}): Promise<JobCounts> {
   const selection = selectionOf(scope, checkNames('counts', filter, FILTER_NAMES))
-  // A broker before 0.6.0 counts only without a selection.
   const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value === undefined)
-  const { counts } = await askAboutQueue(port, groupIn(scope), {
-    action: 'counts',
-    selection: isPlain ? null : selection,
+  const { counts } = await askAboutQueue(port, groupIn(scope), { action: 'counts', selection }).catch((error) => {
+    // A broker before 0.6.0 counts only without a selection.
+    if (isPlain && error.code === 'UNSUPPORTED_FEATURE') return askAboutQueue(port, scope, { action: 'counts' })
+    throw error
   })
   return Object.fromEntries(
     JOB_STATES.map((state, i) => [state, filter.states?.length === 0 ? 0 : counts[i]!]),
@@ -118,9 +118,15 @@ export async function whenEmpty(port: JobPort, group: string, options: JobWaitOp
         'TIMEOUT',
         `jobs that this client has added were not stored within ${timeoutMs} ms; await add to learn why`,
       )
-    const counts = await withSignal(countJobs(patient, group), signal, 'whenEmpty', () => {}).catch(explain)
+    // Without a selection the jobs of all users count.
+    const { counts } = await withSignal(
+      askAboutQueue(patient, group, { action: 'counts' }),
+      signal,
+      'whenEmpty',
+      () => {},
+    ).catch(explain)
     hasCounted = true
-    if (JOB_STATES.every((state) => isJobEnd(state) || counts[state] === 0)) return
+    if (JOB_STATES.every((state, i) => isJobEnd(state) || counts[i] === 0)) return
     await new Promise<void>((resolve) => after(Math.min(pauseMs, endMs - port.nowMs()), resolve))
   }
   throw new GomqError('TIMEOUT', late)

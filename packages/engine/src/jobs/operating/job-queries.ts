@@ -70,14 +70,13 @@ export class JobQueries {
    * by kind or tenant.
    * @param group  empty: the `queues` of the conditions
    * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
+   * @param given  undefined: all jobs of a queue count. Released clients ask so to learn when it is empty
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
-  counts(
-    principal: Principal,
-    group: string,
-    then: (counts: number[]) => void,
-    conditions: JobConditions = NO_CONDITIONS,
-  ): void {
+  counts(principal: Principal, group: string, then: (counts: number[]) => void, given?: JobConditions): void {
+    const conditions = given ?? NO_CONDITIONS
+    if (given === undefined && !principal.isMonitor && jobRulesOf(group).ownsMessages)
+      return this.#count(undefined, this.#groupsOf(principal, group, conditions), conditions, then)
     if (!principal.isMonitor || group === '' || (conditions.kind ?? conditions.tenant) !== null)
       return this.total(principal, group, then, conditions)
     this.#checkKnown(group)
