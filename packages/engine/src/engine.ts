@@ -185,7 +185,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#expiry = new SessionExpiry(this.#context, this.#reads)
     this.#sessions = new SessionKeeper(this.#context, this.#publishing, this.#expiry)
     this.#acknowledging = new Acknowledging(this.#context)
-    this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging)
+    this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging, this.#reads)
     this.#consumerGroups = new ConsumerGroups(this.#context, this.#reads)
     this.#uptime = new Uptime(this.#context, this.#expiry, this.#consumerGroups.idling)
     this.#joining = new Joining(this.#context, this.#consumerGroups)

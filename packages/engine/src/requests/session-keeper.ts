@@ -358,9 +358,11 @@ export class SessionKeeper {
     const changes = packetIds.changesOf(before, lastLossEnd(options))
     return [
       ...(changes === undefined ? [] : [{ kind: 'packetIds', clientId, ...changes } as const]),
-      ...[...durables.ofClient(before)].map(({ name, filters, qos, options, position, unacked }): ControlRecord => {
-        return { kind: 'subscription', clientId, name, filters, qos, options, position, unacked }
-      }),
+      ...[...durables.ofClient(before)].map(
+        ({ name, filters, qos, options, position, unacked, retainedBelow }): ControlRecord => {
+          return { kind: 'subscription', clientId, name, filters, qos, options, position, unacked, retainedBelow }
+        },
+      ),
       { kind: 'forgetSession', clientId: before },
     ]
   }

@@ -19,11 +19,13 @@ import {
   RETAINED_PER_DURABLE_MAX,
   SUBSCRIPTIONS_PER_CLIENT_MAX,
 } from '../limits.js'
+import type { LogReads } from '../log-reads.js'
 import { bytesOfFilters } from '../state/holdings.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Acknowledging } from './acknowledging.js'
+import { countDropped, type Dropped } from './dropped-messages.js'
 import type { SessionKeeper } from './session-keeper.js'
 
 const ENDED_EARLY = 'the subscription was ended before it became active'
@@ -44,6 +46,9 @@ interface Opening {
   readonly askedFrom: Offset
   /** The first offset that an expired subscription with this name had not acknowledged. */
   readonly expiredAt: number | undefined
+  /** See `DurableSubscription.retainedBelow`. */
+  readonly retainedBelow: number | undefined
+  readonly losses?: Dropped
 }
 
 /** Opens and closes subscriptions. */
@@ -51,12 +56,14 @@ export class Subscribing {
   readonly #context: EngineContext
   readonly #sessions: SessionKeeper
   readonly #acknowledging: Acknowledging
+  readonly #reads: LogReads
   /** Durable subscriptions that a connection uses, by client id and name. */
   readonly #attached = new Map<string, Subscription>()
   readonly #timeSearches = new Map<number, TimeSearch>()
   #nextSearch = 1
 
-  constructor(context: EngineContext, sessions: SessionKeeper, acknowledging: Acknowledging) {
+  constructor(context: EngineContext, sessions: SessionKeeper, acknowledging: Acknowledging, reads: LogReads) {
+    this.#reads = reads
     this.#context = context
     this.#sessions = sessions
     this.#acknowledging = acknowledging
@@ -294,10 +301,29 @@ export class Subscribing {
     if (name !== null) this.#attached.set(keyOf(connection.clientId, name), subscription)
     const { requestId, options = 0 } = packet
     const expiredAt = name === null ? undefined : this.#context.state.expired.offsetOf(connection.clientId, name)
-    const opening = { subscription, requestId, options, askedFrom: asked, expiredAt }
+    const opening = {
+      subscription,
+      requestId,
+      options,
+      askedFrom: asked,
+      expiredAt,
+      retainedBelow: known?.retainedBelow,
+    }
     if (known !== undefined && isSame(known, packet)) this.#attach(opening)
-    else if (known === undefined && packet.retained) this.#search(opening, nowMs)
+    else if (known !== undefined) this.#change(opening, known, connection)
+    else if (packet.retained) this.#search(opening, nowMs)
     else this.#stand(opening, nowMs)
+  }
+
+  /** Gives a durable subscription other filters or options. Counts first, while it still keeps its messages. */
+  #change(opening: Opening, known: DurableSubscription, { id, identity }: Connection): void {
+    const { subscription, requestId } = opening
+    countDropped(this.#context, this.#reads, known, { filters: subscription.asked, identity }, (losses) =>
+      answerErrors(this.#context, id, requestId, () => {
+        if (subscription.state !== 'waiting') throw new GomqError('NO_SUCH_SUBSCRIPTION', ENDED_EARLY)
+        this.#stand({ ...opening, losses }, this.#context.delivery.nowMs)
+      }),
+    )
   }
 
   /**
@@ -331,7 +357,7 @@ export class Subscribing {
       return
     }
     subscription.goBack()
-    this.#stand(opening, nowMs)
+    this.#stand(unacked.count > 0 ? { ...opening, retainedBelow: resumeAt } : opening, nowMs)
   }
 
   /** Activates the subscription. A durable one is first stored in the log. */
@@ -360,6 +386,7 @@ export class Subscribing {
           options,
           position: subscription.resumeAt,
           unacked: subscription.unacked.toArray(),
+          retainedBelow: opening.retainedBelow,
         },
       ],
       nowMs,
@@ -381,7 +408,7 @@ export class Subscribing {
     connection.follow(queue)
   }
 
-  #attach({ subscription, requestId, askedFrom, expiredAt }: Opening): void {
+  #attach({ subscription, requestId, askedFrom, expiredAt, retainedBelow, losses }: Opening): void {
     const { delivery, send } = this.#context
     send(subscription.connection.id, {
       type: PacketType.SUBACK,
@@ -389,6 +416,8 @@ export class Subscribing {
       subscriptionId: subscription.id,
       startOffset: subscription.resumeAt,
       resumed: subscription.isResumed,
+      ...(subscription.isResumed && retainedBelow && { retainedBelow: retainedBelow as Offset }),
+      ...losses,
     })
     delivery.attach(subscription, askedFrom, expiredAt)
   }

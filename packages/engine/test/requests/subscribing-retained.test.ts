@@ -399,3 +399,17 @@ test('a retained record that cannot be decoded does not clear its topic', () => 
 function retainedEntry(topic: string, offset: number): Uint8Array {
   return encodeMsgpack([4, topic, offset])
 }
+
+test('a snapshot keeps which unacknowledged messages were retained before a subscription began', () => {
+  const bench = new EngineBench()
+  bench.publishFrom('a', ['old'], { retain: true })
+  const subscribe = (id: number) => {
+    bench.connect(id, 'reader', { sessionExpirySec: 600 })
+    bench.subscribe(id, 1, ['a'], { name: 'n', retained: true })
+    return bench.take(id).find((packet) => packet.type === PacketType.SUBACK)!
+  }
+  const { startOffset } = subscribe(1)
+  bench.takeSnapshot()
+  bench.crash()
+  expect(subscribe(2)).toMatchObject({ resumed: true, retainedBelow: startOffset })
+})

@@ -1,7 +1,7 @@
 import { GomqError } from '../errors.js'
 import { FILTERS_PER_SUBSCRIBE_MAX, SUBSCRIPTION_NAME_BYTES_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { bool, type Field, integer, list, nullable, offsetField, text, u32 } from './field.js'
+import { addedLater, bool, type Field, integer, list, nullable, offsetField, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -49,6 +49,12 @@ export interface SubackPacket {
   readonly startOffset: Offset
   /** Whether a durable subscription of this name existed. */
   readonly resumed: boolean
+  /** If it is resumed: the unacknowledged messages below this offset were retained before it began. */
+  readonly retainedBelow?: Offset | null | undefined
+  /** If it is resumed with other filters: how many unacknowledged messages these no longer match. */
+  readonly dropped?: number | null | undefined
+  /** Whether the broker has stopped counting `dropped` early, so that there may be more. */
+  readonly mayDropMore?: boolean | null | undefined
 }
 
 /** Ends a subscription on this connection. A durable one keeps its cursor, unless `forget` is true. */
@@ -106,7 +112,15 @@ export const SUBSCRIBE: PacketTable<SubscribePacket> = {
 /** Fields of SUBACK, in their order on the wire. */
 export const SUBACK: PacketTable<SubackPacket> = {
   name: 'SUBACK',
-  fields: { requestId: u32, subscriptionId: u32, startOffset: offsetField<Offset>(), resumed: bool },
+  fields: {
+    requestId: u32,
+    subscriptionId: u32,
+    startOffset: offsetField<Offset>(),
+    resumed: bool,
+    retainedBelow: addedLater(offsetField<Offset>()),
+    dropped: addedLater(u32),
+    mayDropMore: addedLater(bool),
+  },
 }
 
 /** Fields of UNSUBSCRIBE, in their order on the wire. */

@@ -17,6 +17,8 @@ export type DurableRecord =
       readonly position: number
       /** Delivered but unacknowledged offsets, as half-open ranges. */
       readonly unacked: readonly number[]
+      /** Those below this offset were retained before the subscription began; missing: none were. */
+      readonly retainedBelow?: number | undefined
     }
   | {
       readonly kind: 'cursor'
@@ -31,10 +33,10 @@ const RECORDS: RecordFormats<DurableRecord> = {
   subscription: {
     type: 2,
     toBody: (record) => {
-      const { clientId, name, filters, position, unacked } = record
-      return [clientId, name, filters, packQos(record), position, unacked]
+      const { clientId, name, filters, position, unacked, retainedBelow } = record
+      return [clientId, name, filters, packQos(record), position, unacked, ...(retainedBelow ? [retainedBelow] : [])]
     },
-    fromBody: ([clientId, name, filters, qos, position, unacked]) => ({
+    fromBody: ([clientId, name, filters, qos, position, unacked, retainedBelow]) => ({
       kind: 'subscription',
       clientId,
       name,
@@ -42,6 +44,7 @@ const RECORDS: RecordFormats<DurableRecord> = {
       ...unpackQos(qos),
       position,
       unacked,
+      ...(typeof retainedBelow === 'number' && { retainedBelow }),
     }),
   },
   cursor: {
@@ -66,6 +69,8 @@ export interface DurableSubscription {
   options: number
   position: number
   unacked: readonly number[]
+  /** The unacknowledged messages below this offset were retained before it began; undefined: there are none. */
+  retainedBelow?: number | undefined
   /** Offset of the record that last changed the subscription. */
   changedAt: number
 }
@@ -123,8 +128,18 @@ export class DurableSubscriptions implements Feature {
   /** Applies a control record at `offset`. Ignored if the subscription was changed by a later record. */
   apply(record: DurableRecord | ForgetSession, offset: number): void {
     if (record.kind === 'subscription') {
-      const { clientId, name, filters, qos, options = 0, position, unacked } = record
-      this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt: offset })
+      const { clientId, name, filters, qos, options = 0, position, unacked, retainedBelow } = record
+      this.#put({
+        clientId,
+        name,
+        filters,
+        qos,
+        options,
+        position,
+        unacked,
+        changedAt: offset,
+        ...(retainedBelow && { retainedBelow }),
+      })
     } else if (record.kind === 'cursor') {
       const subscription = this.get(record.clientId, record.name)
       if (subscription === undefined || subscription.changedAt >= offset) return
@@ -132,6 +147,8 @@ export class DurableSubscriptions implements Feature {
       subscription.position = record.position
       subscription.unacked = record.unacked
       subscription.changedAt = offset
+      if (subscription.retainedBelow && !(record.unacked[0]! < subscription.retainedBelow))
+        subscription.retainedBelow = undefined
     } else if (record.kind === 'forgetSession') this.#forgetClient(record.clientId, offset)
     else if (record.kind === 'forgetSubscription') {
       const subscription = this.get(record.clientId, record.name)
@@ -141,7 +158,12 @@ export class DurableSubscriptions implements Feature {
 
   /** All subscriptions as rows for a snapshot. Reads the state while it is iterated. */
   *entries(): Generator<unknown[]> {
-    for (const s of this.values()) yield [s.clientId, s.name, s.filters, packQos(s), s.position, s.unacked, s.changedAt]
+    for (const s of this.values()) {
+      const { retainedBelow } = s
+      yield [s.clientId, s.name, s.filters, packQos(s), s.position, s.unacked, s.changedAt]
+      // A second row without filters. Older releases take it for an outdated version, so it needs no feature level.
+      if (retainedBelow) yield [s.clientId, s.name, [], 0, retainedBelow, [], 0]
+    }
   }
 
   /** Restores the next row of {@link entries}. */
@@ -152,7 +174,10 @@ export class DurableSubscriptions implements Feature {
     const { qos, options = 0 } = unpackQos(rows.number())
     const position = rows.number()
     const unacked = rows.numbers()
-    this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt: rows.number() })
+    const changedAt = rows.number()
+    const known = filters.length === 0 && changedAt === 0 ? this.get(clientId, name) : undefined
+    if (known !== undefined) known.retainedBelow = position
+    else this.#put({ clientId, name, filters, qos, options, position, unacked, changedAt })
   }
 
   #forgetClient(clientId: string, offset: number): void {
