@@ -10,7 +10,7 @@ export {
 } from './attempt-limits.js'
 export { batchOfRanges, batchWithRecords, partsByTopic } from './batch/batch-part.js'
 export { endOfDelay } from './batch/delay.js'
-export { timeOf } from './batch/delay-options.js'
+export { checkTimeUnit, isInSeconds, timeOf } from './batch/delay-options.js'
 export { excerptOf } from './batch/holes.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
@@ -133,3 +133,4 @@ export {
 } from './tenants.js'
 export { TopicCache, TopicCaches } from './topic-cache.js'
 export { selectsStored } from './topic-name.js'
+export { packedText } from './value/packed-text.js'

@@ -1,6 +1,8 @@
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { connect, createServer } from 'node:net'
+import { promisify } from 'node:util'
 import { type GomqClient, sharedClient } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { freePort } from '@gomq/test-support'
@@ -23,7 +25,7 @@ test('any call may be the first, and nothing connects before it', async () => {
   for (const call of calls) {
     await using mq = sharedClient(broker.url)
     await other.queue(mq.queue('q').name).add(1)
-    expect(mq.isConnected).toBe(false)
+    expect(mq.broker).toBeUndefined()
     await call(mq)
   }
 })
@@ -89,4 +91,24 @@ test('there is no warning if a later address answers', async () => {
   await using mq = sharedClient([`gomq://127.0.0.1:${await freePort()}`, url])
   await mq.queue('q').add(1)
   expect(warn).not.toHaveBeenCalled()
+})
+
+test.each(['a call', 'a health check'])('after a refused first sign-in, %s tries again', async (what) => {
+  const { url } = await embeddedBroker()
+  const password = 'a-long-password'
+  await admin(url).users.add('root', { password, administer: ['#'] })
+  await using mq = sharedClient(url, { username: 'shop', password })
+  for (const value of [1, 2]) await expect(mq.queue('q').add(value)).rejects.toMatchObject({ code: 'AUTH_FAILED' })
+  await admin(url, { username: 'root', password }).users.add('shop', { password, publish: ['#'] })
+  if (what === 'a health check') await expect.poll(() => mq.isConnected).toBe(true)
+  await mq.queue('q').add(3)
+  expect((await mq.queue('q').counts()).queued).toBe(1)
+})
+
+test('a health check connects, and does not keep the process alive', async () => {
+  const { url } = await embeddedBroker()
+  const program = `const mq = require(process.argv[1]).sharedClient(process.argv[2])
+    const probe = setInterval(() => mq.isConnected && (console.log('ready'), clearInterval(probe)), 10)`
+  const client = createRequire(import.meta.url).resolve('../../../../packages/client/dist/commonjs/index.cjs')
+  expect((await promisify(execFile)(process.execPath, ['-e', program, client, url])).stdout).toBe('ready\n')
 })

@@ -3,27 +3,24 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { allOf, gate, reaches, startJobWorld } from '../../support/clients/job-world.js'
+import { collectWarnings } from '../../support/clients/warnings.js'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 test('watch() begins with the present progress and ends with the end, and progress outlives a crash but is not stored', async () => {
   const { broker, mq, group, work } = await startJobWorld()
   const { opened, open } = gate()
-  let refusal: unknown
+  const warnings = collectWarnings()
   work(async (message) => {
     for (let page = 1; page <= 10_000; page++) {
       message.progress({ page })
       if (page % 1000 === 0) await new Promise(setImmediate)
     }
-    try {
-      message.progress('x'.repeat(1024))
-    } catch (error) {
-      refusal = error
-    }
+    message.progress('x'.repeat(1024))
     await opened
   })
   const job = await group.add('t', 'a')
   await reaches(job, { progress: { page: 10_000 } })
-  expect(refusal).toMatchObject({ code: 'MESSAGE_TOO_LARGE', message: expect.stringContaining('1024 bytes') })
+  expect(warnings).toEqual([expect.stringContaining('1024 bytes')])
   expect((await mq.publish('u', 'x')).offset).toBeLessThan(20)
   await broker.crash()
   await broker.start()

@@ -43,6 +43,11 @@ export interface ClientEvents extends LaterEvents<LaterClientEvents> {
 
 interface LaterClientEvents {
   /**
+   * A durable subscription was opened with narrower filters, and drops `count` unacknowledged messages of its former
+   * topics; at least so many unless `isExact`. The process also gets a warning.
+   */
+  dropped: (info: { readonly subscription: Subscription; readonly count: number; readonly isExact: boolean }) => void
+  /**
    * The broker has refused QoS 0 messages, whose `publish` has already resolved. Emitted at most once in 10 seconds,
    * and before `close()` resolves.
    */
@@ -91,6 +96,7 @@ export class ClientListeners extends Listeners<ClientEvents> {
       'stalled',
       'groupWindow',
       'passedOver',
+      'dropped',
     ])
   }
 
@@ -105,6 +111,14 @@ export class ClientListeners extends Listeners<ClientEvents> {
       `missed by ${who}`,
       `${who} may have missed messages between the offsets ${info.from} and ${info.to - 1}, because of retention or because it had expired; listen to the event 'missed' to handle this`,
     )
+  }
+
+  /** Emits `dropped`, and a warning of the process. */
+  tellDropped(info: Parameters<ClientEvents['dropped']>[0], name: string | null): void {
+    warn(
+      `the subscription ${JSON.stringify(name)} drops ${info.count}${info.isExact ? '' : ' or more'} unacknowledged messages, because its filters no longer match them; to get them, subscribe to their topics under a new name with from: 'earliest'`,
+    )
+    this.tell('dropped', info)
   }
 
   /** Emits `passedOver`, or without a listener a warning of the process. */

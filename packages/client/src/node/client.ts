@@ -160,6 +160,8 @@ export class GomqClient {
   /** Whether the next call makes the first connection. */
   #isUnused = true
   #isFinished = false
+  /** Whether the client has begun to connect without {@link open}. */
+  #isLazy = false
   #closing: Promise<void> | undefined
   #whenIdle: (() => void) | null = null
   #fatal: GomqError | null = null
@@ -216,7 +218,7 @@ export class GomqClient {
         refused: (error) => this.#listeners.tell('refused', error),
         expelled: (error) => {
           this.#fatal = error
-          if (this.#session.connack === undefined) return void this.#finish(error, error)
+          if (this.#session.connack === undefined) return this.#handleFirstRefusal(error)
           // Pending requests fail with CLOSED, not with the broker's error, because they may have taken effect.
           const message = `the broker ended the connection (${error.code}) before it answered; the request may still have taken effect`
           void this.#finish(new GomqError('CLOSED', message, { cause: error }), error)
@@ -296,8 +298,12 @@ export class GomqClient {
     return this.#session.connack?.sessionPresent ?? false
   }
 
-  /** Whether the client is connected now. You need not check this before a call: calls wait for the next connection. */
+  /**
+   * Whether the client is connected now. You need not check this before a call: calls wait for the next connection.
+   * Reading it lets a shared client connect, without keeping the process alive.
+   */
   get isConnected(): boolean {
+    if (this.#isUnused && this.#closing === undefined) this.#connectLazily(false)
     return this.#session.isEstablished
   }
 
@@ -784,6 +790,17 @@ export class GomqClient {
     await this.#finish(closedError(), null)
   }
 
+  /** The calls that wait fail. A shared client tries again for the next call, because a module may have exported it. */
+  #handleFirstRefusal(error: GomqError): void {
+    if (!this.#isLazy || this.#closing !== undefined) return void this.#finish(error, error)
+    // A health check has no other way to tell why.
+    if (this.#isUnused) warnOnce(error.message, error.message)
+    this.#link.rest()
+    this.#session.end(error, error)
+    this.#fatal = null
+    this.#isUnused = true
+  }
+
   /** Ends the session and closes the connection. Calling it again does nothing. */
   #finish(error: GomqError, reason: GomqError | null): Promise<void> {
     this.#closing ??= Promise.resolve()
@@ -811,6 +828,8 @@ export class GomqClient {
       handleLag: (subscription, lagRecords) => this.#listeners.tell('lag', { subscription, lagRecords }),
       handleMissed: (subscription, from, to) => this.#listeners.tellMissed({ subscription, from, to }, request.name),
       parsesJson: Boolean(options.parseJson),
+      handleDropped: (subscription, count, isExact) =>
+        this.#listeners.tellDropped({ subscription, count, isExact }, request.name),
       handleRewound: (subscription, from, to) => this.#listeners.tell('rewound', { subscription, from, to }),
       handleStalled: (subscription, unackedRanges) => this.#listeners.tell('stalled', { subscription, unackedRanges }),
     }
@@ -1116,12 +1135,15 @@ export class GomqClient {
   #assertOpen(): void {
     if (this.#fatal !== null) throw this.#fatal
     if (this.#closing !== undefined) throw closedError()
-    if (this.#isUnused) this.#connectForFirstCall()
+    if (this.#isUnused) this.#connectLazily(true)
   }
 
   /** Calls wait for this connection as for any later one. Their timeouts would not tell what is wrong. */
-  #connectForFirstCall(): void {
-    this.#isUnused = false
+  #connectLazily(isForCall: boolean): void {
+    this.#isUnused = !isForCall
+    this.#link.holdProcess(isForCall)
+    if (this.#isLazy) return this.#link.wake()
+    this.#isLazy = true
     // The broker checks its own limit, which the client does not know yet.
     this.#encoder.messageBytesMax = MESSAGE_BYTES_LIMIT
     this.#startTicks()

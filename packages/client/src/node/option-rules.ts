@@ -283,6 +283,26 @@ export function warnOnce(name: string, message: string): void {
   warn(message)
 }
 
+/** The paths of fields may hold ids, so these warnings must not use up the others' room. */
+const losses = new Set<string>()
+const LOSSES_MAX = 50
+
+/** Warns once for each field that is sent without its data. All items of an array count as one. */
+export function warnOfLoss(message: string): void {
+  const name = message.replace(/\[\d+\]/g, '[]')
+  if (losses.size < LOSSES_MAX && !losses.has(name) && losses.add(name)) warn(message)
+}
+
+/** Warns once for each of these fields that is `undefined` in the filter of a call that removes. */
+export function warnOfUndefined(call: string, filter: object, names: readonly string[]): void {
+  for (const [name, value] of Object.entries(filter))
+    if (value === undefined && names.includes(name))
+      warnOnce(
+        `${call} without ${name}`,
+        `${call} got ${name}: undefined, and so removes regardless of ${name}; check the value first, or leave the field out`,
+      )
+}
+
 /** Emits a process warning. */
 export function warn(message: string): void {
   process.emitWarning(message, 'GomqWarning')

@@ -8,7 +8,7 @@ import {
   type StartPosition,
   SUBSCRIPTION_NAME_BYTES_MAX,
 } from '@gomq/protocol'
-import { JOB_HEADER, shown } from '@gomq/protocol/internal'
+import { checkTimeUnit, JOB_HEADER, shown } from '@gomq/protocol/internal'
 import {
   abortSignal,
   checkOptions,
@@ -237,7 +237,7 @@ export function startPosition(from: SubscribeFrom): StartPosition {
   checkOptions(from, 'offset' in from ? offsetRules : timeRules, 'from.')
   return 'offset' in from
     ? { kind: 'offset', offset: offset(from.offset) }
-    : { kind: 'time', timeMs: Number(from.time) }
+    : { kind: 'time', timeMs: checkTimeUnit('from.time', Number(from.time)) }
 }
 
 /**

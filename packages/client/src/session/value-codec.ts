@@ -13,6 +13,7 @@ import {
   parseJsonText,
   unpackValue,
 } from '@gomq/protocol'
+import { packedText } from '@gomq/protocol/internal'
 
 /** A value and its headers as a record stores them. */
 export interface EncodedValue {
@@ -28,17 +29,26 @@ const WAY_OUT = 'read message.bytes instead, or skip the message with message.ac
  * header. Refuses values that {@link decodeValue} could not restore.
  *
  * @param bytesMax  largest msgpack value
+ * @param onLoss    see `PackOptions.onLoss`
  * @throws GomqError INVALID_ARGUMENT   the value cannot be published; the error names the invalid part
  * @throws GomqError MESSAGE_TOO_LARGE  the msgpack value has more than `bytesMax` bytes
  */
-export function encodeValue(value: unknown, headers: Headers | null, bytesMax: number): EncodedValue {
+export function encodeValue(
+  value: unknown,
+  headers: Headers | null,
+  bytesMax: number,
+  onLoss?: (message: string) => void,
+): EncodedValue {
   if (typeof value === 'string') {
     if (isUnicode(value)) return { value, headers: withoutMsgpackType(headers) }
-    throw new GomqError('INVALID_ARGUMENT', 'value contains half a surrogate pair, which is not valid Unicode')
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'value contains half a surrogate pair, which is not valid Unicode; call toWellFormed() on text that you cut',
+    )
   }
   const bytes = bytesOf(value)
   if (bytes !== undefined) return { value: bytes, headers }
-  const packed = packValue(value, { bytesMax })
+  const packed = packValue(value, { bytesMax, onLoss })
   if (headers === null) return { value: packed, headers: MSGPACK_HEADERS }
   return { value: packed, headers: { ...headers, [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE } }
 }
@@ -63,6 +73,22 @@ export function decodeValue(bytes: Uint8Array, isText: boolean, headers: Headers
   } catch (cause) {
     throw new GomqError('BAD_RECORD', `${GomqError.from(cause).message}; ${WAY_OUT}`, { cause })
   }
+}
+
+/** A value as its consumer will get it. One that {@link encodeValue} refuses stays as it is. */
+export function asArriving(value: unknown): unknown {
+  if (typeof value === 'string') return value
+  try {
+    return bytesOf(value) ?? unpackValue(packValue(value))
+  } catch {
+    return value
+  }
+}
+
+/** Like {@link decodeValue}, as text. A value that is neither text nor bytes becomes JSON. */
+export function decodeAsText(bytes: Uint8Array, isText: boolean, headers: Headers | null): string {
+  const isPacked = !isText && headers?.[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE
+  return (isPacked ? packedText(bytes) : undefined) ?? decodeText(bytes)
 }
 
 /** Matches `application/json` and types such as `application/cloudevents+json`, also with parameters. */

@@ -1,4 +1,5 @@
-import { type DecodedRecord, encodeUtf8, jsonOf, unpackValue } from '@gomq/protocol'
+import { type DecodedRecord, encodeUtf8 } from '@gomq/protocol'
+import { packedText } from '@gomq/protocol/internal'
 import { isPacked } from '../mqtt5/message-properties.js'
 
 /**
@@ -6,11 +7,6 @@ import { isPacked } from '../mqtt5/message-properties.js'
  * as over HTTP.
  */
 export function payloadOf({ value, headers }: DecodedRecord): Uint8Array {
-  if (headers === null || !isPacked(headers)) return value
-  try {
-    return encodeUtf8(JSON.stringify(jsonOf(unpackValue(value))))
-  } catch {
-    // The record says that its value is msgpack, but it is not: the client gets the bytes.
-    return value
-  }
+  const text = headers !== null && isPacked(headers) ? packedText(value) : undefined
+  return text === undefined ? value : encodeUtf8(text)
 }

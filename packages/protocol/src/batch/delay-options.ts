@@ -19,8 +19,8 @@ export interface DelayOptions {
  */
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?) ?(Z|UTC|GMT|[+-]\d\d(?::?\d\d)?)?$/i
 
-/** A `deliverAt` from this value (September 2001) up to `DELIVER_AT_MIN` is probably in seconds, not in ms. */
-const SECONDS_MIN = 1e9
+/** The years 2001 to 2286 in seconds. As milliseconds they are some weeks of 1970, which no caller means. */
+const [SECONDS_MIN, SECONDS_END] = [1e9, 1e10]
 
 /**
  * Converts the options to the delay that a batch stores, see `delayOf`. Returns undefined if the message is not
@@ -65,9 +65,19 @@ export function timeOf(name: string, time: Date | number | string): number {
   }
   // A number this small is probably in the wrong unit. A Date cannot be, so it is a real time in the past.
   if (time instanceof Date) return DELIVER_AT_MIN
-  if (ms >= SECONDS_MIN)
-    refuse(`${name} is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`)
+  checkTimeUnit(name, ms)
   refuse(`${name} is ${ms}, a moment of 1970; it counts milliseconds since 1970${fromNowHint(name)}`)
+}
+
+/** Whether a time that should be in milliseconds since 1970 is a date of our years in seconds. */
+export function isInSeconds(ms: number): boolean {
+  return ms >= SECONDS_MIN && ms < SECONDS_END
+}
+
+/** Returns a time that a user has given. @throws GomqError INVALID_ARGUMENT  it {@link isInSeconds} */
+export function checkTimeUnit(name: string, ms: number): number {
+  if (!isInSeconds(ms)) return ms
+  return refuse(`${name} is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`)
 }
 
 function timeOfText(name: string, text: string): number {

@@ -2,6 +2,7 @@ import { GomqError } from '../errors.js'
 import { MESSAGE_BYTES_LIMIT, VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
 import { encodeUtf8, isUnicode, writeUtf8 } from '../utf8.js'
 import { FieldNames, NAME_SLOT_BYTES } from './field-names.js'
+import { hasHiddenData } from './hidden-data.js'
 import { pathText } from './value-path.js'
 
 /** Size limit of a value, and its name in error messages. */
@@ -10,6 +11,10 @@ export interface PackOptions {
   readonly bytesMax?: number
   /** `value` by default. */
   readonly name?: string
+  /** Whether half a surrogate pair becomes U+FFFD; by default it is refused. */
+  readonly mendsText?: boolean
+  /** Gets a message, with the path, for each object that is encoded without its data, such as a promise. */
+  readonly onLoss?: ((message: string) => void) | undefined
 }
 
 /**
@@ -23,6 +28,8 @@ const HEAD_BYTES_MAX = 16
 
 /** Text up to this length is encoded directly into the buffer, with room for three bytes for each UTF-16 unit. */
 const IN_PLACE_LENGTH_MAX = 4096
+
+const UNAWAITED = 'is a promise, and arrives without its value; await it first'
 
 const hasOwn = Object.prototype.hasOwnProperty
 
@@ -50,7 +57,7 @@ export function packValue(value: unknown, options: PackOptions = {}): Uint8Array
   const writer = idle ?? new ValueWriter()
   idle = null
   try {
-    return writer.pack(value, options.bytesMax ?? MESSAGE_BYTES_LIMIT, options.name ?? 'value')
+    return writer.pack(value, options)
   } finally {
     idle = writer
   }
@@ -83,6 +90,7 @@ class ValueWriter {
   #start = 0
   #bytesMax = 0
   #name = ''
+  #options: PackOptions = {}
   #depth = 0
   #elements = 0
   /** Number of fields so far, on all levels. */
@@ -91,10 +99,12 @@ class ValueWriter {
   /** The name or index of the current field, on each level. */
   readonly #path: (string | number)[] = []
 
-  pack(value: unknown, bytesMax: number, name: string): Uint8Array {
+  pack(value: unknown, options: PackOptions): Uint8Array {
+    const bytesMax = options.bytesMax ?? MESSAGE_BYTES_LIMIT
+    this.#options = options
     this.#start = this.#at
     this.#bytesMax = bytesMax
-    this.#name = name
+    this.#name = options.name ?? 'value'
     this.#depth = 0
     this.#elements = this.#fieldCount = 0
     try {
@@ -161,7 +171,10 @@ class ValueWriter {
         this.#depth--
         return this.#writeJsonOf(object, each as () => unknown)
       }
-      if (isLeftOut(each)) continue
+      if (isLeftOut(each)) {
+        if (name === 'then' && typeof each === 'function') this.#tellLoss(UNAWAITED, depth - 1)
+        continue
+      }
       this.#writeName(name)
       this.#write(each)
       count++
@@ -207,9 +220,13 @@ class ValueWriter {
       return this.#write(value.valueOf())
     if (this.#depth === 0 && kind === 'Promise') this.#refuse('is a Promise; await it first')
     // An instance without fields is refused only as the whole value. If nested, it becomes `{}`, as in JSON.stringify.
-    if (this.#depth === 0 && Object.keys(value).length === 0) {
-      const name = (value.constructor as { readonly name?: unknown } | undefined)?.name
-      this.#refuse(`is a ${String(name || kind)} without fields of its own; publish text or plain data in its place`)
+    const name = () => String((value.constructor as { readonly name?: unknown } | undefined)?.name || kind)
+    if (this.#depth === 0 && Object.keys(value).length === 0)
+      this.#refuse(`is a ${name()} without fields of its own; publish text or plain data in its place`)
+    if (this.#options.onLoss !== undefined) {
+      if (typeof (value as { readonly then?: unknown }).then === 'function') this.#tellLoss(UNAWAITED)
+      else if (hasHiddenData(value))
+        this.#tellLoss(`is a ${name()}, and arrives with only its public fields; send plain data, or give it a toJSON`)
     }
     this.#writeFields(value)
   }
@@ -367,7 +384,7 @@ class ValueWriter {
     const guess = textHeadBytes(length)
     const written = writeUtf8(this.#bytes, this.#at + guess, text)
     if (written !== length) {
-      if (!isUnicode(text)) this.#refuseSurrogate()
+      this.#checkUnicode(text)
       const head = textHeadBytes(written)
       if (head !== guess) this.#bytes.copyWithin(this.#at + head, this.#at + guess, this.#at + guess + written)
     }
@@ -377,7 +394,7 @@ class ValueWriter {
 
   #writeLongText(text: string): void {
     if (text.length > this.#bytesMax) this.#refuseSize()
-    if (!isUnicode(text)) this.#refuseSurrogate()
+    this.#checkUnicode(text)
     const utf8 = encodeUtf8(text)
     this.#reserve(utf8.byteLength + HEAD_BYTES_MAX)
     this.#writeTextHead(utf8.byteLength)
@@ -456,16 +473,21 @@ class ValueWriter {
     throw new GomqError('INVALID_ARGUMENT', `${this.#where()} ${what}`)
   }
 
-  #refuseSurrogate(): never {
-    return this.#refuse('holds half a surrogate pair, which is not valid Unicode')
+  #checkUnicode(text: string): void {
+    if (!this.#options.mendsText && !isUnicode(text))
+      this.#refuse('holds half a surrogate pair, which is not valid Unicode; call toWellFormed() on text that you cut')
+  }
+
+  #tellLoss(what: string, depth?: number): void {
+    this.#options.onLoss?.(`${this.#where(depth)} ${what}`)
   }
 
   #refuseSize(): never {
     throw new GomqError('MESSAGE_TOO_LARGE', `the ${this.#name} has more than ${this.#bytesMax} bytes`)
   }
 
-  #where(): string {
-    return pathText(this.#name, this.#path.slice(1, this.#depth + 1))
+  #where(depth = this.#depth): string {
+    return pathText(this.#name, this.#path.slice(1, depth + 1))
   }
 
   /** Converts an error that a getter, a `toJSON` or a revoked proxy of the value has thrown. */

@@ -7,7 +7,7 @@ import {
   OPERATIONS,
   type OperationName,
 } from '@gomq/protocol/api/internal'
-import { abortSignal, checkOptions, refuse, refuseOthers } from '../option-rules.js'
+import { abortSignal, checkOptions, refuse, refuseOthers, warnOfUndefined } from '../option-rules.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 
 /** Options of a change that can say what it would do. */
@@ -31,6 +31,12 @@ type Options<Name extends OperationName, Given> = Given & {
 /** The iterators page by themselves, so these fields are no options. */
 const PAGING_FIELDS: readonly string[] = ['after', 'limit', 'timeoutMs']
 
+/** The fields without which an operation removes more. */
+const REMOVING_FILTERS: Partial<Record<OperationName, readonly string[]>> = {
+  removeJobs: ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'ids'],
+  discard: ['offsets', 'error', 'errorKind'],
+}
+
 /** Turns the arguments and options of a method into a call of an operation. */
 export class AdminCalls {
   readonly #transport: AdminTransport
@@ -45,7 +51,9 @@ export class AdminCalls {
     given: Arguments<Name>,
     options: Options<Name, Given> | undefined,
   ): Promise<AnswerOf<Name>> {
-    return await this.#transport.call(name, inputOf(name, given, options), options)
+    const input = inputOf(name, given, options)
+    warnOfUndefined(name, options ?? {}, REMOVING_FILTERS[name] ?? [])
+    return await this.#transport.call(name, input, options)
   }
 
   /** The entries of a list. */

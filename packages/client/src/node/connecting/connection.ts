@@ -122,6 +122,11 @@ export class Connection {
     this.#socket.uncork()
   }
 
+  /** Sets whether the socket keeps the process alive. */
+  holdProcess(holds: boolean): void {
+    this.#socket[holds ? 'ref' : 'unref']()
+  }
+
   #handleData(chunk: Uint8Array): void {
     if (this.#isEnded) return
     try {

@@ -76,6 +76,9 @@ export class Link {
   /** Of the broker that named the leader last. */
   #clusterId: string | null | undefined
   #isClosed = false
+  /** See {@link rest}. `soon`: the last attempt has not ended yet. */
+  #rests: 'no' | 'soon' | 'yes' = 'no'
+  #holdsProcess = true
   #isEstablished = false
   #establishedMs = 0
   #closing: Promise<void> | undefined
@@ -139,11 +142,31 @@ export class Link {
   /** In place of {@link connect}: tries until the link is closed. @param onFailure  called if all addresses fail */
   start(onFailure: (error: GomqError) => void, tries = 1): void {
     this.#tryNext().catch((error: GomqError) => {
-      const hasFailed = !this.#isClosed && !isWithoutLeader(error)
+      const hasFailed =
+        !this.#isClosed && this.#rests === 'no' && !isWithoutLeader(error) && error.code !== 'AUTH_FAILED'
       if (hasFailed && tries < this.#servers.count) return this.start(onFailure, tries + 1)
       if (hasFailed) onFailure(error)
       this.#scheduleReconnect(error)
     })
+  }
+
+  /** Makes no attempt after the current one, until {@link wake} is called. */
+  rest(): void {
+    this.#rests = 'soon'
+  }
+
+  /** Goes on connecting, with the usual backoff. */
+  wake(): void {
+    const hasStopped = this.#rests === 'yes'
+    this.#rests = 'no'
+    if (hasStopped) this.#scheduleReconnect()
+  }
+
+  /** Sets whether the link keeps the process alive, as it does by default. */
+  holdProcess(holds: boolean): void {
+    this.#holdsProcess = holds
+    this.#timer?.[holds ? 'ref' : 'unref']()
+    this.#connection?.holdProcess(holds)
   }
 
   handleEstablished(frameBytesMax: number): void {
@@ -187,6 +210,7 @@ export class Link {
 
   #close(error: GomqError): Promise<void> {
     this.#isClosed = true
+    if (!this.#holdsProcess) this.holdProcess(true)
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timer = null
     const connection = this.#connection
@@ -220,6 +244,7 @@ export class Link {
         const message = `${address.text} did not answer within ${timeoutMs} ms`
         connection.destroy(new GomqError('UNAVAILABLE', message))
       }, timeoutMs)
+      if (!this.#holdsProcess) this.holdProcess(false)
     })
   }
 
@@ -261,7 +286,8 @@ export class Link {
   }
 
   #scheduleReconnect(failure?: GomqError): void {
-    if (this.#isClosed) return
+    if (this.#rests === 'soon') this.#rests = 'yes'
+    if (this.#isClosed || this.#rests === 'yes') return
     const { reconnectMinMs, reconnectMaxMs, random } = this.#options
     const rounds = Math.floor(this.#failures / this.#servers.count)
     let boundMs = Math.min(reconnectMaxMs, reconnectMinMs * 2 ** Math.min(rounds, 20))
@@ -276,6 +302,7 @@ export class Link {
     this.#timer = setTimeout(() => {
       this.#tryNext().catch((error) => this.#scheduleReconnect(GomqError.from(error)))
     }, delayMs)
+    if (!this.#holdsProcess) this.holdProcess(false)
   }
 
   #settleAttempt(): Waiter<void> | null {

@@ -270,11 +270,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * sends the last value, at most ten times a second, and the broker keeps it only in memory. Does nothing if the
    * message is no job, or is no longer with this consumer.
    *
-   * @param value  any value that can be published, of at most 1 KiB
-   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE  the value cannot be encoded, or is too large
+   * @param value  any value that can be published. One above 1 KiB is dropped with a warning
+   * @throws GomqError INVALID_ARGUMENT  the value cannot be encoded
    */
   progress<Progress>(value: Progress): void {
-    if (this.jobId !== undefined) this.progressWith(packProgress(value))
+    const packed = this.jobId === undefined ? undefined : packProgress(value)
+    if (packed !== undefined) this.progressWith(packed)
   }
 
   /**

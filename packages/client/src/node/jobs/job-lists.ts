@@ -1,9 +1,17 @@
 import { GomqError } from '@gomq/protocol'
 import type { QueuerespPacket } from '@gomq/protocol/internal'
-import { isJobEnd, JOB_STATES, type JobSelection, type JobState, jobTopicOf, shown } from '@gomq/protocol/internal'
+import {
+  checkTimeUnit,
+  isJobEnd,
+  JOB_STATES,
+  type JobSelection,
+  type JobState,
+  jobTopicOf,
+  shown,
+} from '@gomq/protocol/internal'
 import type { Inquiry } from '../../session/inquiries.js'
 import { abortError, withSignal } from '../abort.js'
-import { checkOptions, closest, integer, isRecord, listOf, oneOf, refuse } from '../option-rules.js'
+import { checkOptions, closest, integer, isRecord, listOf, oneOf, refuse, warnOfUndefined } from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
 import { after, atMost } from '../timer.js'
 import type { JobPort, JobWaitOptions } from './job.js'
@@ -182,6 +190,7 @@ export async function changeJobs(
   filter: JobFilter,
 ): Promise<number> {
   const selection = selectionOf(null, checkNames(action, filter ?? {}, FILTER_NAMES))
+  if (action === 'remove') warnOfUndefined(action, filter ?? {}, FILTER_NAMES)
   if (action === 'retry' && filter?.states?.length === 0) return 0
   let count = 0
   const explain = (cause: unknown) => {
@@ -210,7 +219,9 @@ function groupIn(scope: Scope): string {
 function timeOf(name: string, time: Date | number | undefined): number | null {
   if (time === undefined) return null
   const timeMs = time instanceof Date || typeof time === 'number' ? Math.ceil(Number(time)) : Number.NaN
-  return Number.isSafeInteger(timeMs) ? Math.max(0, timeMs) : refuse(name, time, 'a Date, or milliseconds since 1970')
+  return Number.isSafeInteger(timeMs)
+    ? checkTimeUnit(name, Math.max(0, timeMs))
+    : refuse(name, time, 'a Date, or milliseconds since 1970')
 }
 
 function selectionOf(scope: Scope, { states, kind, tenant, since, until }: JobFilter): JobSelection {

@@ -1,6 +1,7 @@
 import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
 import { JOB_PROGRESS_BYTES_MAX, type ListedJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
+import { warnOfLoss, warnOnce } from '../option-rules.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
 export interface JobEnd<Result = unknown> {
@@ -19,21 +20,30 @@ export interface JobEnd<Result = unknown> {
 /** Encodes what a handler has returned. Never throws: the job is done even if its result cannot be stored. */
 export function packResult(result: unknown, bytesMax: number): PackedResult {
   try {
-    return { value: packValue(result, { bytesMax, name: 'result' }), code: null, error: null }
+    return {
+      value: packValue(result, { bytesMax, name: 'result', mendsText: true, onLoss: warnOfLoss }),
+      code: null,
+      error: null,
+    }
   } catch (error) {
     const { code, message } = GomqError.from(error)
     return { value: null, code, error: message }
   }
 }
 
-/** Encodes the progress of a job. @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
-export function packProgress(progress: unknown): Uint8Array {
+/** Encodes the progress of a job; undefined if it is too large. @throws GomqError INVALID_ARGUMENT */
+export function packProgress(progress: unknown): Uint8Array | undefined {
   try {
-    return packValue(progress, { bytesMax: JOB_PROGRESS_BYTES_MAX, name: 'progress' })
+    return packValue(progress, {
+      bytesMax: JOB_PROGRESS_BYTES_MAX,
+      name: 'progress',
+      mendsText: true,
+      onLoss: warnOfLoss,
+    })
   } catch (error) {
     if (GomqError.from(error).code !== 'MESSAGE_TOO_LARGE') throw error
-    const message = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes; report a number or a few fields, and return the rest as the result`
-    throw new GomqError('MESSAGE_TOO_LARGE', message)
+    const message = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields, and return the rest as the result`
+    return void warnOnce('large progress', message)
   }
 }
 

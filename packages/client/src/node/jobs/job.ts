@@ -18,7 +18,7 @@ import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import type { RulesOf } from '../option-rules.js'
-import { abortSignal, checkOptions, duration, optionRules } from '../option-rules.js'
+import { abortSignal, checkOptions, duration, optionRules, warnOfLoss } from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import { resultOf, unpacked } from './job-results.js'
@@ -265,7 +265,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    */
   async update(change: JobUpdateOptions<Value>): Promise<void> {
     const { value, priority, ...time } = checkNames('update', change, ['value', 'delayMs', 'deliverAt', 'priority'])
-    const content = value === undefined ? undefined : encodeValue(value, null, MESSAGE_BYTES_LIMIT)
+    const content = value === undefined ? undefined : encodeValue(value, null, MESSAGE_BYTES_LIMIT, warnOfLoss)
     const update = jobUpdateOf(content, time, priority)
     const checking = this.#port.checkValue?.(this, value)
     if (checking !== undefined) await checking

@@ -14,11 +14,11 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import { checkHeaderCount, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
+import { checkHeaderCount, isInSeconds, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
-import { checkOptions, refuse } from '../option-rules.js'
+import { checkOptions, refuse, warnOfLoss, warnOnce } from '../option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js'
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
@@ -83,7 +83,12 @@ export class PublishEncoder {
     const dedupe = dedupeFrom(options)
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
-    const encoded = encodeValue(value, headers, this.messageBytesMax)
+    const encoded = encodeValue(value, headers, this.messageBytesMax, warnOfLoss)
+    if (typeof options.timestamp === 'number' && isInSeconds(options.timestamp))
+      warnOnce(
+        'timestamp in seconds',
+        `timestamp is ${options.timestamp}, which seems to be in seconds; it counts milliseconds since 1970`,
+      )
     const request = {
       topic,
       attributes:

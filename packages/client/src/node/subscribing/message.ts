@@ -15,7 +15,7 @@ import { NO_PRODUCER } from '@gomq/protocol/internal'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
-import { decodeJson, decodeText, decodeValue, isJson } from '../../session/value-codec.js'
+import { decodeAsText, decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
 import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { recogniseCopies } from './recognise-copies.js'
@@ -121,12 +121,13 @@ export class Message<T = unknown> {
   }
 
   /**
-   * The value as text.
+   * The value as text. A number, an object or an array gives the JSON that MQTT clients get.
    *
    * @throws GomqError BAD_RECORD  the bytes are not valid UTF-8, or the message cannot be decoded
    */
   get text(): string {
-    return decodeText(this.#decoded().value)
+    const { value, isText, headers } = this.#decoded()
+    return decodeAsText(value, isText, headers)
   }
 
   /**

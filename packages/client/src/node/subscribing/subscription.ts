@@ -22,6 +22,7 @@ export interface SubscriptionOwner {
   readonly publish: MessageOwner['publish']
   readonly parsesJson: boolean
   handleLag(subscription: Subscription, lagRecords: number): void
+  handleDropped?(subscription: Subscription, count: number, isExact: boolean): void
   handleMissed(subscription: Subscription, from: Offset, to: Offset): void
   handleRewound(subscription: Subscription, from: Offset, to: Offset): void
   handleStalled(subscription: Subscription, unackedRanges: number): void
@@ -102,6 +103,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
       for (const waiter of this.#tailWaiters.splice(0)) waiter.resolve(offset)
     },
     handleLag: (lagRecords) => this.#owner.handleLag(this, lagRecords),
+    handleDropped: (count, isExact) => this.#owner.handleDropped?.(this, count, isExact),
     handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
     handleRewound: (from, to) => this.#owner.handleRewound(this, from, to),
     // In a microtask, because this is called during an acknowledgement, and a listener may end the subscription.

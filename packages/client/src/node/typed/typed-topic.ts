@@ -1,5 +1,6 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
+import { asArriving } from '../../session/value-codec.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
@@ -220,14 +221,19 @@ export function checkedHandler(
 }
 
 /**
- * Checks a value for a topic or a queue. Returns a promise only if the schema is async.
+ * Checks a value for a topic or a queue, as it will arrive. Returns a promise only if the schema is async.
  * @throws InvalidValueError
  */
 export function checkValue(name: string, schema: StandardSchema, value: unknown): Promise<void> | undefined {
+  // The schema of `jobKind()` accepts everything.
+  if (schema['~standard'].vendor === 'gomq') return undefined
   const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
-    if (issues !== undefined) throw new InvalidValueError(name, issues)
+    if (issues === undefined) return
+    const error = new InvalidValueError(name, issues)
+    if (issues.some(({ path }) => changesType(value, path))) error.message += ARRIVAL_HINT
+    throw error
   }
-  const answer = schema['~standard'].validate(value)
+  const answer = schema['~standard'].validate(asArriving(value))
   if (answer instanceof Promise) return silent(answer.then(refuseIssues))
   refuseIssues(answer)
   return undefined
@@ -338,4 +344,16 @@ export class TypedGroupSubscription<T> implements AsyncIterable<TypedGroupMessag
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
+}
+
+const ARRIVAL_HINT =
+  '. The schema gets the value as it will arrive: a bigint as a number, a Set as an array, a Map as an object'
+
+/** Whether the field at the path of a schema's issue is one that {@link ARRIVAL_HINT} names. */
+function changesType(value: unknown, path: readonly (PropertyKey | { readonly key: PropertyKey })[] = []): boolean {
+  const field = path.reduce(
+    (parent: unknown, step) => Object(parent)[typeof step === 'object' ? step.key : step],
+    value,
+  )
+  return typeof field === 'bigint' || field instanceof Set || field instanceof Map
 }

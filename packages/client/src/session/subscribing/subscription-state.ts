@@ -53,6 +53,8 @@ export interface SubscriptionListener {
    * continues at `to`.
    */
   handleMissed(from: Offset, to: Offset): void
+  /** See `SubackPacket.dropped`. */
+  handleDropped?(count: number, isExact: boolean): void
   /**
    * The log was restored from an old copy, or replaced. The messages that this subscription had received from `from` up
    * to, not including, `to` are gone. The subscription continues at `from`.
@@ -219,7 +221,8 @@ export class SubscriptionState {
   handleSuback(packet: SubackPacket): void {
     if (this.#resumeOffset !== undefined) return
     this.#resumeOffset = packet.startOffset
-    if (!packet.resumed) this.#startOffset = packet.startOffset
+    this.#startOffset = packet.resumed ? (packet.retainedBelow ?? undefined) : packet.startOffset
+    if (packet.dropped != null) this.#listener.handleDropped?.(packet.dropped, !packet.mayDropMore)
   }
 
   /** Queues records that have arrived. Ignored after the end of the subscription. */

@@ -1,3 +1,4 @@
+import { checkTimeUnit } from '../../batch/delay-options.js'
 import { JOB_KIND_BYTES_MAX } from '../../job-topics.js'
 import { GROUP_PRIORITY_MAX } from '../../limits.js'
 import { JOB_NAME_BYTES_MAX, JOB_STATES, JOB_WAIT_MS_MAX, type JobState } from '../../packets/job.js'
@@ -126,7 +127,7 @@ function time(relation: string): Field<number | string> {
     parse: (value, name) => {
       const given = typeof value === 'number' || typeof value === 'string' ? String(value) : ''
       const timeMs = /^\d{1,15}$/.test(given)
-        ? Number(given)
+        ? checkTimeUnit(name, Number(given))
         : /^\d{4}-.*T.*(Z|[+-]\d\d:\d\d)$/.test(given)
           ? Date.parse(given)
           : -1

@@ -114,6 +114,7 @@ export interface ReceiptAnswer {
 /** One answer for each receipt, in the order of the request. */
 export interface ReceiptAnswers {
   readonly items: readonly ReceiptAnswer[]
+  readonly warning?: string | undefined
 }
 
 /** An item of a request that is not valid. The other items count all the same. */
@@ -187,6 +188,7 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
 }
 
 const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
+  warning: optional(string('Why a `progress` was dropped.')),
   items: list(
     object<ReceiptAnswer>({
       receipt: nullable(string()),

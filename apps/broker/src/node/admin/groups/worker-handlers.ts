@@ -60,14 +60,17 @@ export function workerHandlers(
         stopChecks()
       }
     },
-    extendLeases: ({ receipts, leaseMs, progress: told, log }, caller) => {
-      const progress = told == null ? undefined : packed(told, 'progress', JOB_PROGRESS_BYTES_MAX)
+    extendLeases: async ({ receipts, leaseMs, progress: told, log }, caller) => {
+      const bytes = told == null ? undefined : packValue(told, { name: 'progress', mendsText: true })
+      const progress = bytes && bytes.byteLength <= JOB_PROGRESS_BYTES_MAX ? bytes : undefined
       if (log !== undefined && receipts.length > 1)
         throw new GomqError('INVALID_ARGUMENT', 'log belongs to one job; send it with one receipt')
-      return answersFor(broker, receipts, (valid, { taking }, nowMs, then) => {
+      const answers = await answersFor(broker, receipts, (valid, { taking }, nowMs, then) => {
         const texts = valid.map(({ receipt }) => receipt)
         taking.extend(workerOf(caller), texts, { leaseMs, progress, log }, nowMs, then)
       })
+      const warning = `progress has more than ${JOB_PROGRESS_BYTES_MAX} bytes, and is dropped; report a number or a few fields`
+      return progress === bytes ? answers : { ...answers, warning }
     },
     settleMessages: ({ items }, caller) => {
       const settlements = items.map((item) => ('error' in item ? item : settlementOf(item, messageBytesMax)))
@@ -147,7 +150,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
 
 /** @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
 function packed(value: unknown, name: string, bytesMax: number): Uint8Array {
-  const bytes = packValue(value, { name })
+  const bytes = packValue(value, { name, mendsText: true })
   if (bytes.byteLength <= bytesMax) return bytes
   throw new GomqError(
     'MESSAGE_TOO_LARGE',

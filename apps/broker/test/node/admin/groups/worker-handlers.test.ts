@@ -134,7 +134,7 @@ test('requests past the limits are refused', async () => {
     ['settle', { items: many.map((receipt) => ({ receipt, outcome: 'done' })) }],
   ] as const)
     expect((await post(path, body)).json, JSON.stringify(body)).toMatchObject({ status: 400, code: 'INVALID_ARGUMENT' })
-  expect((await post('extend', { receipts: [], progress: 'x'.repeat(1024) })).status).toBe(413)
+  expect(JSON.stringify(await post('extend', { receipts: [], progress: 'x'.repeat(1024) }))).toContain('is dropped')
   expect((await post('take', { name: 'h' })).json).toMatchObject({ status: 404, code: 'NO_SUCH_GROUP' })
 })
 
