@@ -28,7 +28,7 @@ import type { QueueWaits } from './jobs/waiting/queue-waits.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import { type Removal, UnfinishedTally } from './requests/unfinished-tally.js'
-import { scheduleWarning } from './schedules/schedule-warning.js'
+import { type AnsweredSchedule, scheduleWarning } from './schedules/schedule-warning.js'
 import type { ScheduleRun } from './state/delays/schedule-runs.js'
 import type { Schedule } from './state/delays/schedules.js'
 import type { FailedAttempt } from './state/groups/failed-attempts.js'
@@ -171,7 +171,7 @@ export class Listing {
   }
 
   /** Why a setting of the schedule has no effect; null if all have. */
-  scheduleWarning(schedule: Schedule): string | null {
+  scheduleWarning(schedule: AnsweredSchedule): string | null {
     return scheduleWarning(schedule, this.#context.state.groups)
   }
 

@@ -227,7 +227,9 @@ function reportNext(run: Reporter, schedule: ScheduleDetails, start = `${schedul
   const { nextRunAt, isPaused, warning } = schedule
   const stop = isPaused ? 'it is paused' : 'it has ended'
   const text = `${start} ${nextRunAt === null ? stop : `it runs next at ${timeText(nextRunAt)}`}`
-  return typeof warning === 'string' ? warn(run, `${text}, but ${warning}`, schedule) : run.report(text, schedule)
+  return typeof warning === 'string'
+    ? warn(run, `${text}${nextRunAt === null && !isPaused ? ':' : ', but'} ${warning}`, schedule)
+    : run.report(text, schedule)
 }
 
 async function warn({ notes, globals }: Reporter, text: string, schedule: ScheduleDetails): Promise<void> {

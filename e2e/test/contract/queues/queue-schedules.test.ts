@@ -37,3 +37,36 @@ test('a schedule that ends before its first run gets a warning, and one that has
   await broker.moveClock(3 * DAY_MS)
   expect((await set(2)).warning).toBeUndefined()
 })
+
+test('a finished schedule warns of a new start or payload, and not of the same call', async () => {
+  const { mq, broker } = await queueWorld()
+  const when = { everyMs: DAY_MS, startAt: Date.now() + DAY_MS, maxRuns: 1 }
+  const set = async (value: number, more = {}) =>
+    (await mq.queue('q').schedule('s', { ...when, ...more }, value)).warning
+  await set(1)
+  await broker.moveClock(2 * DAY_MS)
+  expect(await set(1)).toBeUndefined()
+  expect(await set(2)).toMatch('used up maxRuns 1')
+  expect(await set(2, { startAt: when.startAt + 5 * DAY_MS })).toMatch('used up maxRuns 1')
+  expect((await admin(mq).schedules.get('q#s')).warning).toMatch('used up maxRuns 1')
+  expect(await set(2, { maxRuns: 2, endAt: when.startAt })).toMatch('a later endAt')
+  expect(await set(2, { maxRuns: 2, endAt: when.startAt + 9 * DAY_MS })).toBeUndefined()
+})
+
+test('a replacement says once which fields it drops, and nothing of those that it changes', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q')
+  const [cron, timeZone] = ['0 2 * * *', 'Europe/Berlin']
+  for (const set of [
+    (when: object) => queue.schedule('s', { cron, ...when }),
+    (when: object) => admin(mq).schedules.set('s', { queue: 'q', cron, ...when }),
+  ]) {
+    const options = { key: 'k', headers: { a: 'b' }, ttlMs: DAY_MS, priority: 3, kind: 'sales' }
+    await queue.schedule('s', { cron, timeZone, missed: 'all', maxRuns: 9 }, { pages: 3 }, options)
+    expect((await set({})).warning).toMatch(
+      'drops its timeZone Europe/Berlin, missed all, maxRuns 9, payload, key, headers, ttlMs, priority, kind;',
+    )
+    for (const when of [{}, { timeZone }, { timeZone: 'UTC' }, { timeZone }, { cron: undefined, everyMs: DAY_MS }])
+      expect((await set(when)).warning ?? null).toBeNull()
+  }
+})

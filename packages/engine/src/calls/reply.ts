@@ -16,3 +16,9 @@ export interface Reply<Result> {
 export function recordsOf<Result>(reply: Reply<Result> | undefined, result: Result): readonly ControlRecord[] {
   return reply?.records?.(result) ?? []
 }
+
+/** A reply that passes each result through `map`, also the one that is remembered. */
+export function mappedReply<From, To>(reply: Reply<To>, map: (result: From) => To): Reply<From> {
+  const records = (result: From) => recordsOf(reply, map(result))
+  return Object.assign((result: From) => reply(map(result)), { records, by: reply.by })
+}

@@ -1,4 +1,5 @@
 import type { ScheduleSettings } from '@gomq/protocol'
+import { RUN_LATE_MS } from '../limits.js'
 
 /**
  * Computes the next time after `afterMs` at which a cron expression is due in a time zone, in ms since 1970. The engine
@@ -36,6 +37,15 @@ export class RunTimes {
   constructor(settings: ScheduleSettings, nextRun: NextRun) {
     this.#settings = settings
     this.#nextRun = nextRun
+  }
+
+  /** The first run of a new schedule. A start that has only just passed meant "now" when the request was made. */
+  first(nowMs: number): number {
+    const { startAt, endAt = nowMs } = this.#settings
+    if (startAt === undefined || startAt > nowMs || nowMs - startAt > RUN_LATE_MS) return this.next(nowMs, nowMs)
+    const firstMs = this.next(startAt - 1, startAt - 1)
+    const endMs = Math.min(nowMs, endAt)
+    return firstMs > endMs ? firstMs : this.latest(firstMs, endMs)
   }
 
   /**

@@ -15,7 +15,7 @@ import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { Schedule } from '../state/delays/schedules.js'
-import { scheduleWarning } from './schedule-warning.js'
+import { type AnsweredSchedule, scheduleWarning } from './schedule-warning.js'
 import type { Scheduling } from './scheduling.js'
 
 /** Handles the requests of clients about schedules. */
@@ -78,12 +78,16 @@ export class ScheduleRequests {
     })
   }
 
-  #once(connection: Connection, packet: SchedulePacket | SchedreqPacket, run: (reply: Reply<Schedule>) => void): void {
+  #once(
+    connection: Connection,
+    packet: SchedulePacket | SchedreqPacket,
+    run: (reply: Reply<AnsweredSchedule>) => void,
+  ): void {
     const principal = this.#principalOf(connection)
     this.#context.calls.once(
       connection,
       packet,
-      (schedule: Schedule) => this.#answerOf(packet.requestId, [schedule]),
+      (schedule: AnsweredSchedule) => this.#answerOf(packet.requestId, [schedule]),
       run,
       (known) =>
         known.type !== PacketType.SCHEDRESP ||
@@ -91,7 +95,7 @@ export class ScheduleRequests {
     )
   }
 
-  #answerOf(requestId: number, schedules: readonly Schedule[]): SchedrespPacket {
+  #answerOf(requestId: number, schedules: readonly AnsweredSchedule[]): SchedrespPacket {
     const all = schedules.map((schedule) => listed(schedule, scheduleWarning(schedule, this.#context.state.groups)))
     return { type: PacketType.SCHEDRESP, requestId, schedules: all }
   }

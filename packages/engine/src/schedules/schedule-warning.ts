@@ -1,19 +1,42 @@
 import { topicOf } from '@gomq/protocol'
-import { QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
+import { hasNextRun, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
 import type { Schedule } from '../state/delays/schedules.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group, Groups } from '../state/groups/groups.js'
 
+/** A schedule in an answer. Only the call that has replaced it gets the further fields. */
+export interface AnsweredSchedule extends Schedule {
+  /** See `droppedFields`. */
+  readonly dropped?: readonly string[]
+  /** Whether the call has brought other times or another message, and so expects runs. */
+  readonly expectsRuns?: boolean
+}
+
+type KnownGroups = Pick<Groups, 'get' | 'values'>
+
 /**
- * Why a schedule or its `skipWhileOpen` has no effect now; otherwise null. This is no reason for a refusal, because a
- * program sets its schedules at each start, and may do so before it creates the group.
+ * Why a schedule or its `skipWhileOpen` has no effect now, and what it has just lost; otherwise null. This is no reason
+ * for a refusal, because a program sets its schedules at each start, and may do so before it creates the group.
  */
-export function scheduleWarning(
-  { settings, message, nextMs, publishedMs }: Schedule,
-  groups: Pick<Groups, 'get' | 'values'>,
-): string | null {
-  const { skipWhileOpen, endAt } = settings
-  if (publishedMs === null && nextMs > (endAt ?? nextMs)) return 'its end is before its first run, so it never runs'
+export function scheduleWarning(schedule: AnsweredSchedule, groups: KnownGroups): string | null {
+  const warning = endWarning(schedule) ?? groupWarning(schedule, groups)
+  if (!schedule.dropped?.length) return warning
+  const loss = `this change drops its ${schedule.dropped.join(', ')}; it replaces the whole schedule, so repeat what should stay`
+  return warning === null ? loss : `${warning}; also, ${loss}`
+}
+
+function endWarning(schedule: AnsweredSchedule): string | null {
+  if (hasNextRun({ ...schedule, isPaused: false })) return null
+  const { settings, lastMs, publishedMs, runCount = 0, expectsRuns } = schedule
+  const { startAt = 0, maxRuns } = settings
+  if (publishedMs === null) return 'its end is before its first run, so it never runs'
+  if (!expectsRuns && startAt <= lastMs) return null
+  return maxRuns !== undefined && runCount >= maxRuns
+    ? `its earlier runs have used up maxRuns ${maxRuns}, so it never runs again; remove the schedule first, or raise maxRuns above ${runCount}`
+    : 'its end is before its next run, so it never runs again; remove the schedule first, or give a later endAt'
+}
+
+function groupWarning({ settings: { skipWhileOpen }, message }: Schedule, groups: KnownGroups): string | null {
   const topic = topicOf(message)
   const reads = (group: Group) => new GroupTopics(group).levelOf(topic) !== -1
   if (groups.get(QUEUES_PREFIX + topic) !== undefined && ![...groups.values()].some(reads))

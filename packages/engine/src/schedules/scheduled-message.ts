@@ -89,7 +89,8 @@ export function messageOfRun(
   return pack(message, { ...record, key, headers }, nowMs, crc32, `${name}@${dueMs}`)
 }
 
-function recordOf(batch: Uint8Array): DecodedRecord {
+/** The only record of a schedule's message. */
+export function recordOf(batch: Uint8Array): DecodedRecord {
   return decodeRecord(batch, recordsStartOf(batch), batch.byteLength)
 }
 

@@ -18,7 +18,7 @@ import {
   QUEUES_LEVEL,
   validateJobTopic,
 } from '@gomq/protocol/internal'
-import { type Reply, recordsOf } from '../calls/reply.js'
+import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
@@ -35,7 +35,9 @@ import {
 import type { Schedule } from '../state/delays/schedules.js'
 import { extraBytesOfSchedule } from '../state/delays/schedules.js'
 import { CatchUp } from './catch-up.js'
+import { droppedFields } from './dropped-fields.js'
 import { isByWrongClock, type NextRun, RunTimes } from './run-times.js'
+import type { AnsweredSchedule } from './schedule-warning.js'
 import { messageOfRun, type Run, scheduledMessage } from './scheduled-message.js'
 
 /** Checks whether the user may change a schedule with this topic and owner; throws an error if not. */
@@ -136,14 +138,14 @@ export class Scheduling {
     connection: Connection | undefined,
     mayPublish: MayPublish,
     nowMs: number,
-    onCommitted?: Reply<Schedule>,
+    onCommitted?: Reply<AnsweredSchedule>,
   ): void {
     const { options, reserve, needFeatureLevel } = this.#context
     validateScheduleName(name)
     const known = this.#find(name)
     const settings = this.#settingsOf(part, known?.settings)
     // Only a new schedule needs this value. It is computed anyway, so that invalid settings always cause an error.
-    const firstMs = this.#timesOf(settings).next(nowMs, nowMs)
+    const firstMs = this.#timesOf(settings).first(nowMs)
     if (isDelayed(batch))
       throw new GomqError(
         'INVALID_ARGUMENT',
@@ -170,12 +172,21 @@ export class Scheduling {
     const level = levelOfSchedule(settings)
     needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)
     const { lastMs, nextMs, publishedMs, offset } = known ?? NEW_PROGRESS
+    const isSameTimes = known !== undefined && hasTimesOf(known.settings, settings)
+    // Processes that start together each give their own "now". The second must not take away the first run.
+    const isFirstDue =
+      known !== undefined && publishedMs === null && hasNextRun(known) && Math.max(nextMs, firstMs) <= nowMs
     // Changing a schedule does not shift its runs. One that had ended has missed none.
-    const next = !known
-      ? { lastMs: nowMs, nextMs: firstMs }
-      : hasTimesOf(known.settings, settings) && hasNextRun({ ...known, isPaused: false })
+    const next =
+      isSameTimes && hasNextRun({ ...known, isPaused: false })
         ? { lastMs, nextMs }
-        : { lastMs, nextMs: this.#timesOf(settings).next(lastMs, nowMs) }
+        : !known || isFirstDue
+          ? { lastMs: Math.min(nowMs, firstMs - 1), nextMs: firstMs }
+          : { lastMs, nextMs: this.#timesOf(settings).next(lastMs, nowMs) }
+    const change = known && {
+      dropped: droppedFields(known, { settings, message }, part),
+      expectsRuns: !isSameTimes || !isLike(known, known.settings, message),
+    }
     const isPaused = known?.isPaused ?? false
     const runCount = known?.runCount ?? (settings.maxRuns === undefined ? undefined : 0)
     this.#append(
@@ -192,7 +203,7 @@ export class Scheduling {
         ...(runCount !== undefined && { runCount }),
       },
       nowMs,
-      onCommitted,
+      onCommitted && mappedReply(onCommitted, (schedule: Schedule) => ({ ...schedule, ...change })),
     )
   }
 

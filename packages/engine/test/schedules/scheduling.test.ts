@@ -381,11 +381,27 @@ describe('a schedule with bounds', () => {
     [{ everyMs: 10 * MINUTE_MS, startAt: at(-23), maxRuns: 2 }, [7, 17]],
     [{ cron: '@hourly', startAt: at(120), endAt: at(239) }, [120, 180]],
     [{ cron: '@hourly', endAt: at(-1) }, []],
+    [{ everyMs: HOUR_MS, startAt: at(0), maxRuns: 2 }, [0, 60]],
+    [{ everyMs: HOUR_MS, startAt: at(-1), maxRuns: 2 }, [-1, 59]],
+    [{ everyMs: HOUR_MS, startAt: at(-1.5), maxRuns: 1 }, [58.5]],
+    [{ everyMs: 15_000, startAt: at(-1), maxRuns: 2, missed: 'all' as const }, [0, 0.25]],
+    [{ everyMs: 15_000, startAt: at(-1), endAt: at(-0.5) }, [-0.5]],
+    [{ cron: '@hourly', startAt: at(-0.5), maxRuns: 2 }, [0, 60]],
   ])('%j runs at the minutes %j', (settings, minutes) => {
     const b = new ScheduleBench()
     b.keep('s', settings)
     b.pass(5 * HOUR_MS)
     expect(b.runMinutes()).toEqual(minutes)
+  })
+
+  test('runs once for processes that each set it to start now', () => {
+    const b = new ScheduleBench()
+    for (const minutes of [-0.5, -0.25]) b.put('s', { everyMs: HOUR_MS, startAt: at(minutes) })
+    b.commitAll()
+    b.pass(MINUTE_MS)
+    b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs })
+    b.pass(MINUTE_MS)
+    expect(b.runMinutes()).toEqual([-0.25])
   })
 
   test('keeps its count over crashes, snapshots and deployments, also of a version without maxRuns', () => {

@@ -1,5 +1,5 @@
 import type { Schedule } from '@gomq/engine'
-import { mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
+import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
 import { GomqError, topicOf } from '@gomq/protocol'
 import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/protocol/api/internal'
 import {
@@ -64,7 +64,7 @@ export function scheduleHandlers(
         await broker.command(({ groups }, nowMs) => groups.makeQueue(laneOf(publish.topic), {}, requester, nowMs))
       await passedRuns(broker)
       const message = toBatch(publish, NO_PRODUCER, broker.nowMs(), messageBytesMax)
-      const outcomeOf = (schedule: Schedule) => {
+      const outcomeOf = (schedule: AnsweredSchedule) => {
         const json = scheduleJson(broker, schedule, requester)
         const ignored = ignoredChange(version ?? 0, json.version)
         return { answer: ignored === undefined ? json : { ...json, isIgnored: true as const, warning: ignored } }
@@ -85,7 +85,10 @@ export function scheduleHandlers(
       const { name } = edit
       const guard = scheduleGuard(requester, name)
       await passedRuns(broker)
-      const outcomeOf = (schedule: Schedule) => ({ answer: scheduleJson(broker, schedule, requester) })
+      // An edit drops only what it names.
+      const outcomeOf = ({ dropped: _, ...schedule }: AnsweredSchedule) => ({
+        answer: scheduleJson(broker, schedule, requester),
+      })
       const { answer } = await storedChange(broker, memory, outcomeOf, ({ schedules }, nowMs, reply) => {
         const known = scheduleOf(broker, name)
         guard(topicOf(known.message), known.user)
@@ -137,7 +140,7 @@ function lastRunsOf(broker: Broker, { name, message }: Schedule, requester: Requ
   }))
 }
 
-function scheduleJson(broker: Broker, schedule: Schedule, requester: Requester): ScheduleDetails {
+function scheduleJson(broker: Broker, schedule: AnsweredSchedule, requester: Requester): ScheduleDetails {
   const { name, message, settings, isPaused, nextMs, publishedMs, offset, runCount } = schedule
   const nextRunAt = hasNextRun(schedule) ? nextMs : null
   const queue = queueOf(topicOf(message))

@@ -3,6 +3,7 @@ import type { JobUpdate } from '@gomq/protocol/internal'
 import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket, queueTopics } from '@gomq/protocol/internal'
 import { checkManagesGroup } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
+import { mappedReply } from '../../calls/reply.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -98,7 +99,7 @@ export class QueueRequests {
     else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
     groups.of(group).makeQueue(settings ?? {}, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
-    const answer = Object.assign(() => reply(done), { records: () => reply.records?.(done) ?? [] })
+    const answer = mappedReply(reply, () => done)
     groups.of(group).setPaused(action === 'pause', reply.by, nowMs, answer)
   }
 }

@@ -43,7 +43,7 @@ export interface ScheduleDetails extends ScheduleSettings {
   readonly lastOffset: number | null
   /** Its last ten runs, the newest first. Brokers before 0.5.0 leave them out. */
   readonly lastRuns?: readonly ScheduleRunInfo[]
-  /** Warns of an outdated `version`, or of a `skipWhileOpen` without effect. */
+  /** Warns of an outdated `version`, a setting without effect, or fields that a replacement has dropped. */
   readonly warning: string | null
   /** True in the answer to a `set` if nothing was changed, because the stored `version` is higher. */
   readonly isIgnored?: boolean
@@ -98,7 +98,7 @@ const SCHEDULE = object<ScheduleDetails>({
   lastRuns: optional(list(RUN, 'Its last ten runs, the newest first. They stay when their jobs are gone.')),
   warning: nullable(
     string(
-      "Warns of an outdated `version`, a `skipWhileOpen` without effect, an end before the first run, or a topic that is a queue's name. Otherwise null.",
+      "Warns of an outdated `version`, a `skipWhileOpen` without effect, a schedule that cannot run, fields that a replacement has dropped, or a topic that is a queue's name. Otherwise null.",
     ),
   ),
   isIgnored: optional(
