@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/client'
+import type { Notes } from '../output/notes.js'
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
@@ -36,6 +37,32 @@ export async function* splitLines(chunks: AsyncIterable<Uint8Array>, bytesMax: n
   if (parts.length > 0) yield [joined(parts)]
 }
 
+/** Like {@link splitLines}, for a whole file. If no `\n` separates its lines, `\r` does, as some Mac programs save. */
+export function* linesOfFile(file: Uint8Array): Generator<Uint8Array> {
+  const text = file.subarray(0, file.findLastIndex((byte) => byte !== LINE_FEED) + 1)
+  const separator = text.includes(LINE_FEED) ? LINE_FEED : CARRIAGE_RETURN
+  for (let start = 0; start < text.byteLength; ) {
+    const found = text.indexOf(separator, start)
+    const end = found < 0 ? text.byteLength : found
+    yield withoutReturn(text.subarray(start, end))
+    start = end + 1
+  }
+}
+
+/** Returns a check for each line of an input, which warns once of a `\r` that may have been meant as a line end. */
+export function returnCheck(notes: Pick<Notes, 'warn'>): (line: Uint8Array) => void {
+  let number = 0
+  let hasWarned = false
+  return (line) => {
+    number++
+    if (hasWarned || !withoutReturn(line).includes(CARRIAGE_RETURN)) return
+    hasWarned = true
+    notes.warn(
+      `line ${number} has a carriage return, which stays in its payload; if it should end a line, save the file with LF line ends`,
+    )
+  }
+}
+
 /** Reads all bytes of a stream. @throws GomqError MESSAGE_TOO_LARGE  there are more than `bytesMax` */
 export async function readWhole(chunks: AsyncIterable<Uint8Array>, bytesMax: number): Promise<Uint8Array> {
   const parts: Uint8Array[] = []
@@ -51,9 +78,18 @@ export async function readWhole(chunks: AsyncIterable<Uint8Array>, bytesMax: num
 /** Yields the chunks of a stream, and ends as soon as `end` resolves, even while waiting for a chunk. */
 export async function* until<T>(chunks: AsyncIterable<T>, end: Promise<unknown>): AsyncGenerator<T> {
   const iterator = chunks[Symbol.asyncIterator]()
-  const ended = end.then(() => ({ done: true, value: undefined }) as const)
-  for (;;) {
-    const result = await Promise.race([iterator.next(), ended])
+  // `Promise.race` would keep every chunk in memory for as long as `end` is pending.
+  let hasEnded = false
+  let stop = () => {}
+  void end.then(() => {
+    hasEnded = true
+    stop()
+  })
+  while (!hasEnded) {
+    const result = await new Promise<IteratorResult<T>>((resolve, reject) => {
+      stop = () => resolve({ done: true, value: undefined })
+      iterator.next().then(resolve, reject)
+    })
     if (result.done === true) return
     yield result.value
   }

@@ -3,7 +3,7 @@ import { setImmediate, setTimeout } from 'node:timers/promises'
 import { GomqError } from '@gomq/client'
 import { usageError } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
-import { readWhole, splitLines, typedOnWindows, until } from './lines.js'
+import { readWhole, returnCheck, splitLines, typedOnWindows, until } from './lines.js'
 import { plainValueOf } from './plain-value.js'
 import type { Payload } from './publisher.js'
 import { renderTemplate } from './template.js'
@@ -67,24 +67,33 @@ async function* once(
     yield words
     return
   }
-  refuseDirectory()
   let hasEnded = false
   void end.then(() => (hasEnded = true))
+  if (words[0] === '-') {
+    const whole = await readWhole(standardInput('what you type is one message; end it', notes, end), MESSAGE_BYTES_MAX)
+    if (!hasEnded) yield [whole]
+    return
+  }
+  const chunks = standardInput('each line you type is a message; end', notes, end)
+  const check = returnCheck(notes)
+  for await (const lines of splitLines(utf8Of(chunks), MESSAGE_BYTES_MAX)) {
+    // If reading was interrupted, the text after the last line feed is an incomplete line.
+    if (hasEnded) return
+    lines.forEach(check)
+    yield lines
+  }
+}
+
+/**
+ * Yields the chunks of standard input until `end` resolves.
+ * @param hint  for a user who types; the keys that end the input follow it
+ */
+export async function* standardInput(hint: string, notes: Notes, end: Promise<void>): AsyncGenerator<Uint8Array> {
+  refuseDirectory()
+  if (process.stdin.isTTY) notes.hint(`${hint} with ${END_KEYS}`)
   const read = until(process.stdin as AsyncIterable<Uint8Array>, end)
-  const chunks = IS_WINDOWS && process.stdin.isTTY ? typedOnWindows(read) : read
   try {
-    if (words[0] === '-') {
-      if (process.stdin.isTTY) notes.hint(`what you type is one message; end it with ${END_KEYS}`)
-      const whole = await readWhole(chunks, MESSAGE_BYTES_MAX)
-      if (!hasEnded) yield [whole]
-      return
-    }
-    if (process.stdin.isTTY) notes.hint(`each line you type is a message; end with ${END_KEYS}`)
-    for await (const lines of splitLines(utf8Of(chunks), MESSAGE_BYTES_MAX)) {
-      // If reading was interrupted, the text after the last line feed is an incomplete line.
-      if (hasEnded) return
-      yield lines
-    }
+    yield* IS_WINDOWS && process.stdin.isTTY ? typedOnWindows(read) : read
   } finally {
     // Standard input that is still open (a terminal or a pipe) would keep the process running.
     process.stdin.destroy()

@@ -71,11 +71,14 @@ export class Output {
   }
 }
 
+/** Shared by all calls of {@link print}, because each output listens to its stream for good. */
+let printed: Output | undefined
+
 /** Writes a text to standard output. Resolves when it was written. */
 export async function print(text: string): Promise<void> {
-  const output = new Output(process.stdout)
-  await output.write(text)
-  await output.flush()
+  printed ??= new Output(process.stdout)
+  await printed.write(text)
+  await printed.flush()
 }
 
 /** Cleans a text for a person, and writes it at once. */

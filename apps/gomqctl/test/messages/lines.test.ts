@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { readWhole, splitLines, typedOnWindows, until } from '../../src/messages/lines.js'
+import { linesOfFile, readWhole, returnCheck, splitLines, typedOnWindows, until } from '../../src/messages/lines.js'
 
 const NO_BOUND = Number.MAX_SAFE_INTEGER
 
@@ -122,4 +122,18 @@ test('on Windows Ctrl-Z at the start of a line ends the typed input', async () =
   const lines: string[][] = []
   for await (const group of splitLines(typedOnWindows(streamOf(typed)), NO_BOUND)) lines.push(group.map(String))
   expect(lines).toEqual([['one'], ['two \x1a']])
+})
+
+test.each([
+  ['a\n\nb', ['a', '', 'b'], []],
+  ['a\r\n\r\nb\r\n', ['a', '', 'b'], []],
+  ['a\r\rb\r', ['a', '', 'b'], []],
+  ['a\rb\r\n', ['a', 'b'], []],
+  ['a\nb\rc\nd\re', ['a', 'b\rc', 'd\re'], ['line 2']],
+  ['', [], []],
+])('the file %j has the lines %j, and warnings for %j', (file, expected, places) => {
+  const lines = [...linesOfFile(Buffer.from(file))]
+  const warned: string[] = []
+  lines.forEach(returnCheck({ warn: (text) => void warned.push(text.split(' has')[0]!) }))
+  expect([lines.map(String), warned]).toEqual([expected, places])
 })

@@ -1,7 +1,7 @@
 import { PassThrough, Writable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
-import { Output, onWriteFailure } from '../../src/output/output.js'
+import { Output, onWriteFailure, print } from '../../src/output/output.js'
 
 /** A stream that records each write. The test decides when it accepts the next one. */
 class SlowStream extends Writable {
@@ -119,4 +119,11 @@ describe('onWriteFailure', () => {
     for (let i = 0; i < 3; i++) stream.emit('error', Object.assign(new Error(code), { code }))
     expect(failures).toHaveLength(times)
   })
+})
+
+test('printing again adds no listener to standard output', async () => {
+  await print('')
+  const count = process.stdout.listenerCount('error')
+  await print('')
+  expect(process.stdout.listenerCount('error')).toBe(count)
 })
