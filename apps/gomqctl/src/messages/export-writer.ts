@@ -19,6 +19,8 @@ export class ExportWriter {
   readonly #origin: readonly string[] | undefined
   /** The filters that have matched nothing yet. */
   readonly #unmatched: Set<string>
+  /** By line of jobs with one key: until when a postponed or retrying job holds up the others. */
+  readonly #heldUntil = new Map<string, number>()
   #count = 0
   #delayedCount = 0
   #jobCount = 0
@@ -49,16 +51,17 @@ export class ExportWriter {
   }
 
   /**
-   * @param dueMs  set for a delayed message
+   * @param ownDueMs  set for a delayed message
    * @returns a promise if the caller must wait before it writes more
    */
   write(
     batch: Uint8Array,
     record: StoredRecord | UnreadableRecord,
-    dueMs?: number,
+    ownDueMs?: number,
     job?: ExportedJob,
   ): Promise<void> | void {
     if ('reason' in record) return this.warn(`the record at offset ${record.offset} cannot be read: ${record.reason}`)
+    const dueMs = job?.state === 'queued' ? this.#dueInLine(job, record, ownDueMs) : ownDueMs
     this.#count++
     if (job !== undefined) this.#jobCount++
     if (dueMs !== undefined) this.#delayedCount++
@@ -66,6 +69,14 @@ export class ExportWriter {
     const notInto = job && (this.#filters.includes(job.queue) || isJobEnd(job.state) ? [] : this.#origin)
     const line = `${JSON.stringify({ ...exportedMessage(batch, record, dueMs, job), notInto })}\n`
     return job?.state === 'blocked' ? void this.#parents.push(line) : this.#output.write(line)
+  }
+
+  /** An imported job that is delayed holds no key. So the jobs behind it get its time, which keeps their order. */
+  #dueInLine({ queue, priority }: ExportedJob, { key }: StoredRecord, dueMs?: number): number | undefined {
+    if (key === null || (dueMs === undefined && this.#heldUntil.size === 0)) return dueMs
+    const line = JSON.stringify([queue, priority, Buffer.from(key).toString('base64')])
+    if (dueMs !== undefined) this.#heldUntil.set(line, Math.max(dueMs, this.#heldUntil.get(line) ?? 0))
+    return this.#heldUntil.get(line)
   }
 
   async flush(): Promise<void> {

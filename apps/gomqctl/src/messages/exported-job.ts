@@ -1,11 +1,12 @@
 import type { CommittedState } from '@gomq/engine'
+import { isPostponement, storedWaitOf } from '@gomq/engine/internal'
 import { type JobState, type JobTraits, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 
 /** What an exported line says about the job of a queue, besides its message. */
 export interface ExportedJob extends JobTraits {
   readonly queue: string
   readonly id: string
-  /** A job that is in work or retrying counts as `queued`. */
+  /** A job that is in work, postponed or retrying counts as `queued`. */
   readonly state: JobState
   readonly unique?: string | undefined
   readonly keepMs?: number | undefined
@@ -19,9 +20,11 @@ export interface ExportedJob extends JobTraits {
  * `source` is where its value is.
  */
 export function exportedJobAt(
-  { jobs, delays }: CommittedState,
+  state: CommittedState,
   offset: number,
+  nowMs: number,
 ): { job: ExportedJob; dueMs: number | undefined; source: number } | undefined {
+  const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
   const { key, kind, stage, name, wait } = row
@@ -36,7 +39,19 @@ export function exportedJobAt(
   }
   return {
     job,
-    dueMs: stage === 'blocked' ? wait?.dueMs : delays.dueMsOf(row.offset),
+    dueMs:
+      stage === 'blocked'
+        ? wait?.dueMs
+        : stage === 'queued'
+          ? nextAttemptMs(state, kind.group, row.offset, nowMs)
+          : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
   }
+}
+
+/** When a job that was postponed or has failed runs again; undefined if it may run now. */
+function nextAttemptMs(state: CommittedState, name: string, offset: number, nowMs: number): number | undefined {
+  const group = state.groups.get(name)
+  const wait = group && storedWaitOf(state, group, offset, nowMs)
+  return wait && (isPostponement(wait.reason) || wait.reason === 'retry') && wait.dueMs > nowMs ? wait.dueMs : undefined
 }

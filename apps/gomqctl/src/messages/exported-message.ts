@@ -61,7 +61,8 @@ export function exportedMessage(
     qos: qosOf(batch) as 0 | 1 | 2,
     ...((attributesOf(batch) & Attribute.RETAIN) !== 0 && { retain: true }),
     ...(deliverAt !== undefined && { deliverAt }),
-    ...(ttlMs > 0 && (deliverAt === undefined ? { expiresAt: appendTimeMsOf(batch) + ttlMs } : { ttlMs })),
+    ...(ttlMs > 0 &&
+      (deliverAt === undefined || job?.state === 'queued' ? { expiresAt: appendTimeMsOf(batch) + ttlMs } : { ttlMs })),
     ...(key !== null && { key: exported(key) }),
     ...(headers !== null && {
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, exported(each)])),
@@ -73,7 +74,7 @@ export function exportedMessage(
 /**
  * Parses an exported line into a message to publish. Key, headers, times and bytes stay the same. A message that was
  * stored with QoS 0 is published with QoS 1, because the broker does not acknowledge QoS 0.
- * @returns undefined if the message has expired
+ * @returns undefined if the message has expired, or expires before it is due
  * @throws GomqError INVALID_ARGUMENT  the line is not an exported message
  */
 export function importedMessage(
@@ -86,7 +87,8 @@ export function importedMessage(
     throw usageError(
       'it is a delayed message without its time, as gomqctl 0.3.0 exported them; export again with this version',
     )
-  if (expiresAt !== undefined && expiresAt <= nowMs) return undefined
+  const dueMs = Math.max(nowMs, deliverAt ?? 0)
+  if (expiresAt !== undefined && expiresAt <= dueMs) return undefined
   return {
     topic,
     timestamp,
@@ -94,7 +96,7 @@ export function importedMessage(
     retain,
     ...(deliverAt !== undefined && { deliverAt }),
     ...(ttlMs !== undefined && { ttlMs }),
-    ...(expiresAt !== undefined && { ttlMs: expiresAt - nowMs }),
+    ...(expiresAt !== undefined && { ttlMs: expiresAt - dueMs }),
     ...(key !== undefined && { key: imported(key) }),
     ...(headers !== undefined && {
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),

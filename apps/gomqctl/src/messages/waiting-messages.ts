@@ -36,7 +36,7 @@ export class WaitingMessages {
 
   /** See {@link exportedJobAt}. It finds each job once. */
   jobAt(offset: Offset): ReturnType<typeof exportedJobAt> {
-    const found = exportedJobAt(this.#state, offset)
+    const found = exportedJobAt(this.#state, offset, Date.now())
     if (found === undefined || this.#sources.has(found.source)) return undefined
     if (found.source !== offset) this.#sources.add(found.source)
     return found

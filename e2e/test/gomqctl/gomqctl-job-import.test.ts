@@ -1,0 +1,147 @@
+import { connect, type GomqClient, type Job } from '@gomq/client'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { reaches } from '../support/clients/job-world.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+
+const HOUR_MS = 3_600_000
+const hours = fc.integer({ min: 1, max: 9 }).map((count) => count * HOUR_MS)
+const text = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 5 })
+const bytes = fc.oneof(text, fc.uint8Array({ minLength: 1 }))
+
+/** By what happens to a job: its state before the export, and after the import. */
+const FATES = {
+  queued: ['queued', 'queued'],
+  delayed: ['delayed', 'delayed'],
+  updated: ['delayed', 'delayed'],
+  blocked: ['blocked', 'blocked'],
+  inWork: ['inWork', 'queued'],
+  postponed: ['delayed', 'delayed'],
+  retrying: ['retrying', 'delayed'],
+  done: ['done', undefined],
+  dead: ['dead', undefined],
+  cancelled: ['cancelled', undefined],
+} as const
+type Fate = keyof typeof FATES
+
+const anyJob = fc.record(
+  {
+    value: fc.oneof(bytes, fc.integer(), fc.record({ to: text, sizes: fc.array(fc.nat()) })),
+    key: bytes,
+    headers: fc.record({ trace: bytes }),
+    kind: text,
+    tenant: fc.constantFrom('acme', 'Müller & Co'),
+    priority: fc.nat(9),
+    maxAttempts: fc.integer({ min: 2, max: 50 }),
+    retry: fc.oneof(
+      fc.record({ delaysMs: fc.array(hours, { minLength: 1, maxLength: 3 }) }),
+      hours.map((firstMs) => ({ firstMs, maxMs: 2 * firstMs })),
+    ),
+    attemptTimeoutMs: hours,
+    unique: text,
+    keepMs: hours,
+    ttlMs: hours.map((ms) => 30 * ms),
+  },
+  { requiredKeys: ['value'] },
+)
+
+async function jobWith(
+  mq: GomqClient,
+  name: string,
+  fate: Fate,
+  { value, ...options }: { value: unknown },
+): Promise<Job> {
+  const queue = mq.queue(name, { retry: { delaysMs: [HOUR_MS] } })
+  const job = await queue.add(value, {
+    ...options,
+    ...(fate === 'delayed' && { delayMs: HOUR_MS }),
+    ...(fate === 'blocked' && { after: [await mq.queue('children').add(name)] }),
+  })
+  if (fate === 'cancelled') await job.cancel()
+  else if (fate === 'updated') await job.update({ value: [value], priority: 4, delayMs: HOUR_MS })
+  else if (fate === 'inWork') queue.work(() => new Promise(() => {}))
+  else if (fate === 'postponed') queue.work((job) => job.postpone(HOUR_MS))
+  else if (fate === 'retrying') queue.work(() => Promise.reject(new Error('no'))).on('failed', () => {})
+  else if (fate === 'dead') queue.work((job) => job.fail('no')).on('dead', () => {})
+  else if (fate === 'done') queue.work(() => {})
+  await reaches(job, { state: FATES[fate][0] })
+  return job
+}
+
+async function exportOf(broker: BrokerProcess): Promise<string> {
+  return (await gomqctl(broker, ['log', 'export', broker.dataDirectory, '--live'])).stdout
+}
+
+async function detailsOf(job: Job): Promise<object> {
+  const { value, kind, unique, key, headers, tenant, priority, dueAt } = await job.get()
+  return { value, kind, unique, key, headers, tenant, priority, dueAt, topic: (await job.status()).topic }
+}
+
+const seed = Date.now()
+
+test('jobs in every state, with any options, are the same after an export and an import', async () => {
+  await using source = await BrokerProcess.start()
+  await using target = await BrokerProcess.start()
+  const mq = await connect(source.url)
+  await using other = await connect(target.url)
+  const fates = Object.keys(FATES) as Fate[]
+  const all = await Promise.all(
+    fc.sample(anyJob, { seed, numRuns: 6 * fates.length }).map(async (given, i) => {
+      const [name, fate] = [`q${i}`, fates[i % fates.length]!]
+      const job = await jobWith(mq, name, fate, given)
+      return { given, fate, details: await detailsOf(job), copy: other.queue(name).job(job.id) }
+    }),
+  )
+  const input = await exportOf(source)
+  await mq.close({ timeoutMs: 0 }).catch(() => {})
+  expect(await gomqctl(target, ['log', 'import'], { input })).toMatchObject({ code: 0 })
+
+  // Only an export shows the remaining options.
+  const [before, after] = [input, await exportOf(target)].map((file) => {
+    const lines = file
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line))
+    return new Map(
+      lines.map((line) => [
+        line.job?.id,
+        { ...line, endMs: line.expiresAt ?? (line.ttlMs ? line.deliverAt + line.ttlMs : 0) },
+      ]),
+    )
+  })
+  for (const { given, fate, details, copy } of all) {
+    const about = `seed ${seed}: ${fate} ${fc.stringify(given)}`
+    const state = FATES[fate][1]
+    const [was, is] = [before!.get(copy.id), after!.get(copy.id)]
+    expect(is?.job, about).toEqual(state && { ...was.job, state, keepMs: given.keepMs })
+    if (state === undefined) continue
+    expect(await detailsOf(copy), about).toEqual(details)
+    expect([is.timestamp, is.endMs > 0], about).toEqual([was.timestamp, 'ttlMs' in given])
+    expect(Math.abs(is.endMs - was.endMs), about).toBeLessThan(HOUR_MS / 2)
+  }
+})
+
+test('an import right after the deletion of its queue brings back every job, and the order of a key', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('q')
+  const options = { key: 'k', unique: 'ann', uniqueWhile: 'waiting' } as const
+  const jobs = [await queue.add(1, options)]
+  const worker = queue.work(async (job) => {
+    jobs.push(await queue.add(2, options))
+    await job.postpone(HOUR_MS)
+  })
+  await reaches(jobs[0]!, { state: 'delayed' })
+  await worker.close()
+  const { at } = await jobs[0]!.status()
+  const input = await exportOf(broker)
+  const importAll = () => gomqctl(broker, ['log', 'import', '--all-jobs'], { input })
+  expect(await gomqctl(broker, ['queues', 'delete', 'q'])).toMatchObject({ code: 0 })
+  expect(await importAll()).toMatchObject({ code: 0 })
+  expect(await queue.counts()).toMatchObject({ delayed: 2, cancelled: 0 })
+  for (const { id } of jobs) expect(await queue.job(id).status()).toMatchObject({ at })
+
+  await queue.job(jobs[1]!.id).cancel()
+  expect((await importAll()).stderr).toContain('jobs that will not run: 1')
+})
