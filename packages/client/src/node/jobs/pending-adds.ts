@@ -3,7 +3,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { Inquiry } from '../../session/inquiries.js'
 
 /**
- * A client's calls that add jobs and have no outcome yet. Counts and lists wait for the earlier ones, because the broker
+ * A client's calls that add jobs and have no outcome yet. Counts and lists wait for earlier ones, because the broker
  * answers from what it has stored. Later calls do not prolong that wait.
  */
 export class PendingAdds {
