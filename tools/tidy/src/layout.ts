@@ -80,5 +80,7 @@ export function isShipped(file: SourceFile): boolean {
 
 /** Whether the file is an entry point of a package. Only entry points may re-export. */
 export function isEntryPoint(file: SourceFile): boolean {
-  return /^src\/(node\/|api\/|archive\/)?((testing\/|admin\/)?index|internal|microservices)\.ts$/.test(file.inner)
+  return /^src\/(node\/|api\/|archive\/)?((testing\/|admin\/)?index|(testing\/)?internal|microservices)\.ts$/.test(
+    file.inner,
+  )
 }

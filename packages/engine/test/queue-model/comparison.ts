@@ -3,10 +3,10 @@ import { inspect } from 'node:util'
 import { GomqError } from '@gomq/protocol'
 import { groupOfQueue } from '@gomq/protocol/internal'
 import { GROUP_AWAY_MS } from '../../src/limits.js'
-import type { Call, Filter, NewJob, Update } from './calls.js'
+import type { Call, Filter, NewJob, Update } from '../../src/testing/calls.js'
+import { ModelQueue } from '../../src/testing/model-queue.js'
+import { isOpen, isWaiting, type Row } from '../../src/testing/row.js'
 import { EngineQueue, type Limits } from './engine-queue.js'
-import { ModelQueue } from './model-queue.js'
-import { isOpen, isWaiting, type Row } from './row.js'
 import { type JobPlan, NAMES, type Program, ROUND_MS, type Step } from './steps.js'
 
 const TINY_LIMITS: Limits = {

@@ -28,11 +28,21 @@ import type { Commands } from '../../src/commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/stored-record.js'
+import type {
+  Action,
+  Details,
+  Filter,
+  NewJob,
+  Outcome,
+  QueueCalls,
+  Settings,
+  Status,
+  Update,
+} from '../../src/testing/calls.js'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE } from '../support/queue-bench.js'
-import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
 const PAGE_JOBS = 3

@@ -1,5 +1,5 @@
 import { test } from 'vitest'
-import type { Outcome, Settings } from './calls.js'
+import type { Outcome, Settings } from '../../src/testing/calls.js'
 import { compare } from './comparison.js'
 import { type Deed, type JobPlan, KEEP_ALL, ROUND_MS } from './steps.js'
 

@@ -1,6 +1,6 @@
 import { JOB_STATES } from '@gomq/protocol/internal'
 import fc from 'fast-check'
-import type { Action, Filter, NewJob, Outcome, Settings, Update } from './calls.js'
+import type { Action, Filter, NewJob, Outcome, Settings, Update } from '../../src/testing/calls.js'
 
 /**
  * Time passes in rounds of this many ms. Calls come at the start of a round, and every timer ends a few seconds into

@@ -33,17 +33,18 @@ export const directions: Rule = (tree) => {
             '/internal',
             '/node/internal',
             '/api/internal',
+            '/testing/internal',
             '/archive/internal',
           ].includes(entryPoint)
         )
           refuse(
-            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './api/internal' and './archive/internal'`,
+            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './api/internal', './testing/internal' and './archive/internal'`,
           )
         if (allowed !== undefined && !allowed.includes(ours))
           refuse(`'${specifier}': ${file.home} knows only ${allowed.join(', ') || 'itself'}`)
         if (allowed !== undefined && entryPoint.startsWith('/node') && !mayUseNode(file))
           refuse(`'${specifier}' outside src/node; take it as an argument`)
-        if (allowed !== undefined && entryPoint === '/testing' && !isTesting(file.inner))
+        if (allowed !== undefined && entryPoint.startsWith('/testing') && !isTesting(file.inner))
           refuse(`'${specifier}' in code that is shipped`)
         continue
       }

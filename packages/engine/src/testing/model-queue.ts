@@ -1,7 +1,7 @@
 import { DEDUPE_MS_DEFAULT, type ErrorCode, GomqError, type RetryDelays } from '@gomq/protocol'
 import { inQueueWords, isJobEnd, JOB_KEEP_MS_MIN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
-import { CAUSES } from '../../src/groups/failures/causes.js'
-import { CANCEL_REASONS, type CancelReason } from '../../src/state/jobs/job.js'
+import { CAUSES } from '../groups/failures/causes.js'
+import { CANCEL_REASONS, type CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 
@@ -83,7 +83,7 @@ export class ModelQueue implements QueueCalls {
     const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && !this.#shareLine(a, b)
     const mayWait = (row: Row) =>
       (isStoring && !isInLine(row)) || this.rows.some((other) => isWaiting(other) && isRival(row, other))
-    const ready = this.rows.filter((row) => this.#mayStart(row) && (row.id === chosen || !mayWait(row)))
+    const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
     const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
     const fair = withLeast(urgent, (row) => this.#running(row).length)
     const inLine = fair.filter(isInLine)
@@ -91,7 +91,14 @@ export class ModelQueue implements QueueCalls {
     return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
   }
 
-  #mayStart(row: Row): boolean {
+  /** The jobs that one worker must start before this one. */
+  aheadOf(row: Row): Row[] {
+    const isAhead = (other: Row) => isWaiting(other) && this.#shareLine(other, row) && this.#isBefore(other, row)
+    return isInLine(row) ? this.rows.filter(isInLine).filter(isAhead) : []
+  }
+
+  /** Whether the job needs nothing but a worker. */
+  mayStart(row: Row): boolean {
     const { inWorkMax, tenants } = this.settings
     if (!isWaiting(row) || row.dueMs > this.now.ms || this.hasExpired(row) || this.#hasOpenChild(row)) return false
     if (this.paused.has(undefined) || this.#running().length >= (inWorkMax || NEVER)) return false

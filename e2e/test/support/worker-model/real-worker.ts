@@ -1,0 +1,131 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type GomqClient, jobKind, type QueueJob } from '@gomq/client'
+import type { Outcome } from '@gomq/engine/testing/internal'
+import { BLACK_HOLE, FaultProxy } from '../faults/fault-proxy.js'
+import type { Player, Referee } from './referee.js'
+import type { PlannedJob, WorkerPlan } from './steps.js'
+
+/** The name of the queue. */
+export const QUEUE = 'q'
+
+/** The value of a job. */
+export type Task = Pick<PlannedJob, 'id' | 'work'>
+
+/** A worker of the public client behind a proxy. Its handler reports to the referee. */
+export class RealWorker implements Player {
+  readonly name: string
+  readonly kinds: readonly string[]
+  /** The jobs that run until a step ends them, each with the function that lets its handler go on. */
+  readonly held: Map<QueueJob<Task>, () => void> = new Map()
+  readonly #plan: WorkerPlan
+  readonly #referee: Referee
+  /** The jobs that have started, and have no outcome yet. */
+  readonly #running = new Set<QueueJob<Task>>()
+  #proxy!: FaultProxy
+  #mq!: GomqClient
+  #worker!: { readonly ready: Promise<unknown>; close(): Promise<void> }
+  #calls = 0
+  #sleeping = 0
+  #mayHold = true
+
+  constructor(name: string, plan: WorkerPlan, referee: Referee) {
+    this.name = name
+    this.kinds = plan.kinds
+    this.#plan = plan
+    this.#referee = referee
+  }
+
+  get isFree(): boolean {
+    return this.#calls < this.#plan.concurrency
+  }
+
+  /** Whether nothing will happen here without a new job or a step. */
+  get isAtRest(): boolean {
+    return this.#sleeping === 0 && this.#mq.isConnected
+  }
+
+  async start(url: string): Promise<void> {
+    const { concurrency, batchSize: size } = this.#plan
+    this.#proxy = await FaultProxy.start(new URL(url).host)
+    this.setSilent(false)
+    this.#mq = await connect(`gomq://${this.#proxy.address}`, { requestTimeoutMs: 60_000 })
+    const queue = this.#mq.queue(QUEUE, { kinds: this.#byKind(jobKind<Task>()) })
+    this.#referee.workers.add(this)
+    this.#worker =
+      size === 0
+        ? queue.work(
+            this.#byKind((job: QueueJob<Task>) => this.#handle([job])),
+            { concurrency },
+          )
+        : queue.work((jobs) => this.#handle(jobs), { concurrency, batch: { size, waitMs: 5 } })
+    await this.#worker.ready
+  }
+
+  setSilent(isSilent: boolean): void {
+    this.#proxy.treat(undefined, isSilent ? BLACK_HOLE : { fromTarget: { delayMs: this.#plan.latencyMs } })
+  }
+
+  cut(): void {
+    this.#proxy.cut()
+  }
+
+  /** Lets the handlers of all held jobs go on. */
+  release(): void {
+    for (const goOn of this.held.values()) goOn()
+    this.held.clear()
+  }
+
+  /** Releases the held jobs, and holds no more. */
+  stopHolding(): void {
+    this.#mayHold = false
+    this.release()
+  }
+
+  postpone(job: QueueJob<Task>, delayMs: number, options: object): Promise<void> {
+    this.#end(job, { is: 'returned', delayMs })
+    return job.postpone(delayMs, options)
+  }
+
+  async close(): Promise<void> {
+    // A worker that closes without a connection loses its last outcomes, and those jobs run again.
+    await this.#mq.queue(QUEUE).counts()
+    const closing = this.#worker.close()
+    this.stopHolding()
+    await closing
+    await this.#mq.close()
+    await this.#proxy[Symbol.asyncDispose]()
+    this.#referee.handleClosed(this)
+  }
+
+  #byKind<T>(value: T): Record<string, T> {
+    return Object.fromEntries(this.kinds.map((kind) => [kind, value]))
+  }
+
+  async #handle(jobs: readonly QueueJob<Task>[]): Promise<void> {
+    if (!this.isFree) this.#referee.faults.push(`${this.name} exceeds its concurrency`)
+    this.#calls++
+    for (const job of jobs) this.#running.add(job)
+    const firstRuns = jobs.filter(({ value, attempt }) => this.#referee.handleStart(this, value.id, attempt))
+    await Promise.all(firstRuns.map((job) => this.#work(job)))
+    for (const job of jobs) this.#end(job, { is: 'done', result: null })
+    this.#calls--
+  }
+
+  async #work(job: QueueJob<Task>): Promise<void> {
+    const { work } = job.value
+    if (work === 'fails') {
+      this.#end(job, { is: 'retry', error: 'no', delayMs: null })
+      void job.nack({ reason: 'no' })
+    } else if (work === 'holds') {
+      if (this.#mayHold) await new Promise<void>((goOn) => this.held.set(job, goOn))
+    } else if (work > 0) {
+      this.#sleeping++
+      await delay(work)
+      this.#sleeping--
+    }
+  }
+
+  #end(job: QueueJob<Task>, outcome: Outcome): void {
+    if (this.#running.delete(job)) this.#referee.model.settle(job.value.id, outcome)
+  }
+}

@@ -1,0 +1,109 @@
+import type { NewJob } from '@gomq/engine/testing/internal'
+import { SeededRandom } from '@gomq/protocol/testing'
+
+/** The kinds of all jobs. */
+export const KINDS = ['mail', 'report', 'video']
+
+const TENANTS = ['acme', 'globex']
+const STEPS = 25
+
+/** A queue, and what happens to it. A limit of 0 is none. */
+export interface Program {
+  readonly inWorkMax: number
+  readonly tenants: false | { readonly inWorkMax: number }
+  readonly ratePerHour: number
+  readonly steps: readonly Step[]
+}
+
+/** What a handler does with a job: it takes so many ms, fails, or runs until a step ends it. */
+export type Work = number | 'fails' | 'holds'
+
+/** A job of a program. Only its first run does its `work`; later ones are quick. */
+export type PlannedJob = Pick<NewJob, 'id' | 'priority' | 'tenant' | 'key'> & {
+  readonly kind: string
+  readonly work: Work
+}
+
+/** A worker with a connection of its own. */
+export interface WorkerPlan {
+  readonly kinds: readonly string[]
+  readonly concurrency: number
+  /** 0: no batches. */
+  readonly batchSize: number
+  readonly latencyMs: number
+}
+
+/** A step does not wait for the workers, so most meet jobs on their way. One with nothing to act on is skipped. */
+export type Step =
+  | { readonly is: 'add'; readonly jobs: readonly PlannedJob[] }
+  /** Closes the worker in this place, and starts the planned one. */
+  | { readonly is: 'deploy'; readonly place: number; readonly plan?: WorkerPlan }
+  | { readonly is: 'cut'; readonly place: number }
+  /** With `isUnheard` no worker hears of the pause before it has resolved. */
+  | { readonly is: 'pause'; readonly tenant: string | undefined; readonly isUnheard: boolean }
+  | { readonly is: 'postpone'; readonly whole: 'wholeGroup' | 'wholeTenant' | undefined }
+  | { readonly is: 'run'; readonly starts: number }
+  | { readonly is: 'resume' | 'release' | 'compare' | 'passHours' }
+
+/** The program of a seed. Each has only some of the features, because limits and other workers hide faults of order. */
+export function programOf(seed: number): Program {
+  const random = new SeededRandom(seed)
+  const places = random.pick([1, 1, 2, 3])
+  const [hasTenants, hasPriorities, hasKeys, hasOwnKinds] = [0.4, 0.3, 0.3, 0].map((p) => random.chance(p))
+  const ratePerHour = random.pick([0, 0, 0, 100])
+  const usualMs = random.pick([0, 1])
+  let lastId = 0
+
+  const job = (): PlannedJob => ({
+    id: ++lastId,
+    kind: random.pick(KINDS),
+    work: random.chance(0.93) ? usualMs : random.pick<Work>([0, 5, 20, 350, 'fails', 'holds', 'holds']),
+    ...(hasTenants && { tenant: random.pick(TENANTS) }),
+    ...(hasPriorities && random.chance(0.3) && { priority: 5 }),
+    ...(hasKeys && random.chance(0.2) && { key: random.pick(['a', 'b', 'c']) }),
+  })
+  const add = (): Step => ({ is: 'add', jobs: Array.from({ length: random.pick([1, 5, 40, 120]) }, job) })
+  const deploy = (place = random.below(places)): Step => {
+    const own = random.pick(KINDS)
+    const plan = {
+      kinds: KINDS.filter((kind) => random.chance(0.5) || kind === own || !hasOwnKinds),
+      concurrency: random.pick([1, 1, 2, 8]),
+      batchSize: random.pick([0, 0, 0, 4]),
+      latencyMs: random.pick([0, 0, 3]),
+    }
+    return { is: 'deploy', place, plan }
+  }
+  const run = (): Step => ({ is: 'run', starts: 1 + random.below(60) })
+  const pause = (): Step => ({
+    is: 'pause',
+    tenant: hasTenants ? random.pick([undefined, ...TENANTS]) : undefined,
+    isUnheard: random.chance(0.1),
+  })
+  const postpone = (): Step => ({
+    is: 'postpone',
+    whole: random.pick([undefined, 'wholeGroup', hasTenants ? 'wholeTenant' : 'wholeGroup'] as const),
+  })
+  const weighted: [number, () => Step[]][] = [
+    [2, () => [add(), run()]],
+    [4, () => [{ is: 'release' }, run()]],
+    [3, () => [add(), run(), pause(), { is: 'release' }]],
+    [2, () => [postpone()]],
+    [5, () => [{ is: 'resume' }, run()]],
+    [2, () => [deploy()]],
+    [1, () => [{ is: 'deploy', place: random.below(places + 1) }]],
+    [2, () => [{ is: 'cut', place: random.below(places) }]],
+    [2, () => [{ is: 'compare' }]],
+    [ratePerHour > 0 ? 6 : 1, () => [{ is: 'passHours' }, run()]],
+  ]
+  const choices = weighted.flatMap(([weight, steps]) => Array.from({ length: weight }, () => steps))
+  return {
+    inWorkMax: random.pick([0, 0, 0, 0, 3]),
+    tenants: hasTenants ? { inWorkMax: random.pick([0, 0, 2]) } : false,
+    ratePerHour,
+    steps: [
+      add(),
+      ...Array.from({ length: places }, (_, place) => deploy(place)),
+      ...Array.from({ length: STEPS }, () => random.pick(choices)()).flat(),
+    ],
+  }
+}
