@@ -71,14 +71,15 @@ export class Output {
   }
 }
 
-/** Shared by all calls of {@link print}, because each output listens to its stream for good. */
-let printed: Output | undefined
+/** The outputs of {@link print}: one for a stream, because each listens to its stream for good. */
+const OUTPUTS = new WeakMap<Writable, Output>()
 
 /** Writes a text to standard output. Resolves when it was written. */
 export async function print(text: string): Promise<void> {
-  printed ??= new Output(process.stdout)
-  await printed.write(text)
-  await printed.flush()
+  const output = OUTPUTS.get(process.stdout) ?? new Output(process.stdout)
+  OUTPUTS.set(process.stdout, output)
+  await output.write(text)
+  await output.flush()
 }
 
 /** Cleans a text for a person, and writes it at once. */
