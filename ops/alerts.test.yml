@@ -539,6 +539,21 @@ tests:
               summary: The group g is paused, and its messages have waited for an hour.
               runbook: docs/operating/monitoring.md#gomqgrouppaused
 
+  - name: jobs of a misspelt kind, beside a kind whose worker is deployed soon
+    interval: 1m
+    input_series:
+      - { series: 'gomq_group_jobs_unhandled{group="$queues/mail"}', values: 3x20 }
+      - { series: 'gomq_group_jobs_unhandled{group="$queues/sms"}', values: 9x5 0x15 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: GomqJobsUnhandled, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: GomqJobsUnhandled
+        exp_alerts:
+          - exp_labels: { severity: warning, group: $queues/mail }
+            exp_annotations:
+              summary: The queue $queues/mail has jobs whose kind no worker handles.
+              runbook: docs/operating/monitoring.md#gomqjobsunhandled
+
   - name: jobs for a misspelt group, beside a group whose first worker comes soon
     interval: 1m
     input_series:

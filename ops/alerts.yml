@@ -196,6 +196,14 @@ groups:
           summary: The group {{ $labels.group }} is paused, and its messages have waited for an hour.
           runbook: docs/operating/monitoring.md#gomqgrouppaused
 
+      - alert: GomqJobsUnhandled
+        expr: max by (job, group) (gomq_group_jobs_unhandled) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The queue {{ $labels.group }} has jobs whose kind no worker handles.
+          runbook: docs/operating/monitoring.md#gomqjobsunhandled
+
       - alert: GomqJobsUnread
         expr: max by (job, group) (gomq_group_jobs_unread) == 1
         for: 10m

@@ -39,6 +39,7 @@ export {
   promotedTopicOf,
   shortTopicOf,
   validateJobTopic,
+  WORKER_KINDS_MAX,
 } from './job-topics.js'
 export { jobUpdateOf } from './job-update.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'

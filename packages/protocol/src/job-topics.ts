@@ -13,6 +13,9 @@ import { isUnicode, utf8Bytes } from './utf8.js'
 /** Longest `kind` of a job, in bytes of UTF-8. */
 export const JOB_KIND_BYTES_MAX = 128
 
+/** Most kinds that a worker names to the broker. */
+export const WORKER_KINDS_MAX = 1_000
+
 /** Longest `attemptTimeoutMs` of a job: a day. */
 export const JOB_TIMEOUT_MS_MAX = 86_400_000
 

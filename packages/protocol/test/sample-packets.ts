@@ -82,6 +82,7 @@ const rejoin: JoinPacket = {
   consumer: null,
   returnsRevoked: null,
   answersRecalls: null,
+  kinds: null,
   ownSettings: null,
   process: null,
 }
@@ -270,6 +271,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       consumer: null,
       returnsRevoked: null,
       answersRecalls: null,
+      kinds: null,
       ownSettings: null,
       process: null,
     },

@@ -13,11 +13,11 @@ export function QueueWaits({
   return (
     <section class="card waits" aria-label="Why jobs wait">
       {waits.map((wait, at) => {
-        const { reason, tenant, count, isExact, job, text } = wait
+        const { reason, count, isExact, job, text } = wait
         const [are, waitFor, oldest] = count === 1 ? ['is', 'waits for', 'This job'] : ['are', 'wait for', 'The oldest']
         const sentence = `${isExact ? '' : 'About '}${jobsText(count)} ${reason === 'running' ? `${are} running` : `${waitFor} ${text}`}.`
         return (
-          <div key={`${reason} ${tenant}`}>
+          <div key={job ?? at}>
             {isDueWait(wait) ? <strong>{sentence}</strong> : sentence}{' '}
             {job === undefined ? oldest : <a href={pageUrl('jobs', job)}>{oldest}</a>} {ageText(wait)}
             {(at === 0 || isDueWait(wait)) && <Advice wait={wait} />}

@@ -18,6 +18,7 @@ const STATES: Readonly<Record<Trouble['kind'], JobState>> = {
   longRun: 'inWork',
   behind: 'queued',
   noWorker: 'queued',
+  unhandled: 'queued',
   paused: 'queued',
 }
 

@@ -14,8 +14,12 @@ const LABELS: Partial<Record<JobWaitReason, string>> = {
 }
 
 /** A reason in a word or two, for a table. */
-export function reasonCell(wait: JobWaitInfo | undefined): string | undefined {
-  return wait && `${wait.tenant === undefined ? '' : 'tenant '}${LABELS[wait.reason] ?? wait.reason}`
+export function reasonCell(wait: (JobWaitInfo & Pick<QueueWaitInfo, 'others'>) | undefined): string | undefined {
+  if (wait === undefined) return undefined
+  const { reason, tenant, kind, others, postponements } = wait
+  if (kind !== undefined || others === 'kinds') return 'unhandled kind'
+  if (postponements !== undefined) return 'postponed'
+  return `${(tenant ?? others) === undefined ? '' : 'tenant '}${LABELS[reason] ?? reason}`
 }
 
 /** How long ago a time was. */

@@ -39,13 +39,40 @@ test('a misspelt kind, a wrong value and a missing handler are refused without t
   expect(() => mq.queue('mail', { kinds: { welcome: jobKind as never } })).toThrow('jobKind()')
 })
 
+test.for(['function', 'batch'])(
+  'a %s worker leaves other kinds queued, and an HTTP worker takes its own',
+  async (how) => {
+    const { mq, broker } = await queueWorld({ http: true })
+    await mq.queue('mail').addAll(['survey', 'invoice', 'welcome'].map((kind) => ({ value: {}, kind })))
+    const mail = mq.queue('mail', { kinds: { welcome: jobKind() } })
+    const worker = how === 'batch' ? mail.work(() => {}, { batch: { size: 3 } }) : mail.work({ welcome() {} })
+    await new Promise<void>((resolve) => worker.on('drained', resolve))
+    expect(await mail.counts()).toMatchObject({ queued: 2, done: 1 })
+
+    const textOf = async (path: string, init?: RequestInit) => (await fetch(`${broker.httpUrl}${path}`, init)).text()
+    const take = (input: object) =>
+      textOf('/v1/groups/take', {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(input),
+      })
+    expect(JSON.parse(await take({ queue: 'mail', kinds: ['invoice'], max: 5, waitMs: 5_000 })).items).toMatchObject([
+      { kind: 'invoice' },
+    ])
+    expect(await take({ queue: 'mail', kinds: [] })).toContain('INVALID_ARGUMENT')
+    expect(await take({ name: 'g', kinds: ['a'] })).toContain('only the jobs of a queue have kinds')
+    expect(await textOf('/v1/groups?name=$queues/mail')).toContain('a worker that handles the kind survey')
+  },
+)
+
 test.each(['invoice', 'toString'])(
-  'an old worker leaves a job of the kind %s to a new one, with all attempts',
+  'a worker whose kinds the broker does not know postpones a job of the kind %s, with all attempts',
   async (kind) => {
     const { mq, broker } = await queueWorld()
     const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
     onTestFinished(() => warn.mockRestore())
-    const old = mq.queue('mail', { kinds: { welcome: kinds.welcome }, maxAttempts: 1 }).work({ welcome: () => 'sent' })
+    const tooMany = <T>(value: T) => Object.fromEntries(Array.from({ length: 1_001 }, (_, i) => [`k${i}`, value]))
+    const old = mq.queue('mail', { kinds: tooMany(kinds.welcome), maxAttempts: 1 }).work(tooMany(() => 'sent'))
     await old.ready
     const job = await mq.queue('mail').add(1, { kind })
     for await (const { at } of job.watch()) if (at !== null) break

@@ -546,10 +546,14 @@ export class GomqClient {
     options: WorkerOptions,
     handler: WorkHandler<T> | BatchHandler<T> | HandlerFile,
   ): Worker<T> {
+    return this.#work(filters, options, handler)
+  }
+
+  #work<T>(filters: string | readonly string[], options: WorkerOptions, handler: unknown, kinds?: string[]): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
     const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
-    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, consumer)
+    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, consumer, kinds)
     return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 
@@ -581,9 +585,9 @@ export class GomqClient {
         addTo: (...given) => this.#addToQueue(...given),
         transaction: () => this.transaction(),
         ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),
-        worker: (how, handler) => {
+        worker: (how, handler, kinds) => {
           this.#settingWarnings.handleWorker(how.group, { ...how })
-          return this.worker([], how, handler as WorkHandler)
+          return this.#work([], how, handler, kinds)
         },
       },
       this.#schemas.note(queueTarget(name, options)),
@@ -848,8 +852,9 @@ export class GomqClient {
     options: GroupOptions,
     hooks?: HookedDeliveries,
     consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
+    kinds?: string[],
   ): Promise<GroupSubscription<T>> {
-    const request = { ...groupRequest(filters, options), consumer, process: thisProcess() }
+    const request = { ...groupRequest(filters, options), consumer, kinds, process: thisProcess() }
     this.#assertOpen()
     const { signal } = options
     if (signal?.aborted) throw abortError(signal, 'subscribe')

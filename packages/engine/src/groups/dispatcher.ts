@@ -52,14 +52,17 @@ export class Dispatcher {
   }
 
   /**
-   * Gives the member as many of the first messages in `source` as its credit allows, at most `messagesMax`.
+   * Gives the member as many of the first messages in `source` as its credit and kinds allow, at most `messagesMax`.
    * @returns the number of messages that the member got
    */
   give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
     const isLastAttempt = slice.afterCrash === 'begun' && messages.policy.isLastStart(slice.firstOffset, slice.attempt)
     const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
-    const countMax = Math.min(member.roomAt(nowMs), isSeparate ? 1 : messagesMax)
+    const room = Math.min(member.roomAt(nowMs), isSeparate ? 1 : messagesMax)
+    const hasKindAt = member.kinds && ((offset: number) => member.hasKind(messages.jobs.kindAt(offset)))
+    if (source instanceof TenantTurn) source.mayFollow = hasKindAt
+    const countMax = hasKindAt === undefined || source instanceof TenantTurn ? room : slice.countWhile(hasKindAt, room)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const hidden = hiddenLetters(this.#authorizer, member.connection.identity, slice.batch)
     const isFirstAttempt = slice.attempt === 1 && slice.afterCrash === undefined && slice.interruptions === 0

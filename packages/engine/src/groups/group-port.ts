@@ -1,5 +1,6 @@
 import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
 import type { JobWaitFacts } from '@gomq/protocol/api/internal'
+import type { JobTraits } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
@@ -162,10 +163,12 @@ export interface WaitCause extends Omit<JobWaitFacts, 'since' | 'heldBy'> {
 /** Why some messages wait at one moment. */
 export interface WaitFacts {
   stateOf(offset: number): HandedState | undefined
+  /** Whether it waits because its handler has asked for that. */
+  isPostponed(offset: number): boolean
   /** Whether it was postponed for lack of room, which is still short. */
   lacksRoom(offset: number): boolean
   /** For a message in work: when its worker was last heard, if that worker is lost. */
   lostSinceMs(offset: number): number | undefined
   /** For a message that is due. Of several causes it is the one that an operator must end first. */
-  causeOf(offset: number, tenant: string, isNew: boolean): WaitCause
+  causeOf(offset: number, traits: JobTraits, isNew: boolean): WaitCause
 }

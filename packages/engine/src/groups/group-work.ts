@@ -1,4 +1,4 @@
-import { continuesUnit, type GroupSettings, PacketType, topicMatches } from '@gomq/protocol'
+import { continuesUnit, type GroupSettings, PacketType } from '@gomq/protocol'
 import { bearsNoInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
@@ -29,11 +29,13 @@ import type { Takeover } from './holders/absent-members.js'
 import { Holders } from './holders/holders.js'
 import { LeaseWatch } from './holders/lease-watch.js'
 import type { HeldByStart, Member } from './members/member.js'
+import { MemberChoice } from './members/member-choice.js'
 import { MemberSet } from './members/member-set.js'
 import { MemberWatch } from './members/member-watch.js'
 import { Notices } from './members/notices.js'
 import { Recalls } from './members/recalls.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
+import { type Need, needOf } from './messages/need.js'
 import { rangeSetOf } from './range-sets.js'
 import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
@@ -139,8 +141,11 @@ export class GroupWork {
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
   readonly #memberSet = new MemberSet()
-  /** Members that accept only some of the group's topics. */
-  readonly #partial = new Set<Member>()
+  readonly #choice = new MemberChoice({
+    memberSet: this.#memberSet,
+    group: () => this.#group,
+    topics: () => this.#topics,
+  })
   readonly #watch: MemberWatch
   readonly #leases: LeaseWatch
   readonly #dispatcher: Dispatcher
@@ -266,9 +271,9 @@ export class GroupWork {
         this.holders.absent.isUnsure(atMs),
       recordFirst: (offset) => this.holders.roster.recordFirst([offset, offset + 1]),
       handleProgress: () => port.handleProgress(this),
-      handleLeft: (atMs) => {
+      handleLeft: (taker, atMs) => {
         this.emptySinceMs = atMs
-        this.holders.takerLeftMs = atMs
+        this.holders.recentTakers.handleLeft(taker, atMs)
       },
       hasPlaceFor: (offset) => this.#hasPlaceFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
@@ -397,7 +402,7 @@ export class GroupWork {
     this.#messages.reportHeld(member.heldByStart)
     this.holders.roster.add(member)
     this.#memberSet.add(member)
-    if (this.#isPartial(member)) this.#partial.add(member)
+    this.#choice.handleJoined(member)
     if (this.#window.isFull) this.#tellWindow(member)
     this.#port.handOutLater(this)
   }
@@ -420,7 +425,7 @@ export class GroupWork {
    */
   leave(member: Member, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     if (!this.#memberSet.delete(member)) return
-    this.#partial.delete(member)
+    this.#choice.handleLeft(member)
     this.holders.roster.set(member.key, undefined)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
     this.holders.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
@@ -486,8 +491,7 @@ export class GroupWork {
     this.#topics = new GroupTopics(group)
     this.#keysFreeMs = Math.min(this.#keysFreeMs, this.#topics.keysFreeMsAfter(this.#port.context.delivery.nowMs))
     this.rates.handleSettings(group.settings)
-    this.#partial.clear()
-    for (const member of this.members) if (this.#isPartial(member)) this.#partial.add(member)
+    this.#choice.handleChanged()
     for (const member of this.members) member.servedMs = this.#port.context.delivery.nowMs
     const areTold = this.notices.reviewFetching(this.members)
     if (mustRecall) this.recalls.recall()
@@ -525,7 +529,7 @@ export class GroupWork {
 
   /** Tells the other groups what this one takes of their memory. Call it when its committed state has changed. */
   noteMemory(): void {
-    this.memory.fillOfUnfinished(this.#group.open.count, this.#group.waiting.size)
+    this.memory.fillOfUnfinished(this.#openRanges, this.#group.waiting.size)
     this.#backlogsFill()
   }
 
@@ -563,11 +567,8 @@ export class GroupWork {
     if (this.holders.absent.isUnsure(nowMs)) return
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
-    const wantedOf = (topic: string, areSuspects: boolean) => {
-      const member = this.#nextFor(topic, areSuspects, nowMs)
-      return areSuspects && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
-    }
-    const takes = (topic: string, areSuspects: boolean) => this.#nextFor(topic, areSuspects, nowMs) !== undefined
+    const wantedOf = (need: Need) => this.#choice.wantedOf(need, nowMs)
+    const takes = (need: Need) => this.#choice.nextFor(need, nowMs) !== undefined
     messages.resumeAside(wantedOf)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
@@ -584,14 +585,16 @@ export class GroupWork {
         if (!messages.readAhead()) return
         continue
       }
-      const { batch, topic, count, afterCrash } = source.slices[0]!
+      const { batch, count, firstOffset } = source.slices[0]!
       const { room } = this.holders.roster
       if (room < 1 || this.holders.roster.waitsForRecord(batch)) return
-      const member = this.#nextFor(topic, afterCrash === 'begun', nowMs)
+      const need = needOf(source.slices[0]!, messages.jobs)
+      const member = this.#choice.nextFor(need, nowMs)
       if (member === undefined) {
-        messages.setAside(source)
+        messages.setAside(source, need)
         continue
       }
+      if (messages.resumeBefore(firstOffset, wantedOf)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
@@ -618,19 +621,13 @@ export class GroupWork {
     if (messages.places.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
-    return (
-      !messages.places.otherJobOf(offset) && this.#nextFor(topic, messages.suspects.has(offset), nowMs) !== undefined
-    )
+    const need = { topic, kind: messages.jobs.kindAt(offset), isSuspect: messages.suspects.has(offset) }
+    return !messages.places.otherJobOf(offset) && this.#choice.nextFor(need, nowMs) !== undefined
   }
 
   /** See {@link MemberWatch.isFrozen}. */
   isFrozen(member: Member, nowMs: number): boolean {
     return this.#watch.isFrozen(member, nowMs)
-  }
-
-  /** Whether a member could take a message now. */
-  get hasFreeMember(): boolean {
-    return this.#memberSet.next !== undefined
   }
 
   /** The limit or rate of the whole group that lets no message out now. */
@@ -699,40 +696,18 @@ export class GroupWork {
   #isCrowded(): boolean {
     const { context } = this.#port
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
-    if (this.#group.open.count + this.#messages.progress.openRanges < rangesMin || this.#backlogsFill() >= 1)
-      return false
+    if (this.#openRanges < rangesMin || this.#backlogsFill() >= 1) return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
     if (![...this.members].some(({ connection }) => connection.knowsLevel4)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
   }
 
-  /** Topic filters that an operator has added. They apply to all members, in addition to the members' own filters. */
-  get #addedFilters(): readonly string[] {
-    return this.#group.history?.addedFilters ?? []
-  }
-
   /**
-   * The member that gets the next messages of a topic; undefined: no member is fit for them now. Messages of a topic
-   * that has left the group go only to members that name it, and the members of a client have at most one suspect of a
-   * crash.
+   * Number of separate ranges of unfinished messages that count for the window. Jobs that are set aside do not, or a
+   * kind without a worker would stop the others. The limit on jobs bounds them.
    */
-  #nextFor(topic: string, isSuspect: boolean, nowMs: number): Member | undefined {
-    const isForAll =
-      !this.#topics.isAway(topic, nowMs) &&
-      (this.#partial.size === 0 ||
-        !this.wants(topic) ||
-        this.#addedFilters.some((filter) => topicMatches(filter, topic)))
-    if (isForAll && !isSuspect) return this.#memberSet.next
-    const busy = new Set(
-      isSuspect ? [...this.members].filter((each) => each.hasSuspect).map((each) => each.connection) : [],
-    )
-    return this.#memberSet.nextAmong((member) => (isForAll || member.takes(topic)) && !busy.has(member.connection))
-  }
-
-  #isPartial({ filters }: Member): boolean {
-    if (filters === undefined) return false
-    const taken = new Set([...filters, ...this.#addedFilters])
-    return this.#settings.filters.some((filter) => !taken.has(filter))
+  get #openRanges(): number {
+    return Math.max(0, this.#group.open.count + this.#messages.progress.openRanges - this.#messages.jobsAside)
   }
 
   #nextDeadlineMs(nowMs: number): number {
@@ -812,7 +787,7 @@ export class GroupWork {
    */
   #checkWindow(): boolean {
     // The log lists messages with a lease as waiting, so those in work are counted apart.
-    const ranges = Math.max(this.#group.open.count + this.#messages.progress.openRanges, this.#memberSet.inWorkRanges)
+    const ranges = Math.max(this.#openRanges, this.#memberSet.inWorkRanges)
     const waiting = this.#group.waiting.size
     if (this.#window.update(ranges, waiting, this.memory.fillOfUnfinished(ranges, waiting)))
       for (const member of this.members) this.#tellWindow(member)

@@ -68,6 +68,8 @@ export interface JobsOfGroup {
   hasLevel(level: number): boolean
   /** Undefined: the message is no job of a queue. */
   traitsAt(offset: number): JobTraits | undefined
+  /** The kind of a job; empty: it has none. Undefined: the message is no job of a queue. */
+  kindAt(offset: number): string | undefined
   /** The topic of a message: the long one in the row of a queue's job, or else that of its batch. */
   topicAt(offset: number, ofBatch: string): string
   /** The committed job of a message; `isMissed`: a policy has cancelled it. Undefined: it is no job. */
@@ -90,6 +92,8 @@ export interface JobsOfGroup {
   handleBegun(ranges: readonly number[], run: WorkerRun | Pick<WorkerRun, 'attemptOf'>, isClaimed?: boolean): void
   /** A worker no longer has the messages. Another report follows. @param run  undefined: it has told no outcome */
   handleLeft(ranges: readonly number[], run?: WorkerRun): void
+  /** Follows {@link handleLeft} if the handler has postponed the messages. */
+  handlePostponed(ranges: readonly number[]): void
   handleFailed(failed: FailedDelivery): void
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
   /** In place of {@link handleLeft}. @param key  that of the member */

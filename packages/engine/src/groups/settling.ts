@@ -131,6 +131,7 @@ export class Settling {
       if (run !== undefined) member.handleProcessed(handout, ranges)
       if (outcome === 'done') groupMessages.jobs.handleDone(ranges, run!, member.key, results)
       else groupMessages.jobs.handleLeft(ranges, run)
+      if (isPostponed) groupMessages.jobs.handlePostponed(ranges)
       // Giving back a message that the member no longer holds is not an error, unless a delay is to hold.
       if (requestId !== 0 && (outcome !== 'returned' || (delayMs ?? 0) > 0)) {
         if (!late.isEmpty || countOf(ranges) < countOf(named)) noteLate(late, member, handout, named, ranges)

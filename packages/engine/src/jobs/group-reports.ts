@@ -46,6 +46,11 @@ export class GroupReports implements JobsOfGroup {
     return kind && this.#table.stored.kinds.traitsOf(kind)
   }
 
+  kindAt(offset: number): string | undefined {
+    const traits = this.traitsAt(offset)
+    return traits && (traits.kind ?? '')
+  }
+
   topicAt(offset: number, ofBatch: string): string {
     return (this.rules.ownsMessages && this.#table.stored.kindAt(offset)?.topic) || ofBatch
   }
@@ -94,6 +99,10 @@ export class GroupReports implements JobsOfGroup {
   handleLeft(ranges: readonly number[], run?: WorkerRun): void {
     const { runs } = this.#table
     this.#forEach(ranges, (job) => (run ? runs.handleEnded(job, runOf(job, run)) : runs.keepProgress(job.key)))
+  }
+
+  handlePostponed(ranges: readonly number[]): void {
+    this.#forEach(ranges, (job) => this.#table.runs.handlePostponed(job.key))
   }
 
   handleFailed(failed: FailedDelivery): void {

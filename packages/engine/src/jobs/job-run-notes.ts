@@ -83,14 +83,20 @@ export class JobRunNotes {
     // A retry or a postponement waits on purpose, so only the first start counts.
     if (stage === 'queued' && run.attempt === 1 && (earlier === undefined || earlier.begunMs < atMs))
       this.#outbox.jobsMeasured?.(kind.group, 'waited', Math.max(0, run.begunMs - atMs))
+    this.#note(key, run, earlier?.postponements)
+  }
+
+  #note(key: number, run: JobRun, postponements: number | undefined): void {
     const last = this.#noted.at(-1)
-    if (last?.begunMs === run.begunMs && isSameAttempt(last, run)) last.keys.push(key)
+    if (last?.begunMs === run.begunMs && isSameAttempt(last, run) && last.postponements === postponements)
+      last.keys.push(key)
     else
       this.#noted.push({
         begunMs: run.begunMs,
         attempt: run.attempt,
         worker: run.worker,
         process: run.process,
+        postponements,
         keys: [key],
       })
     this.#coming.set(key, this.#noted.at(-1)!)
@@ -107,6 +113,12 @@ export class JobRunNotes {
     const begunMs = isNew ? run.begunMs : Math.max(known.begunMs, run.begunMs)
     this.#outbox.jobsMeasured?.(job.kind.group, 'ran', Math.max(0, this.#nowMs() - begunMs))
     this.keepProgress(job.key)
+  }
+
+  /** Must follow {@link handleEnded}. */
+  handlePostponed(key: number): void {
+    const run = this.of(key)!
+    this.#note(key, run, (run.postponements ?? 0) + 1)
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {

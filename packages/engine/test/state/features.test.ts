@@ -77,6 +77,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, process: '4211@web-7' }] }),
   control(sample('queuesSampled')),
   control(sample('backlogSize')),
+  control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, postponements: 3 }] }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

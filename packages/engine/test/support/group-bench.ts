@@ -58,6 +58,7 @@ export interface JoinOptions {
   /** Whether the member gives back the messages that a seek takes from it. */
   returnsRevoked?: boolean
   answersRecalls?: boolean
+  kinds?: string[] | undefined
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -90,6 +91,7 @@ export class GroupBench extends EngineBench {
       consumer,
       returnsRevoked,
       answersRecalls,
+      kinds,
       ownSettings,
     }: JoinOptions = {},
   ): void {
@@ -107,6 +109,7 @@ export class GroupBench extends EngineBench {
       consumer,
       returnsRevoked,
       answersRecalls,
+      kinds,
       ownSettings,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),

@@ -1,4 +1,5 @@
 import type { GroupSettingsPart } from '../group-settings.js'
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../job-topics.js'
 import {
   ACK_RANGES_MAX,
   BATCH_RECORDS_MAX,
@@ -135,6 +136,8 @@ export interface JoinPacket {
   readonly process?: string | null | undefined
   /** Whether the member understands `recalled` in JOINED. */
   readonly answersRecalls?: boolean | null | undefined
+  /** For a queue: the member gets only jobs of these kinds. Brokers before 0.7.0 ignore it. */
+  readonly kinds?: string[] | null | undefined
 }
 
 /**
@@ -445,6 +448,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     ownSettings: addedLater(settings),
     process: addedLater(message(PROCESS_NAME_LENGTH_MAX)),
     answersRecalls: addedLater(bool),
+    kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
   },
 }
 

@@ -67,6 +67,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   windowFull: [{ view: { isWindowFull: true } }],
   failing: [{ view: { waiting: 1 }, each: { failed: 91, done: 9 } }],
   noWorker: [{ group: WAITS, view: { members: [] } }, { view: { members: [], waiting: 1 } }],
+  unhandled: [{ group: { waits: [{ reason: 'noWorker', kind: 'k', since: 0, count: 1, isExact: true }] } }],
   unread: [{ unreadTopic: 't' }],
   paused: [
     { group: { ...WAITS, lagSec: 301 }, view: { isPaused: true, members: [] }, minutes: 65 },
@@ -137,7 +138,7 @@ async function samplesOf(metrics: Metrics, scene: Scene, minute: number): Promis
     clients,
     certificateEndMs,
     groups: [group],
-    jobs: new Map([['g', { ...group.jobs!, totals: new JobTotals() }]]),
+    jobs: new Map([['g', { ...group.jobs!, waits: group.waits, totals: new JobTotals() }]]),
   })
   return new Map([...text.matchAll(/^(gomq_\S+) (\S+)$/gm)].map(([, name, value]) => [name!, Number(value)]))
 }

@@ -1,4 +1,4 @@
-import { shown } from '@gomq/protocol/internal'
+import { shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import { isRecord, refuse, warnOnce } from '../option-rules.js'
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
@@ -28,6 +28,12 @@ export function jobHandler(queue: QueueTarget, given: Handler, hasBatches: boole
   })
 }
 
+/** The kinds that a worker names to the broker; undefined: it gets jobs of all kinds. */
+export function kindsToName({ kinds }: QueueTarget): string[] | undefined {
+  const names = kinds && Object.keys(kinds)
+  return names && names.length <= WORKER_KINDS_MAX ? names : undefined
+}
+
 /** Gives a job the value that its schema returns, as {@link MessageChecker.check}. Undefined: it has no schema. */
 export function parseJob(
   { kinds, schema }: QueueTarget,
@@ -45,7 +51,7 @@ function byKind(kinds: JobKinds, handlers: Readonly<Record<string, (job: QueueJo
   return (job: QueueJob) => handlers[job.kind!]!(job)
 }
 
-/** During a deployment, a newer worker may know the kind. The attempt does not count. */
+/** For a broker that does not know the worker's kinds. Another worker may have this one. The attempt does not count. */
 async function leaveToOthers(job: QueueJob): Promise<undefined> {
   const { queue, kind, timestamp } = job
   const jobs = kind === undefined ? 'jobs without a kind' : `jobs of the kind ${shown(kind)}`

@@ -57,8 +57,8 @@ export interface KindQueue<K extends JobKinds>
     options: QueueWorkerOptions & { readonly batch: BatchOptions },
   ): KindWorker<K>
   /**
-   * As `queue.work`, with a handler for each kind, or one file for all. The worker postpones a job of any other kind,
-   * which uses up no attempt.
+   * As `queue.work`, with a handler for each kind, or one file for all. Jobs of any other kind stay queued for other
+   * workers.
    */
   work(handlers: KindHandlers<K> | HandlerFile, options?: QueueWorkerOptions): KindWorker<K>
   /** As `queue.schedule`. Its jobs need a `kind`. */

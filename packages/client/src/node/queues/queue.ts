@@ -13,7 +13,7 @@ import { listOf, refuse } from '../option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { Transaction } from '../publishing/transaction.js'
 import type { HandlerFile } from '../threads/handler-file.js'
-import { jobHandler, parseJob } from './job-handler.js'
+import { jobHandler, kindsToName, parseJob } from './job-handler.js'
 import type { JobKinds } from './job-kinds.js'
 import { checkNames } from './option-names.js'
 import type { QueueJob } from './queue-job.js'
@@ -34,7 +34,7 @@ export interface QueuePort extends GroupPort {
   readonly schedules: Schedules
   addTo(queue: QueueTarget, value: unknown, options: QueueJobOptions): Promise<Job>
   transaction(): Transaction
-  worker(options: WorkerOptions, handler: unknown): Worker
+  worker(options: WorkerOptions, handler: unknown, kinds?: string[]): Worker
 }
 
 const WORK_NAMES = ['concurrency', 'timeoutMs', 'signal', 'prefetch', 'batch']
@@ -135,7 +135,8 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       group,
       parseJson: true,
     } as WorkerOptions
-    const worker = this.#port.worker(all, jobHandler(this.target, handler, 'batch' in all && all.batch != null))
+    const checked = jobHandler(this.target, handler, 'batch' in all && all.batch != null)
+    const worker = this.#port.worker(all, checked, kindsToName(this.target))
     worker.parseDead = async (job) => parseJob(this.target, job)
     return worker as QueueWorker<Value, Result>
   }

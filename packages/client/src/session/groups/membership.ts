@@ -53,6 +53,8 @@ export interface MembershipRequest {
   readonly bytesMax: number
   /** How the program takes messages; in a loop by default. */
   readonly consumer?: 'loop' | 'worker' | 'batchWorker'
+  /** See `JoinPacket.kinds`. */
+  readonly kinds?: string[] | undefined
   /** See `JoinPacket.process`. */
   readonly process?: string | undefined
 }
@@ -285,6 +287,7 @@ export class Membership {
       // Like a loop, a batch worker collects messages before it settles any.
       consumer: this.request.consumer === 'worker' ? 'worker' : 'loop',
       returnsRevoked: true,
+      kinds: this.request.kinds,
       ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
       process: this.request.process,
       answersRecalls: true,

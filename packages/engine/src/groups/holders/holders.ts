@@ -1,9 +1,9 @@
 import type { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
-import { TAKER_STAYS_MS } from '../../limits.js'
 import { unfinished } from '../../state/groups/groups.js'
 import type { Member } from '../members/member.js'
 import { rangeSetOf } from '../range-sets.js'
+import { RecentTakers } from '../taking/recent-takers.js'
 import type { TakenLeases } from '../taking/taken-leases.js'
 import { AbsentMembers, type Takeover } from './absent-members.js'
 import { AwayMembers } from './away-members.js'
@@ -47,8 +47,7 @@ export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
 export class Holders {
   /** The member that has left last, if it was lost while it had messages. */
   lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
-  /** When a request to take messages or a lease last ended. */
-  takerLeftMs: number = Number.NEGATIVE_INFINITY
+  readonly recentTakers: RecentTakers = new RecentTakers()
   readonly away: AwayMembers
   readonly absent: AbsentMembers
   readonly roster: Roster
@@ -137,7 +136,7 @@ export class Holders {
 
   /** Whether workers over HTTP hold messages, or have asked for some of late. A request that waits is a member. */
   hasTakers(nowMs: number): boolean {
-    return !this.#port.taken().isEmpty || nowMs - this.takerLeftMs < TAKER_STAYS_MS
+    return !this.#port.taken().isEmpty || this.recentTakers.hasAny(nowMs)
   }
 }
 

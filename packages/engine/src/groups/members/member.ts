@@ -32,6 +32,8 @@ export class Member {
    * of the group.
    */
   readonly filters: readonly string[] | undefined
+  /** The kinds of jobs that the member has handlers for; undefined: it takes all. */
+  readonly kinds: ReadonlySet<string> | undefined
   /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
@@ -111,6 +113,7 @@ export class Member {
     this.process = join.process ?? undefined
     this.pace = join.isPaced ? new Pace() : undefined
     this.filters = join.filters ?? join.settings.filters ?? undefined
+    this.kinds = join.kinds ? new Set(join.kinds) : undefined
     this.givenUp = [...claimsOf(join.givenUp)]
     this.creditMessages = join.creditMessages
     this.creditBytes = join.creditBytes
@@ -168,6 +171,11 @@ export class Member {
   /** Whether the member's program accepts the topic. */
   takes(topic: string): boolean {
     return this.filters === undefined || this.filters.some((filter) => topicMatches(filter, topic))
+  }
+
+  /** @param kind  see `JobsOfGroup.kindAt` */
+  hasKind(kind: string | undefined): boolean {
+    return kind === undefined || this.kinds === undefined || this.kinds.has(kind)
   }
 
   addCredit(messages: number, bytes: number): void {

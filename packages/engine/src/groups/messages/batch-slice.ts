@@ -66,6 +66,16 @@ export class BatchSlice {
     return shifted(this.#ranges.slice(this.#at), baseOffsetOf(this.#batch))
   }
 
+  /** Number of messages before the first one that is not fit, but at most `countMax`. */
+  countWhile(isFit: (offset: number) => boolean, countMax: number = this.count): number {
+    const base = baseOffsetOf(this.#batch)
+    let count = 0
+    for (let at = this.#at; at < this.#ranges.length; at += 2)
+      for (let index = this.#ranges[at]!; index < this.#ranges[at + 1]!; index++, count++)
+        if (count >= countMax || !isFit(base + index)) return count
+    return count
+  }
+
   /** Whether the whole batch is left and is within these limits. */
   isWholeWithin(messages: number, bytes: number): boolean {
     const count = recordCountOf(this.#batch)

@@ -41,6 +41,7 @@ import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageProgress } from './message-progress.js'
+import type { Need } from './need.js'
 import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
@@ -129,9 +130,7 @@ export class MessageStates {
   readonly #dueTimes = new DueTimes()
   /** The inherited leases whose time is over. They last while a member is awaited. */
   readonly #outlasting = new Set<number>()
-  readonly #aside = new SetAside()
-  /** Suspects of a crash are set aside apart, because fewer members are fit for them. */
-  readonly #suspectsAside = new SetAside()
+  readonly #aside: SetAside
   readonly #failed = new FailureQueue()
   readonly #notes = new ProgressNotes()
   readonly #expiry: MessageExpiry
@@ -152,6 +151,7 @@ export class MessageStates {
     this.#group = group
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.jobs = context.jobPort.of(group.name)
+    this.#aside = new SetAside(this.jobs)
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
     this.#expiry = new MessageExpiry(port, this.jobs)
     const hasUnfinished = (topic: string) =>
@@ -423,20 +423,22 @@ export class MessageStates {
   }
 
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
-  setAside(source: Source): void {
+  setAside(source: Source, need: Need): void {
     const slice = source.slices[0]!
-    if (this.places.isOrdered && this.#port.readable !== undefined) slice.open(this.#port.readable)
-    const { batch, topic, afterCrash } = slice
+    const count = slice.countWhile((offset) => this.jobs.kindAt(offset) === need.kind)
+    if ((this.places.isOrdered || count < slice.count) && this.#port.readable) slice.open(this.#port.readable)
+    const { batch, topic } = slice
     const all = Number.MAX_SAFE_INTEGER
     if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
     const taken =
-      source instanceof TenantTurn ? this.#admit(slice, slice.take(1, all), source.isNew) : this.take(source, all, all)
+      source instanceof TenantTurn
+        ? this.#admit(slice, slice.take(1, all), source.isNew)
+        : this.take(source, count, all)
     const ranges = shifted(taken, baseOffsetOf(batch))
     if (ranges.length === 0) return
-    const aside = afterCrash === 'begun' ? this.#suspectsAside : this.#aside
     const keepsTurn = source instanceof TenantTurn && this.#port.topics().levelOf(topic) >= 0
-    if (keepsTurn) this.ready.tenantQueues!.setAside(source, ranges[0]!)
-    else aside.add(topic, ranges)
+    if (keepsTurn) this.ready.tenantQueues!.setAside(source, need, ranges[0]!)
+    else this.#aside.add(need, ranges)
     const holdsKeys = this.#port.topics().holdsKeys(topic, this.#port.context.delivery.nowMs)
     for (const [from, to] of pairsOf(ranges))
       if (holdsKeys) this.places.leave(from, to)
@@ -445,13 +447,27 @@ export class MessageStates {
 
   /**
    * Set aside -> ready, when no other redelivery is ready.
-   * @param wantedOf  how many messages of a topic a member could take now
+   * @param wantedOf  how many such messages a member could take now
    * @returns whether any became ready
    */
-  resumeAside(wantedOf: (topic: string, areSuspects: boolean) => number): boolean {
-    if ((this.#aside.isEmpty && this.#suspectsAside.isEmpty) || this.ready.hasRedeliveries) return false
-    this.#resume(wantedOf)
-    return this.ready.hasRedeliveries
+  resumeAside(wantedOf: (need: Need) => number): boolean {
+    return this.#aside.count > 0 && !this.ready.hasRedeliveries && this.#resume(wantedOf)
+  }
+
+  /** Like {@link resumeAside}, at any time, for the jobs that the one at `offset` must not pass. */
+  resumeBefore(offset: number, wantedOf: (need: Need) => number): boolean {
+    return this.#aside.count > 0 && this.jobs.rules.ownsMessages && this.#resume(wantedOf, offset)
+  }
+
+  /** Number of a queue's jobs that are set aside. */
+  get jobsAside(): number {
+    return this.jobs.rules.ownsMessages ? this.#aside.count + (this.ready.tenantQueues?.asideCount ?? 0) : 0
+  }
+
+  /** Moves a message that is ready or set aside to the priority that its job has now. */
+  handlePriority(offset: number): void {
+    if (this.#aside.delete(offset)) this.ready.addGivenBack(offset, offset + 1)
+    else this.ready.handlePriority(offset)
   }
 
   /** Set aside -> ready, for all messages. Those for which no member is fit are set aside again. */
@@ -748,10 +764,10 @@ export class MessageStates {
     this.#port.wake()
   }
 
-  #resume(wantedOf: (topic: string, areSuspects: boolean) => number): void {
-    for (const aside of [this.#suspectsAside, this.#aside])
-      for (const [from, to] of pairsOf(aside.take((topic) => wantedOf(topic, aside === this.#suspectsAside))))
-        this.ready.addAgain(from, to)
+  #resume(wantedOf: (need: Need) => number, before?: number): boolean {
+    const ranges = this.#aside.take(wantedOf, before)
+    for (const [from, to] of pairsOf(ranges)) this.ready.addGivenBack(from, to)
+    return ranges.length > 0
   }
 
   /** In work -> ready, dying or done. The member of an earlier leader has not returned before its lease ended. */
@@ -808,7 +824,6 @@ export class MessageStates {
       this.#unschedule(offset) ||
       this.ready.removeAgain(offset, offset + 1).length > 0 ||
       this.#aside.delete(offset) ||
-      this.#suspectsAside.delete(offset) ||
       this.places.unpark(offset)
     )
   }

@@ -167,7 +167,7 @@ export class JobMessages implements MessagesOfGroup {
   handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void {
     const work = this.#work
     if (work === undefined) return
-    if (changed.priority) work.messages.ready.handlePriority(offset)
+    if (changed.priority) work.messages.handlePriority(offset)
     if (changed.value) work.messages.ready.readAnew()
     this.#groups.handOutLater(work)
   }

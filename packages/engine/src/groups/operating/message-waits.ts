@@ -1,3 +1,4 @@
+import type { JobTraits } from '@gomq/protocol/internal'
 import { workerNameOf } from '../../worker-name.js'
 import type { WaitCause, WaitFacts } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
@@ -7,6 +8,9 @@ import { type Hold, limitsOf } from '../tenants/tenants.js'
 import { MessageHolds } from './message-holds.js'
 import { currentWaitOf, type GroupNow, type MessageState, messageState } from './message-state.js'
 
+/** The state of the workers that have a kind. */
+type KindWorkers = 'missing' | 'busy' | 'free'
+
 /** Why some messages of a group wait at one moment. It needs no record and no read. */
 export class MessageWaits implements WaitFacts {
   readonly #jobs: JobPort
@@ -14,6 +18,7 @@ export class MessageWaits implements WaitFacts {
   readonly #holds: MessageHolds
   readonly #away: ReadonlySet<Member>
   readonly #missingWorkers: WaitCause | undefined
+  readonly #workersByKind = new Map<string, KindWorkers>()
 
   /** @param offsets  all that will be asked about */
   constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
@@ -26,6 +31,10 @@ export class MessageWaits implements WaitFacts {
 
   stateOf(offset: number): MessageState | undefined {
     return messageState(this.#now, offset, this.#holds.members.get(offset) ?? null)
+  }
+
+  isPostponed(offset: number): boolean {
+    return currentWaitOf(this.#now, offset)?.reason === 'postponed'
   }
 
   lacksRoom(offset: number): boolean {
@@ -41,15 +50,15 @@ export class MessageWaits implements WaitFacts {
     return state.taken.of(group.name)?.leases.has(offset) ? undefined : (work?.inheritedMs ?? nowMs)
   }
 
-  causeOf(offset: number, tenant: string, isNew: boolean): WaitCause {
+  causeOf(offset: number, { tenant = '', kind = '' }: JobTraits, isNew: boolean): WaitCause {
     const { group, work } = this.#now
-    const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, isNew)
+    const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, kind, isNew)
     // More workers would not help while handlers are refused.
     const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
     return isStalled && this.#jobs.isNearlyFull() ? { reason: 'memory' } : cause
   }
 
-  #firstCauseOf(offset: number, tenant: string | undefined, isNew: boolean): WaitCause {
+  #firstCauseOf(offset: number, tenant: string | undefined, kind: string, isNew: boolean): WaitCause {
     const { state, group, work } = this.#now
     const { tenants, rate, ratePerSec } = group.settings
     const limits = tenants && limitsOf(tenants, state.tenantLimits.ownOf(group.name).get(tenant!))
@@ -58,16 +67,23 @@ export class MessageWaits implements WaitFacts {
     if (work === undefined) return { reason: 'noWorker' }
     if (work.holders.of(offset).isAbsent) return { reason: 'lostWorker' }
     if (this.#missingWorkers !== undefined) return this.#missingWorkers
+    const workers = this.#workersOf(kind, work)
+    if (workers === 'missing') return { reason: 'noWorker', kind }
     const cause = this.#otherJobOf(offset, work)
     if (cause !== undefined) return cause
     if (isNew && work.isWindowFull) return { reason: 'window' }
     const known = work.messages.ready.tenantQueues?.tenants
     const own = known?.get(tenant ?? '')
     const hold = causeOfHold(own && known!.holdOf(own), tenant) ?? causeOfHold(work.hold)
-    if (hold !== undefined || !work.hasFreeMember) return hold ?? { reason: 'busy' }
+    if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
     // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.
     if (isNew && work.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
     return limits?.rate ? { reason: 'rate', tenant } : { reason: rate || ratePerSec ? 'rate' : 'busy' }
+  }
+
+  #workersOf(kind: string, work: GroupWork): KindWorkers {
+    if (!this.#workersByKind.has(kind)) this.#workersByKind.set(kind, workersOf(kind, work, this.#now.nowMs))
+    return this.#workersByKind.get(kind)!
   }
 
   #pauseOf(tenant: string | undefined, isPaused: boolean): WaitCause | undefined {
@@ -84,6 +100,16 @@ export class MessageWaits implements WaitFacts {
     const other = work.messages.places.otherJobOf(offset)
     return other && { reason: other === 'name' ? 'name' : 'children' }
   }
+}
+
+function workersOf(kind: string, work: GroupWork, nowMs: number): KindWorkers {
+  const members = [...work.members].filter((member) => member.hasKind(kind))
+  if (members.some((member) => member.isReady)) return 'free'
+  const isAny =
+    members.some((member) => !work.isFrozen(member, nowMs)) ||
+    work.holders.recentTakers.hasKind(kind, nowMs) ||
+    [...work.taken.takers].some((taker) => taker.hasKind(kind))
+  return isAny ? 'busy' : 'missing'
 }
 
 function missingWorkers({ work, nowMs }: GroupNow): WaitCause | undefined {

@@ -356,7 +356,7 @@ export class TakenLeases {
     const dueMs = outcome === 'lapsed' ? untilMs : 0
     this.#notes.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()
-    this.#port.handleLeft(nowMs)
+    this.#port.handleLeft(taker, nowMs)
   }
 
   #endOf(delivery: number, offset: number): LeaseEnd | undefined {

@@ -24,6 +24,7 @@ interface TakerOrigin {
 export interface TakerCredit {
   readonly messages: number
   readonly bytes: number
+  readonly kinds: string[] | undefined
   takes(topic: string): boolean
   /** Called with each handout. */
   receive(part: TakenPart): void
@@ -42,7 +43,7 @@ export class Taker extends Member {
     const connection = new Connection(NO_CONNECTION, { remote, user: user || undefined }, nowMs)
     connection.clientId = sessionKeyOf(user || null, CLIENT_ID)
     super(connection, {
-      ...{ subscriptionId: 0, settings: {}, process },
+      ...{ subscriptionId: 0, settings: {}, process, kinds: credit?.kinds },
       ...{ creditMessages: credit?.messages ?? 0, creditBytes: credit?.bytes ?? 0 },
     })
     this.servedMs = nowMs

@@ -1,5 +1,6 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
+import type { Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'
 import type { Settling } from '../settling.js'
@@ -23,7 +24,7 @@ export interface TakingPort {
   /** Must be called when there is something to record, or someone waits for the next record. */
   handleProgress(): void
   /** Must be called when a request or a lease has ended. */
-  handleLeft(nowMs: number): void
+  handleLeft(taker: Member, nowMs: number): void
   /** Asks for another turn, in which the group hands out messages, sets its deadline and records its progress. */
   wake(): void
   /** Keeps the message from other members until the end of its lease is stored. */

@@ -19,6 +19,8 @@ export interface Worker {
 export interface TakeRequest extends Worker {
   /** See `JoinPacket.process`. */
   readonly process?: string
+  /** See `JoinPacket.kinds`. */
+  readonly kinds?: readonly string[] | undefined
   readonly messagesMax: number
   /** The most bytes of all messages together, unless there is only one. */
   readonly bytesMax: number
@@ -83,7 +85,7 @@ export class WaitingTakes {
       this.#due.add(waiting)
     }
     const origin = { user: principal.user ?? '', remote, process }
-    const taker = new Taker(origin, nowMs, { messages, bytes, takes: wants, receive })
+    const taker = new Taker(origin, nowMs, { messages, bytes, kinds: request.kinds?.slice(), takes: wants, receive })
     taker.connection.identity = principal.identity
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
     const waiting: Waiting = { request, taker, parts: [], untilMs, searchUntilMs, then }
@@ -179,7 +181,7 @@ export class WaitingTakes {
     waiting.taker.close()
     // The worker will ask again soon, and the same messages should not be read for each request.
     this.#forgetMs = nowMs + TAKE_BUFFER_KEPT_MS
-    this.#port.handleLeft(nowMs)
+    this.#port.handleLeft(waiting.taker, nowMs)
   }
 
   #forgetRead(): void {

@@ -7,6 +7,7 @@ import type { Backlog, Backlogs } from '../backlogs/backlogs.js'
 import type { TopicBatch } from '../group-reads.js'
 import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
+import type { Need } from '../messages/need.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
 import { TenantReads, type TenantReadsPort } from './tenant-reads.js'
 import { firstOf, Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
@@ -31,15 +32,22 @@ export interface TenantQueuesPort
 export interface Demand {
   /** The number of messages, at least. */
   readonly room: number
-  /** Whether a ready member is fit for messages of a topic. */
-  takes(topic: string, areSuspects: boolean): boolean
+  /** Whether a ready member is fit for such messages. */
+  takes(need: Need): boolean
 }
 
 /** A lane of messages for which no ready member was fit. The same members are fit for all of them. */
 class AsideLane extends Lane {
-  /** The topic of the last message. */
-  topic = ''
-  areSuspects = false
+  readonly name: string
+  /** That of the first message. */
+  readonly need: Need
+  count = 0
+
+  constructor(level: number, name: string, need: Need) {
+    super(level)
+    this.name = name
+    this.need = need
+  }
 }
 
 /** The message whose turn it is. */
@@ -51,6 +59,8 @@ export class TenantTurn {
   readonly isNew: boolean
   /** Number of messages that may go out now, this one included. */
   readonly count: number
+  /** Whether the message of a following turn may go to the same member; undefined: each may. */
+  mayFollow: ((offset: number) => boolean) | undefined
 
   constructor(slice: BatchSlice, queue: TenantQueue, count: number) {
     this.slices = [slice]
@@ -68,6 +78,8 @@ export class TenantQueues {
   readonly tenants: Tenants
   readonly inWork: TenantsInWork
   readonly reads: TenantReads
+  /** Number of messages that are {@link setAside set aside}. */
+  asideCount = 0
   readonly #backlogs: Backlogs
   readonly #reader: BacklogReader
   readonly #port: TenantQueuesPort
@@ -122,14 +134,13 @@ export class TenantQueues {
   }
 
   /** Queues the message of a turn again, for members that are fit for it. It must have been {@link skip skipped}. */
-  setAside({ slices: [{ topic, afterCrash }], queue: { tenant, lane } }: TenantTurn, offset: number): void {
-    const areSuspects = afterCrash === 'begun'
-    const name = JSON.stringify([
-      areSuspects,
-      this.#port.settings().filters.filter((each) => topicMatches(each, topic)),
-    ])
-    const aside = this.#asideLanes.get(name) ?? new AsideLane(lane.level)
-    this.#asideLanes.set(name, Object.assign(aside, { topic, areSuspects }))
+  setAside({ queue: { tenant, lane } }: TenantTurn, need: Need, offset: number): void {
+    const wanted = need.kind ?? this.#port.settings().filters.filter((each) => topicMatches(each, need.topic))
+    const name = JSON.stringify([lane.level, need.isSuspect, wanted])
+    const aside = this.#asideLanes.get(name) ?? new AsideLane(lane.level, name, need)
+    this.#asideLanes.set(name, aside)
+    aside.count++
+    this.asideCount++
     this.#addAgain(tenant.name, aside, offset, offset + 1)
   }
 
@@ -229,9 +240,10 @@ export class TenantQueues {
     let { batch } = turn.slices[0]
     let bytes = 0
     for (let count = 0, last = -1; count < countMax; count++) {
-      const queue = ranking.first
+      const queue = count === 0 ? turn.queue : ranking.first
       const offset = queue && firstOf(queue)
       if (queue === undefined || offset === undefined || !this.#isLike(turn, queue, offset)) break
+      if (turn.mayFollow?.(offset) === false) break
       const found = this.reads.buffer.find(offset)
       if (found === undefined || (found.batch === batch ? !isFit && offset < last : !isFit?.(found))) break
       batch = found.batch
@@ -273,9 +285,22 @@ export class TenantQueues {
       if (lane.level !== level || lowest === undefined || lowest > (best.lowest ?? lowest)) continue
       // The place that is kept for a read may be the only one that is fit for the lane.
       const isReading = [...this.reads.waiting].some((queue) => queue.lane === lane)
-      if (!isReading && takes(lane.topic, lane.areSuspects)) best = lane.ranking
+      if (!isReading && takes(lane.need)) best = lane.ranking
     }
-    return best.first
+    const { first } = best
+    return first !== undefined && this.asideCount > 0 ? this.#oldestBeside(first, takes) : first
+  }
+
+  /** The queue of the same tenant and level with the oldest message for a ready member; undefined: it is being read. */
+  #oldestBeside(first: TenantQueue, takes: Demand['takes']): TenantQueue | undefined {
+    let oldest = first
+    for (const queue of first.tenant.queues) {
+      const { lane, again } = queue
+      if (lane.level !== first.lane.level || again === undefined) continue
+      const isOlder = oldest.again === undefined || again.min! < oldest.again.min!
+      if (isOlder && (!(lane instanceof AsideLane) || takes(lane.need))) oldest = queue
+    }
+    return this.reads.waiting.has(oldest) ? undefined : oldest
   }
 
   #addAgain(tenant: string, lane: Lane, from: number, to: number): void {
@@ -346,6 +371,16 @@ export class TenantQueues {
     this.#again.delete(offset)
     queue.again.remove(offset, offset + 1)
     if (queue.again.isEmpty) queue.again = undefined
+    if (queue.lane instanceof AsideLane) this.#handleLeftAside(queue, queue.lane)
+  }
+
+  /** Drops a queue and a lane that have become empty, because there may be any number of kinds. */
+  #handleLeftAside(queue: TenantQueue, lane: AsideLane): void {
+    this.asideCount--
+    if (--lane.count === 0) this.#asideLanes.delete(lane.name)
+    if (queue.again !== undefined) return
+    lane.ranking.delete(queue)
+    queue.tenant.queues.splice(queue.tenant.queues.indexOf(queue), 1)
   }
 
   #removeNew(queue: TenantQueue, to: number): void {

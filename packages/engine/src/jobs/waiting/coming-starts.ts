@@ -32,6 +32,8 @@ export class ComingStarts {
     /** Tenants whose other jobs need no look. Undefined stands for the whole queue. */
     const stopped = new Set<string | undefined>()
     for (const [tenant, { isPaused }] of state.tenantLimits.ownOf(group)) if (tenants && isPaused) stopped.add(tenant)
+    /** Kinds that no worker has. */
+    const unhandled = new Set<string>()
     const keys: number[] = []
     const begun = new Set<number>()
     let [isFound, isAnyMoving, waitsForAny] = [false, false, false]
@@ -39,8 +41,9 @@ export class ComingStarts {
     const examine = () => {
       const holders: string[] = []
       for (const [key, wait] of this.#waits.ofKeys(group, keys.splice(0), delivery.nowMs)) {
-        const { reason, heldBy, tenant } = wait
+        const { reason, heldBy, tenant, kind } = wait
         if (heldBy !== undefined) holders.push(heldBy)
+        else if (kind !== undefined) unhandled.add(kind)
         else if (reason === 'key' || reason === 'window' || reason === 'memory') waitsForAny = true
         else if (movesBy(wait, endMs)) {
           isAnyMoving = true
@@ -50,8 +53,11 @@ export class ComingStarts {
       isFound ||= waitsForAny && isAnyMoving
       isFound ||= [...this.#waits.ofJobs(group, holders, delivery.nowMs).values()].some((wait) => movesBy(wait, endMs))
     }
-    const isWanted = (_: number, kind: JobKind) =>
-      stopped.size === 0 || !stopped.has(jobTraitsOf(kind.topic).tenant ?? '')
+    const isWanted = (_: number, { topic }: JobKind) => {
+      if (stopped.size + unhandled.size === 0) return true
+      const { tenant = '', kind = '' } = jobTraitsOf(topic)
+      return !stopped.has(tenant) && !unhandled.has(kind)
+    }
     const visit = (key: number, jobState: JobState) => {
       if (jobState === 'inWork') begun.add(key)
       if (keys.push(key) === JOB_SAMPLE_MAX) examine()
@@ -66,7 +72,8 @@ export class ComingStarts {
 }
 
 /** Whether a job runs by this time or when its rate allows, as far as its own wait tells. */
-function movesBy({ reason, until }: JobWaitFacts, endMs: number): boolean {
+function movesBy({ reason, until, kind }: JobWaitFacts, endMs: number): boolean {
+  if (kind !== undefined) return false
   if (reason === 'rate') return true
   if (until !== undefined) return until <= endMs
   return !['pause', 'disk', 'memory', 'children', 'key', 'window'].includes(reason)

@@ -34,13 +34,19 @@ export class JobReasons {
     if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isBegun, lastMs)
     const dueMs = message?.state === 'waiting' ? message.dueMs : (state.delays.dueMsOf(job.key) ?? 0)
     if (dueMs > nowMs && facts.lacksRoom(job.offset)) return { reason: 'memory', since: lastMs }
-    if (dueMs > nowMs) return { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs }
+    if (dueMs > nowMs) {
+      const wait = { reason: job.state === 'retrying' ? 'retry' : 'delay', since: lastMs, until: dueMs } as const
+      // Brokers before 0.7.0 have stored no count.
+      return facts.isPostponed(job.offset)
+        ? { ...wait, postponements: jobs.runs.of(job.key)?.postponements ?? 1 }
+        : wait
+    }
     const since = Math.max(lastMs, dueMs)
     if (reserve.noRoom !== undefined && (!isPublished || this.#messages.notesOf(job.offset).isDying))
       return { reason: 'disk', since }
     const kind = state.jobs.kindAt(job.key)
-    const tenant = (kind && state.jobs.kinds.traitsOf(kind).tenant) ?? ''
-    const { behind, ...cause } = facts.causeOf(job.offset, tenant, message === undefined)
+    const traits = kind ? state.jobs.kinds.traitsOf(kind) : {}
+    const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
     if (behind !== undefined) return { ...cause, heldBy: jobs.idOf(jobs.stored.keyAt(behind)), since }
     return cause.reason === 'name' ? { ...cause, heldBy: this.#namesakeOf(job), since } : { ...cause, since }
   }

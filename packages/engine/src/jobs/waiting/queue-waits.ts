@@ -6,6 +6,7 @@ import { JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { JobReasons } from './job-reasons.js'
+import { countWaits } from './wait-counts.js'
 
 /** The jobs of a queue that have one reason, and the wait of the oldest. */
 export type QueueWait = Omit<QueueWaitInfo, 'text' | 'advice'>
@@ -33,21 +34,14 @@ export class QueueWaits {
     return new Map(waits.map(([key, wait]) => [jobs.idOf(key)!, wait]))
   }
 
-  /** One entry for each reason, and another if tenants have it. Due jobs come first, then the longest wait. */
+  /** The entries of {@link countWaits}. Due jobs come first, then the longest wait. */
   ofQueue(group: string, nowMs: number): QueueWait[] {
     const { jobs } = this.#context
     const sample = new Map(OPEN_STATES.flatMap((state) => this.#sampleOf(group, state, nowMs)))
     const isExact = sample.size >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
-    const byReason = new Map<string, { key: number; wait: JobWaitFacts; count: number }>()
-    for (const [key, wait] of this.ofKeys(group, [...sample.keys()], nowMs)) {
-      const name = wait.tenant === undefined ? wait.reason : `tenant ${wait.reason}`
-      const known = byReason.get(name)
-      const count = sample.get(key)! + (known?.count ?? 0)
-      if (known === undefined || wait.since < known.wait.since) byReason.set(name, { key, wait, count })
-      else known.count = count
-    }
-    return [...byReason.values()]
-      .map(({ key, wait, count }) => ({ ...wait, count, isExact, job: jobs.idOf(key) }))
+    const waits = this.ofKeys(group, [...sample.keys()], nowMs)
+    return countWaits(waits.map(([key, wait]) => ({ ...wait, key, count: sample.get(key)! })))
+      .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key) }))
       .sort((a, b) => Number(isDueWait(b)) - Number(isDueWait(a)) || a.since - b.since)
   }
 

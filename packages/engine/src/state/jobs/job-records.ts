@@ -153,18 +153,22 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobRuns: {
     type: 144,
     toBody: ({ runs, progress }) => [
-      runs.map((run) => [run.begunMs, run.attempt, run.worker, run.keys, ...(run.process ? [run.process] : [])]),
+      runs.map(({ begunMs, attempt, worker, keys, process, postponements }) => {
+        const added = postponements ? [process ?? '', postponements] : process ? [process] : []
+        return [begunMs, attempt, worker, keys, ...added]
+      }),
       progress,
     ],
     fromBody: ([runs, progress]) => ({
       kind: 'jobRuns',
-      runs: (runs as [number, number, string, number[], string?][]).map(
-        ([begunMs, attempt, worker, keys, process]) => ({
+      runs: (runs as [number, number, string, number[], string?, number?][]).map(
+        ([begunMs, attempt, worker, keys, process, postponements]) => ({
           begunMs,
           attempt,
           worker,
           keys,
-          process,
+          process: process || undefined,
+          postponements,
         }),
       ),
       progress,

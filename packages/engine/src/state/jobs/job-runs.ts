@@ -21,13 +21,11 @@ export class JobRuns {
     entries: () => this.#snapshotRows(),
     restore: (rows) => this.#restore(rows),
   }
-  /** The field that the released row lacks. It must follow {@link snapshot}. @internal */
-  readonly processSnapshot: SnapshotPart = {
-    kind: 247,
-    isSkippable: true,
-    entries: () => this.#processRows(),
-    restore: (rows) => this.#restoreProcess(rows),
-  }
+  /** The fields that the released row lacks. They must follow {@link snapshot}. @internal */
+  readonly laterSnapshots: readonly SnapshotPart[] = [
+    this.#partFor(247, 'process', (rows) => rows.text()),
+    this.#partFor(248, 'postponements', (rows) => rows.number()),
+  ]
   readonly #rows: JobRows
   /** By key, the oldest first. */
   readonly #progress = new Map<number, Uint8Array>()
@@ -78,7 +76,7 @@ export class JobRuns {
     this.#progress.delete(key)
   }
 
-  #setRun(key: number, { begunMs, attempt, worker, process }: JobRun): void {
+  #setRun(key: number, { begunMs, attempt, worker, process, postponements }: JobRun): void {
     const row = this.#rows.rowOfKey(key)
     if (row === NO_ROW) return
     const last = this.#last
@@ -86,7 +84,7 @@ export class JobRuns {
       this.#last = { begunMs, attempt, worker: this.#shared(worker), process: process && this.#shared(process) }
     else if (last.begunMs !== begunMs || last.attempt !== attempt)
       this.#last = { begunMs, attempt, worker: last.worker, process: last.process }
-    this.#rows.setRun(row, this.#last!)
+    this.#rows.setRun(row, postponements ? { ...this.#last!, postponements } : this.#last!)
   }
 
   #shared(name: string): string {
@@ -117,17 +115,22 @@ export class JobRuns {
     })
   }
 
-  #processRows(): Iterable<Row> {
-    return sparseRows(this.#rows.rows(), (row) => {
-      const process = this.#rows.runAt(row)?.process
-      return process === undefined ? undefined : [this.#rows.keyAt(row), process]
-    })
-  }
-
-  #restoreProcess(rows: StateRows): void {
-    const [key, process] = [rows.number(), rows.text()]
-    const run = this.of(key)
-    if (run !== undefined) this.#setRun(key, { ...run, process })
+  #partFor<Field extends keyof JobRun>(
+    kind: number,
+    field: Field,
+    read: (rows: StateRows) => JobRun[Field],
+  ): SnapshotPart {
+    const entries = () =>
+      sparseRows(this.#rows.rows(), (row) => {
+        const value = this.#rows.runAt(row)?.[field]
+        return value === undefined ? undefined : [this.#rows.keyAt(row), value]
+      })
+    const restore = (rows: StateRows) => {
+      const [key, value] = [rows.number(), read(rows)]
+      const run = this.of(key)
+      if (run !== undefined) this.#setRun(key, { ...run, [field]: value })
+    }
+    return { kind, isSkippable: true, entries, restore }
   }
 
   #restore(rows: StateRows): void {

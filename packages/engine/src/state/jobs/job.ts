@@ -91,6 +91,8 @@ export interface JobRun {
   readonly worker: string
   /** Its process id and host, as `4211@web-7`; undefined: it has not sent them. */
   readonly process?: string | undefined
+  /** How often handlers have postponed the job, in all its attempts; undefined: never. */
+  readonly postponements?: number | undefined
 }
 
 /** A copy of a job as it was at one moment. */

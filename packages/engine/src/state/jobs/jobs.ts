@@ -87,7 +87,7 @@ export class Jobs implements Feature {
     { kind: 153, isSkippable: true, entries: () => this.#purgeRows(), restore: (rows) => this.#restorePurge(rows) },
     this.#columnPart(154, 'finisher', (rows) => rows.number()),
     this.runs.snapshot,
-    this.runs.processSnapshot,
+    ...this.runs.laterSnapshots,
     this.messageKeys.snapshot,
     {
       kind: JOB_FAILURES_TYPE,

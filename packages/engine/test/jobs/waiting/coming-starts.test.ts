@@ -79,3 +79,10 @@ test('a user who may only add jobs cannot ask', () => {
   bench.request(1, QUESTION)
   expect(bench.take(1)).toMatchObject([{ code: 'NOT_AUTHORIZED' }])
 })
+
+test('a job whose kind no worker has does not start soon, nor does the next one of its key', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { ratePerSec: 100 }, kinds: ['a'] }, QUEUE)
+  bench.add(queueJob(1, { keys: ['x'] }, { kind: 'b' }), queueJob(2, { keys: ['x'] }, { kind: 'a' }))
+  expect(startsSoon(bench)).toBe(false)
+})

@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { NO_ROOM_FOR_JOBS, tenantLevelOf } from '@gomq/protocol/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Window } from '../../../src/groups/window.js'
 import { JobReasons } from '../../../src/jobs/waiting/job-reasons.js'
@@ -167,4 +167,36 @@ test.for(['by itself', 'by an operator'])('a sample has the only retry that is d
   bench.crash()
   bench.pass(1_000)
   expect(waitsOf(bench)).toMatchObject(waits)
+})
+
+test('jobs are counted for each tenant, and the smallest tenants share an entry', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) }, inWorkMax: 1 } } }, QUEUE)
+  for (let size = 1; size <= 7; size++)
+    bench.add(...Array.from({ length: size + 1 }, (_, i) => queueJob(10 * size + i, {}, { tenant: `t${size}` })))
+  const limited = waitsOf(bench).filter(({ reason }) => reason === 'limit')
+  const counts = Object.fromEntries(limited.map(({ tenant, others, count }) => [tenant ?? others, count]))
+  expect(counts).toEqual({ t7: 7, t6: 6, t5: 5, t4: 4, t3: 3, tenants: 3 })
+})
+
+test('a postponed job says how often, apart from delayed jobs and under the next leader', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {} }, QUEUE)
+  bench.add(queueJob(1), queueJob(2, { delay: 60_000 }))
+  for (const delayMs of [100, null, 100, 60_000]) {
+    bench.pass(200)
+    const handed = bench.takeHanded(1)
+    bench.sendBegin(1, handed)
+    bench.settle(1, handed, 'returned', { delayMs })
+  }
+  const before = waitsOf(bench)
+  expect(before.map(({ reason, postponements }) => [reason, postponements])).toEqual([
+    ['delay', undefined],
+    ['delay', 3],
+  ])
+  bench.crash()
+  expect(waitsOf(bench)).toEqual(before)
+  bench.takeSnapshot()
+  bench.crash()
+  expect(waitsOf(bench)).toEqual(before)
 })

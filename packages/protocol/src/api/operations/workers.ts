@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../errors.js'
 import { GomqError } from '../../errors.js'
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../../job-topics.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -35,6 +36,8 @@ export interface TakeInput {
   /** The group. Give this or `queue`. */
   readonly name?: string | undefined
   readonly queue?: string | undefined
+  /** For a queue: only jobs of these kinds; all jobs by default. It needs a broker of 0.7.0. */
+  readonly kinds?: readonly string[] | undefined
   /** The most messages, 1 to 100; 1 by default. */
   readonly max?: number | undefined
   /** How long to wait for a first message, up to 20,000 ms; 0 by default. */
@@ -149,6 +152,22 @@ const log: Field<readonly string[]> = {
       : refuse(`${name} is not a list of texts`),
 }
 
+const kind = text(JOB_KIND_BYTES_MAX, 'A kind of job.')
+
+const kinds: Field<readonly string[]> = {
+  schema: {
+    type: 'array',
+    items: kind.schema,
+    minItems: 1,
+    maxItems: WORKER_KINDS_MAX,
+    description: 'For a queue: only jobs of these kinds; all jobs by default.',
+  },
+  parse: (value, name) =>
+    Array.isArray(value) && value.length > 0 && value.length <= WORKER_KINDS_MAX
+      ? value.map((each, at) => kind.parse(each, `${name}[${at}]`))
+      : refuse(`${name} is not a list of 1 to ${WORKER_KINDS_MAX} texts; leave it out to take jobs of all kinds`),
+}
+
 /** A long stack trace must not keep a failure from counting. */
 const cutText = (lengthMax: number, what: string): Field<string> => ({
   schema: { type: 'string', description: `${what}. The first ${lengthMax} characters are kept.` },
@@ -217,6 +236,7 @@ export const takeMessages: Operation<
   input: {
     name: groupName('The group. Give this or `queue`.'),
     queue: queueName('The queue, created if needed.'),
+    kinds,
     max: withDefault(
       wholeNumber(1, TAKE_MESSAGES_MAX, 'Maximum number of messages. An answer holds at most 8 MiB.'),
       1,

@@ -36,6 +36,10 @@ export interface JobWaitFacts {
   readonly until?: number | undefined
   /** Set if the pause, limit or rate is that of this tenant. */
   readonly tenant?: string | undefined
+  /** With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind. */
+  readonly kind?: string | undefined
+  /** With `delay` and `retry`: its handler has postponed the job, so many times in all. */
+  readonly postponements?: number | undefined
   /** The id of the job that it waits for. */
   readonly heldBy?: string | undefined
   /** The worker that has the job, or that is lost. */
@@ -50,9 +54,11 @@ export interface JobWaitInfo extends JobWaitFacts {
   readonly advice: string
 }
 
-/** The jobs of a queue that have one reason. The other fields are those of the job that has waited longest. */
+/** The jobs of a queue with one reason, tenant and kind. The other fields are those of the longest wait. */
 export interface QueueWaitInfo extends JobWaitInfo {
   readonly count: number
+  /** Set if these are the jobs of all tenants or kinds that have no entry of their own. */
+  readonly others?: 'tenants' | 'kinds' | undefined
   /** False: the queue is long, so `count` and `since` come from a sample of its jobs. */
   readonly isExact: boolean
   /** The id of that job. */
@@ -64,6 +70,8 @@ const SHAPES: Shapes<JobWaitInfo> = {
   since: count('When it became due, or started; otherwise when it was enqueued or last ran. In ms since 1970.'),
   until: optional(count('When the reason ends by itself, ms since 1970.')),
   tenant: optional(string("Set if this tenant's pause, concurrency limit or rate limit is the reason.")),
+  kind: optional(string('With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind.')),
+  postponements: optional(count('With `delay` and `retry`: its handler has postponed the job, so many times in all.')),
   heldBy: optional(string('The id of the job that it waits for.')),
   worker: optional(string('The worker that has the job, or that is lost.')),
   text: string('The reason for people, to follow "waits for".'),
@@ -80,7 +88,13 @@ export const QUEUE_WAITS: Shape<readonly QueueWaitInfo[] | undefined> = optional
   list(
     object<QueueWaitInfo>({
       ...SHAPES,
-      count: count('Jobs with this reason.'),
+      count: count('Jobs with this reason, tenant and kind.'),
+      others: optional(
+        literal(
+          ['tenants', 'kinds'],
+          'Set if these are the jobs of all tenants or kinds that have no entry of their own.',
+        ),
+      ),
       isExact: boolean('False: `count` and `since` come from a sample of a long queue.'),
       job: optional(string('The id of the job that has waited longest, which the other fields describe.')),
     }),

@@ -27,8 +27,10 @@ export function workerHandlers(
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
   return {
-    takeMessages: async ({ name: group, queue, max, waitMs, leaseMs, host, pid }, caller) => {
+    takeMessages: async ({ name: group, queue, kinds, max, waitMs, leaseMs, host, pid }, caller) => {
       const name = groupNamedBy({ queue, group }, 'name')
+      if (kinds !== undefined && !isOfQueue(name))
+        throw new GomqError('INVALID_ARGUMENT', 'only the jobs of a queue have kinds; give queue, or leave out kinds')
       if (isOfQueue(name) && broker.listing.group(name) === undefined) {
         caller.requester.reads(name)
         checkWorksIn(caller.requester, { name, settings: queueTopics(name) })
@@ -38,7 +40,15 @@ export function workerHandlers(
       }
       if (waitMs > 0) caller.willWait?.('take')
       const process = processName(host || caller.address, pid)
-      const request = { ...workerOf(caller), process, messagesMax: max, bytesMax: TAKE_BYTES_MAX, waitMs, leaseMs }
+      const request = {
+        ...workerOf(caller),
+        process,
+        kinds,
+        messagesMax: max,
+        bytesMax: TAKE_BYTES_MAX,
+        waitMs,
+        leaseMs,
+      }
       let undo: ((nowMs: number) => void) | undefined
       // If this broker no longer leads, the leases end by their time.
       const giveUp = () => void broker.command((_, nowMs) => undo?.(nowMs)).catch(() => undefined)

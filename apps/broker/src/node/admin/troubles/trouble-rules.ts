@@ -3,6 +3,7 @@ import type { JobsView } from '@gomq/engine/internal'
 import { durationText, type Trouble } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { MeasuredGroup } from '../groups/measured-group.js'
+import { unhandledJobs } from '../waits/unhandled-jobs.js'
 import { waitWords } from '../waits/wait-words.js'
 
 const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000]
@@ -184,6 +185,12 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
       group.view.members.length === 0 &&
       !group.view.isPaused &&
       andWaiting(`has no ${isOfQueue(group.view.name) || group.jobs ? 'worker' : 'consumer'}`, group),
+  },
+  {
+    ...{ kind: 'unhandled', alert: 'GomqJobsUnhandled' },
+    textOf: ({ waits = [] }) =>
+      unhandledJobs(waits) > 0 &&
+      `has ${waits[0]!.isExact ? '' : 'about '}${counted(unhandledJobs(waits), 'job')} whose kind no worker handles`,
   },
   UNREAD,
   {

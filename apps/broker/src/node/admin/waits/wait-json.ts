@@ -38,7 +38,7 @@ export function withWaits(broker: Broker, requester: Requester, jobs: readonly J
   )
 }
 
-/** A monitor, or a user who only adds jobs, learns no tenant and no id of other jobs. */
+/** A monitor, or a user who only adds jobs, learns no tenant, no kind and no id of other jobs. */
 function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string, wait: Wait, id: string | undefined) {
   const topic = jobTopicOf(group, {})
   const seesJobs = requester.maySee(topic)
@@ -52,6 +52,6 @@ function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string
   return {
     ...shown,
     ...waitWords(group, shown, !seesJobs, seesJobs ? id : undefined),
-    ...(!seesJobs && { tenant: undefined }),
+    ...(!seesJobs && { tenant: undefined, kind: undefined }),
   }
 }

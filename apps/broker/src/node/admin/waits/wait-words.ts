@@ -1,29 +1,43 @@
-import type { JobWaitFacts, JobWaitInfo, JobWaitReason } from '@gomq/protocol/api/internal'
+import type { JobWaitFacts, JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 
 type Words = readonly [text: string, advice: string]
 
 /**
  * Says what a job waits for, and what to do. The console, gomqctl and troubles all show these words.
- * @param hidesTenant  whether the reader may not know the name of the tenant
+ * @param hidesNames  whether the reader may not know the tenant and the kind
  * @param id  that of the job, if the reader may know it
  */
 export function waitWords(
   group: string,
-  wait: JobWaitFacts,
-  hidesTenant: boolean,
+  wait: JobWaitFacts & Pick<QueueWaitInfo, 'others'>,
+  hidesNames: boolean,
   id = 'ID',
 ): Pick<JobWaitInfo, 'text' | 'advice'> {
-  const { reason, until, heldBy, worker } = wait
+  const { reason, until, heldBy, worker, kind, others, postponements } = wait
   const queue = quoted(queueOf(group)!)
-  const tenant = wait.tenant === undefined ? undefined : hidesTenant ? 'TENANT' : quoted(wait.tenant)
-  const owner = tenant === undefined ? 'the queue' : hidesTenant ? 'a tenant' : `tenant ${tenant}`
+  const isOfTenant = wait.tenant !== undefined || others === 'tenants'
+  const tenant = !isOfTenant ? undefined : hidesNames || others ? 'TENANT' : quoted(wait.tenant!)
+  const owner = !isOfTenant ? 'the queue' : others ? 'other tenants' : hidesNames ? 'a tenant' : `tenant ${tenant}`
   const set =
     tenant === undefined ? `gomqctl queues set ${queue}` : `gomqctl groups set-tenant ${quoted(group)} ${tenant}`
   const resume = tenant === undefined ? `gomqctl queues resume ${queue}` : `${set} --resume`
   const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} --queue ${queue} --state ${state}`
   const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'inWork,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
+  if (kind !== undefined || others === 'kinds') {
+    const shown = kind && !hidesNames ? quoted(kind) : undefined
+    const unnamed = others ? 'other kinds' : kind === '' ? 'jobs without a kind' : 'this kind of job'
+    return {
+      text: `a worker that handles ${shown ? `the kind ${shown}` : unnamed}`,
+      advice: `No connected worker has such a handler. Start one, or remove the jobs if they are a mistake. To see them: ${jobs('list', 'queued,retrying')}${shown ? ` --kind ${shown}` : ''}`,
+    }
+  }
+  if (postponements !== undefined)
+    return {
+      text: `the end of a delay that a handler has asked for (postponed ${postponements === 1 ? 'once' : `${postponements} times`})`,
+      advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
+    }
   const words: Record<JobWaitReason, Words> = {
     memory: [
       'room for follow-up jobs',

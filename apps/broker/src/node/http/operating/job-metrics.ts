@@ -1,5 +1,6 @@
 import type { JobsView, QueueWait } from '@gomq/engine/internal'
 import type { JobTotals } from '../../../measuring/job-measures.js'
+import { unhandledJobs } from '../../admin/waits/unhandled-jobs.js'
 import type { LabelledMetric } from './exposition.js'
 
 /** The data from which the metrics of a group's jobs are computed. */
@@ -25,6 +26,11 @@ export const JOB_METRICS: readonly LabelledMetric<MeasuredJobs>[] = [
         (sums, { reason, count }) => sums.set(reason, count + (sums.get(reason) ?? 0)),
         new Map<string, number>(),
       ),
+  },
+  {
+    name: 'gomq_group_jobs_unhandled',
+    help: 'Due jobs of a queue whose kind none of its workers handles; an estimate for a long queue.',
+    valuesOf: ({ waits }) => waits && unhandledJobs(waits),
   },
   {
     name: 'gomq_group_jobs_unread',

@@ -1,0 +1,9 @@
+import type { QueueWait } from '@gomq/engine/internal'
+
+/** Number of a queue's jobs whose kind none of its workers has. */
+export function unhandledJobs(waits: readonly QueueWait[]): number {
+  return waits.reduce(
+    (sum, { kind, others, count }) => (kind !== undefined || others === 'kinds' ? sum + count : sum),
+    0,
+  )
+}

@@ -1,0 +1,39 @@
+import type { JobWaitFacts, QueueWaitInfo } from '@gomq/protocol/api/internal'
+
+/** Number of tenants or kinds that are named for one reason, if there are more. */
+const NAMED_MAX = 5
+
+/** Jobs that wait alike, with the key and the wait of the oldest. */
+export interface CountedWait extends JobWaitFacts, Pick<QueueWaitInfo, 'count' | 'others'> {
+  readonly key: number
+}
+
+/** Adds up waits by reason, tenant and kind. For each reason, all but the largest tenants or kinds share one entry. */
+export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
+  return splitBy(waits, causeOf).flatMap((ofCause) => {
+    const named = splitBy(ofCause, ({ tenant, kind }) => tenant ?? kind)
+      .map(sumOf)
+      .sort((a, b) => b.count - a.count)
+    if (named.length <= NAMED_MAX + 1) return named
+    const { tenant, kind, ...rest } = sumOf(named.splice(NAMED_MAX))
+    return [...named, { ...rest, others: kind === undefined ? 'tenants' : 'kinds' }]
+  })
+}
+
+function causeOf({ reason, tenant, kind, postponements }: JobWaitFacts): string {
+  return `${reason} ${(tenant ?? kind ?? postponements) !== undefined}`
+}
+
+function sumOf(waits: readonly CountedWait[]): CountedWait {
+  // Each postponement begins a new wait, so their number tells which job has waited longest.
+  const oldest = waits.reduce((a, b) =>
+    ((b.postponements ?? 0) - (a.postponements ?? 0) || a.since - b.since) > 0 ? b : a,
+  )
+  return { ...oldest, count: waits.reduce((sum, { count }) => sum + count, 0) }
+}
+
+function splitBy(waits: readonly CountedWait[], nameOf: (wait: CountedWait) => string | undefined): CountedWait[][] {
+  const parts = new Map<string | undefined, CountedWait[]>()
+  for (const wait of waits) if (!parts.get(nameOf(wait))?.push(wait)) parts.set(nameOf(wait), [wait])
+  return [...parts.values()]
+}

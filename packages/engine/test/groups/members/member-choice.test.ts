@@ -1,0 +1,99 @@
+import { type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
+import fc from 'fast-check'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Window } from '../../../src/groups/window.js'
+import { idOf, numberOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const jobsOf = (kinds: string) => [...kinds].map((kind, i) => queueJob(i + 1, {}, { kind }))
+const waitOf = ({ engine, nowMs }: QueueBench, number: number) =>
+  engine.listing.waits.ofJobs(QUEUE, [idOf(number)], nowMs).get(idOf(number))
+
+/** Finishes the jobs that a worker has got. @returns their numbers */
+function run(bench: QueueBench, worker: number): number[] {
+  bench.pass(10)
+  const handed = bench.takeHanded(worker)
+  if (handed.length > 0) bench.settle(worker, handed)
+  return handed.map(numberOf)
+}
+
+describe.for([
+  ['without tenants', {}],
+  ['with tenants', { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }],
+] as const)('a queue %s', ([, settings]) => {
+  /** Worker 1 has the kind `a`. */
+  function queueWith(more: object = {}): QueueBench {
+    const bench = new QueueBench()
+    bench.work(1, { settings: { ...settings, ...more }, kinds: ['a'] }, QUEUE)
+    return bench
+  }
+
+  test('each worker gets the jobs of its kinds by priority and in their order', () => {
+    const kindsOf = [['a'], ['a', 'b'], ['b', 'c'], undefined]
+    const job = fc.record({ kind: fc.constantFrom('a', 'b', 'c', undefined), priority: fc.constantFrom(0, 0, 5) })
+    const step = fc.tuple(fc.array(job, { minLength: 1, maxLength: 8 }), fc.nat(3), fc.integer({ min: 1, max: 5 }))
+    const property = fc.property(fc.array(step, { minLength: 12 }), (steps) => {
+      const bench = new QueueBench()
+      for (const [i, kinds] of kindsOf.entries()) bench.work(i + 1, { settings, kinds, messages: 0 }, QUEUE)
+      bench.work(5, { settings, kinds: ['idle'], messages: steps.length % 2 }, QUEUE)
+      const queued = new Map<number, JobTraits>()
+      let last = 0
+      for (const [added, worker, credit] of steps) {
+        for (const [i, traits] of added.entries()) queued.set(last + i + 1, traits)
+        bench.add(...added.map((traits) => queueJob(++last, {}, traits)))
+        const expected = [...queued]
+          .filter(([, { kind = '' }]) => kindsOf[worker]?.includes(kind) ?? true)
+          .sort(([, a], [, b]) => b.priority! - a.priority!)
+          .slice(0, credit)
+          .map(([number]) => number)
+        bench.credit(worker + 1, expected.length)
+        expect(run(bench, worker + 1)).toEqual(expected)
+        for (const number of expected) queued.delete(number)
+      }
+    })
+    fc.assert(property, { numRuns: 15 })
+  })
+
+  test('a job that no worker can handle uses no rate and no place, and its reason names the kind', () => {
+    const bench = queueWith({ inWorkMax: 1, rate: { count: 1, perMs: 60_000 } })
+    bench.add(...jobsOf('bbba'), queueJob(5))
+    expect(run(bench, 1)).toEqual([4])
+    expect(waitOf(bench, 1)).toMatchObject({ reason: 'noWorker', kind: 'b' })
+    expect(waitOf(bench, 5)).toMatchObject({ reason: 'noWorker', kind: '' })
+  })
+
+  test('it holds up only its own key, also under the next leader', () => {
+    const bench = queueWith()
+    bench.add(...jobsOf('baa').map((job, i) => ({ ...job, keys: [i < 2 ? 'x' : 'y'] })))
+    expect(run(bench, 1)).toEqual([3])
+    bench.crash()
+    bench.work(1, { settings, kinds: ['a'] }, QUEUE)
+    bench.pass(3_000)
+    expect(run(bench, 1)).toEqual([])
+    expect(waitOf(bench, 2)).toMatchObject({ reason: 'key', heldBy: idOf(1) })
+    bench.work(2, { settings, kinds: ['b'] }, QUEUE)
+    expect([run(bench, 2), run(bench, 1)]).toEqual([[1], [2]])
+  })
+
+  test('it can be cancelled, or get another priority', () => {
+    const bench = queueWith()
+    bench.add(...jobsOf('bbb'))
+    bench.cancel(1)
+    bench.update(3, { priority: 5 })
+    bench.work(2, { settings, kinds: ['b'], messages: 1 }, QUEUE)
+    expect(run(bench, 2)).toEqual([3])
+    expect(waitOf(bench, 2)).toMatchObject({ reason: 'busy' })
+    bench.credit(2, 5)
+    expect(run(bench, 2)).toEqual([2])
+  })
+
+  test('such jobs do not count towards the window', () => {
+    const bench = queueWith()
+    bench.add(...jobsOf('ba'.repeat(20)))
+    expect(run(bench, 1)).toHaveLength(20)
+    const update = vi.spyOn(Window.prototype, 'update')
+    onTestFinished(() => update.mockRestore())
+    bench.credit(1, 1)
+    expect(update).toHaveBeenLastCalledWith(0, 0, 0)
+  })
+})
