@@ -78,7 +78,7 @@ export class Referee {
       const { state = 'ended', wait } = jobs.get(row.id) ?? {}
       if (state !== (isOpen(row) ? row.state : 'ended')) return `job ${row.id} is ${state}, and not ${row.state}`
       if (!isOpen(row)) continue
-      const reason = [wait?.reason, wait?.tenant ?? (wait?.heldBy && idOf(wait.heldBy))].join(' ').trim()
+      const reason = [wait?.reason, wait?.kind ?? wait?.tenant ?? (wait?.heldBy && idOf(wait.heldBy))].join(' ').trim()
       const reasons = this.#reasonsOf(row)
       if (!reasons.includes(reason))
         return `job ${row.id} (${row.kind}) waits for "${reason}", and should ${reasons.length > 0 ? `for ${[...new Set(reasons)].join(' or ')}` : 'start'}`
@@ -100,7 +100,7 @@ export class Referee {
   #reasonsOf(row: Row): string[] {
     const reasons = this.model.reasonsOf(row, this.#hasFreeWorker(row))
     if (this.workers.size === 0 || /^(running|delay|retry|pause)/.test(reasons[0] ?? '')) return reasons
-    if (this.#workersOf(row).length === 0) return ['kind']
+    if (this.#workersOf(row).length === 0) return [`noWorker ${row.kind}`]
     return this.#mayLackRate ? [...reasons, 'rate'] : reasons
   }
 

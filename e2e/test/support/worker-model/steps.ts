@@ -49,7 +49,7 @@ export type Step =
 export function programOf(seed: number): Program {
   const random = new SeededRandom(seed)
   const places = random.pick([1, 1, 2, 3])
-  const [hasTenants, hasPriorities, hasKeys, hasOwnKinds] = [0.4, 0.3, 0.3, 0].map((p) => random.chance(p))
+  const [hasTenants, hasPriorities, hasKeys, hasOwnKinds] = [0.4, 0.3, 0.3, 0.5].map((p) => random.chance(p))
   const ratePerHour = random.pick([0, 0, 0, 100])
   const usualMs = random.pick([0, 1])
   let lastId = 0
