@@ -58,14 +58,14 @@ test.for(['handler', 'batch', 'thread'])('only the last attempt reaches maxAttem
   for (const event of ['failed', 'dead'] as const)
     worker.on(event, ({ error }) => seen.push(`${event} ${error.message}`))
   await expect.poll(() => seen).toEqual(['failed 2 of 3', 'dead 3 of 3'])
-  expect(await job.get()).toMatchObject({ attempt: 3, maxAttempts: 3 })
+  expect(await job.get()).toMatchObject({ attempt: 3, maxAttempts: 2 })
 })
 
-test('the details of an interrupted job show the attempts that it has left, also over HTTP', async () => {
+test('the details of an interrupted job show its setting maxAttempts, also over HTTP', async () => {
   const { mq, queue, job } = await interrupted(2, { maxAttempts: 2, maxInterruptions: 3 })
-  await expect.poll(() => job.get()).toMatchObject({ state: 'retrying', attempt: 2, maxAttempts: 4 })
+  await expect.poll(() => job.get()).toMatchObject({ state: 'retrying', attempt: 2, maxAttempts: 2 })
   queue.work(never)
-  await expect.poll(() => admin(mq).jobs.get(job.id)).toMatchObject({ state: 'inWork', attempt: 3, maxAttempts: 4 })
+  await expect.poll(() => admin(mq).jobs.get(job.id)).toMatchObject({ state: 'inWork', attempt: 3, maxAttempts: 2 })
 })
 
 test('a worker that listens hears of a job that has died without a worker', async () => {

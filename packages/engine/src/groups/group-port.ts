@@ -56,8 +56,6 @@ export interface MessagesOfGroup {
   notesOf(offset: number): MessageNotes
   /** The attempt of a message that is in work. */
   attemptOf(offset: number): number
-  /** How many attempts of an unfinished message have counted against `maxInterruptions`. */
-  interruptionsOf(offset: number): number
   /** Whether the log says that a policy has removed the message before the group delivered it. */
   hasMissed(topic: string, offset: number): boolean
   /** What a dead letter says; undefined: this group has not written it. */

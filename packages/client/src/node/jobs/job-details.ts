@@ -41,7 +41,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
   readonly priority: number
   /** The number of the running or last attempt; 0 before the first. */
   readonly attempt: number
-  /** While the job is open: the `attempt` whose failure is final. Missing with a broker before 0.6.0. */
+  /** The option `maxAttempts` of `add`, or else the queue's setting. Missing with a broker before 0.6.0. */
   readonly maxAttempts?: number
   /** The name of its queue. Missing for the job of a group. */
   readonly queue?: string

@@ -19,7 +19,7 @@ import type {
 import type { GroupWork } from '../group-work.js'
 import type { GroupCommands } from './group-commands.js'
 import { messageStanding } from './message-standing.js'
-import { currentWaitOf, type GroupNow, messageState } from './message-state.js'
+import { type GroupNow, messageState } from './message-state.js'
 import { MessageWaits } from './message-waits.js'
 
 /** Answers the questions of jobs about the messages of a group, and carries out their commands. */
@@ -80,11 +80,6 @@ export class JobMessages implements MessagesOfGroup {
 
   attemptOf(offset: number): number {
     return this.#work!.messages.attempts.attemptOf(offset)
-  }
-
-  interruptionsOf(offset: number): number {
-    const now = this.#at(this.#nowMs)
-    return (now && currentWaitOf(now, offset)?.interruptions) ?? 0
   }
 
   hasMissed(topic: string, offset: number): boolean {

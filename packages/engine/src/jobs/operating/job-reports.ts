@@ -1,18 +1,11 @@
 import { GomqError } from '@gomq/protocol'
 import type { LoggedLine } from '@gomq/protocol/internal'
-import {
-  batchOfRanges,
-  type DescribedJob,
-  isJobEnd,
-  jobTraitsOf,
-  type ListedJob,
-  lastAttemptOf,
-} from '@gomq/protocol/internal'
+import { batchOfRanges, type DescribedJob, isJobEnd, jobTraitsOf, type ListedJob } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_PAGE_BYTES_MAX, READ_BYTES_MAX } from '../../limits.js'
-import { NO_DETAIL } from '../../state/jobs/job.js'
+import { type Job, NO_DETAIL } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
@@ -142,10 +135,9 @@ export class JobReports {
   }
 
   /** What {@link describe} knows without the log. */
-  #knownOf(principal: Principal, { key, offset, name, kind, stage, attempt, cancelledBy }: JobRow) {
+  #knownOf(principal: Principal, { key, offset, name, kind, stage, cancelledBy }: Job) {
     const { state, jobs } = this.#context
-    const messages = this.#groups.of(kind.group)
-    const { member, isBegun } = messages.holderOf(offset)
+    const { member, isBegun } = this.#groups.of(kind.group).holderOf(offset)
     // A worker that reports no starts is known only while it has the job, and when it has settled it.
     const taken = member !== undefined && !member.reportsStarts && member.heldFrom(offset, 1)[0]
     const run = taken
@@ -155,11 +147,10 @@ export class JobReports {
           process: member.process,
         }
       : jobs.runs.of(key)
-    const limit = jobTraitsOf(kind.topic).maxAttempts ?? state.groups.get(kind.group)?.settings.maxAttempts
     const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
     return {
       name: name ?? null,
-      maxAttempts: limit && lastAttemptOf({ attempt, interruptions: messages.interruptionsOf(offset) }, limit),
+      maxAttempts: jobTraitsOf(kind.topic).maxAttempts ?? state.groups.get(kind.group)?.settings.maxAttempts,
       begunMs: run === undefined ? null : Math.floor(run.begunMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,

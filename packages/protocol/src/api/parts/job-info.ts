@@ -115,9 +115,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   isStopping: optional(boolean('Set while the handler of a cancelled job still runs.')),
   mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
   failures: FAILURES,
-  maxAttempts: optional(
-    count("The job's own limit, or else that of its queue or group. Interruptions raise it while it is open."),
-  ),
+  maxAttempts: optional(count("The job's own limit, or else that of its queue or group.")),
   logs: optional(
     list(
       object<NonNullable<JobInfo['logs']>[number]>({
