@@ -74,22 +74,23 @@ test("`attemptTimeoutMs` replaces the worker's limit for one job", async () => {
   await long!.cancel()
 })
 
-test('only jobs with the same limit share a batch, and a schedule passes its limit on', async () => {
+test('only neighbours with the same limit share a batch, and a schedule passes its limit on', async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue('q', { maxAttempts: 1 })
   const short = await queue.add(0, { attemptTimeoutMs: 10 })
+  await queue.add(0, { attemptTimeoutMs: 10 })
   const plain = await queue.add(1)
   await queue.schedule('s', { everyMs: HOUR_MS }, 2, { attemptTimeoutMs: 10 })
   await queue.schedules.run('s')
   const calls: string[] = []
   queue
     .work((jobs) => calls.push(jobs.map(({ value }) => value).join()) === 1 && untilAborted(jobs[0]!), {
-      batch: { size: 3, waitMs: 600_000 },
+      batch: { size: 4, waitMs: 600_000 },
     })
     .on('failed', () => {})
   await expect(short.result()).rejects.toThrow('within 10 ms')
   await plain.result()
-  expect(calls).toEqual(['0,2', '1'])
+  await expect.poll(() => calls).toEqual(['0,0', '1', '2'])
 })
 
 test('no lease over HTTP outlasts the limit of its job', async () => {

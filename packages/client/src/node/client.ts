@@ -1054,6 +1054,8 @@ export class GomqClient {
     const adding = this.#pendingAdds.before(inquiry)
     const leftMs = adding === undefined ? timeoutMs : await this.#waitForAdds(adding, timeoutMs)
     if (this.#isFinished) throw closedError()
+    // A first sign-in may have been refused meanwhile.
+    if (this.#isUnused) this.#connectLazily(true)
     return new Promise((resolve, fail) => {
       const reject = (error: unknown) => fail('group' in inquiry ? errorOfGroup(inquiry.group, error) : error)
       this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs(), leftMs)

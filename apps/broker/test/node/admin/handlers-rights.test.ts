@@ -336,7 +336,7 @@ function twinsOf(made: Scene): Twin[] {
     ],
   }
   const queues: Record<Exclude<QueuereqPacket['action'], 'create' | 'logs' | 'queues' | 'total'>, Twin[]> = {
-    counts: [['countJobs', { group: QUEUE }, ofQueue('counts')]],
+    counts: [['countJobs', { group: QUEUE }, ofQueue('counts', inStates())]],
     list: [['listJobs', { group: QUEUE }, ofQueue('list', inStates())]],
     get: [['getJob', byId(3), ofQueue('get', byId(3))]],
     retry: [['retryJob', byId(3), ofQueue('retry', byId(3))]],
