@@ -144,7 +144,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     updateJob: unknownJob(ofQueue, 'update'),
     removeJob: unknownJob(ofQueue, 'remove'),
     listQueues: { outcomes: ALL },
-    countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts') },
+    countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts', inStates()) },
     listJobs: { input: { group: QUEUE }, outcomes: READERS, packet: ofQueue('list', inStates()) },
     retryJobs: { input: { group: QUEUE }, outcomes: NONE, packet: ofQueue('retry', inStates()) },
     runJobs: {
