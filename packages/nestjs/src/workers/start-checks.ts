@@ -28,10 +28,10 @@ export class StartChecks {
         throw new Error(
           `${both} give the schedule '${schedule.name}' different times, and the broker keeps one schedule for each name; rename one`,
         )
-      if (!areRivals(other, handler)) continue
+      if (!areRivals(other, handler) || haveOwnKinds(other, handler)) continue
       if (queue !== undefined)
         this.#warn(
-          `${both} work on the queue '${queue.name}', and each job goes to only one of them; write one method that looks at job.kind, or give each a queue of its own`,
+          `${both} work on the queue '${queue.name}', and each job goes to only one of them; give each its own kinds or its own queue, or write one method that looks at job.kind`,
         )
       else if (shareTopic(other, handler))
         this.#warn(
@@ -89,6 +89,12 @@ export function overlap(one: string, other: string): boolean {
     if (pair.includes(undefined) || (pair[0] !== pair[1] && !pair.includes('+'))) return false
   }
   return true
+}
+
+/** Whether both name their kinds, and have none in common. The broker then gives each only its own jobs. */
+function haveOwnKinds(one: Handler, other: Handler): boolean {
+  const [left, right] = [one.queue?.options.kinds, other.queue?.options.kinds]
+  return left != null && right != null && !Object.keys(left).some((kind) => Object.hasOwn(right, kind))
 }
 
 function settingsDiffer(one: object, other: object): boolean {

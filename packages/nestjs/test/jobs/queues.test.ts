@@ -1,5 +1,5 @@
 import { TestBroker } from '@gomq/broker/testing'
-import { GomqClient, type Queue, type QueueJob, type StandardSchema } from '@gomq/client'
+import { GomqClient, jobKind, type Queue, type QueueJob, type StandardSchema } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { Body, Injectable, Module, ParseIntPipe, type Type } from '@nestjs/common'
 import { expect, test } from 'vitest'
@@ -81,6 +81,32 @@ test('a pipe ends a job at once; listeners hear of it, and the log names the que
   const { id } = await mq.queue('numbers').add('seven', { tenant: 'acme' })
   await expect.poll(() => heard).toEqual(['own', 'named'])
   expect(logged).toEqual([expect.stringContaining(`queue 'numbers' made a dead letter of the job ${id}: Validation`)])
+})
+
+test('each method gets the jobs of its kinds in their order, and none during a pause', async () => {
+  const started = { a: [] as number[], b: [] as number[] }
+  let countAtPause = 0
+  @Injectable()
+  class Sorter {
+    @GomqQueueWorker('q', { kinds: { a: jobKind() }, concurrency: 4 })
+    async a(value: number) {
+      if (started.a.push(value) !== 100) return
+      await queue.pause()
+      countAtPause = started.a.length + started.b.length
+    }
+    @GomqQueueWorker('q', { kinds: { b: jobKind() } })
+    b(value: number) {
+      started.b.push(value)
+    }
+  }
+  const queue = (await startApp([Sorter])).get(GomqClient).queue('q')
+  const values = Array.from({ length: 300 }, (_, value) => value)
+  await queue.addAll(values.flatMap((value) => [...'abc'].map((kind) => ({ value, kind }))))
+  await expect.poll(() => countAtPause).not.toBe(0)
+  await expect.poll(() => queue.counts()).toMatchObject({ done: countAtPause, queued: 900 - countAtPause })
+  await queue.resume()
+  await expect.poll(() => queue.counts()).toMatchObject({ done: 600, queued: 300 })
+  expect([started, logged]).toEqual([{ a: values, b: values }, []])
 })
 
 test('the clock of the testing module makes a delayed job due', async () => {
