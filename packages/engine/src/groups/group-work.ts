@@ -36,6 +36,7 @@ import { Notices } from './members/notices.js'
 import { Recalls } from './members/recalls.js'
 import { MessageStates, type MessageStatesPort } from './messages/message-states.js'
 import { type Need, needOf } from './messages/need.js'
+import type { Wants } from './messages/set-aside.js'
 import { rangeSetOf } from './range-sets.js'
 import { Settling } from './settling.js'
 import { TakenLeases } from './taking/taken-leases.js'
@@ -567,9 +568,12 @@ export class GroupWork {
     if (this.holders.absent.isUnsure(nowMs)) return
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
-    const wantedOf = (need: Need) => this.#choice.wantedOf(need, nowMs)
+    const wants: Wants = {
+      countOf: (need) => this.#choice.wantedOf(need, nowMs),
+      kinds: (countMax) => this.#choice.readyKinds(countMax),
+    }
     const takes = (need: Need) => this.#choice.nextFor(need, nowMs) !== undefined
-    messages.resumeAside(wantedOf)
+    messages.resumeAside(wants)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
     for (;;) {
@@ -580,7 +584,7 @@ export class GroupWork {
       const source = messages.ready.next({ room: Math.min(quota, first.roomAt(nowMs) + readyCount - 1), takes })
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
-        if (messages.resumeAside(wantedOf)) continue
+        if (messages.resumeAside(wants)) continue
         // This loop may have freed keys, or made room for more tenants.
         if (!messages.readAhead()) return
         continue
@@ -594,7 +598,7 @@ export class GroupWork {
         messages.setAside(source, need)
         continue
       }
-      if (messages.resumeBefore(firstOffset, wantedOf)) continue
+      if (messages.resumeBefore(firstOffset, wants)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.

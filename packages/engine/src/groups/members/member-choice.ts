@@ -46,6 +46,17 @@ export class MemberChoice {
     return need.isSuspect && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
   }
 
+  /** The kinds of the ready members; undefined: one of them takes all, or they have more than `countMax`. */
+  readyKinds(countMax: number): ReadonlySet<string> | undefined {
+    const all = new Set<string>()
+    for (const { isReady, kinds } of this.#port.memberSet.members) {
+      if (!isReady) continue
+      if (kinds === undefined) return undefined
+      for (const kind of kinds) if (all.add(kind).size > countMax) return undefined
+    }
+    return all
+  }
+
   handleJoined(member: Member): void {
     if (member.filters === undefined) return
     const taken = new Set([...member.filters, ...this.#addedFilters])

@@ -46,7 +46,7 @@ import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
 import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
-import { SetAside } from './set-aside.js'
+import { SetAside, type Wants } from './set-aside.js'
 
 /** Most characters of an error text that the log keeps for a failed delivery. A dead letter has the whole text. */
 const ERROR_LENGTH_MAX = 256
@@ -445,23 +445,25 @@ export class MessageStates {
       else this.places.forget(from, to)
   }
 
-  /**
-   * Set aside -> ready, when no other redelivery is ready.
-   * @param wantedOf  how many such messages a member could take now
-   * @returns whether any became ready
-   */
-  resumeAside(wantedOf: (need: Need) => number): boolean {
-    return this.#aside.count > 0 && !this.ready.hasRedeliveries && this.#resume(wantedOf)
+  /** Set aside -> ready, when no other redelivery is ready. @returns whether any became ready */
+  resumeAside(wants: Wants): boolean {
+    return this.#aside.count > 0 && !this.ready.hasRedeliveries && this.#resume(wants)
   }
 
   /** Like {@link resumeAside}, at any time, for the jobs that the one at `offset` must not pass. */
-  resumeBefore(offset: number, wantedOf: (need: Need) => number): boolean {
-    return this.#aside.count > 0 && this.jobs.rules.ownsMessages && this.#resume(wantedOf, offset)
+  resumeBefore(offset: number, wants: Wants): boolean {
+    return this.#aside.count > 0 && this.jobs.rules.ownsMessages && this.#resume(wants, offset)
   }
 
-  /** Number of a queue's jobs that are set aside. */
+  /** Number of a queue's jobs that are set aside, or held back: a new leader does that with all that were set aside. */
   get jobsAside(): number {
-    return this.jobs.rules.ownsMessages ? this.#aside.count + (this.ready.tenantQueues?.asideCount ?? 0) : 0
+    if (!this.jobs.rules.ownsMessages) return 0
+    return this.#aside.count + (this.ready.tenantQueues?.asideCount ?? 0) + this.heldBack.count
+  }
+
+  /** Whether the message is set aside, or waits for its tenant's turn to be handed out again. */
+  isAside(offset: number): boolean {
+    return this.#aside.has(offset) || this.ready.tenantQueues?.tenantOfAgain(offset) !== undefined
   }
 
   /** Moves a message that is ready or set aside to the priority that its job has now. */
@@ -472,7 +474,7 @@ export class MessageStates {
 
   /** Set aside -> ready, for all messages. Those for which no member is fit are set aside again. */
   resumeAll(): void {
-    this.#resume(() => Number.POSITIVE_INFINITY)
+    this.#resume({ countOf: () => Number.POSITIVE_INFINITY, kinds: () => undefined })
   }
 
   /** Records a lease until `untilMs` for messages in work; see {@link Leases}. */
@@ -764,8 +766,8 @@ export class MessageStates {
     this.#port.wake()
   }
 
-  #resume(wantedOf: (need: Need) => number, before?: number): boolean {
-    const ranges = this.#aside.take(wantedOf, before)
+  #resume(wants: Wants, before?: number): boolean {
+    const ranges = this.#aside.take(wants, before)
     for (const [from, to] of pairsOf(ranges)) this.ready.addGivenBack(from, to)
     return ranges.length > 0
   }

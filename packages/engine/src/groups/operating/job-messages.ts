@@ -70,10 +70,12 @@ export class JobMessages implements MessagesOfGroup {
 
   notesOf(offset: number): MessageNotes {
     const messages = this.#work?.messages
+    // A message that is set aside keeps its key before any record says so, and no member has it.
+    const isAside = messages?.isAside(offset) === true && !messages.attempts.has(offset)
     return {
       isLoading: messages?.isLoading ?? false,
-      isNoted: messages?.progress.isNoted(offset) ?? false,
-      isUnrecorded: messages?.progress.isUnrecorded(offset) ?? false,
+      isNoted: isAside || (messages?.progress.isNoted(offset) ?? false),
+      isUnrecorded: !isAside && (messages?.progress.isUnrecorded(offset) ?? false),
       isDying: messages?.dying.unread.has(offset) ?? false,
     }
   }

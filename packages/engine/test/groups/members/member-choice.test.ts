@@ -1,7 +1,9 @@
 import { type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
 import fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { MemberChoice } from '../../../src/groups/members/member-choice.js'
 import { Window } from '../../../src/groups/window.js'
+import { WORKER_FROZEN_MS } from '../../../src/limits.js'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -23,7 +25,7 @@ describe.for([
 ] as const)('a queue %s', ([, settings]) => {
   /** Worker 1 has the kind `a`. */
   function queueWith(more: object = {}): QueueBench {
-    const bench = new QueueBench()
+    const bench = new QueueBench({ groupReturnMs: 2_000 })
     bench.work(1, { settings: { ...settings, ...more }, kinds: ['a'] }, QUEUE)
     return bench
   }
@@ -75,6 +77,23 @@ describe.for([
     expect([run(bench, 2), run(bench, 1)]).toEqual([[1], [2]])
   })
 
+  test('its key is free when it expires, even while the disk is slow', () => {
+    const bench = queueWith()
+    bench.add(queueJob(1, { keys: ['x'], ttlMs: 1_000 }, { kind: 'b' }), queueJob(2, { keys: ['x'] }, { kind: 'a' }))
+    for (let ticks = 0; ticks < 20; ticks++) bench.engine.handleTick((bench.nowMs += 1_000))
+    bench.pass(3_000)
+    expect([bench.get(1).job.state, run(bench, 1)]).toEqual(['cancelled', [2]])
+  })
+
+  test('a frozen worker does not count as one that has the kind', () => {
+    const bench = queueWith()
+    bench.work(2, { settings, kinds: ['b'], messages: 1 }, QUEUE)
+    bench.add(...jobsOf('bb'))
+    expect(waitOf(bench, 2)).toMatchObject({ reason: 'busy' })
+    bench.pass(WORKER_FROZEN_MS)
+    expect(waitOf(bench, 2)).toMatchObject({ reason: 'noWorker', kind: 'b' })
+  })
+
   test('it can be cancelled, or get another priority', () => {
     const bench = queueWith()
     bench.add(...jobsOf('bbb'))
@@ -87,13 +106,33 @@ describe.for([
     expect(run(bench, 2)).toEqual([2])
   })
 
-  test('such jobs do not count towards the window', () => {
+  test.each([false, true])('such jobs do not count towards the window (held back: %s)', (isHeldBack) => {
     const bench = queueWith()
+    bench.work(2, { settings, kinds: ['c'], member: 2 }, QUEUE)
     bench.add(...jobsOf('ba'.repeat(20)))
     expect(run(bench, 1)).toHaveLength(20)
+    if (isHeldBack) {
+      bench.crash()
+      bench.work(1, { settings, kinds: ['a'] }, QUEUE)
+      bench.pass(3_000)
+      expect(waitOf(bench, 1)).toMatchObject({ reason: 'lostWorker' })
+    }
     const update = vi.spyOn(Window.prototype, 'update')
     onTestFinished(() => update.mockRestore())
     bench.credit(1, 1)
     expect(update).toHaveBeenLastCalledWith(0, 0, 0)
   })
+})
+
+test('a handout looks only at the kinds of the free workers, however many are set aside', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, kinds: ['a'] }, QUEUE)
+  bench.add(...Array.from({ length: 50 }, (_, i) => queueJob(i + 1, {}, { kind: `k${i}` })))
+  const wantedOf = vi.spyOn(MemberChoice.prototype, 'wantedOf')
+  onTestFinished(() => wantedOf.mockRestore())
+  bench.add(queueJob(51, {}, { kind: 'a' }))
+  expect(run(bench, 1)).toEqual([51])
+  expect(wantedOf).not.toHaveBeenCalled()
+  bench.work(2, { settings: {}, kinds: ['k7', 'k3'] }, QUEUE)
+  expect(run(bench, 2)).toEqual([4, 8])
 })
