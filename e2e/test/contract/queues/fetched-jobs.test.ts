@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { BLACK_HOLE, FaultProxy } from '../../support/faults/fault-proxy.js'
 import { embeddedBroker } from '../../support/processes/embedded-broker.js'
@@ -69,6 +70,63 @@ test.each(['pause', 'postpone'] as const)('no job starts after a %s has resolved
   await expect.poll(() => isPaused).toBe(true)
   await sleep(200)
   expect(late).toBe(0)
+})
+
+test('a plain group starts messages in their order, and none during a pause', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  await Promise.all(numbers(1000).map((value) => mq.publish('t', value)))
+  const started: number[] = []
+  let countAtPause = 0
+  mq.worker<number>('t', { group: 'g', from: 'earliest', concurrency: 4 }, async ({ value }) => {
+    started.push(value)
+    if (value !== 300) return nextTurn()
+    await admin(mq).groups.pause('g')
+    countAtPause = started.length
+  })
+  await expect.poll(() => countAtPause).not.toBe(0)
+  await sleep(200)
+  expect(started).toHaveLength(countAtPause)
+  await admin(mq).groups.resume('g')
+  await expect.poll(() => started).toEqual(numbers(1000))
+})
+
+test('a pause takes back the jobs that wait for a thread', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const folder = temporaryDirectory()
+  writeFileSync(
+    join(folder, 'handler.mjs'),
+    `import { existsSync, mkdirSync } from 'node:fs'
+    import { setTimeout as sleep } from 'node:timers/promises'
+    const gate = async () => { while (!existsSync(new URL('open', import.meta.url))) await sleep(5) }
+    try { mkdirSync(new URL('first', import.meta.url)) } catch { await gate() }
+    export default (job) => gate().then(() => job.attempt)`,
+  )
+  const queue = mq.queue('q')
+  const jobs = await queue.addAll(jobsOf(5))
+  queue.work(join(folder, 'handler.mjs'), { concurrency: 3 })
+  await expect.poll(() => queue.counts()).toMatchObject({ inWork: 1 })
+  await queue.pause()
+  writeFileSync(join(folder, 'open'), '')
+  await jobs[0]!.result()
+  await sleep(200)
+  expect(await queue.counts()).toMatchObject({ done: 1, queued: 4 })
+  await queue.resume()
+  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual([1, 1, 1, 1, 1])
+})
+
+test('a pause takes back a batch that is still filling, which later starts in its order', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const queue = mq.queue<number>('q')
+  const started: number[] = []
+  const batch = { size: 3, waitMs: 600_000 }
+  await queue.work((jobs) => void started.push(...jobs.map(({ value }) => value)), { batch }).ready
+  await queue.addAll(jobsOf(2))
+  await sleep(100)
+  await queue.pause()
+  expect(await admin(mq).groups.get('$queues/q')).toMatchObject({ inWork: 0 })
+  await queue.addAll([2, 3, 4, 5].map((value) => ({ value })))
+  await queue.resume()
+  await expect.poll(() => started.slice(0, 3)).toEqual(numbers(3))
 })
 
 test('a worker that is cut off starts nothing that it has fetched after a pause has resolved', async () => {

@@ -1,7 +1,10 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { jobKind, type Worker } from '@gomq/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { z } from 'zod'
 import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
 
 const invoice = z.object({ cents: z.number(), currency: z.string().default('EUR') })
 const kinds = { welcome: jobKind<{ to: string }, string>(), invoice: jobKind<typeof invoice, number>(invoice) }
@@ -39,13 +42,18 @@ test('a misspelt kind, a wrong value and a missing handler are refused without t
   expect(() => mq.queue('mail', { kinds: { welcome: jobKind as never } })).toThrow('jobKind()')
 })
 
-test.for(['function', 'batch'])(
+test.for(['function', 'batch', 'thread'])(
   'a %s worker leaves other kinds queued, and an HTTP worker takes its own',
   async (how) => {
     const { mq, broker } = await queueWorld({ http: true })
     await mq.queue('mail').addAll(['survey', 'invoice', 'welcome'].map((kind) => ({ value: {}, kind })))
     const mail = mq.queue('mail', { kinds: { welcome: jobKind() } })
-    const worker = how === 'batch' ? mail.work(() => {}, { batch: { size: 3 } }) : mail.work({ welcome() {} })
+    const file = join(temporaryDirectory(), 'handler.mjs')
+    writeFileSync(file, 'export default () => {}')
+    const worker =
+      how === 'batch'
+        ? mail.work(() => {}, { batch: { size: 3 } })
+        : mail.work(how === 'thread' ? file : { welcome() {} })
     await new Promise<void>((resolve) => worker.on('drained', resolve))
     expect(await mail.counts()).toMatchObject({ queued: 2, done: 1 })
 

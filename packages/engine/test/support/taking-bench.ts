@@ -71,9 +71,14 @@ export class TakingBench extends GroupBench {
   }
 
   /** Nothing commits. The answer has `ok` or a code for each receipt. */
-  sendFinish(items: Receipts, outcome: SettleOutcome = 'done', delayMs: number | null = null): Asked<string[]> {
+  sendFinish(
+    items: Receipts,
+    outcome: SettleOutcome = 'done',
+    delayMs: number | null = null,
+    pauses: 'group' | null = null,
+  ): Asked<string[]> {
     const asked: Asked<string[]> = {}
-    const all = items.map(({ receipt }) => ({ receipt, outcome, delayMs, reason: 'no luck', result: null }))
+    const all = items.map(({ receipt }) => ({ receipt, outcome, delayMs, pauses, reason: 'no luck', result: null }))
     this.engine.commands.taking.settle(WORKER, all, this.nowMs, answerTo(asked))
     return asked
   }

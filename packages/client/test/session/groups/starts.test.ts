@@ -215,3 +215,18 @@ test('a recall takes back what has not started and what is on its way, and is co
   story.session.flush(story.nowMs)
   expect(story.takeAll(PacketType.CREDIT).slice(-2)).toMatchObject([{ resetId: expect.any(Number) }, { recalls: 1 }])
 })
+
+test('a message that is put back takes the later ones with it', () => {
+  const story = new Story()
+  const [first, second, third] = [story.next(), story.next(), story.next()]
+  story.membership.putBack(second)
+  expect([first, second, third].map((each) => story.begin(each))).toEqual(['after a flush', 'never', 'never'])
+})
+
+test('a recall is not confirmed on the next connection, where it would count for a later one', () => {
+  const { membership } = new Story()
+  const news = { requestId: 0, subscriptionId: membership.id, settings: SETTINGS, recalled: [10, 11] }
+  membership.handleJoined({ type: PacketType.JOINED, ...news }, false)
+  membership.handleClosed([])
+  expect(membership.takeObeyedRecalls()).toBe(0)
+})

@@ -1,11 +1,13 @@
 import { PacketType } from '@gomq/protocol'
 import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
+import type { GroupChange } from '../../../src/groups/operating/group-commands.js'
 import { texts } from '../../support/group-bench.js'
 import { JobBench } from '../../support/job-bench.js'
 import { TakingBench } from '../../support/taking-bench.js'
 
 const [WORKER, OTHER] = [1, 2]
+const CONFIRMATION = { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes: 0, recalls: 1 } as const
 
 describe.each([
   ['the pause of a tenant', true],
@@ -50,7 +52,7 @@ describe.each([
     const { offset } = handed[0]!
     const recalled = bench.take(WORKER).flatMap((each) => (each.type === PacketType.JOINED && each.recalled) || [])
     expect([answers(), recalled]).toEqual([0, [offset, offset + (what.includes('tenant') ? 1 : 2)]])
-    bench.packet(WORKER, { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes: 0, recalls: 1 })
+    bench.packet(WORKER, CONFIRMATION)
     expect(answers()).toBe(1)
   })
 
@@ -92,6 +94,47 @@ test('a new leader confirms a pause only when the permits of absent workers have
   expect(answers).toBe(0)
   bench.pass(START_PERMIT_MS)
   expect(answers).toBe(1)
+})
+
+test.each<GroupChange>([
+  { rate: { count: 1, perMs: 1000 } },
+  { ratePerSec: 1 },
+  { tenants: { by: 'key', inWorkMax: 1 } },
+  { tenants: { by: 'key', rate: { count: 1, perMs: 1000 } } },
+])('the new limit %j waits for a recall', (change) => {
+  const bench = new JobBench()
+  bench.work(WORKER, { settings: { filters: ['jobs/#'], tenants: { by: 'key' } }, answersRecalls: true })
+  bench.publishFrom('jobs/a', ['a'])
+  let answers = 0
+  bench.command(({ groups }, nowMs) => groups.put('g', change, undefined, nowMs, () => void answers++))
+  expect(answers).toBe(0)
+  bench.packet(WORKER, CONFIRMATION)
+  expect(answers).toBe(1)
+})
+
+test('a worker that returns need not confirm the recalls that it has missed', () => {
+  const bench = new JobBench()
+  bench.work(WORKER, { answersRecalls: true, member: 7 })
+  bench.publishFrom('jobs/a', ['a'])
+  const claims = bench.takeHanded(WORKER)
+  bench.engine.handleClosed(WORKER, bench.nowMs)
+  let answers = 0
+  bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs, () => void answers++))
+  expect(answers).toBe(0)
+  bench.work(OTHER, { answersRecalls: true, member: 7, claims })
+  expect(answers).toBe(1)
+})
+
+test('an HTTP worker that postpones the group gets its answer after the recall', () => {
+  const bench = new TakingBench()
+  bench.publishFrom('jobs/a', ['a', 'b'])
+  const taken = bench.takeNow({ max: 1 })
+  bench.join(WORKER, 'g', { answersRecalls: true })
+  const asked = bench.sendFinish(taken, 'returned', 60_000, 'group')
+  bench.commitAll()
+  expect(asked.answer).toBeUndefined()
+  bench.packet(WORKER, CONFIRMATION)
+  expect(asked.answer).toEqual(['ok'])
 })
 
 test('an HTTP request that is still gathering gets nothing after a pause', () => {
