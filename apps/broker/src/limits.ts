@@ -120,3 +120,9 @@ export const HTTP_SILENCE_MS_MAX: number = Math.max(JOB_WAIT_MS_MAX, TAKE_WAIT_M
 
 /** Largest number of HTTP connections, by default. Keeps them from using up the memory and the open files. */
 export const HTTP_CONNECTIONS_MAX = 2_000
+
+/**
+ * Number of a client's commands for jobs that are taken in one turn of the event loop. Thousands that it sends at once
+ * would block all other clients for a second.
+ */
+export const JOB_COMMANDS_PER_TURN = 32

@@ -1,6 +1,7 @@
 import { type EngineAnswer, type EngineRequest, type ErrorCode, GomqError, PacketType } from '@gomq/protocol'
 import {
   CROWDED_OUTPUT_BYTES,
+  JOB_COMMANDS_PER_TURN,
   PENDING_OUTPUT_BYTES_LOW,
   PENDING_OUTPUT_BYTES_MAX,
   RECEIVING_INTERVAL_MS,
@@ -34,6 +35,8 @@ export interface ConnectionHost {
   handleDirty(connection: ClientConnection): void
   /** Called after each chunk. Pauses the connection if publishers must wait for the disk. */
   handleRead(connection: ClientConnection): void
+  /** The connection has sent more than fits into this turn of the event loop. Pauses it until a later one. */
+  handleTurnOver(connection: ClientConnection): void
   handleEstablished(connection: ClientConnection): void
   handleBlocked(connection: ClientConnection): void
   handleWritable(connection: ClientConnection): void
@@ -68,7 +71,7 @@ export class ClientConnection implements Peer, WireHandler {
   #pauseReasons = 0
   /** Whether the wire has closed. */
   #isGone = false
-  /** Whether the translator may still contain requests that must wait because subscribers are behind. */
+  /** Whether the translator may still contain requests that must wait. */
   #isHeld = false
   /** When output was last sent, or when the unsent output last exceeded the limit. */
   #progressMs = 0
@@ -264,11 +267,11 @@ export class ClientConnection implements Peer, WireHandler {
   }
 
   /**
-   * Whether further requests must wait until subscribers have caught up. After the wire has closed, the remaining
-   * requests are taken at once.
+   * Whether further requests must wait until subscribers have caught up, or for a later turn. After the wire has
+   * closed, the remaining requests are taken at once.
    */
   get #mustWait(): boolean {
-    return !this.#isGone && (this.#pauseReasons & PauseReason.SUBSCRIBER) !== 0
+    return !this.#isGone && (this.#pauseReasons & (PauseReason.SUBSCRIBER | PauseReason.TURN)) !== 0
   }
 
   #take(chunk: Uint8Array): void {
@@ -285,6 +288,7 @@ export class ClientConnection implements Peer, WireHandler {
     try {
       const nowMs = this.#host.nowMs()
       let isNews = isHeard
+      let commands = 0
       for (;;) {
         this.#isHeld = this.#mustWait
         if (this.#isHeld) return
@@ -294,6 +298,7 @@ export class ClientConnection implements Peer, WireHandler {
         isNews = false
         this.#host.handlePacket(this, packet, nowMs)
         if (!this.#isOpen) return
+        if (isJobCommand(packet) && ++commands === JOB_COMMANDS_PER_TURN) this.#host.handleTurnOver(this)
       }
       if (translator.hasOutput) this.#host.handleDirty(this)
       this.#tellRefusal()
@@ -324,4 +329,9 @@ export class ClientConnection implements Peer, WireHandler {
     this.resume(ALL_REASONS)
     this.#host.handleOver(this, reason, message)
   }
+}
+
+/** These packets are tiny, but each may read the log or write records of its own. */
+function isJobCommand(packet: EngineRequest): boolean {
+  return packet.type === PacketType.QUEUEREQ || (packet.type === PacketType.JOBREQ && packet.action === 'cancel')
 }

@@ -296,6 +296,11 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     connection.pause(PauseReason.DISK)
   }
 
+  handleTurnOver(connection: ClientConnection): void {
+    connection.pause(PauseReason.TURN)
+    this.#scheduler.schedule(0, () => connection.resume(PauseReason.TURN))
+  }
+
   /**
    * Publishes a status message to the clients that are subscribed to a topic below `$SYS/`.
    * @param isRetained  whether clients that subscribe later get it, too. If false, the call costs almost nothing while

@@ -3,7 +3,15 @@ import type { Traffic } from '../measuring/traffic.js'
 import type { LeaderAddress } from './leader-address.js'
 
 /** Reasons for not reading from a client. They are bits, since several may apply. */
-export const PauseReason = { OUTPUT: 1, DISK: 2, STOPPING: 4, SUSPENDED: 8, SUBSCRIBER: 16, FRAMES: 32 } as const
+export const PauseReason = {
+  OUTPUT: 1,
+  DISK: 2,
+  STOPPING: 4,
+  SUSPENDED: 8,
+  SUBSCRIBER: 16,
+  FRAMES: 32,
+  TURN: 64,
+} as const
 
 /** A client of the engine, known by its connection id: a client on a wire, or one inside the broker, as for HTTP. */
 export interface Peer {

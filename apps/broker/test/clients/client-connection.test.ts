@@ -1,6 +1,7 @@
-import { concatBytes, encodeFrame, PacketType } from '@gomq/protocol'
+import { concatBytes, encodeFrame, type Packet, PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
+import { JOB_COMMANDS_PER_TURN } from '../../src/limits.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
@@ -22,6 +23,26 @@ describe('a connection', () => {
     expect((await silent.queue.take(PacketType.DISCONNECT)).code).toBe('CONNECT_TIMEOUT')
     expect((await slow.queue.take(PacketType.DISCONNECT)).code).toBe('CONNECT_TIMEOUT')
     expect(silent.isEnded && slow.isEnded).toBe(true)
+  })
+
+  test.for(['stays', 'closes'])('that sends many commands for jobs and %s gets a share of each turn', async (how) => {
+    const scheduler = new ManualScheduler()
+    const broker = await openBroker({ scheduler })
+    const [client, watcher] = [await MemoryClient.connect(broker), await MemoryClient.connect(broker)]
+    watcher.send(subscribePacket({ filters: ['n'], from: { kind: 'new' } }))
+    await watcher.queue.take(PacketType.TAIL)
+    const job = { group: '', id: '0'.repeat(24), name: null, waitMs: 0, seen: null, from: 0 }
+    const cancel = (requestId: number): Packet => ({ type: PacketType.JOBREQ, requestId, action: 'cancel', ...job })
+    const cancels = Array.from({ length: 3 * JOB_COMMANDS_PER_TURN }, (_, i) => cancel(i + 1))
+    client.sendBytes(
+      concatBytes([...cancels, publishPacket(0, batchOf('n', ['last'], { qos: 0 }))].map((each) => encodeFrame(each))),
+    )
+    expect(client.isPaused).toBe(true)
+    await watcher.publish(1, batchOf('n', ['other']))
+    if (how === 'closes') client.disconnect()
+    else scheduler.advance(0)
+    expect((await watcher.queue.messages(2)).map(({ value }) => value)).toEqual(['other', 'last'])
+    expect(client.isPaused && how === 'stays').toBe(false)
   })
 
   test('that has waited before the broker got it has only the rest of the 10 seconds', async () => {
