@@ -273,6 +273,15 @@ test.for(['log', 'snapshot'])('the reader of a result that was dropped early is 
   expect([isTold(groupOf(1)), bench.stats.jobs, bench.stats.jobsDroppedEarly]).toEqual([false, 0, 0])
 })
 
+test('a parent whose child was dropped early is told why, and what to do', () => {
+  const bench = new RoomBench({ jobsMax: 10 })
+  const refusal = () => JSON.stringify(bench.add({ number: 100, after: [1] }))
+  expect(refusal()).toMatch(/nothing of the transaction is stored"/)
+  bench.run(1, 10)
+  bench.run(1, 3)
+  expect(refusal()).toMatch(/NO_SUCH_JOB.*dropped finished jobs early.*in one transaction/)
+})
+
 test('producers leave room to workers, these to handlers, and these to urgent jobs', () => {
   const bench = new RoomBench()
   bench.fill(1)

@@ -43,6 +43,7 @@ import type { JobParents } from '../flows/job-parents.js'
 import type { JobSender } from '../follow-up-room.js'
 import type { JobRoom } from '../job-room.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
+import { DROPPED_EARLY } from '../operating/job-address.js'
 import { checkForm, type JobBatch, refuse, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 
@@ -353,9 +354,12 @@ export class JobAdding {
   #checkChild(principal: Principal, id: string): void {
     const child = this.#context.jobs.withId(id)
     if (child !== undefined) return checkSeesJob(principal, child.kind)
+    const early = this.#context.jobs.hasDroppedEarly('')
+      ? `; ${DROPPED_EARLY}, or add a parent and its children in one transaction`
+      : ''
     throw new GomqError(
       'NO_SUCH_JOB',
-      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored`,
+      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored${early}`,
     )
   }
 

@@ -6,7 +6,8 @@ import type { JobRow } from '../../state/jobs/transition.js'
 import type { JobTable } from '../job-table.js'
 import { mayNameJob } from './job-access.js'
 
-const DROPPED_EARLY =
+/** Explains a missing job, if a full broker may have dropped it. */
+export const DROPPED_EARLY =
   'the broker was full and has dropped finished jobs early, with their results, so give it more memory or keep fewer'
 
 /** Names a job, as in JOBREQ. */
