@@ -305,6 +305,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
+   * @throws GomqError OUTCOME_UNKNOWN  the job is removed, but a silent worker had fetched it and may have started it
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
    */
   async remove(): Promise<void> {
