@@ -15,3 +15,9 @@ test.each([30, 6000])('each of %i messages that are due together is deleted or t
   expect(taken).toEqual(offsets.filter((each) => each % 3 !== 0))
   expect([times.nextMs, times.delete(1, 2000), times.nextMs]).toEqual([2000, true, undefined])
 })
+
+test.each([30, 6000])('the limit of a take holds over several due times with %i messages each', (count) => {
+  const times = new DueTimes()
+  for (let offset = 0; offset < 2 * count; offset++) times.add(offset, offset < count ? 100 : 200)
+  expect([times.takeDue(200, count + 7).length, times.takeDue(200, count).length]).toEqual([count + 7, count - 7])
+})

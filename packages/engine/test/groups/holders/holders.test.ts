@@ -13,3 +13,17 @@ test.each(['connected', 'away', 'absent'] as const)('the holder of a job is foun
   expect(bench.status(1)).toBe('inWork')
   expect(bench.engine.commands.verify!(bench.nowMs)).toEqual([])
 })
+
+test('a message that a worker of an earlier leader has begun is not cancelled as unbegun', () => {
+  const bench = new JobBench({ groupReturnMs: 2_000 })
+  bench.work(1, { settings: { filters: ['jobs/#'], ackTimeoutMs: 1_800_000 } })
+  bench.add({ number: 1 })
+  const held = bench.takeHanded(1)
+  bench.sendBegin(1, held, 'stored')
+  bench.pass(100)
+  bench.crash()
+  const counts: unknown[] = []
+  bench.command(({ groups }) => groups.cancelUnbegun('g', [held[0]!.offset], (count) => void counts.push(count)))
+  bench.pass(20_000)
+  expect([counts, bench.status(1)]).toEqual([[0], 'inWork'])
+})

@@ -125,6 +125,12 @@ describe('parked messages', () => {
     expect(has.mock.calls.length).toBeLessThan(1000)
   })
 
+  test('are found if they were unfinished before the order began', () => {
+    const order = admitted(0, 1)
+    for (const index of [0, 1]) order.learn(new Uint8Array(128), index, () => true)
+    expect([order.unpark(0), order.unpark(1)]).toEqual([false, true])
+  })
+
   test('are found whichever of their neighbours have ended', () => {
     const order = admitted(1009, 3)
     for (let i = 0; i < 1009; i++) {

@@ -1,0 +1,10 @@
+import { expect, test } from 'vitest'
+import { HandlerHolds } from '../../../src/jobs/flows/handler-holds.js'
+
+test('the handler with the most jobs loses them first, and the others keep theirs', () => {
+  const holds = new HandlerHolds()
+  for (const [offset, keys] of [[10], [20, 21, 22], [30, 31]].entries())
+    holds.add({ group: 'g', offsets: [offset] }, keys)
+  expect([...holds.largestFirst()[0]!]).toEqual([20, 21, 22])
+  expect([10, 20, 30].map((key) => holds.has(key))).toEqual([true, false, true])
+})
