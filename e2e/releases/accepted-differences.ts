@@ -708,6 +708,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'The job failed on every attempt, and repeated its work.',
         'Progress above the limit is dropped with a warning',
       ],
+      ['words', 'Only standard error differs.', 'A worker without a listener or hook for failures prints'],
     ],
   ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),

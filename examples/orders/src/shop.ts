@@ -17,6 +17,8 @@ export interface ShopOptions {
   readonly port: number
   /** If it throws, the job that sends the mail is retried. */
   readonly sendMail: (to: string, text: string) => Promise<void>
+  /** Gets the errors of failed attempts. Without it, each worker prints its distinct errors. */
+  readonly onFailure?: (error: Error) => void
 }
 
 /**
@@ -34,11 +36,12 @@ export class Shop {
   readonly #server: Server
   readonly #workers: Worker[]
 
-  static async start({ brokerUrl, port, sendMail }: ShopOptions): Promise<Shop> {
+  static async start({ brokerUrl, port, sendMail, onFailure }: ShopOptions): Promise<Shop> {
     const mq = await connect(brokerUrl, { clientId: 'shop' })
     const queues = queuesOf(mq)
     await queues.reports.schedule('sales-report', { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }, 'sales')
     const shop = new Shop(mq, queues, sendMail)
+    if (onFailure) for (const worker of shop.#workers) worker.on('failed', ({ error }) => onFailure(error))
     await once(shop.#server.listen(port, '127.0.0.1'), 'listening')
     return shop
   }

@@ -65,6 +65,8 @@ async function main(): Promise<void> {
     })
     worker.on('completed', ({ message }) => note({ type: 'completed', ...runs.get(message)! }))
     worker.on('lost', ({ message }) => runs.has(message) && note({ type: 'lost', ...runs.get(message)! }))
+    // Standard error is for faults of the client.
+    worker.on('failed', () => {})
     worker.on('error', (error) => {
       broke(error)
       process.exit(1)

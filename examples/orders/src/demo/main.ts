@@ -22,7 +22,8 @@ process.once('exit', () => rmSync(dataDir, { recursive: true, force: true }))
 
 // The broker's warnings about dead letters would push the address out of the terminal.
 const broker = await startBroker({ dataDir, ...addresses, options: { 'log-level': 'error' } })
-const shop = await Shop.start({ brokerUrl: broker.url, port: 0, sendMail: unreliableMailServer() })
+// The failures are meant for the console, not for the terminal.
+const shop = await Shop.start({ brokerUrl: broker.url, port: 0, sendMail: unreliableMailServer(), onFailure: () => {} })
 const office = await connect(broker.url, { clientId: 'office' })
 console.log(`
 A small shop is at work. Open the console:

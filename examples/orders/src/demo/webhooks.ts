@@ -29,6 +29,8 @@ export async function callWebhooks(mq: GomqClient, signal: AbortSignal): Promise
     },
     { concurrency: 4 },
   )
+  // These errors are meant for the console, not for the terminal.
+  worker.on('failed', () => {})
   await webhooks.schedule('stock', { everyMs: 20_000 }, { to: 'warehouse' }, { kind: 'stock' })
   for (let count = 1; !signal.aborted; count++) {
     const order = 1000 + count

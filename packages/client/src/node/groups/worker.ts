@@ -28,6 +28,7 @@ import { GROUP_RULES, type GroupOptions } from './group-options.js'
 import type { GroupSubscription } from './group-subscription.js'
 import { type Call, HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, isRetry, runsOnce, waitsForRoom } from './last-attempt.js'
+import { UnheardErrors } from './unheard-errors.js'
 import { type BatchOptions, callsFor, checkGathered, gather, prefetchFor } from './worker-batch.js'
 import { type WorkerEvents, WorkerListeners } from './worker-events.js'
 import { WorkerLoops } from './worker-loops.js'
@@ -118,6 +119,7 @@ export class Worker<T = unknown> {
   readonly #handlePromoted = () => this.#subscription!.handlePromoted()
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
+  readonly #unheard = new UnheardErrors()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
    * quick message would take 25 % longer. With batches, each loop has `batch.size` places.
@@ -273,6 +275,10 @@ export class Worker<T = unknown> {
     this.#subscription?.onDeath(this.takesDeaths && listeners.has('dead') ? tell : undefined)
   }
 
+  get #owner(): string {
+    return this.#isQueue ? `queue '${queueOf(this.#group)}'` : `group '${this.#group}'`
+  }
+
   #stop(): void {
     if (this.#isClosing) return
     this.#isClosing = true
@@ -332,8 +338,7 @@ export class Worker<T = unknown> {
       await Promise.race([working, this.#left])
     } catch (cause) {
       const { code, message } = GomqError.from(cause)
-      const owner = this.#isQueue ? `queue '${queueOf(this.#group)}'` : `group '${this.#group}'`
-      const error = new GomqError(code, `the worker of ${owner} has ended: ${message}`, { cause })
+      const error = new GomqError(code, `the worker of ${this.#owner} has ended: ${message}`, { cause })
       this.#listeners.tell('error', error)
       throw error
     } finally {
@@ -653,6 +658,8 @@ export class Worker<T = unknown> {
     const { outcome } = message
     const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
     if (!isDead && outcome !== 'retry' && thrown === undefined) return
+    const isHeard = this.#hooks !== undefined || this.#listeners.has('failed') || this.#listeners.has('dead')
+    if (thrown !== undefined && !isHeard) this.#unheard.print(this.#owner, thrown.error, performance.now())
     const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
       if (!message.held.isDying) this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) })
