@@ -70,6 +70,10 @@ test.for(['function', 'batch', 'thread'])(
     expect(await take({ queue: 'mail', kinds: [] })).toContain('INVALID_ARGUMENT')
     expect(await take({ name: 'g', kinds: ['a'] })).toContain('only the jobs of a queue have kinds')
     expect(await textOf('/v1/groups?name=$queues/mail')).toContain('a worker that handles the kind survey')
+    // A worker over HTTP still counts between two of its requests.
+    await take({ queue: 'mail', kinds: ['receipt'] })
+    await mq.queue('mail').add({}, { kind: 'receipt' })
+    expect(await textOf('/v1/groups?name=$queues/mail')).not.toContain('the kind receipt')
   },
 )
 
