@@ -101,17 +101,21 @@ export class S3Server {
       `-${part}.port=${this.#ports[i]}`,
       `-${part}.port.grpc=${this.#ports[i + 4]}`,
     ])
-    const [s3, filer] = this.#ports.map((port) => `http://127.0.0.1:${port}`)
+    const [s3, filer, master] = this.#ports.map((port) => `http://127.0.0.1:${port}`)
     return {
       args: [
         ...['server', '-dir=.', '-ip=127.0.0.1', '-ip.bind=127.0.0.1', '-s3', '-s3.config=s3.json', ...ports],
         ...['-s3.port.iceberg=0', '-master.telemetry=false', '-master.peers=none', '-master.volumeSizeLimitMB=16'],
+        // Each bucket takes seven volumes.
+        '-volume.max=100',
         ...['-filer.localSocket=filer.sock', '-s3.localSocket=s3.sock'],
       ],
       env: {},
-      // The filer creates the bucket as a folder.
+      // The filer creates the bucket as a folder. Uploads fail until the master has a volume to assign.
       isReady: async () =>
-        (await fetch(`${s3}/status`)).ok && (await fetch(`${filer}/buckets/shop/`, { method: 'POST' })).ok,
+        (await fetch(`${s3}/status`)).ok &&
+        (await fetch(`${master}/dir/assign`)).ok &&
+        (await fetch(`${filer}/buckets/shop/`, { method: 'POST' })).ok,
     }
   }
 }

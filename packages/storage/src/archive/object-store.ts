@@ -29,6 +29,7 @@ export interface ObjectStore {
    * All versions of all objects, in a store that can keep what was replaced or removed. The caller may delete those
    * that it has got.
    * @throws GomqError NOT_AUTHORIZED  the store keeps versions, and refuses to list them
+   * @throws GomqError UNSUPPORTED_FORMAT  its listing is not understood
    */
   versions?(): AsyncIterable<ObjectVersion>
   /** Removes a version for good. @returns false if a lock protects it  @throws GomqError NOT_AUTHORIZED */

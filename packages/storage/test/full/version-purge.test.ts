@@ -5,14 +5,19 @@ import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { purgeVersions } from '../../src/archive/writing/version-purge.js'
 import { openStore } from '../../src/node/archive/open-store.js'
 
-let server: S3Server | undefined
+const PROGRAMS = ['minio', 'weed'] as const
+type Program = (typeof PROGRAMS)[number]
+
+const servers = new Map<Program, S3Server>()
 let buckets = 0
 
-beforeEach(({ skip }) => skip(missing('minio') !== undefined, missing('minio')))
-afterAll(() => server?.[Symbol.asyncDispose]())
+beforeEach(({ skip }) => {
+  for (const program of PROGRAMS) skip(missing(program) !== undefined, missing(program))
+})
+afterAll(() => Promise.all([...servers.values()].map((server) => server[Symbol.asyncDispose]())))
 
-test('replaced and removed objects go, and current ones and those of other logs stay', async () => {
-  const { put, remove, purge, left } = await versionedBucket()
+test.each(PROGRAMS)("%s: replaced and removed objects go, and current ones and other logs' stay", async (program) => {
+  const { put, remove, purge, left } = await versionedBucket(true, program)
   await put('own/0/batches/1', 'replaced', 'current')
   await put('own/0/parts/1', 'removed')
   await remove('own/0/parts/1')
@@ -21,9 +26,15 @@ test('replaced and removed objects go, and current ones and those of other logs 
   expect(await left()).toEqual(['current', 'their new', 'their old'])
 })
 
-test('versions go that were stored before versioning began, or before it was suspended', async () => {
-  const { s3, Bucket, put, remove, purge, left } = await versionedBucket(false)
-  for (const Status of ['Enabled', 'Suspended'] as const) {
+test.each(
+  PROGRAMS.flatMap((program) => [
+    { program, changes: ['Enabled'] as const },
+    { program, changes: ['Enabled', 'Suspended'] as const },
+  ]),
+)('$program: versions go that were stored before versioning was $changes', async ({ program, changes }) => {
+  const { s3, Bucket, put, remove, purge, left } = await versionedBucket(false, program)
+  await put('own/0/batches/2', 'untouched')
+  for (const Status of changes) {
     await put('own/0/batches/1', 'old')
     await put(`own/0/batches/${Status}`, 'removed')
     await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status } })
@@ -31,11 +42,13 @@ test('versions go that were stored before versioning began, or before it was sus
   }
   await put('own/0/batches/1', 'current')
   expect(await purge()).toEqual([])
-  expect(await left()).toEqual(['current'])
+  expect(await left()).toEqual(['current', 'untouched'])
+  const { Body } = await s3.getObject({ Bucket, Key: 'gomq/own/0/batches/1' })
+  expect(await Body!.transformToString()).toBe('current')
 })
 
-test('more than 1,000 versions go', async () => {
-  const { put, purge, left } = await versionedBucket()
+test.each(PROGRAMS)('%s: more than 1,000 versions go', async (program) => {
+  const { put, purge, left } = await versionedBucket(true, program)
   await Promise.all(Array.from({ length: 34 }, (_, i) => put(`own/0/batches/${i}`, ...Array(29).fill('old'), 'new')))
   expect(await purge()).toEqual([])
   expect(await left()).toEqual(Array(34).fill('new'))
@@ -81,9 +94,10 @@ test('MinIO lists versions to every broker that may list objects', async () => {
   expect([await purge(), await left()]).toEqual([[], ['new']])
 })
 
-/** A new bucket of MinIO. Allowing locks turns its versioning on. */
-async function versionedBucket(allowsLocks = true) {
-  server ??= await S3Server.start('minio')
+/** A new bucket of a real server. Allowing locks turns its versioning on. */
+async function versionedBucket(allowsLocks = true, program: Program = 'minio') {
+  const server = servers.get(program) ?? (await S3Server.start(program))
+  servers.set(program, server)
   for (const [name, value] of Object.entries(server.env)) vi.stubEnv(name, value)
   const [s3, Bucket] = [new S3({ forcePathStyle: true }), `bucket-${buckets++}`]
   onTestFinished(() => {
@@ -116,7 +130,7 @@ async function logInWithout(s3: S3, action: string): Promise<void> {
   const rule = (Effect: string, Action: string) => ({ Effect, Action, Resource: 'arn:aws:s3:::*' })
   const Policy = JSON.stringify({ Version: '2012-10-17', Statement: [rule('Allow', 's3:*'), rule('Deny', action)] })
   const body = String(new URLSearchParams({ Action: 'AssumeRole', Version: '2011-06-15', Policy }))
-  const { href, host, hostname, protocol } = new URL(server!.env['AWS_ENDPOINT_URL_S3']!)
+  const { href, host, hostname, protocol } = new URL(servers.get('minio')!.env['AWS_ENDPOINT_URL_S3']!)
   const headers = { host, 'content-type': 'application/x-www-form-urlencoded' }
   const request = { method: 'POST', protocol, hostname, path: '/', headers, body }
   const signed = await (await s3.config.signer()).sign(request, { signingService: 'sts' })

@@ -13,6 +13,7 @@ import {
 import { clearTimeout, immediate, setTimeout } from '@gomq/protocol/node/internal'
 import type { ByteRange, ListedObject, ListOptions, ObjectStore, ObjectVersion } from '../../archive/object-store.js'
 import { explainS3Error, isLocked } from './s3-errors.js'
+import { unclearListing, type VersionPage, versionsIn } from './s3-versions.js'
 
 /** A call fails when the server has been silent for so long. */
 const SILENCE_MS = 30_000
@@ -47,14 +48,7 @@ export class S3Store implements ObjectStore {
     // The store refuses bytes that do not have this checksum.
     const command = new PutObjectCommand({ ...this.#place(key), Body: bytes, ContentMD5: await md5Of(bytes) })
     // The signature covers the checksum, so the bytes need not be hashed for it again.
-    command.middlewareStack.add(
-      (next) => (args) => {
-        const { headers } = args.request as { headers: Record<string, string> }
-        headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD'
-        return next(args)
-      },
-      { step: 'build' },
-    )
+    command.middlewareStack.add(...withFields('headers', { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' }))
     const upload = async (abortSignal: AbortSignal) => {
       const { ETag } = await this.#client.send(command, { abortSignal })
       if (ETag === undefined) throw failure('the upload is not confirmed')
@@ -115,17 +109,14 @@ export class S3Store implements ObjectStore {
   }
 
   async *versions(): AsyncGenerator<ObjectVersion, void> {
-    for (let page = await this.#versionsAfter({}); page !== undefined; ) {
-      const { Versions = [] } = page
-      // The next page begins at a version of this one, so it is fetched before the caller deletes that.
-      page = page.IsTruncated === false ? undefined : await this.#versionsAfter(page)
-      for (const { Key, VersionId = 'null', IsLatest } of Versions)
-        yield { key: Key!.slice(this.#prefix.length), id: VersionId, isOld: IsLatest === false }
-    }
+    for await (const version of versionsIn(this.#versionPages(), (key) => this.#readVersionId(key)))
+      yield { ...version, key: version.key.slice(this.#prefix.length) }
   }
 
   deleteVersion({ key, id }: ObjectVersion): Promise<boolean> {
     const command = new DeleteObjectCommand({ ...this.#place(key), VersionId: id })
+    // Google Cloud Storage numbers its versions. Its XML API reference has only this name for the number.
+    if (/^\d+$/.test(id)) command.middlewareStack.add(...withFields('query', { generation: id }))
     return this.#call('s3:DeleteObjectVersion', async (abortSignal) => {
       try {
         await this.#client.send(command, { abortSignal })
@@ -143,6 +134,31 @@ export class S3Store implements ObjectStore {
     this.#client.destroy()
   }
 
+  async *#versionPages(): AsyncGenerator<VersionPage, void> {
+    let isEmpty = true
+    for (let page = await this.#versionsAfter({}); page !== undefined; ) {
+      const { Versions, DeleteMarkers, IsTruncated, NextKeyMarker } = page
+      isEmpty &&= !Versions?.length && !DeleteMarkers?.length
+      // The next page begins at a version of this one, so it is fetched before the caller deletes that.
+      page = IsTruncated === false ? undefined : await this.#versionsAfter(page)
+      // An archive has objects, so the store has answered another question.
+      if (page === undefined && isEmpty && (await this.#keepsVersions())) throw unclearListing('is empty')
+      yield { Versions, DeleteMarkers, NextKeyMarker: page && NextKeyMarker }
+    }
+  }
+
+  /** @param Key  with the prefix */
+  #readVersionId(Key: string): Promise<string | undefined> {
+    const command = new GetObjectCommand({ Bucket: this.#bucket, Key })
+    return this.#call('s3:GetObject', async (abortSignal) => {
+      const answer = await this.#client.send(command, { abortSignal }).catch((error) => {
+        if (error.name !== 'NoSuchKey') throw error
+      })
+      ;(answer?.Body as Readable | undefined)?.destroy()
+      return answer ? (answer.VersionId ?? 'null') : undefined
+    })
+  }
+
   /** Undefined if the store knows no versions, or refuses the call and keeps none. */
   #versionsAfter(last: ListObjectVersionsOutput): Promise<ListObjectVersionsOutput | undefined> {
     const command = new ListObjectVersionsCommand({
@@ -151,6 +167,8 @@ export class S3Store implements ObjectStore {
       KeyMarker: last.NextKeyMarker,
       VersionIdMarker: last.NextVersionIdMarker || undefined,
     })
+    // Without this header, Google Cloud Storage has other names for ids and markers (its XML API reference).
+    command.middlewareStack.add(...withFields('headers', { 'x-goog-interop-list-objects-format': 'enabled' }))
     return this.#call('s3:ListBucketVersions', async (abortSignal) => {
       const page = await this.#client.send(command, { abortSignal }).catch(async (error) => {
         if (last.NextKeyMarker) throw error
@@ -158,7 +176,9 @@ export class S3Store implements ObjectStore {
         if (status === 501 || ([400, 403, 405].includes(status) && !(await this.#keepsVersions()))) return undefined
         throw error
       })
-      if (page && page.IsTruncated !== false && !page.NextKeyMarker) throw failure('the listing is incomplete')
+      if (page === undefined || page.IsTruncated === false) return page
+      const isStuck = page.NextKeyMarker === last.NextKeyMarker && page.NextVersionIdMarker === last.NextVersionIdMarker
+      if (!page.NextKeyMarker || isStuck) throw unclearListing('does not say where its next page begins')
       return page
     })
   }
@@ -239,6 +259,17 @@ function createClient(): S3Client {
     // The library passes this on to its search for credentials, which then reads the files anew.
     ...{ ignoreCache: true },
   })
+}
+
+/** A step of a command that adds headers or parameters before the request is signed. */
+function withFields(part: 'headers' | 'query', fields: Readonly<Record<string, string>>) {
+  const add =
+    <Args extends { readonly request: unknown }, Answer>(next: (args: Args) => Answer) =>
+    (args: Args) => {
+      Object.assign((args.request as Record<typeof part, object>)[part], fields)
+      return next(args)
+    }
+  return [add, { step: 'build' }] as const
 }
 
 async function md5Of(bytes: Uint8Array): Promise<string> {

@@ -121,3 +121,54 @@ test('a list of versions whose second page is refused is not complete', async ()
   })
   expect(await purgeVersions(store, ['log'], () => {})).toEqual([expect.stringContaining('s3:ListBucketVersions')])
 })
+
+const KEY = '<Key>gomq/log/0/batches/1</Key>'
+const version = (id: string, isLatest: boolean) =>
+  `<Version>${KEY}<VersionId>${id}</VersionId><IsLatest>${isLatest}</IsLatest></Version>`
+const lastPage = (...entries: string[]) =>
+  `<ListVersionsResult><IsTruncated>false</IsTruncated>${entries.join('')}</ListVersionsResult>`
+const pageBefore = (id: string, entry: string) =>
+  lastPage(
+    entry,
+    `<NextKeyMarker>gomq/log/0/batches/1</NextKeyMarker><NextVersionIdMarker>${id}</NextVersionIdMarker>`,
+  ).replace('false', 'true')
+
+test.each([
+  ['says where no page begins', '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>', 'next page'],
+  ['repeats its page', pageBefore('a', version('a', true)), 'next page'],
+  ['is empty', lastPage(), 'is empty'],
+  ['has other names for ids', lastPage(`<Version>${KEY}<IsLatest>false</IsLatest></Version>`), 'without an id'],
+  ['lacks the version that is read', lastPage(version('a', true), version('b', true)), 'which version'],
+  ['keeps a deleted version', lastPage(version('a', true), version('b', false)), 'still lists 1 after'],
+])('a purge is incomplete if the listing %s', async (_, listing, problem) => {
+  const headers = { etag: '"0"', 'x-amz-delete-marker': 'true', 'x-amz-version-id': 'c' }
+  const store = await storeOf((request, answer) =>
+    answer.writeHead(200, headers).end(request.resume().url!.includes('versions') ? listing : ''),
+  )
+  expect(await purgeVersions(store, ['log'], () => {})).toEqual([expect.stringContaining(problem)])
+})
+
+test('a read decides between two latest versions, also if they are on two pages', async () => {
+  const store = await storeOf(({ url }, answer) => {
+    if (!url!.includes('versions')) answer.writeHead(200, { 'x-amz-version-id': 'a' }).end('new')
+    else answer.end(url!.includes('key-marker') ? lastPage(version('null', true)) : pageBefore('a', version('a', true)))
+  })
+  const found: unknown[] = []
+  for await (const { id, isOld } of store.versions()) found.push({ id, isOld })
+  expect(found).toEqual([
+    { id: 'a', isOld: false },
+    { id: 'null', isOld: true },
+  ])
+})
+
+test("Google Cloud Storage is asked for Amazon's listing, and gets the generation to delete", async () => {
+  const generations = new Set(['1700000000000001', '1700000000000002'])
+  const store = await storeOf(({ method, url, headers }, answer) => {
+    const listing = lastPage(...[...generations].map((id) => version(id, id.endsWith('2'))))
+    if (method === 'DELETE') generations.delete(new URL(url!, 'http://store').searchParams.get('generation')!)
+    const isAmazon = headers['x-goog-interop-list-objects-format'] === 'enabled'
+    answer.end(method === 'DELETE' ? '' : isAmazon ? listing : listing.replaceAll('VersionId', 'Generation'))
+  })
+  expect(await purgeVersions(store, ['log'], () => {})).toEqual([])
+  expect([...generations]).toEqual(['1700000000000002'])
+})
