@@ -708,6 +708,12 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'The job failed on every attempt, and repeated its work.',
         'Progress above the limit is dropped with a warning',
       ],
+      [
+        'wrong',
+        'The runs were not at the hour that the schedule names.',
+        'The rules of time zones come with the broker',
+      ],
+      ['unsafe', 'An erasure succeeded, and the data was still readable.', 'if the archive is on SeaweedFS'],
       ['words', 'Only standard error differs.', 'A worker without a listener or hook for failures prints'],
     ],
   ),

@@ -1,6 +1,10 @@
-import { Cron } from 'croner'
+import { Cron, CronPattern } from 'croner'
 import { FIELDS, refusal } from './refusal.js'
 import { checkZone } from './time-zone.js'
+import { zoneRules } from './zone-rules.js'
+
+/** With this rule a list of hours counts as fixed times. By default it would not run at an hour that is skipped. */
+const SYNTAX = { mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' } as const
 
 /**
  * The next time after `afterMs` at which a cron expression is due in a time zone, in ms since 1970.
@@ -21,7 +25,26 @@ export function nextRun(cron: string, timeZone: string, afterMs: number): number
 
 /** Like {@link nextRun}, for a valid time zone. @param given  the expression as the user wrote it, for errors */
 export function runAfter(cron: string, timeZone: string, afterMs: number, given: string): number {
-  const job = parse(cron, timeZone, given)
+  const rules = zoneRules(timeZone)
+  if (rules === undefined) return firstAfter(parse(cron, timeZone, given), afterMs, given)
+  // Times of the zone's clock are written as if they were UTC.
+  const onClock = parse(cron, undefined, given)
+  const { endsMs, offsetsMs } = rules
+  let at = endsMs.findIndex((endMs) => afterMs < endMs)
+  if (new CronPattern(cron, undefined, SYNTAX).isFixedTime) {
+    // A clock that was set back has already shown later times.
+    const shownMs = at === 0 ? Number.NEGATIVE_INFINITY : endsMs[at - 1]! - 1 + offsetsMs[at - 1]!
+    const clockMs = firstAfter(onClock, Math.max(afterMs + offsetsMs[at]!, shownMs), given)
+    while (clockMs - offsetsMs[at]! >= endsMs[at]!) at++
+    return Math.max(clockMs - offsetsMs[at]!, endsMs[at - 1] ?? Number.NEGATIVE_INFINITY)
+  }
+  for (let fromMs = afterMs; ; fromMs = endsMs[at++]! - 1) {
+    const runMs = firstAfter(onClock, fromMs + offsetsMs[at]!, given) - offsetsMs[at]!
+    if (runMs < endsMs[at]!) return runMs
+  }
+}
+
+function firstAfter(job: Cron, afterMs: number, given: string): number {
   // The library works with whole seconds, so a call may return the time that it was given.
   for (let fromMs = afterMs; ; fromMs += 1000) {
     const next = job.nextRun(new Date(fromMs))?.getTime()
@@ -34,11 +57,10 @@ export function runAfter(cron: string, timeZone: string, afterMs: number, given:
   }
 }
 
-function parse(cron: string, timeZone: string, given: string): Cron {
+/** @param timezone  a zone with the rules of Node.js; undefined: UTC */
+function parse(cron: string, timezone: string | undefined, given: string): Cron {
   try {
-    // `fixedTimeRule` makes the library treat a list of hours as fixed times. By default it would not run at an hour
-    // that is skipped when daylight saving time begins.
-    return new Cron(cron, { timezone: timeZone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard', paused: true })
+    return new Cron(cron, { ...SYNTAX, ...(timezone === undefined ? { utcOffset: 0 } : { timezone }), paused: true })
   } catch (error) {
     const { message, field, value } = error as Error & { field?: string; value?: string }
     const name = field === 'day' ? 'day of month' : field === 'dayOfWeek' ? 'day of week' : field

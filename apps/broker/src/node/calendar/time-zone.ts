@@ -1,5 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
+import { zoneRules } from './zone-rules.js'
 
 /** Abbreviations that have one common meaning, which is also the meaning that Node.js gives them. */
 const CLEAR = /^(GMT|UCT|CET|EET|MET|WET|CAT|EAT|HST|JST)$/i
@@ -23,8 +24,9 @@ const MEANT: readonly (readonly [RegExp, string])[] = [
   [/^ART$/i, 'America/Argentina/Buenos_Aires'],
 ]
 
-/** @throws GomqError INVALID_ARGUMENT  Node.js does not know the time zone */
+/** @throws GomqError INVALID_ARGUMENT  the time zone is not known */
 export function checkZone(timeZone: string): void {
+  if (zoneRules(timeZone) !== undefined) return
   try {
     // An offset such as +02:00 is always refused, because only some versions of Node.js accept it.
     if (/^[A-Za-z]/.test(timeZone)) return void new Intl.DateTimeFormat('en', { timeZone })

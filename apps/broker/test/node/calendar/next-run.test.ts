@@ -1,3 +1,5 @@
+import { Cron } from 'croner'
+import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { nextRun } from '../../../src/node/calendar/next-run.js'
 
@@ -68,6 +70,53 @@ describe('days on which clocks change', () => {
       '2026-04-04T14:45',
     ])
   })
+})
+
+// From releases 2026a to 2026f of the tz database, which Node.js 20 does not have.
+test.each([
+  ['America/Vancouver', '16:00'],
+  ['Canada/Pacific', '16:00'],
+  ['America/Edmonton', '15:00'],
+  ['America/Winnipeg', '14:00'],
+])('9:00 in %s follows the present rules, on every version of Node.js', (zone, time) => {
+  expect(runs('0 9 15 1 *', zone, '2026-12-01', '2027-12-01')).toEqual([`2027-01-15T${time}`])
+})
+
+test('a name that only Node.js has keeps working, and one that neither has is refused', () => {
+  expect(runs('0 9 15 1 *', 'JST', '2026-12-01', '2027-12-01')).toEqual(['2027-01-15T00:00'])
+  for (const zone of ['Europe_Berlin', 'constructor', '__proto__'])
+    expect(refusalOf('@daily', zone)).toContain('is not known')
+})
+
+test('near a change of the clock, runs are those that the library finds with the rules of Node.js', () => {
+  const changes = [
+    ['Europe/Berlin', '2024-03-31T01:00Z'],
+    ['Europe/Berlin', '2024-10-27T01:00Z'],
+    ['America/Santiago', '2023-09-03T04:00Z'],
+    ['America/Santiago', '2023-04-02T03:00Z'],
+    ['Australia/Lord_Howe', '2023-09-30T15:30Z'],
+    ['Australia/Lord_Howe', '2023-04-01T15:00Z'],
+  ] as const
+  const cron = fc
+    .tuple(
+      fc.constantFrom('0', '30', '15,45', '*', '*/20'),
+      fc.constantFrom('0', '1', '2', '3', '23', '1-3', '*', '*/2'),
+      fc.constantFrom('* * *', '* * 0', '29 2 *'),
+    )
+    .map((fields) => fields.join(' '))
+  const quarters = fc.integer({ min: -12, max: 12 })
+  const isSame = fc.property(
+    fc.constantFrom(...changes),
+    cron,
+    quarters,
+    fc.constantFrom(0, -1),
+    (change, cron, n, ms) => {
+      const [timezone, afterMs] = [change[0], Date.parse(change[1]) + n * 900_000 + ms]
+      const twin = new Cron(cron, { timezone, fixedTimeRule: 'no-wildcard', paused: true })
+      expect(nextRun(cron, timezone, afterMs)).toBe(twin.nextRun(new Date(afterMs))!.getTime())
+    },
+  )
+  fc.assert(isSame, { numRuns: 500 })
 })
 
 test('names and common spellings in expressions have their usual meaning', () => {
