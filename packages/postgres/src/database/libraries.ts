@@ -76,7 +76,9 @@ const LIBRARIES: Record<string, Library> = {
   drizzle: {
     owns: (db) => db._?.session,
     isOutside: (db) => !db.rollback,
-    run: (db, text, { values }) => db._.session.prepareQuery({ sql: text, params: values }).execute(),
+    // Version 1 gives each row as an array, unless it gets a mode. Earlier ones take the columns to map in that place.
+    run: ({ _: { session } }, text, { values }) =>
+      session.prepareQuery({ sql: text, params: values }, session.objects ? 'objects' : undefined).execute(),
     transact: (db, work) => db.transaction(work),
   },
   typeOrm: {
@@ -109,8 +111,19 @@ export function runnerOf(db: Database): Run {
   const library = libraryOf(db)
   return async (statement) => {
     const result = await library.run(db, textOf(statement), statement)
-    return result?.rows ?? result
+    const rows = result?.rows ?? result
+    // TypeORM answers a change with the rows and their number.
+    if (Array.isArray(rows?.[0]) && rows.every(Array.isArray)) throw unreadableRows()
+    return rows
   }
+}
+
+/** The error for rows in which each column would be read as undefined, so that no row would seem to wait. */
+export function unreadableRows(): GomqError {
+  return new GomqError(
+    'INVALID_ARGUMENT',
+    'the outbox cannot read the rows of this database library, because they are arrays or have renamed columns; pass a pool that gives objects with the names of the columns',
+  )
 }
 
 /** Runs statements in the caller's transaction. @throws GomqError INVALID_ARGUMENT  it is none */

@@ -1,6 +1,7 @@
 import type { GomqClient } from '@gomq/client'
 import { type BrokerView, fenceOf } from '@gomq/client/internal'
 import { GomqError } from '@gomq/protocol'
+import { unreadableRows } from '../database/libraries.js'
 import type { RelayDatabase } from '../database/relay-database.js'
 import { type Run, sql } from '../database/statement.js'
 import type { Tables } from '../database/tables.js'
@@ -110,12 +111,13 @@ export class Rounds {
       select pg_try_advisory_xact_lock(${tables.relayLock}::bigint)::text as held, ${tables.isUpgraded} as upgraded,
         set_config('idle_in_transaction_session_timeout', ${SILENCE_MS_MAX}, true) as idle,
         set_config('statement_timeout', ${SILENCE_MS_MAX}, true) as statement`)
-    const isUpgraded = lock!.upgraded === 'true'
+    if (typeof lock?.held !== 'string') throw unreadableRows()
+    const isUpgraded = lock.upgraded === 'true'
     if (!isUpgraded)
       this.#warnOnce(
         'the tables of the outbox are those of release 0.4.0, so a restored broker cannot get its rows again; run outbox.migrate or outbox.sql as their owner',
       )
-    return lock!.held === 'true' ? { run, tables, isUpgraded } : undefined
+    return lock.held === 'true' ? { run, tables, isUpgraded } : undefined
   }
 
   async #work(store: Store): Promise<Ended> {

@@ -2,6 +2,9 @@ import type { Message } from '@gomq/client'
 import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder'
 import prisma from '@prisma/orm-postgres/runtime'
 import { drizzle } from 'drizzle-orm/node-postgres'
+import { drizzle as drizzleOverPostgresJs } from 'drizzle-orm/postgres-js'
+import { drizzle as drizzle1 } from 'drizzle-orm-1/node-postgres'
+import { drizzle as drizzle1OverPostgresJs } from 'drizzle-orm-1/postgres-js'
 import knex from 'knex'
 import { Kysely, PostgresDialect } from 'kysely'
 import pg from 'pg'
@@ -15,6 +18,10 @@ const setUp = usePostgres()
 type Work = (transaction: object) => Promise<void>
 type Opened = [pool: object, transact: (work: Work) => Promise<unknown>, close: () => Promise<unknown>]
 
+async function openedDrizzle(db: { transaction: Opened[1]; $client: { end: Opened[2] } }): Promise<Opened> {
+  return [db, (work) => db.transaction(work), () => db.$client.end()]
+}
+
 const LIBRARIES: Record<string, (url: string) => Promise<Opened>> = {
   async 'postgres.js'(url) {
     const db = postgres(url)
@@ -25,10 +32,10 @@ const LIBRARIES: Record<string, (url: string) => Promise<Opened>> = {
     const db = prisma({ url, contract })
     return [db, (work) => db.transaction(work), () => db.close()]
   },
-  async Drizzle(url) {
-    const db = drizzle(url)
-    return [db, (work) => db.transaction(work), () => db.$client.end()]
-  },
+  Drizzle: (url) => openedDrizzle(drizzle(url)),
+  'Drizzle over postgres.js': (url) => openedDrizzle(drizzleOverPostgresJs(url)),
+  'Drizzle 1': (url) => openedDrizzle(drizzle1(url)),
+  'Drizzle 1 over postgres.js': (url) => openedDrizzle(drizzle1OverPostgresJs(url)),
   async Kysely(connectionString) {
     const db = new Kysely({ dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }) })
     return [db, (work) => db.transaction().execute(work), () => db.destroy()]
@@ -87,4 +94,16 @@ test('a wrapper of pg works, and keeps the errors of the database', async () => 
     await outbox.publish(wrapped(client), 't/a', 0)
   })
   await expect(readOnly).rejects.toMatchObject({ code: '25006' })
+})
+
+test('rows that the outbox cannot read are an error, not an empty table', async () => {
+  const { server, outbox, mq, pool } = await setUp()
+  const asArrays = (text: string, values: string[]) => pool.query({ text, values, rowMode: 'array' })
+  await expect(outbox.status(asArrays)).rejects.toThrow('cannot read the rows')
+  const renaming = postgres(server.url, { transform: postgres.toPascal })
+  const errors: string[] = []
+  const relay = outbox.relay(renaming, mq, { onError: ({ message }) => void errors.push(message) })
+  await expect.poll(() => errors[0]).toContain('cannot read the rows')
+  await relay.close()
+  await renaming.end()
 })
