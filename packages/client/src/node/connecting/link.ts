@@ -24,6 +24,9 @@ const HURRY_MS = 500
  */
 const LEADER_CONNECT_MS_MAX = 2_000
 
+/** The same for a client that reconnects and has never reached a named leader. Its running jobs cannot wait long. */
+const DOUBTFUL_CONNECT_MS_MAX = 500
+
 /** Options of a link. */
 export interface LinkOptions {
   /** The brokers, tried in turn. */
@@ -224,7 +227,8 @@ export class Link {
 
   #tryNext(): Promise<void> {
     const { connectTimeoutMs } = this.#options
-    const timeoutMs = this.#servers.isRedirected ? Math.min(connectTimeoutMs, LEADER_CONNECT_MS_MAX) : connectTimeoutMs
+    const leaderMs = this.#servers.isDoubtful ? DOUBTFUL_CONNECT_MS_MAX : LEADER_CONNECT_MS_MAX
+    const timeoutMs = this.#servers.isRedirected ? Math.min(connectTimeoutMs, leaderMs) : connectTimeoutMs
     const address = this.#servers.next()
     this.#address = address
     return new Promise((resolve, reject) => {

@@ -28,8 +28,10 @@ export class Servers {
   #followed: string | undefined
   /** Number of members in a row that had no address of the leader for this client. */
   #unnamedCount = 0
-  /** See `ConnectPacket.unreachable`. It holds until a member declines, so that a direct connection is tried again. */
+  /** See `ConnectPacket.unreachable`. It holds until a member declines, as it does for another leader. */
   unreachable: string | undefined
+  /** How the client has connected so far: not at all, only at its own addresses, or also at a named leader's. */
+  #reached: 'none' | 'given' | 'named' = 'none'
   /** What {@link next} has returned last. */
   #last: Address | undefined
   /** At most one named leader and one other broker. A leader out of reach must not hide a member that hangs. */
@@ -53,6 +55,11 @@ export class Servers {
   /** Whether the last address was such a leader. The broker that named it was running. */
   get wasRedirected(): boolean {
     return this.#followed !== undefined
+  }
+
+  /** Whether {@link next} is a leader that this client may be unable to reach, as behind a load balancer. */
+  get isDoubtful(): boolean {
+    return this.isRedirected && this.#mayBeHidden(this.#named)
   }
 
   /** The address to try next. */
@@ -86,12 +93,8 @@ export class Servers {
     if (leader === undefined) return
     // The address has led to a member, as that of a load balancer does.
     if (leader === this.#followed) return this.handleFailed()
-    try {
-      const address = parseAddress(`${this.#addresses[0]!.isTls ? 'gomqs' : 'gomq'}://${leader}`)
-      if (!this.#isPassedOver(address)) this.#leader = address
-    } catch {
-      // The address is invalid. The next broker may know the leader.
-    }
+    const address = this.#addressOf(leader)
+    if (address !== undefined && !this.#isPassedOver(address)) this.#leader = address
   }
 
   /** Called before {@link handleLeader} when a member has not passed the client on. */
@@ -125,7 +128,24 @@ export class Servers {
   /** Called when the client has connected. Resets the count of redirects. */
   handleEstablished(): void {
     this.#redirects = this.#unnamedCount = 0
-    this.unreachable = this.#followed = undefined
+    if (this.#reached !== 'named') this.#reached = this.wasRedirected ? 'named' : 'given'
+    this.#followed = undefined
+    // The next connection need not wait for this leader again.
+    if (!this.#mayBeHidden(this.unreachable)) this.unreachable = undefined
+  }
+
+  #mayBeHidden(leader: string | undefined): boolean {
+    const address = leader ? this.#addressOf(leader) : undefined
+    return this.#reached === 'given' && address !== undefined && !this.#addresses.some((each) => isSame(each, address))
+  }
+
+  /** Undefined if the address is invalid. The next broker may know the leader. */
+  #addressOf(leader: string): Address | undefined {
+    try {
+      return parseAddress(`${this.#addresses[0]!.isTls ? 'gomqs' : 'gomq'}://${leader}`)
+    } catch {
+      return undefined
+    }
   }
 
   #isPassedOver(address: Address): boolean {

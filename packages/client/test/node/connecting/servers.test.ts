@@ -80,7 +80,14 @@ describe('a client asks to be passed on to the leader', () => {
 
   test.each<[string, (servers: Servers) => void]>([
     ['a member declines', (servers) => servers.handleDeclined(false)],
-    ['it is connected', (servers) => servers.handleEstablished()],
+    [
+      'it has reached a named leader',
+      (servers) => {
+        servers.handleLeader('e:5')
+        servers.next()
+        servers.handleEstablished()
+      },
+    ],
   ])('when it has not reached that leader, until %s', (_, end) => {
     const { servers, next } = redirected()
     servers.handleFailed()
@@ -89,6 +96,36 @@ describe('a client asks to be passed on to the leader', () => {
     expect(servers.unreachable).toBe('d:4')
     end(servers)
     expect(servers.unreachable).toBeUndefined()
+  })
+
+  test.each([
+    ['d:4', 'd:4'],
+    ['c:3', undefined],
+  ])('also on its next connection, unless the leader %s has one of its own addresses', (leader, asked) => {
+    const { servers, next } = three()
+    servers.handleLeader(leader)
+    next()
+    servers.handleFailed()
+    next()
+    servers.handleEstablished()
+    expect(servers.unreachable).toBe(asked)
+  })
+
+  test('sooner if it has only ever connected at its own addresses', () => {
+    const { servers, next } = three()
+    const doubts = (leader: string) => {
+      servers.handleLeader(leader)
+      return servers.isDoubtful
+    }
+    next()
+    expect(doubts('d:4')).toBe(false)
+    servers.handleEstablished()
+    expect([doubts('c:3'), doubts('d:4')]).toEqual([false, true])
+    next()
+    servers.handleEstablished()
+    next()
+    servers.handleEstablished()
+    expect(doubts('e:5')).toBe(false)
   })
 
   test("when the leader's address leads to a member", () => {
