@@ -10,13 +10,18 @@ export const haproxyMissing: string | undefined = missing('haproxy')
 
 /** Starts a TCP load balancer that uses its servers in turn, even those that are down. It listens a moment later. */
 export function startHaproxy(address: string, servers: readonly string[]): AsyncDisposable {
-  const file = join(temporaryDirectory(), 'haproxy.cfg')
   const lines = [
-    ...['global', 'maxconn 100', 'listen brokers', 'mode tcp', `bind ${address}`, 'balance roundrobin', 'retries 0'],
+    ...['listen brokers', 'mode tcp', `bind ${address}`, 'balance roundrobin', 'retries 0'],
     ...['connect', 'client', 'server'].map((what) => `timeout ${what} 10m`),
     ...servers.map((server, i) => `server b${i} ${server}`),
   ]
-  writeFileSync(file, `${lines.join('\n')}\n`)
+  return startHaproxyWith(lines.join('\n'))
+}
+
+/** Starts HAProxy with these sections. It listens a moment later. */
+export function startHaproxyWith(sections: string): AsyncDisposable {
+  const file = join(temporaryDirectory(), 'haproxy.cfg')
+  writeFileSync(file, `global\nmaxconn 100\n${sections}\n`)
   const child = spawn('haproxy', ['-db', '-f', file], { stdio: 'inherit' })
   const ended = once(child, 'exit')
   return {

@@ -7,7 +7,7 @@ import type { RequestMemory } from './stored-change.js'
 /** Who calls an operation, and from where. */
 export interface Caller {
   readonly requester: Requester
-  /** The address of the other end. */
+  /** `address:port` of the client, for logs and limits. */
   readonly remote: string
   /** The address of the client without its port, also if another broker has forwarded the request. */
   readonly address: string

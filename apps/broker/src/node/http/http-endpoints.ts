@@ -65,7 +65,7 @@ export class HttpEndpoints {
         nativePort,
         handleUpgraded: (socket) => leaveUncounted(socket, socket instanceof TLSSocket ? this.#https!.server : http),
       }).serve(http)
-    loadBalancers.standBefore(http)
+    loadBalancers.standBefore(http, true)
     if (certificates === undefined) return
     this.#https = new HttpsListener({ http, certificates, uncertified, connectionsMax, loadBalancers, log })
   }

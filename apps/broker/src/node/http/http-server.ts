@@ -11,7 +11,7 @@ import { admit } from './access/access.js'
 import { AnonymousRequests } from './access/anonymous-requests.js'
 import { browserGuard } from './access/guard.js'
 import { NativePortClients } from './access/native-port-clients.js'
-import { PassedCertificates } from './access/passed-certificates.js'
+import { RequestClients } from './access/request-clients.js'
 import { requesterOf } from './access/requester.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
 import { answerTunnels, clientErrorHandler } from './access/unparsed-requests.js'
@@ -53,9 +53,7 @@ export interface HttpServerOptions extends AdminParts {
   readonly log: BrokerLog
   /** With certificates this broker forwards requests over TLS; undefined: without TLS. */
   readonly certificates?: ServerCertificates | undefined
-  /**
-   * Signs and verifies the client certificate names in forwarded requests; if empty or undefined, none is forwarded.
-   */
+  /** Signs and verifies what forwarded requests say about their clients. */
   readonly clusterSecret?: readonly string[] | undefined
   /** Connections over which only health checks are answered. */
   readonly uncertified?: UncertifiedClients
@@ -101,6 +99,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const pace = new BodyPace()
   takeJsonBodies(server, bodyBytesMax, held)
   const guard = browserGuard(httpHosts)
+  const clients = new RequestClients(options.clusterSecret ?? [])
   server.addHook('onRequest', (request, reply, next) => {
     pace.begin(request.raw)
     reply.raw.once('close', () => {
@@ -109,15 +108,14 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     })
     const { socket } = request.raw
     if (nativePort.has(socket)) next(nativePort.refusalOf(socket, broker.users))
-    else next(guard(request) ?? uncertified.refusalOf(request))
+    else next(clients.handleRequest(request) ?? guard(request) ?? uncertified.refusalOf(request))
   })
   const anonymous = new AnonymousRequests(log)
-  const ofClients = new PassedCertificates(options.clusterSecret ?? [])
-  server.addHook('onRequest', leaderProxy(broker, ofClients, server.server.maxConnections, options.certificates))
+  server.addHook('onRequest', leaderProxy(broker, clients, server.server.maxConnections, options.certificates))
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists all routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
-    await admit(request, right, broker, options.authentication, ofClients)
+    await admit(request, right, broker, options.authentication, clients)
     if (right !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
   })
   server.addHook('preParsing', inflateBodies(bodyBytesMax))

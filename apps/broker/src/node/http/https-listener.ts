@@ -45,7 +45,7 @@ export class HttpsListener {
       log,
     )
     this.server = createServer({ noDelay: true, allowHalfOpen: true }, take)
-    loadBalancers.standBefore(this.server)
+    loadBalancers.standBefore(this.server, true)
     this.server.maxConnections = connectionsMax
     this.server.on('drop', () => http.closeIdleConnections())
   }

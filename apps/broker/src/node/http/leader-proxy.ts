@@ -15,8 +15,7 @@ import type { Broker } from '../../broker.js'
 import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
 import { endpoint } from '../configuration/values.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
-import { clientAddressOf, FROM_HEADER, isPassedOn } from './access/access.js'
-import { CERTIFICATE_HEADER, type PassedCertificates } from './access/passed-certificates.js'
+import { CLIENT_HEADERS, type RequestClients } from './access/request-clients.js'
 import { CONSOLE_PATHS } from './console-route.js'
 import { ForwardedRequests } from './forwarded-requests.js'
 import { sendProblem } from './problem.js'
@@ -39,11 +38,11 @@ const CONNECT_TIMEOUT_MS = 2_000
 const SILENCE_TIMEOUT_MS = HTTP_SILENCE_MS_MAX - 5_000
 /**
  * Headers that apply to one connection only (RFC 9110, 7.6.1), and are not forwarded. `expect` is answered by this
- * broker, and each broker signs the certificate header itself.
+ * broker, and each broker describes the client itself.
  */
 const HOP_BY_HOP = new Set([
   ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade', 'expect'],
-  ...['proxy-authenticate', 'proxy-authorization', CERTIFICATE_HEADER],
+  ...['proxy-authenticate', 'proxy-authorization', ...CLIENT_HEADERS],
 ])
 
 /**
@@ -65,7 +64,7 @@ function isOwn(url: string): boolean {
  */
 export function leaderProxy(
   broker: Broker,
-  ofClients: PassedCertificates,
+  clients: RequestClients,
   connectionsMax: number,
   certificates?: ServerCertificates,
 ): onRequestHookHandler {
@@ -98,9 +97,8 @@ export function leaderProxy(
       )
     }
     const forwarded = forward(request, leader.addresses.http, agent, {
-      ...ofClients.headersFor(request, isPassedOn(request)),
+      ...clients.headersFor(request),
       [HOPS_HEADER]: String(hops + 1),
-      [FROM_HEADER]: clientAddressOf(request),
     })
     requests.add(forwarded.upstream, leader.epoch, isOfWorker(request))
     pass(request, reply, forwarded, (failure) => {
@@ -141,7 +139,7 @@ interface Forwarded {
 /** @param told  headers that this broker adds */
 function forward(request: FastifyRequest, where: string, agent: Agent, told: IncomingHttpHeaders): Forwarded {
   const { host, port } = endpoint(where)
-  // This broker's guard has checked Host and Origin. They would not match the leader's address, so are not forwarded.
+  // This broker's guard has checked Host and Origin. They would not match the leader's address.
   const { origin: _, ...headers } = endToEnd(request.headers)
   const upstream = httpRequest({
     ...{ host, port, agent, method: request.method, path: request.url },

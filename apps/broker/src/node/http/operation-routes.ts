@@ -7,8 +7,7 @@ import type { Caller, Handlers } from '../admin/handler.js'
 import { DROPPING_JOBS } from '../admin/jobs-reviewed.js'
 import { parseBody } from '../admin/request-body.js'
 import { STORED_CHANGES } from '../admin/stored-change.js'
-import { remoteOf } from '../origin/client-origin.js'
-import { clientAddressOf, isOnThisMachine } from './access/access.js'
+import { clientAddressOf, clientRemoteOf, isOnThisMachine } from './access/request-clients.js'
 import { requesterOf } from './access/requester.js'
 import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
@@ -52,7 +51,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
           {
             requester: requesterOf(request),
             memory,
-            remote: remoteOf(request.raw.socket),
+            remote: clientRemoteOf(request),
             address: clientAddressOf(request),
             isOnThisMachine: isOnThisMachine(request),
             hold: (bytes) => held.hold(request.raw, bytes),

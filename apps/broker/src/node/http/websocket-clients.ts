@@ -6,7 +6,8 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { WebSocket, WebSocketServer } from 'ws'
 import type { BrokerLog } from '../../broker-log.js'
 import { takesTooMuch } from '../../shared-buffer.js'
-import { remoteOf } from '../origin/client-origin.js'
+import { placeOf, remoteOf } from '../origin/client-origin.js'
+import { missingProxyHeader } from '../origin/proxy-header.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
 import { browserGuard } from './access/guard.js'
 import type { NativePortClients } from './access/native-port-clients.js'
@@ -82,6 +83,7 @@ export class WebSocketClients {
   async #open(request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
     const { uncertified, messageBytesMax, partialBytesMax } = this.#options
     const asked = { raw: request, headers: request.headers, url: PATH }
+    if (placeOf(socket)?.lacksHeader) throw missingProxyHeader()
     const refusal = this.#guard(asked) ?? uncertified.refusalOf(asked)
     if (refusal !== undefined) throw refusal
     const offered = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim())

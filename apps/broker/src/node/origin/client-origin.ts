@@ -8,6 +8,8 @@ export interface ClientOrigin {
   readonly port: number
   /** Name in the client's certificate, if it has a valid one. */
   readonly certificateName?: string | undefined
+  /** The address is in the network of the load balancers, and has named no client. Only a broker may do that. */
+  readonly lacksHeader?: boolean
 }
 
 /** The origins that a trusted broker or load balancer has reported for the clients that it forwards. */
@@ -38,7 +40,7 @@ export function originOf(socket: Socket): ClientOrigin | undefined {
 }
 
 /** Like {@link originOf}, but without the certificate, which is slow to read. */
-export function placeOf(socket: Socket): Pick<ClientOrigin, 'address' | 'port'> | undefined {
+export function placeOf(socket: Socket): Omit<ClientOrigin, 'certificateName'> | undefined {
   const { remoteAddress: address, remotePort: port } = socket
   return TOLD.get(socket) ?? (address === undefined || port === undefined ? undefined : { address, port })
 }

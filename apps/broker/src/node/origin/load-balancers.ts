@@ -27,8 +27,9 @@ export class LoadBalancers {
   /**
    * Reads the PROXY header from connections of load balancers before the server's own listeners get them. Other
    * connections are passed on unchanged, so a PROXY header from them is not accepted.
+   * @param takesBrokers  whether other brokers connect here. The server must then refuse all others with `lacksHeader`
    */
-  standBefore(server: Server): void {
+  standBefore(server: Server, takesBrokers = false): void {
     if (this.#isEmpty) return
     const listeners = server.listeners('connection')
     server.removeAllListeners('connection')
@@ -37,7 +38,7 @@ export class LoadBalancers {
     }
     server.on('connection', (socket: Socket) => {
       if (isOriginTold(socket) || !this.#has(socket)) return pass(socket)
-      this.#learnOrigin(socket).then(
+      this.#learnOrigin(socket, takesBrokers).then(
         () => pass(socket),
         (error: Error) => {
           this.#log.info({ remote: remoteOf(socket), reason: error.message }, 'a client was refused')
@@ -51,11 +52,11 @@ export class LoadBalancers {
     return this.#addresses.check(remoteAddress, isIPv6(remoteAddress) ? 'ipv6' : 'ipv4')
   }
 
-  async #learnOrigin(socket: Socket): Promise<void> {
+  async #learnOrigin(socket: Socket, mayLack: boolean): Promise<void> {
     const own = originOf(socket)
-    const told = await readProxyHeader(socket)
+    const told = await readProxyHeader(socket, undefined, mayLack)
     // The certificate name in the header is ignored: the load balancer may trust other CAs than this broker does.
-    if (told !== undefined) tellOrigin(socket, { address: told.address, port: told.port })
+    if (told !== undefined) tellOrigin(socket, { ...told, certificateName: undefined })
     else if (own !== undefined) tellOrigin(socket, own)
   }
 }

@@ -65,7 +65,17 @@ export function encodeProxyHeader({ address, port, certificateName }: ClientOrig
 export function parseProxyHeader(bytes: Buffer): ProxyHeader | undefined {
   if (startsLike(bytes, SIGNATURE)) return parseBinary(bytes)
   if (startsLike(bytes, LINE_START)) return parseLine(bytes)
-  throw refused('does not begin with one')
+  throw missingProxyHeader()
+}
+
+/** Whether the first bytes of a connection are, or may become, a header. */
+export function mayBeProxyHeader(bytes: Buffer): boolean {
+  return startsLike(bytes, SIGNATURE) || startsLike(bytes, LINE_START)
+}
+
+/** The refusal of a connection that should have begun with a header. */
+export function missingProxyHeader(): GomqError {
+  return refused('does not begin with one')
 }
 
 /** Whether the bytes begin with `expected`, or are a prefix of it. */

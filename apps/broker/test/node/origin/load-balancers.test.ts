@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { PacketType } from '@gomq/protocol'
 import { connectPacket } from '@gomq/protocol/testing'
 import { expect, onTestFinished, test } from 'vitest'
+import { SignedHeaders } from '../../../src/node/http/access/signed-headers.js'
 import { encodeProxyHeader } from '../../../src/node/origin/proxy-header.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { TcpClient } from '../../harness/tcp-client.js'
@@ -79,8 +80,37 @@ test("the limit of connections from one address applies to the client's address"
 test('a load balancer without a header is refused, and a header from any other address is not accepted', async () => {
   const balanced = await startBroker(BALANCED)
   expect(await answerOf(await through(balanced.mqtt!.port, undefined, MQTT_CONNECT))).toBe('')
-  expect(await answerOf(await through(balanced.http!.port, undefined, request('/healthz')))).toBe('')
+  const upgrade = ['connection: upgrade', 'upgrade: websocket', 'sec-websocket-protocol: mqtt']
+  for (const asked of [request('/healthz'), request('/v1/topics'), request('/mqtt', ...upgrade)]) {
+    const socket = await through(balanced.http!.port, undefined, asked)
+    let answer = ''
+    socket.on('data', (chunk) => (answer += chunk))
+    await expect.poll(() => answer).toMatch(/^HTTP\/1.1 40.*PROXY protocol/s)
+  }
   const direct = await startBroker(['--proxy-from', '192.0.2.1', '--mqtt', '127.0.0.1:0'])
   expect(await answerOf(await through(direct.mqtt!.port, undefined, MQTT_CONNECT))).toBe('\x20\x02\0\0')
   expect(await answerOf(await through(direct.mqtt!.port, '127.0.0.1', MQTT_CONNECT))).toBe('')
+})
+
+test('a broker that forwards a request needs no header, although its address is among those of the load balancers', async () => {
+  const secret = 'the secret of the brokers in this test'
+  const broker = await startBroker([...BALANCED, '--cluster-secret', secret])
+  const asked = { method: 'GET', url: '/v1/topics', headers: {} }
+  const answerFor = async (address: string) => {
+    const signed = new SignedHeaders([secret]).write(asked, 'gomq-client', JSON.stringify({ address, port: 7 }))
+    const socket = await through(
+      broker.http!.port,
+      undefined,
+      request(asked.url, `gomq-client: ${signed['gomq-client']}`),
+    )
+    return String((await once(socket, 'data'))[0])
+  }
+  expect(await answerFor('127.0.0.1')).toMatch(/^HTTP\/1.1 200/)
+  expect(await answerFor('192.0.2.7')).toMatch(/^HTTP\/1.1 401/)
+})
+
+test('a health check in HTTP/1.0 needs no Host', async () => {
+  const broker = await startBroker(BALANCED)
+  const socket = await through(broker.http!.port, '192.0.2.7', Buffer.from('GET /readyz HTTP/1.0\r\n\r\n'))
+  expect(String((await once(socket, 'data'))[0])).toMatch(/^HTTP\/1.1 200/)
 })

@@ -5,9 +5,8 @@ import type { FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import type { Authentication, Claim } from '../../../clients/authentication.js'
 import { Requester } from '../../admin/requester.js'
-import { isLoopback } from '../../configuration/loopback.js'
-import { originOf, placeOf, remoteOf } from '../../origin/client-origin.js'
-import type { PassedCertificates } from './passed-certificates.js'
+import { originOf } from '../../origin/client-origin.js'
+import { clientAddressOf, clientRemoteOf, isOnThisMachine, type RequestClients } from './request-clients.js'
 import { letIn, noteUser } from './requester.js'
 
 /**
@@ -22,9 +21,6 @@ const OF_ADMINISTRATORS: ReadonlySet<RequiredRight> = new Set<RequiredRight>(['a
 /** The identity of a request without a user, if the broker accepts such requests. */
 const NOBODY: Identity = { user: null }
 
-/** Header with the client's address, in a request that another broker forwards. */
-export const FROM_HEADER = 'gomq-from'
-
 /**
  * Authenticates a request, and checks whether its user may use the route.
  * @throws GomqError AUTH_FAILED, NOT_AUTHORIZED, UNAVAILABLE
@@ -34,13 +30,13 @@ export async function admit(
   right: RequiredRight,
   broker: Broker,
   authentication: Authentication | undefined,
-  certificates: PassedCertificates,
+  clients: RequestClients,
 ): Promise<void> {
   if (right === 'open') {
     // A health check with an outdated password is treated like one without a user. If it were refused, the broker could
     // be restarted for no reason.
     if (request.headers.authorization !== undefined || originOf(request.raw.socket)?.certificateName !== undefined)
-      await admit(request, 'monitor', broker, authentication, certificates).catch(() => undefined)
+      await admit(request, 'monitor', broker, authentication, clients).catch(() => undefined)
     return
   }
   const { users } = broker
@@ -57,11 +53,8 @@ export async function admit(
   // Without users, the client's own address decides whether it is served, not the forwarding broker's.
   const hasAnonymous = users.count === 0 || users.admitsAnonymous
   const remote = hasAnonymous ? `${clientAddressOf(request)}:0` : claim.remote
-  // A broker that forwards a request uses its own certificate, which does not identify the user.
   const certificateName =
-    users.count > 0 && claim.certificateName !== undefined
-      ? certificates.nameOf(request, isPassedOn(request))
-      : claim.certificateName
+    users.count > 0 && claim.certificateName !== undefined ? clients.certificateNameOf(request) : claim.certificateName
   const name = await authentication?.identify(users, { ...claim, certificateName, remote })
   const authorizer = new UserAuthorizer(users)
   // There are no users, but the requester still gets an authorizer: a user may be added while the body arrives.
@@ -92,26 +85,6 @@ export async function admit(
   letIn(request, requester)
 }
 
-/**
- * Address of the client that made a request. If another broker forwards the request, a header contains the client's
- * address. The header is trusted only on a loopback connection. Otherwise the address of the connection is used.
- */
-export function clientAddressOf({ raw, headers }: FastifyRequest): string {
-  const address = placeOf(raw.socket)?.address ?? ''
-  const from = headers[FROM_HEADER]
-  return from !== undefined && isLoopback(address) ? String(from) : address
-}
-
-/** Whether the request says that another broker of the cluster forwards it. */
-export function isPassedOn({ headers }: FastifyRequest): boolean {
-  return headers[FROM_HEADER] !== undefined
-}
-
-/** Whether the request was made on this machine. */
-export function isOnThisMachine(request: FastifyRequest): boolean {
-  return isLoopback(clientAddressOf(request))
-}
-
 /** Whether the request changes nothing. */
 function isQuestion({ method }: FastifyRequest): boolean {
   return method === 'GET' || method === 'HEAD'
@@ -121,10 +94,10 @@ function isQuestion({ method }: FastifyRequest): boolean {
  * @param isNeeded  whether there are users. Without users the header Authorization is ignored, since a proxy may have
  *   set it for its own use.
  */
-function claimOf({ raw, headers }: FastifyRequest, isNeeded: boolean): Claim {
-  const remote = remoteOf(raw.socket)
-  const certificateName = originOf(raw.socket)?.certificateName
-  const { authorization } = headers
+function claimOf(request: FastifyRequest, isNeeded: boolean): Claim {
+  const remote = clientRemoteOf(request)
+  const certificateName = originOf(request.raw.socket)?.certificateName
+  const { authorization } = request.headers
   if (authorization === undefined || !isNeeded) return { credentials: null, certificateName, remote }
   const [, scheme = '', value = ''] = /^(\S+) +(\S+) *$/.exec(authorization) ?? []
   if (scheme.toLowerCase() === 'bearer') return { credentials: null, token: value, remote }

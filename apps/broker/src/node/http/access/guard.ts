@@ -4,7 +4,9 @@ import { GomqError } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 
 /** The parts of a request that are checked. */
-export type GuardedRequest = Pick<FastifyRequest, 'headers'> & { readonly raw: Pick<IncomingMessage, 'socket'> }
+export type GuardedRequest = Pick<FastifyRequest, 'headers'> & {
+  readonly raw: Pick<IncomingMessage, 'socket' | 'httpVersion'>
+}
 
 /**
  * Refuses requests that a foreign web page could make a browser send here. There are two kinds: requests from another
@@ -27,6 +29,8 @@ export function browserGuard(
   return (request) => {
     const { host, origin } = request.headers
     const scheme = 'encrypted' in request.raw.socket ? 'https' : 'http'
+    // Only HTTP/1.1 requires the header (RFC 9112, 3.2). Health checks often leave it out, and browsers never do.
+    if (host === undefined && origin === undefined && request.raw.httpVersion === '1.0') return undefined
     if (host === undefined)
       return new GomqError('INVALID_ARGUMENT', 'the header Host is missing; send the address that was connected to')
     if (!isKnown(host)) {

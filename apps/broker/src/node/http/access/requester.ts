@@ -3,7 +3,7 @@ import { invariant } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import { printable } from '../../../printable.js'
 import type { Requester } from '../../admin/requester.js'
-import { remoteOf } from '../../origin/client-origin.js'
+import { clientRemoteOf } from './request-clients.js'
 
 const REQUESTERS = new WeakMap<IncomingMessage, Requester>()
 const USERS = new WeakMap<IncomingMessage, string>()
@@ -39,11 +39,12 @@ export function shownUrl(url: string): string {
 }
 
 /** User, address and URL of a request, for a log line. */
-export function auditOf({ raw, method, url }: FastifyRequest): object {
+export function auditOf(request: FastifyRequest): object {
+  const { raw, method, url } = request
   const user = USERS.get(raw)
   return {
     ...(user !== undefined && { user: printable(user) }),
-    remote: remoteOf(raw.socket),
+    remote: clientRemoteOf(request),
     request: `${method} ${shownUrl(url)}`,
   }
 }

@@ -30,6 +30,7 @@ test.each([
     431,
     'more than 16384 bytes',
   ],
+  ['an origin and no Host', 'GET /version HTTP/1.0\r\nOrigin: http://a\r\n\r\n', 400, 'Host is missing'],
   ['no Host', 'GET /version HTTP/1.1\r\nConnection: close\r\n\r\n', 400, 'Host is missing'],
   ['CONNECT', 'CONNECT a:1 HTTP/1.1\r\nHost: localhost\r\n\r\n', 405, 'CONNECT is for proxies'],
   [
