@@ -662,5 +662,8 @@ export const LIMITS_VERSION = 1
 /** Jobs of one queue that have died without a worker, and of which no worker has heard. The oldest are not told. */
 export const UNHEARD_DEATHS_MAX = 10_000
 
-/** Jobs of each state that are looked at to tell why a queue waits. So a long queue costs no more than a short one. */
+/** Size of the sample of each state that tells why a queue waits. So a long queue costs no more than a short one. */
 export const JOB_SAMPLE_MAX = 500
+
+/** Most combinations of kind, tenant and priority whose counts correct that sample. Each takes a moment to add up. */
+export const JOB_KINDS_COUNTED_MAX = 100_000

@@ -80,13 +80,8 @@ export class JobStates {
     return lists?.map((list) => (isWanted ? list.countOf(isWanted) : list.count)) ?? JOB_STATES.map(() => 0)
   }
 
-  /** See {@link SortedJobs.byKind}. */
-  byKind(group: string, state: JobState): ReturnType<SortedJobs['byKind']> {
-    return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]?.byKind() ?? new Map()
-  }
-
   /** The jobs of a group in a state; undefined if the group has no job. */
-  listOf(group: string, state: JobState): Pick<SortedJobs, 'count' | 'find' | 'sample' | 'earliest'> | undefined {
+  listOf(group: string, state: JobState): Omit<SortedJobs, 'add' | 'retime' | 'delete'> | undefined {
     return this.#byGroup.get(group)?.[JOB_STATES.indexOf(state)]
   }
 

@@ -17,10 +17,20 @@ interface Chunk {
   earliestMs: number
 }
 
+/** The jobs of one kind. When the job at an end has left, the key stays as a bound. */
+interface OfKind {
+  count: number
+  first: number
+  last: number
+  hasFirst: boolean
+  hasLast: boolean
+}
+
 /** The keys of jobs in ascending order, each with its kind, so that a list is filtered without looking at rows. */
 export class SortedJobs {
   /** None is empty. */
   readonly #chunks: Chunk[] = []
+  readonly #byKind = new Map<JobKind, OfKind>()
   readonly #earliestMsOf: (key: number) => number
   #count = 0
 
@@ -33,12 +43,18 @@ export class SortedJobs {
     return this.#count
   }
 
+  /** The number of jobs of each kind that has some. */
+  get kinds(): ReadonlyMap<JobKind, { readonly count: number }> {
+    return this.#byKind
+  }
+
   /**
    * @param key  must not be here yet
    * @param earliestMs  lower bound of the job's time, for {@link earliest}
    */
   add(key: number, kind: JobKind, earliestMs = 0): void {
     this.#count++
+    this.#countIn(key, kind)
     const last = this.#chunks.at(-1)
     const isNewest = last === undefined || key > last.keys.at(-1)!
     if (last === undefined || (isNewest && last.keys.length >= CHUNK_JOBS_MAX / 2))
@@ -80,6 +96,7 @@ export class SortedJobs {
     const { keys, kinds } = this.#chunks[index]!
     const at = firstFrom(keys, key)
     invariant(keys[at] === key, 'a job leaves the list that has it')
+    this.#countOut(key, kinds[at]!)
     if (keys.length === 1) return void this.#chunks.splice(index, 1)
     if (at === 0) {
       keys.shift()
@@ -154,16 +171,40 @@ export class SortedJobs {
     return count
   }
 
-  /** For each kind: the number of its jobs, and the lowest key. */
-  byKind(): Map<JobKind, { count: number; readonly first: number }> {
-    const found = new Map<JobKind, { count: number; readonly first: number }>()
-    for (const { keys, kinds } of this.#chunks)
-      kinds.forEach((kind, at) => {
-        const known = found.get(kind)
-        if (known === undefined) found.set(kind, { count: 1, first: keys[at]! })
-        else known.count++
-      })
-    return found
+  /** The first or last key of each of these kinds, which must have jobs here. It searches only for ends that left. */
+  endsOf(wanted: readonly JobKind[], end: 'first' | 'last'): number[] {
+    const [step, has] = end === 'first' ? ([1, 'hasFirst'] as const) : ([-1, 'hasLast'] as const)
+    const missing = new Set(wanted.filter((kind) => !this.#byKind.get(kind)![has]))
+    const bound = [...missing].reduce((min, kind) => Math.min(min, step * this.#byKind.get(kind)![end]), Infinity)
+    for (let index = this.#chunkIndexOf(step * bound); missing.size > 0; index += step) {
+      const { keys, kinds } = this.#chunks[index]!
+      let previous: JobKind | undefined
+      for (let at = step === 1 ? 0 : keys.length - 1; at >= 0 && at < keys.length; at += step) {
+        const kind = kinds[at]!
+        if (kind !== previous && missing.delete(kind))
+          Object.assign(this.#byKind.get(kind)!, { [end]: keys[at]!, [has]: true })
+        previous = kind
+      }
+    }
+    return wanted.map((kind) => this.#byKind.get(kind)![end])
+  }
+
+  #countIn(key: number, kind: JobKind): void {
+    const own = this.#byKind.get(kind)
+    if (own === undefined)
+      return void this.#byKind.set(kind, { count: 1, first: key, last: key, hasFirst: true, hasLast: true })
+    own.count++
+    own.hasFirst ||= key <= own.first
+    own.hasLast ||= key >= own.last
+    own.first = Math.min(own.first, key)
+    own.last = Math.max(own.last, key)
+  }
+
+  #countOut(key: number, kind: JobKind): void {
+    const own = this.#byKind.get(kind)!
+    if (--own.count === 0) this.#byKind.delete(kind)
+    own.hasFirst &&= key !== own.first
+    own.hasLast &&= key !== own.last
   }
 
   /** Copies the chunk before it, because an array that has grown has spare memory. */

@@ -30,6 +30,10 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
       const count = lists.countsOf(name)[i]
       if (listed.join() !== filed.join() || count !== filed.length)
         yield `the ${state} jobs of ${name} are [${filed}], and their list has [${listed}] and counts ${count}`
+      const kinds = new Set(listed.map((key) => context.state.jobs.kindAt(key)))
+      for (const kind of lists.listOf(name, state)?.kinds.keys() ?? [])
+        if (!kinds.has(kind))
+          yield `the list of the ${state} jobs of ${name} counts a kind that no row has: ${kind.topic}`
     }
 }
 

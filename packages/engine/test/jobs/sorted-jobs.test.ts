@@ -29,5 +29,10 @@ test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed
       last: passed[count - 1],
     })
     expect(jobs.count).toBe(twin.size)
+    const kinds = [...jobs.kinds.keys()]
+    const own = kinds.map((kind) => [...twin].filter((each) => KINDS[each % 3] === kind))
+    expect([...jobs.kinds.values()].map((each) => each.count)).toEqual(own.map(({ length }) => length))
+    expect(jobs.endsOf(kinds, 'first')).toEqual(own.map((keys) => Math.min(...keys)))
+    expect(jobs.endsOf(kinds, 'last')).toEqual(own.map((keys) => Math.max(...keys)))
   }
 })

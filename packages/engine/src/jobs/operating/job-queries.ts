@@ -200,13 +200,12 @@ export class JobQueries {
   /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
   queued(group: string, then: (queued: readonly QueuedOfTopic[]) => void): void {
     const { jobs } = this.#context.state
-    this.#parts.sweep.whenSwept(() =>
-      then(
-        [...this.#context.jobs.states.byKind(group, 'queued')].map(([{ topic }, { count, first }]) => {
-          return { topic, count, first: jobs.get(first)?.offset ?? first }
-        }),
-      ),
-    )
+    this.#parts.sweep.whenSwept(() => {
+      const list = this.#context.jobs.states.listOf(group, 'queued')
+      const kinds = [...(list?.kinds ?? [])]
+      const firsts = list?.endsOf([...list.kinds.keys()], 'first').map((key) => jobs.get(key)?.offset ?? key)
+      then(kinds.map(([{ topic }, { count }], at) => ({ topic, count, first: firsts![at]! })))
+    })
   }
 
   /**

@@ -2,11 +2,12 @@ import { isDueWait, type JobWaitFacts, type QueueWaitInfo } from '@gomq/protocol
 import { isJobEnd, isOfQueue, JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { JOB_SAMPLE_MAX } from '../../limits.js'
+import { JOB_KINDS_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { JobReasons } from './job-reasons.js'
-import { countWaits } from './wait-counts.js'
+import { KindCounts } from './kind-counts.js'
+import { type CountedWait, countWaits } from './wait-counts.js'
 
 /** The jobs of a queue that have one reason, and the wait of the oldest. */
 export type QueueWait = Omit<QueueWaitInfo, 'text' | 'advice'>
@@ -37,26 +38,39 @@ export class QueueWaits {
   /** The entries of {@link countWaits}. Due jobs come first, then the longest wait. */
   ofQueue(group: string, nowMs: number): QueueWait[] {
     const { jobs } = this.#context
-    const sample = new Map(OPEN_STATES.flatMap((state) => this.#sampleOf(group, state, nowMs)))
-    const isExact = sample.size >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
-    const waits = this.ofKeys(group, [...sample.keys()], nowMs)
-    return countWaits(waits.map(([key, wait]) => ({ ...wait, key, count: sample.get(key)! })))
+    const counted = OPEN_STATES.map((state) => this.#ofState(group, state, nowMs))
+    const lookedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
+    const isExact = lookedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
+    return countWaits(counted.flatMap(({ waits }) => waits))
       .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key) }))
       .sort((a, b) => Number(isDueWait(b)) - Number(isDueWait(a)) || a.since - b.since)
   }
 
-  /** Keys of jobs, each with the number that it stands for. It has the job that was due first, for alerts. */
-  #sampleOf(group: string, state: JobState, nowMs: number): [key: number, count: number][] {
-    const list = this.#context.jobs.states.listOf(group, state)
-    const sample = list?.sample(JOB_SAMPLE_MAX) ?? []
-    const shared = sample.find(([, count]) => count > 1)
-    if (shared === undefined || state === 'blocked' || state === 'delayed') return sample
-    const first = list!.earliest((keys) =>
+  /** The waits of a sample, and its number of keys. */
+  #ofState(group: string, state: JobState, nowMs: number): { waits: CountedWait[]; keys: number } {
+    const { stored, states } = this.#context.jobs
+    const list = states.listOf(group, state)
+    const sample = new Map(list?.sample(JOB_SAMPLE_MAX))
+    const waitsOfSample = () => this.ofKeys(group, [...sample.keys()], nowMs)
+    const scaled = () => waitsOfSample().map(([key, wait]) => ({ ...wait, key, count: sample.get(key)! }))
+    if (list === undefined || sample.size === list.count || state === 'blocked' || state === 'delayed')
+      return { waits: scaled(), keys: sample.size }
+
+    // Alerts need the job that was due first.
+    const first = list.earliest((keys) =>
       this.ofKeys(group, keys, nowMs).map(([key, wait]) => [key, wait.reason === 'retry' ? wait.until! : wait.since]),
     )
-    if (first === undefined || sample.some(([key]) => key === first)) return sample
-    shared[1]--
-    return [...sample, [first, 1]]
+    if (first !== undefined && !sample.has(first)) {
+      const [shared, count] = [...sample].find(([, each]) => each > 1)!
+      sample.set(shared, count - 1).set(first, 1)
+    }
+    if (list.kinds.size > JOB_KINDS_COUNTED_MAX) return { waits: scaled(), keys: sample.size }
+    const kinds = new KindCounts(list.kinds, stored)
+    const rare = kinds.rareIn(sample)
+    // The first job of a kind tells its longest wait. Workers may have that one, so the last stands for the others.
+    for (const key of list.endsOf(rare, 'last')) sample.set(key, Math.max(2, sample.get(key) ?? 0))
+    for (const key of list.endsOf(rare, 'first')) sample.set(key, sample.get(key) ?? 1)
+    return { waits: kinds.weigh(scaled()), keys: sample.size }
   }
 
   /** Like {@link ofJobs}, by key. */

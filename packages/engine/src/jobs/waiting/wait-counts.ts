@@ -11,11 +11,15 @@ export interface CountedWait extends JobWaitFacts, Pick<QueueWaitInfo, 'count' |
 /** Adds up waits by reason, tenant and kind. For each reason, all but the largest tenants or kinds share one entry. */
 export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
   return splitBy(waits, causeOf).flatMap((ofCause) => {
-    const named = splitBy(ofCause, ({ tenant, kind }) => tenant ?? kind)
+    const unnamed = ofCause.filter(({ others }) => others !== undefined)
+    const named = splitBy(
+      ofCause.filter(({ others }) => others === undefined),
+      ({ tenant, kind }) => tenant ?? kind,
+    )
       .map(sumOf)
       .sort((a, b) => b.count - a.count)
-    if (named.length <= NAMED_MAX + 1) return named
-    const { tenant, kind, ...rest } = sumOf(named.splice(NAMED_MAX))
+    if (named.length <= NAMED_MAX + 1 && unnamed.length === 0) return named
+    const { tenant, kind, ...rest } = sumOf([...named.splice(NAMED_MAX), ...unnamed])
     return [...named, { ...rest, others: kind === undefined ? 'tenants' : 'kinds' }]
   })
 }

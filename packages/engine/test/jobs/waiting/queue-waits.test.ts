@@ -200,3 +200,39 @@ test('a postponed job says how often, apart from delayed jobs and under the next
   bench.crash()
   expect(waitsOf(bench)).toEqual(before)
 })
+
+const BY_TENANT = { by: { topicLevel: tenantLevelOf(QUEUE) }, inWorkMax: 1 }
+
+/** The counts of a reason, by kind or tenant. */
+function countsOf(bench: QueueBench, wanted: string): Record<string, number> {
+  const waits = waitsOf(bench).filter(({ reason }) => reason === wanted)
+  return Object.fromEntries(waits.map(({ kind, tenant, others, count }) => [kind ?? tenant ?? others, count]))
+}
+
+const totalOf = (bench: QueueBench) => waitsOf(bench).reduce((sum, { count }) => sum + count, 0)
+
+test.for([1, 2000])('a long queue with %i tenants has true counts for the kinds without a worker', (tenants) => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, kinds: ['a'], messages: 1 }, QUEUE)
+  const kindOf = (n: number) => (n > 1990 && n < 1994 ? `one${n}` : n % 40 === 0 ? 'some' : 'a')
+  addMany(bench, (n) => queueJob(n, {}, { kind: kindOf(n), tenant: `t${n % tenants}` }))
+  expect(countsOf(bench, 'noWorker')).toEqual({ some: 50, one1991: 1, one1992: 1, one1993: 1 })
+  expect(totalOf(bench)).toBe(2000)
+})
+
+test.for([1, 2000])('a long queue with %i kinds has true counts for large and small tenants', (kinds) => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { tenants: BY_TENANT } }, QUEUE)
+  const tenantOf = (n: number) => (n % 400 === 399 ? 'small' : n % 40 === 0 ? 'medium' : 'large')
+  addMany(bench, (n) => queueJob(n, {}, { tenant: tenantOf(n), kind: `k${n % kinds}` }))
+  expect(countsOf(bench, 'limit')).toEqual({ large: 1944, medium: 49, small: 4 })
+})
+
+test('no tenant is credited with the jobs of tenants that are not in the sample', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { tenants: BY_TENANT }, messages: 5000 }, QUEUE)
+  for (const base of [0, 2000]) addMany(bench, (n) => queueJob(base + n, {}, { tenant: `t${n}` }))
+  const { tenants, ...named } = countsOf(bench, 'limit')
+  expect(Object.values(named)).toEqual([1, 1, 1, 1, 1])
+  expect([tenants! > 1000, totalOf(bench)]).toEqual([true, 4000])
+})
