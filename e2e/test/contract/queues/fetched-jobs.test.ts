@@ -159,3 +159,40 @@ test('a job is removed from a batch that is still filling', async () => {
   await queue.addAll([{ value: 2 }, { value: 3 }])
   await expect.poll(() => started.slice(0, 2)).toEqual([1, 2])
 })
+
+/** The options of a queue whose schema waits for `check`, and refuses 13. */
+function checkedBy(check: (value: number) => unknown) {
+  const validate = async (value: unknown) => {
+    await check(value as number)
+    return value === 13 ? { issues: [{ message: 'unlucky' }] } : { value: value as number }
+  }
+  return { schema: { '~standard': { version: 1, vendor: 'test', validate } } } as const
+}
+
+test.each([0, 3])('an async schema keeps the order of the starts, with batches of %i', async (size) => {
+  await using mq = await connect((await embeddedBroker()).url)
+  await mq.queue('q').addAll(jobsOf(60))
+  const queue = mq.queue(
+    'q',
+    checkedBy((value) => sleep(value % 7 === 0 ? 10 : 0)),
+  )
+  const started: unknown[] = []
+  const run = (jobs: readonly { readonly value: unknown }[]) => void started.push(...jobs.map(({ value }) => value))
+  if (size > 0) queue.work(run, { concurrency: 8, batch: { size } })
+  else queue.work((job) => run([job]), { concurrency: 8 })
+  await queue.whenEmpty()
+  expect(started).toEqual(numbers(60).filter((value) => value !== 13))
+})
+
+test('a schema that hangs holds up later jobs only until its attempt ends', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const plain = mq.queue('q')
+  await plain.add(0, { attemptTimeoutMs: 200, maxAttempts: 1 })
+  const later = await plain.add(1)
+  let answer = () => {}
+  const hanging = new Promise<void>((resolve) => (answer = resolve))
+  const options = checkedBy((value) => value === 0 && hanging)
+  mq.queue('q', options).work(() => 'ran', { concurrency: 2 })
+  expect(await later.result()).toBe('ran')
+  answer()
+})
