@@ -581,7 +581,8 @@ export class GroupWork {
       const quota = Math.min(this.rates.ofGroup.leftAt(nowMs), this.#placesLeft)
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
-      const source = messages.ready.next({ room: Math.min(quota, first.roomAt(nowMs) + readyCount - 1), takes })
+      const free = Math.min(quota, first.roomAt(nowMs) + readyCount - 1)
+      const source = messages.ready.next({ room: free, takes, kinds: wants.kinds })
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wants)) continue

@@ -53,7 +53,7 @@ export function* tenantViews(
   for (const name of names) {
     const tenant = tenants.get(name)
     let free: Queued | undefined
-    for (const queue of tenant?.queues ?? []) {
+    for (const queue of [...(tenant?.queues ?? []), ...(tenant?.asleep ?? [])]) {
       if (queue.again) free = add(free, countOf(queue.again.toArray()), queue.again.min!)
       if (queue.backlog) free = add(free, queue.backlog.count, queue.backlog.from)
     }

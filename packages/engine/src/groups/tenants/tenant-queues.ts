@@ -9,6 +9,7 @@ import { BatchSlice } from '../messages/batch-slice.js'
 import { keyAt } from '../messages/message-key.js'
 import type { Need } from '../messages/need.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
+import { AsideLane, AsideLanes, type Demand } from './aside-lanes.js'
 import { TenantReads, type TenantReadsPort } from './tenant-reads.js'
 import { firstOf, Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
 import { TenantsInWork } from './tenants-in-work.js'
@@ -26,28 +27,6 @@ export interface TenantQueuesPort
   /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
   handleGone(ranges: readonly number[]): void
   pause(tenant: string, untilMs: number): void
-}
-
-/** What the members of a group can take now. */
-export interface Demand {
-  /** The number of messages, at least. */
-  readonly room: number
-  /** Whether a ready member is fit for such messages. */
-  takes(need: Need): boolean
-}
-
-/** A lane of messages for which no ready member was fit. The same members are fit for all of them. */
-class AsideLane extends Lane {
-  readonly name: string
-  /** That of the first message. */
-  readonly need: Need
-  count = 0
-
-  constructor(level: number, name: string, need: Need) {
-    super(level)
-    this.name = name
-    this.need = need
-  }
 }
 
 /** The message whose turn it is. */
@@ -86,7 +65,7 @@ export class TenantQueues {
   /** The queue of each redelivery. */
   readonly #again = new Map<number, TenantQueue>()
   readonly #lanes: Lane[] = []
-  readonly #asideLanes = new Map<string, AsideLane>()
+  readonly #asideLanes: AsideLanes
   #takesNew = true
 
   constructor(backlogs: Backlogs, reader: BacklogReader, port: TenantQueuesPort) {
@@ -94,6 +73,7 @@ export class TenantQueues {
     this.#reader = reader
     this.#port = port
     this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
+    this.#asideLanes = new AsideLanes(this.tenants)
     const tenantAt = (batch: TopicBatch, index: number) => this.#tenantAt(batch, index)
     this.inWork = new TenantsInWork(this.tenants, { reads: port.reads, tenantAt, pause: port.pause })
     this.reads = new TenantReads(port, {
@@ -124,7 +104,10 @@ export class TenantQueues {
   addAgain(level: number, slices: readonly BatchSlice[]): void {
     let first: number | undefined
     for (const [at, slice] of slices.entries()) {
-      this.#forEachRun(slice, (name, from, to) => this.#addAgain(name, this.#laneOf(level), from, to))
+      this.#forEachRun(slice, (name, from, to) => {
+        this.removeAgain(from, to)
+        this.#addAgain(this.tenants.queueOf(name, this.#laneOf(level)), from, to)
+      })
       first ??= slice.firstOffset
       // Scattered messages have a slice each, and should share one excerpt.
       if (slices[at + 1]?.batch === slice.batch) continue
@@ -137,11 +120,8 @@ export class TenantQueues {
   setAside({ queue: { tenant, lane } }: TenantTurn, need: Need, offset: number): void {
     const wanted = need.kind ?? this.#port.settings().filters.filter((each) => topicMatches(each, need.topic))
     const name = JSON.stringify([lane.level, need.isSuspect, wanted])
-    const aside = this.#asideLanes.get(name) ?? new AsideLane(lane.level, name, need)
-    this.#asideLanes.set(name, aside)
-    aside.count++
     this.asideCount++
-    this.#addAgain(tenant.name, aside, offset, offset + 1)
+    this.#addAgain(this.#asideLanes.queueOf(tenant.name, lane.level, name, need), offset, offset + 1)
   }
 
   /** Removes the redeliveries in [from, to). @returns those that were here, as half-open ranges */
@@ -201,10 +181,11 @@ export class TenantQueues {
   }
 
   /** The next message of a level; undefined: there is none, or it is being read. */
-  next(level: number, { room, takes }: Demand): TenantTurn | undefined {
+  next(level: number, demand: Demand): TenantTurn | undefined {
+    const { room } = demand
     if (this.#lanes[level] === undefined || this.reads.holdsUp(level)) return undefined
     for (let dropped = 0; this.reads.waiting.size < Math.min(room, TENANT_READS_MAX); ) {
-      const queue = this.#firstOf(level, takes)
+      const queue = this.#firstOf(level, demand)
       if (queue === undefined) return undefined
       const offset = firstOf(queue)
       const found = offset === undefined ? undefined : this.reads.buffer.find(offset)
@@ -267,7 +248,7 @@ export class TenantQueues {
   }
 
   get #hasAside(): boolean {
-    for (const { ranking } of this.#asideLanes.values()) if (ranking.count > 0) return true
+    for (const { ranking } of this.#asideLanes.awake) if (ranking.count > 0) return true
     return false
   }
 
@@ -277,18 +258,18 @@ export class TenantQueues {
   }
 
   /** The queue whose turn it is in a level; undefined: none can be served. */
-  #firstOf(level: number, takes: Demand['takes']): TenantQueue | undefined {
+  #firstOf(level: number, demand: Demand): TenantQueue | undefined {
     let best = this.#laneOf(level).ranking
-    for (const lane of this.#asideLanes.values()) {
+    for (const lane of this.#asideLanes.wantedBy(demand)) {
       const { lowest } = lane.ranking
       // In a tie the message that was set aside is the older one.
       if (lane.level !== level || lowest === undefined || lowest > (best.lowest ?? lowest)) continue
       // The place that is kept for a read may be the only one that is fit for the lane.
       const isReading = [...this.reads.waiting].some((queue) => queue.lane === lane)
-      if (!isReading && takes(lane.need)) best = lane.ranking
+      if (!isReading) best = lane.ranking
     }
     const { first } = best
-    return first !== undefined && this.asideCount > 0 ? this.#oldestBeside(first, takes) : first
+    return first !== undefined && this.asideCount > 0 ? this.#oldestBeside(first, demand.takes) : first
   }
 
   /** The queue of the same tenant and level with the oldest message for a ready member; undefined: it is being read. */
@@ -303,9 +284,7 @@ export class TenantQueues {
     return this.reads.waiting.has(oldest) ? undefined : oldest
   }
 
-  #addAgain(tenant: string, lane: Lane, from: number, to: number): void {
-    this.removeAgain(from, to)
-    const queue = this.tenants.queueOf(tenant, lane)
+  #addAgain(queue: TenantQueue, from: number, to: number): void {
     queue.again ??= new OffsetRanges()
     queue.again.add(from, to)
     for (let offset = from; offset < to; offset++) this.#again.set(offset, queue)
@@ -371,16 +350,9 @@ export class TenantQueues {
     this.#again.delete(offset)
     queue.again.remove(offset, offset + 1)
     if (queue.again.isEmpty) queue.again = undefined
-    if (queue.lane instanceof AsideLane) this.#handleLeftAside(queue, queue.lane)
-  }
-
-  /** Drops a queue and a lane that have become empty, because there may be any number of kinds. */
-  #handleLeftAside(queue: TenantQueue, lane: AsideLane): void {
+    if (!(queue.lane instanceof AsideLane)) return
     this.asideCount--
-    if (--lane.count === 0) this.#asideLanes.delete(lane.name)
-    if (queue.again !== undefined) return
-    lane.ranking.delete(queue)
-    queue.tenant.queues.splice(queue.tenant.queues.indexOf(queue), 1)
+    if (queue.again === undefined) this.#asideLanes.drop(queue, queue.lane)
   }
 
   #removeNew(queue: TenantQueue, to: number): void {

@@ -41,7 +41,9 @@ export interface TenantQueue {
 /** A tenant with messages that wait or are in work. */
 export interface Tenant {
   readonly name: string
-  readonly queues: TenantQueue[]
+  queues: TenantQueue[]
+  /** Queues that take no turns, because no member has wanted their messages lately. None is empty. */
+  asleep: Set<TenantQueue> | undefined
   inWork: number
   /** How many of these are stuck in a member, and do not count for the tenant's share. */
   stuck: number
@@ -125,7 +127,7 @@ export class Tenants {
   of(name: string): Tenant {
     let tenant = this.#byName.get(name)
     if (tenant !== undefined) return tenant
-    tenant = { name, queues: [], inWork: 0, stuck: 0, turn: this.#turn++, isFree: false }
+    tenant = { name, queues: [], asleep: undefined, inWork: 0, stuck: 0, turn: this.#turn++, isFree: false }
     this.#byName.set(name, tenant)
     this.#cycle = this.#turn++
     return tenant
@@ -197,7 +199,7 @@ export class Tenants {
   /** @returns whether a message of the tenant waits */
   #rank(tenant: Tenant, isHeld: boolean): boolean {
     const rank = (tenant.inWork - tenant.stuck) * TURNS + (tenant.turn % TURNS)
-    let waits = false
+    let waits = (tenant.asleep?.size ?? 0) > 0
     for (const queue of tenant.queues) {
       const { ranking } = queue.lane
       waits ||= queue.again !== undefined || queue.backlog !== undefined

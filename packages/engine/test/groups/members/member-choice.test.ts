@@ -4,6 +4,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { MemberChoice } from '../../../src/groups/members/member-choice.js'
 import { Window } from '../../../src/groups/window.js'
 import { WORKER_FROZEN_MS } from '../../../src/limits.js'
+import { Ranking } from '../../../src/ranking.js'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -135,4 +136,25 @@ test('a handout looks only at the kinds of the free workers, however many are se
   expect(wantedOf).not.toHaveBeenCalled()
   bench.work(2, { settings: {}, kinds: ['k7', 'k3'] }, QUEUE)
   expect(run(bench, 2)).toEqual([4, 8])
+})
+
+test.for([1, 50])('with %i tenants, a handout costs the same however many kinds are set aside', (tenants) => {
+  const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
+  const spies = [vi.spyOn(MemberChoice.prototype, 'nextFor'), vi.spyOn(Ranking.prototype, 'set')]
+  onTestFinished(() => void vi.restoreAllMocks())
+  const [few, many] = [10, 200].map((length) => {
+    const bench = new QueueBench()
+    bench.work(1, { settings, kinds: ['a'] }, QUEUE)
+    bench.add(...Array.from({ length }, (_, i) => queueJob(i + 1, {}, { kind: `k${i}`, tenant: `t${i % tenants}` })))
+    for (const number of [300, 301]) {
+      vi.clearAllMocks()
+      bench.add(queueJob(number, {}, { kind: 'a', tenant: 't0' }))
+      expect(run(bench, 1)).toEqual([number])
+    }
+    const calls = spies.map(({ mock }) => mock.calls.length)
+    bench.work(2, { settings, kinds: ['k7', 'k3'] }, QUEUE)
+    expect(run(bench, 2)).toEqual([4, 8])
+    return calls
+  })
+  expect(many).toEqual(few)
 })
