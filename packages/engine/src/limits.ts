@@ -581,6 +581,9 @@ export const JOB_WAITERS_MAX = 200_000
 /** Milliseconds between two looks at a job that a caller watches, or whose next step had to wait. */
 export const JOB_LOOK_MS = 100
 
+/** Number of jobs that one turn of the event loop sweeps, and of those that it forgets. Each takes 10 to 20 µs. */
+export const JOBS_SWEPT_PER_TURN = 500
+
 /** Most jobs that one step of a retry, run or removal of many changes. A larger step would delay other clients. */
 export const JOBS_CHANGED_AT_ONCE = 1_000
 

@@ -4,6 +4,8 @@ import type { Outbox } from './outbox.js'
  * Asks the driver for another turn of the event loop. Asks only once, even if several parts of the engine need a turn.
  */
 export class Turns {
+  /** Number of turns that have started. */
+  count = 0
   readonly #outbox: Pick<Outbox, 'wake'>
   #isAsked = false
 
@@ -25,5 +27,6 @@ export class Turns {
   /** Called when the turn starts. Parts that need another turn must ask again. */
   handleWake(): void {
     this.#isAsked = false
+    this.count++
   }
 }

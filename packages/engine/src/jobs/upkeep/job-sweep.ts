@@ -3,7 +3,7 @@ import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS } from '../../limits.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_SWEPT_PER_TURN } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
@@ -63,6 +63,8 @@ export class JobSweep implements Timed, TableWatcher {
   readonly #waiting: (() => void)[] = []
   #isLeading = false
   #ledSinceMs = 0
+  /** The last turn whose portion was used up. */
+  #spentTurn = -1
 
   constructor(context: EngineContext, parts: JobSweepParts, room: JobRoom) {
     this.#room = room
@@ -112,7 +114,7 @@ export class JobSweep implements Timed, TableWatcher {
 
   /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
   handleTick(nowMs: number): void {
-    const { state, options, turns, queue } = this.#context
+    const { state, options, turns, queue, budget } = this.#context
     const freed = this.#room.spared.review(nowMs)
     if (freed !== undefined) this.#sweeps.set(freed, freed)
     if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
@@ -120,15 +122,22 @@ export class JobSweep implements Timed, TableWatcher {
     const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
     const records: ControlRecord[] = []
     const isLookDue = () => (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs
-    let left = perTurn
-    for (; left > 0 && isLookDue(); left--) this.#look(this.#looks.first!, records, nowMs)
+    for (let looks = perTurn; looks > 0 && isLookDue(); looks--) this.#look(this.#looks.first!, records, nowMs)
+    // One turn may have many commits and commands, and each calls this.
+    const portion = this.#spentTurn === turns.count ? 0 : Math.min(perTurn, JOBS_SWEPT_PER_TURN)
+    let left = portion
     for (const [name, keys] of this.#sweeps)
       for (; left > 0 && this.#sweeps.has(name); left--) {
         const { done, value } = keys.next()
         if (done) this.#sweeps.delete(name)
         else this.#look(value, records, nowMs)
       }
-    this.#expire(perTurn, records, nowMs)
+    // Adds may wait for the room.
+    const expireMax = budget.keptJobs.isFull ? perTurn : portion
+    if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left === 0) {
+      this.#spentTurn = turns.count
+      turns.wake()
+    }
     // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
     const publish = () => records.length > 0 && this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
     this.#parts.cancelling.flush(records, nowMs, publish)
@@ -397,8 +406,11 @@ export class JobSweep implements Timed, TableWatcher {
     return true
   }
 
-  /** Forgets ended jobs whose time is over or whose room is needed, unless they were redriven or have got a parent. */
-  #expire(countMax: number, records: ControlRecord[], nowMs: number): void {
+  /**
+   * Forgets ended jobs whose time is over or whose room is needed, unless they were redriven or have got a parent.
+   * @returns what is left of `countMax`
+   */
+  #expire(countMax: number, records: ControlRecord[], nowMs: number): number {
     const { state, jobs } = this.#context
     let early: Map<string, number> | undefined
     let left = countMax
@@ -421,9 +433,8 @@ export class JobSweep implements Timed, TableWatcher {
       }
       if (--left === 0) break
     }
-    // Spared jobs cause no commit, after which the next portion would follow.
-    if (left === 0) this.#context.turns.wake()
     for (const [group, untilMs] of early ?? []) records.push({ kind: 'jobsDroppedEarly', group, untilMs })
+    return left
   }
 
   /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */

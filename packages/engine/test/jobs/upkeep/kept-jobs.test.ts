@@ -122,6 +122,20 @@ test('a lower count is reached, also if the jobs have ended in the reverse order
   expect([bench.state.jobs.count, bench.status(1)]).toEqual([1, 'done'])
 })
 
+test('a lower count takes one portion in a turn, however many ticks and commits that has', () => {
+  const bench = queue({}, { groupMessagesPerTurn: 2 })
+  run(bench, 'done', ...Array.from({ length: 30 }, (_, i) => job(i + 1)))
+  bench.pass(FORGET_MS)
+  bench.engine.groups.put(QUEUE, { keep: { done: { count: 0 } } }, undefined, bench.nowMs)
+  for (let ticks = 0; ticks < 20; ticks++) {
+    bench.engine.handleTick(bench.nowMs)
+    bench.commit(bench.log.length)
+  }
+  expect(bench.state.jobs.count).toBe(28)
+  bench.commitAll()
+  expect(bench.state.jobs.count).toBe(0)
+})
+
 test('an idle engine asks for a tick when the time of a job is over', () => {
   const bench = queue({ keep: { done: { ms: 7_700 } } })
   run(bench, 'done', job(1))
