@@ -143,5 +143,9 @@ test('an import right after the deletion of its queue brings back every job, and
   for (const { id } of jobs) expect(await queue.job(id).status()).toMatchObject({ at })
 
   await queue.job(jobs[1]!.id).cancel()
-  expect((await importAll()).stderr).toContain('jobs that will not run: 1')
+  expect(await importAll()).toMatchObject({ code: 0, stderr: expect.stringContaining('jobs that will not run: 1') })
+
+  await mq.queue('parents').add(0, { after: [jobs[0]!] })
+  await gomqctl(broker, ['queues', 'delete', 'q'])
+  expect(await importAll()).toMatchObject({ code: 65, stderr: expect.stringContaining('jobs that will not run: 1') })
 })

@@ -82,7 +82,6 @@ export async function importMessages(
           throw atLine(line, error)
         }
         if (message?.job && view) log ??= { ...view, storeIds: await storeIdsAt('connect', globals) }
-        if (message?.job) await jobs.prepare(message.job.queue)
         // The children may be in other queues, whose jobs the client sends in any order.
         if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
         publish(message, each.byteLength)

@@ -1,31 +1,23 @@
-import { setTimeout } from 'node:timers/promises'
 import { type GomqClient, GomqError, type Job, type OutgoingMessage } from '@gomq/client'
 import { withJobId } from '@gomq/client/internal'
-import { isJobEnd, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { CANCEL_REASONS } from '@gomq/engine/internal'
+import { isJobEnd } from '@gomq/protocol/internal'
 import type { Notes } from '../output/notes.js'
 import type { ImportedJob } from './exported-message.js'
 import { cameFrom, type TargetLog } from './target-log.js'
 
 const HOW_TO_ASK = 'to add them, name their queue with -t, or use --all-jobs'
 
-/** A broker keeps the jobs of a deleted queue for their shortest time, and then looks at them within a second. */
-const FORGET_MS = JOB_KEEP_MS_MIN + 2_000
-const POLL_MS = 200
-
 /** Adds exported jobs to their queues. They keep their ids, so a job that the broker still has is not added twice. */
 export class JobImporter {
-  /** False if a parent was left out. */
+  /** False if a parent was left out, or a job that the deletion of its queue has cancelled. */
   isComplete = true
   readonly #mq: GomqClient
   readonly #notes: Notes
   readonly #isAskedFor: (queue: string) => boolean
   readonly #leftOut = { yes: 0, maybe: 0 }
-  /** By queue, once it is prepared: whether it has cancelled jobs. */
-  readonly #hasCancelled = new Map<string, boolean>()
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
   readonly #names = new Set<string>()
-  /** When the broker has forgotten the queues that were deleted before the first job came. */
-  #forgottenMs: number | undefined
   #cancelledCount = 0
   #nameTakenCount = 0
   #endedCount = 0
@@ -35,25 +27,6 @@ export class JobImporter {
     this.#isAskedFor = isAskedFor
     this.#mq = mq
     this.#notes = notes
-  }
-
-  /**
-   * Must be awaited before {@link add}. The jobs of a queue that was just deleted stay for a moment, as ended ones. An
-   * imported job would count as their duplicate, and vanish with them.
-   */
-  async prepare(queue: string): Promise<void> {
-    for (let before = 0; !this.#hasCancelled.has(queue); ) {
-      // A user may lack the right to count. `add` reports any other failure, with its line.
-      const counts = await Promise.resolve()
-        .then(() => this.#mq.queue(queue).counts())
-        .catch(() => undefined)
-      const { done = 0, dead = 0, cancelled = 0 } = counts ?? {}
-      this.#forgottenMs ??= performance.now() + FORGET_MS
-      const mayGo = performance.now() < this.#forgottenMs || cancelled < before
-      before = cancelled
-      if (done + dead + cancelled > 0 && mayGo) await setTimeout(POLL_MS)
-      else this.#hasCancelled.set(queue, cancelled > 0)
-    }
   }
 
   /**
@@ -83,8 +56,7 @@ export class JobImporter {
       const job = await this.#mq.queue(queue).add(value, withJobId({ ...options, ...own }, id, sharesName))
       if (!job.isDuplicate) return true
       if (job.id !== id) this.#nameTakenCount++
-      else this.#knownCount++
-      if (this.#hasCancelled.get(queue) && (await isCancelled(job))) this.#cancelledCount++
+      else await this.#countKnown(job)
       return false
     } catch (error) {
       if (GomqError.from(error).code !== 'NO_SUCH_JOB') throw error
@@ -114,12 +86,15 @@ export class JobImporter {
     if (this.#nameTakenCount > 0)
       this.#notes.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
   }
-}
 
-/** Also true if the broker has forgotten the job meanwhile. */
-function isCancelled(job: Job): Promise<boolean> {
-  return job.status().then(
-    ({ state }) => state === 'cancelled',
-    (error) => GomqError.from(error).code === 'NO_SUCH_JOB',
-  )
+  /** A job of a deleted queue keeps its id while a parent needs it, or if the broker is older than 0.7.0. */
+  async #countKnown(job: Job): Promise<void> {
+    this.#knownCount++
+    // A user may lack the right to ask.
+    const status = await job.status().catch((error) => GomqError.from(error))
+    const isGone = status instanceof GomqError && status.code === 'NO_SUCH_JOB'
+    const cancelled = status instanceof GomqError || status.state !== 'cancelled' ? undefined : status
+    if (isGone || cancelled) this.#cancelledCount++
+    if (isGone || cancelled?.error?.includes(CANCEL_REASONS.groupDeleted)) this.isComplete = false
+  }
 }

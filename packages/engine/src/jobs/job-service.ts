@@ -79,7 +79,7 @@ export class JobService {
     this.updating = updating
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
-    this.adding = new JobAdding(context, groups, ids, { parents, room })
+    this.adding = new JobAdding(context, groups, ids, { parents, room, sweep })
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
     this.queries = queries
     this.commands = commands

@@ -2,6 +2,7 @@ import { offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { FENCES_PER_CONNECTION_MAX, LEADER_CLOCK_AHEAD_MS_MAX, LOOKS_PER_CONNECTION_MAX } from '../../src/limits.js'
 import { CALLER, JobBench } from '../support/job-bench.js'
+import { QUEUE, queueJob } from '../support/queue-bench.js'
 
 const OTHER = 2
 
@@ -49,6 +50,14 @@ test.each([
   expect(bench.add({ number: 2 })).toMatchObject({ code: 'PRODUCER_FENCED' })
   expect(bench.answerTo(bench.sendAsk(1, 'cancel', { fence: 7 }))).toMatchObject({ code: 'PRODUCER_FENCED' })
   expect(bench.status(1)).toMatch(/^queued/)
+})
+
+test('a row that a relay sends again does not bring back the job of a deleted queue', () => {
+  const bench = fenced()
+  bench.add(queueJob(2))
+  bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
+  bench.add(queueJob(2))
+  expect(bench.status(2)).toMatch(/^cancelled/)
 })
 
 test('another name, a question and the end of a replaced sender fence nothing', () => {

@@ -44,6 +44,7 @@ import type { JobSender } from '../follow-up-room.js'
 import type { JobRoom } from '../job-room.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
+import type { JobSweep } from '../upkeep/job-sweep.js'
 import { checkForm, type JobBatch, refuse, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 
@@ -77,13 +78,15 @@ export class JobAdding {
   readonly #filter: IdFilter
   readonly #parents: JobParents
   readonly #room: JobRoom
+  readonly #sweep: JobSweep
 
   constructor(
     context: EngineContext,
     groups: GroupPort,
     filter: IdFilter,
-    { parents, room }: { readonly parents: JobParents; readonly room: JobRoom },
+    { parents, room, sweep }: { readonly parents: JobParents; readonly room: JobRoom; readonly sweep: JobSweep },
   ) {
+    this.#sweep = sweep
     this.#room = room
     this.#context = context
     this.#groups = groups
@@ -104,6 +107,7 @@ export class JobAdding {
     { heldMs, hasAcks, ...sender }: { heldMs: number; hasAcks: boolean } & JobSender,
     nowMs: number,
   ): CheckedJobs | undefined {
+    this.#freeIds(given)
     const earlier = new Set<string>()
     for (const each of given) {
       if (each.jobs === null) continue
@@ -163,6 +167,27 @@ export class JobAdding {
       ...{ offset: this.#context.queue.logEndOffset, atMs: nowMs, ids: [id], names: null, wait: undefined },
     }
     return { record, handleCommitted: this.#context.jobs.expect(record) }
+  }
+
+  /**
+   * Forgets the jobs of a deleted queue whose ids come again, as in an import. They would stay for a moment, and a
+   * duplicate would vanish with them. A relay that sends a row again does mean the old job.
+   */
+  #freeIds(given: readonly JobBatch[]): void {
+    const { jobs, state } = this.#context
+    let isAnyFreed = false
+    for (const { jobs: added, isRelayed } of given) {
+      if (added === null || isRelayed || !state.jobs.ofGroup(added.group)?.deletedBefore) continue
+      for (const id of added.ids) {
+        const job = jobs.withId(id)
+        if (job?.kind.group !== added.group || !state.jobs.isOfDeletedQueue(job)) continue
+        if (!jobs.hasEnded(job.key) || this.#parents.isHeld(job.key)) continue
+        this.#sweep.forget(job)
+        isAnyFreed = true
+      }
+    }
+    // The log must never have two jobs with one id.
+    if (isAnyFreed) this.#groups.flush()
   }
 
   #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {

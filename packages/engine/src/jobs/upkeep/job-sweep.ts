@@ -327,7 +327,7 @@ export class JobSweep implements Timed, TableWatcher {
     this.#kept.delete(job, row)
     this.#room.spared.release(job)
     this.#drop(key)
-    if (!needsChildren(job)) this.release(key)
+    if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
     // The name and the result may quote the message.
     if (state.erasures.has(offset) || state.erasures.has(key)) return jobs.hasEnded(key) ? this.forget(job) : undefined
     if (parents.isHeld(key)) return

@@ -184,9 +184,10 @@ export class KeptJobs {
     return own
   }
 
-  #keepMsOf({ key, stage, kind }: Job): number {
-    const { rules, deletedBefore } = this.#state.jobs.ofGroup(kind.group)!
-    if (rules.ownsMessages && key < deletedBefore) return 0
+  #keepMsOf(job: Job): number {
+    if (this.#state.jobs.isOfDeletedQueue(job)) return 0
+    const { stage, kind } = job
+    const { rules } = this.#state.jobs.ofGroup(kind.group)!
     return rules.keepMsOf(stage === 'dead', kind.keepMs, this.#state.groups.get(kind.group)?.settings.keep)
   }
 

@@ -194,6 +194,12 @@ export class Jobs implements Feature {
     return row === NO_ROW ? undefined : this.rows.keyAt(row)
   }
 
+  /** Whether the job is of a queue that was deleted after it. Such a job is not kept. */
+  isOfDeletedQueue({ key, kind }: Job): boolean {
+    const { rules, deletedBefore } = this.#groups.get(kind.group)!
+    return rules.ownsMessages && key < deletedBefore
+  }
+
   /** The key that the message at `offset` has if it is a job. */
   keyAt(offset: number): number {
     return this.#moved.get(offset) ?? offset

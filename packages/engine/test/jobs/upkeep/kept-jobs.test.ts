@@ -100,6 +100,29 @@ test('the ended and the open jobs of a deleted queue are forgotten', () => {
   expect(states()).toEqual(Array(4).fill('NO_SUCH_JOB'))
 })
 
+test('the ids of a deleted queue are free at once, unless a parent elsewhere needs their jobs', () => {
+  const bench = queue({})
+  const parent = queueJob(3, { after: [1] })
+  run(bench, 'done', job(1), job(2))
+  bench.add(parent)
+  bench.pass(JOB_LOOK_MS)
+  bench.settle(1, bench.takeHanded(1), 'dead')
+  bench.add(job(4), job(5), { number: 6 }, { number: 7, after: [5, 6] })
+  bench.leave(1)
+  bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
+  const states = () => [1, 2, 3, 4, 5].map((number) => bench.status(number)?.split(':')[0])
+  expect(states()).toEqual(['done', 'done', 'dead', 'cancelled', 'cancelled'])
+
+  bench.add(job(8))
+  const before = bench.controlRecords().length
+  bench.add(job(1), job(2), parent, job(4), job(5))
+  const kinds = bench.controlRecords().map(({ kind }) => kind)
+  expect(kinds.slice(before).find((kind) => kind.startsWith('jobs'))).toBe('jobsForgotten')
+  bench.crash()
+  bench.pass(FORGET_MS)
+  expect(states()).toEqual(['queued', 'queued', 'blocked', 'queued', 'cancelled'])
+})
+
 test('many jobs are cancelled and forgotten in portions', () => {
   const bench = new JobBench({ groupMessagesPerTurn: 2 })
   bench.add(...[1, 2, 3, 4, 5].map((number) => job(number, JOB_KEEP_MS_MIN)))
