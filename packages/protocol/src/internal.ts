@@ -134,4 +134,5 @@ export {
 } from './tenants.js'
 export { TopicCache, TopicCaches } from './topic-cache.js'
 export { selectsStored } from './topic-name.js'
+export { hasHiddenData } from './value/hidden-data.js'
 export { packedText } from './value/packed-text.js'

@@ -1,41 +1,24 @@
+import { EventEmitter, on } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
 import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { gomqctl } from '../../support/clients/gomqctl.js'
+import {
+  ARRIVING,
+  expectArrivals,
+  expectTable,
+  type Paths,
+  REFUSED,
+  type Sample,
+  WARNED,
+} from '../../support/clients/sample-values.js'
 import { collectWarnings } from '../../support/clients/warnings.js'
 import { embeddedBroker } from '../../support/processes/embedded-broker.js'
 
-class Money {
-  readonly currency = 'EUR'
-  readonly #cents = 5
-  get cents(): number {
-    return this.#cents
-  }
-}
-
-class Point {
-  readonly x = 1
-}
-
-type Sample = readonly [sent: unknown, arrives: unknown]
-const same = (...values: unknown[]) => values.map((value): Sample => [value, value])
-
-/** By the beginning of their row in the manual. */
-const ARRIVING: Record<string, readonly Sample[]> = {
-  'text,': same('é🎉', true, null),
-  '`Uint8Array`': [Buffer.of(1), Uint8Array.of(1).buffer].map((bytes) => [bytes, Uint8Array.of(1)]),
-  'a number': same(65, -0, 0.5, Number.NaN),
-  'a bigint': [[7n, 7], ...same(2n ** 60n)],
-  'a `Date`': same(new Date(1_800_000_000_123)),
-  'an object, ': [new Point(), { x: 1, y: undefined, f() {} }].map((object) => [object, { x: 1 }]),
-  'an array': [[new Set([1, undefined]), [1, null]]],
-  'a `Map`': [[new Map([[1, 'a']]), { 1: 'a' }]],
-  'an `Error`': [[new TypeError('no'), { name: 'TypeError', message: 'no' }]],
-  'an object with `toJSON`': [[new URL('https://example.com'), 'https://example.com/']],
-}
-const WARNED = [Promise.resolve(1), new Headers({ a: 'b' }), /a/, new Money()]
-const REFUSED = [Float32Array.of(1), 2n ** 64n, '🎉'.slice(1)]
+const YEARLY = { everyMs: 365 * 86_400_000 }
 const REFUSED_ALONE = [undefined, () => {}, Symbol(), new Date(Number.NaN), Promise.resolve(), new Headers()]
 
 test('the samples cover the table in the manual', () => {
@@ -45,16 +28,15 @@ test('the samples cover the table in the manual', () => {
   expect(rows).toEqual(starts.map((start) => expect.stringContaining(`| ${start}`)))
 })
 
-test('by every path, a value arrives as the table says, or its sender is told', async () => {
+test('by the calls of the client, a value arrives as the table says, or its sender is told', async () => {
   await using mq = await connect((await embeddedBroker()).url)
-  const warnings = collectWarnings()
   const [messages, queue, answers] = [await mq.subscribe('t'), mq.queue('q'), mq.queue('answers')]
   const next = async () => (await messages.next()).value!.value
   const stored = async ({ id }: { id: string }) => (await queue.job(id).get()).value
   const updated = await queue.add(0)
   let result: unknown
   answers.work(() => result)
-  const paths: Record<string, (value: unknown) => Promise<unknown>> = {
+  const paths: Paths = {
     publish: (value) => mq.publish('t', value).then(next),
     publishAll: (value) => mq.publishAll('t', [value]).then(next),
     transaction: async (value) => mq.transaction().publish('t', value).commit().then(next),
@@ -66,29 +48,97 @@ test('by every path, a value arrives as the table says, or its sender is told', 
       return (await answers.add(0)).result()
     },
   }
-  const { tree } = fc.letrec<{ tree: Sample }>((tie) => ({
-    tree: fc.oneof(
-      { maxDepth: 3 },
-      fc.constantFrom(...Object.values(ARRIVING).flat()),
-      fc.oneof(fc.double(), fc.string({ unit: 'binary' })).map((value): Sample => [value, value]),
-      fc.array(tie('tree'), { maxLength: 4 }).map((all): Sample => [all.map(([a]) => a), all.map(([, b]) => b)]),
-      tie('tree').map(([sent, arrives]): Sample => [{ in: sent }, { in: arrives }]),
-    ),
-  }))
-  for (const [name, send] of Object.entries(paths)) {
-    const arrives = async ([sent, expected]: Sample) => void expect(await send([sent]), name).toEqual([expected])
-    const examples = Object.values(ARRIVING).flatMap((row) => row.map((sample): [Sample] => [sample]))
-    await fc.assert(fc.asyncProperty(tree, arrives), { numRuns: examples.length + 20, examples })
-    expect(warnings).toEqual([])
-    for (const value of WARNED) {
-      await send({ [name]: [value, value] })
-      expect(warnings.splice(0)).toEqual([expect.stringContaining(`.${name}[0] is a`)])
-    }
-    for (const value of REFUSED)
-      if (name === 'result' && typeof value === 'string') expect(await send({ value })).toEqual({ value: '\ufffd' })
-      else await expect(send({ bad: value }), name).rejects.toThrow('.bad ')
-  }
+  await expectTable(paths)
   for (const value of REFUSED_ALONE) await expect(mq.publish('t', value)).rejects.toThrow(/^value is/)
+})
+
+test('from a schedule, a value arrives as the table says, or its sender is told', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const [messages, queue, handled] = [await mq.subscribe('t'), mq.queue('q'), new EventEmitter()]
+  const runs = on(handled, 'run')
+  queue.work(({ value }) => void handled.emit('run', value))
+  await expectTable({
+    schedule: async (value) => {
+      await mq.schedule('s', YEARLY, 't', value)
+      await mq.schedules.run('s')
+      return (await messages.next()).value!.value
+    },
+    scheduleJob: async (value) => {
+      await queue.schedule('s', YEARLY, value)
+      await mq.schedules.run('q#s')
+      return (await runs.next()).value[0]
+    },
+  })
+})
+
+/** The samples that JSON can express. */
+const AS_JSON = Object.values(ARRIVING)
+  .flat()
+  .filter(([sent, arrives]) => typeof sent !== 'bigint' && isDeepStrictEqual(JSON.parse(JSON.stringify(sent)), arrives))
+const JSON_LEAVES = fc.oneof(
+  fc.double({ min: -1e15, max: 1e15, noNaN: true }).filter((value) => value !== 0),
+  fc.string({ unit: 'binary' }),
+)
+
+test('JSON arrives the same over HTTP and from gomqctl, with integers of 64 bits', async () => {
+  const { url, httpUrl } = await embeddedBroker()
+  await using mq = await connect(url)
+  const messages = await mq.subscribe('t')
+  const next = async () => (await messages.next()).value!.value
+  const stored = async (id: string) => (await mq.queue('q').job(id).get()).value
+  const request = async (method: string, path: string, fields: object, body: unknown) => {
+    const init = { method, headers: { 'content-type': 'application/json' }, body: exactJson({ ...fields, body }) }
+    const answer = await fetch(`${httpUrl}${path}`, init)
+    if (!answer.ok) throw new Error(await answer.text())
+    return (await answer.json()) as { id: string }
+  }
+  const run = async (args: string[], value: unknown) => {
+    const tcp = new URL(url).host
+    const { code, stdout, stderr } = await gomqctl({ tcp }, [...args, '--json-value'], { input: exactJson(value) })
+    if (code !== 0) throw new Error(stderr)
+    return stdout.trim()
+  }
+  const paths: Paths = {
+    pub: (value) => request('POST', '/pub', { topic: 't' }, value).then(next),
+    job: async (value) => stored((await request('POST', '/v1/jobs', { queue: 'q' }, value)).id),
+    schedule: async (value) => {
+      await request('PUT', '/v1/schedules', { name: 's', topic: 't', ...YEARLY }, value)
+      return mq.schedules.run('s').then(next)
+    },
+    'gomqctl pub': (value) => run(['-t', 't', 'pub'], value).then(next),
+    'gomqctl jobs add': (value) => run(['jobs', 'add', '--queue', 'q', '-'], value).then(stored),
+    'gomqctl jobs add --lines': (value) => run(['jobs', 'add', '--queue', 'q', '--lines'], value).then(stored),
+  }
+  await expectArrivals(paths, [...AS_JSON, ...ARRIVING['a bigint']!], JSON_LEAVES)
+  for (const [name, send] of Object.entries(paths))
+    for (const bad of REFUSED.filter((value) => typeof value !== 'object'))
+      await expect(send({ bad }), name).rejects.toThrow(/64 bits|surrogate/)
+})
+
+/** Like `JSON.stringify`, with bigints as numbers. */
+function exactJson(value: unknown): string {
+  const marked = JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? `bigint ${each}` : each))
+  return marked.replace(/"bigint (\d+)"/g, '$1')
+}
+
+test('the admin client sends JSON, and warns of what that loses', async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  const warnings = collectWarnings()
+  const add = async (body: unknown) => {
+    const { id } = await admin(mq).jobs.addToQueue({ queue: 'q', body })
+    return (await mq.queue('q').job(id).get()).value
+  }
+  const plain: Sample[] = [
+    [Object.create(null), {}],
+    [Object(1), 1],
+  ]
+  await expectArrivals({ add }, [...AS_JSON, ...plain], JSON_LEAVES)
+  expect(warnings).toEqual([])
+  const error = Object.assign(new Error('no'), { code: 7 })
+  for (const value of [...WARNED, error, new ArrayBuffer(1), Number.POSITIVE_INFINITY]) {
+    await add({ in: [value, value] })
+    expect(warnings.splice(0)).toEqual([expect.stringContaining('body.in[0] is ')])
+  }
 })
 
 test('the text of a number or an object is its JSON', async () => {
@@ -124,7 +174,18 @@ test('a time in seconds is refused, and a filter that removes warns of undefined
     () => admin(url).groups.seek('g', { time }),
   ])
     await expect(call()).rejects.toThrow('seems to be in seconds')
+  await mq.publish('t', 1, { timestamp: time })
+  expect(warnings.splice(0)).toEqual([expect.stringContaining('seems to be in seconds')])
+  await expect(queue.add(1, { deliverAt: Date.UTC(2000, 5) })).rejects.toThrow('a moment of 2000')
   expect(await queue.remove({ states, since: 1, tenant: undefined })).toBe(1)
   await admin(url).jobs.removeAll({ queue: 'q', states, kind: undefined })
-  expect(warnings).toEqual(['tenant: undefined', 'kind: undefined'].map((text) => expect.stringContaining(text)))
+  await admin(url).groups.discard('$queues/q', { offsets: undefined, kind: undefined } as object)
+  await admin(url).groups.cancel('$queues/q', { offsets: undefined })
+  expect(warnings.map((text) => text.split(':')[0])).toEqual([
+    'remove got tenant',
+    'removeJobs got kind',
+    'discard got offsets',
+    'discard got kind',
+    'cancelRetries got offsets',
+  ])
 })

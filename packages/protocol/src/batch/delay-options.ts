@@ -66,7 +66,8 @@ export function timeOf(name: string, time: Date | number | string): number {
   // A number this small is probably in the wrong unit. A Date cannot be, so it is a real time in the past.
   if (time instanceof Date) return DELIVER_AT_MIN
   checkTimeUnit(name, ms)
-  refuse(`${name} is ${ms}, a moment of 1970; it counts milliseconds since 1970${fromNowHint(name)}`)
+  const year = new Date(Math.max(0, ms)).getUTCFullYear()
+  refuse(`${name} is ${ms}, a moment of ${year}; it counts milliseconds since 1970${fromNowHint(name)}`)
 }
 
 /** Whether a time that should be in milliseconds since 1970 is a date of our years in seconds. */

@@ -33,8 +33,9 @@ const PAGING_FIELDS: readonly string[] = ['after', 'limit', 'timeoutMs']
 
 /** The fields without which an operation removes more. */
 const REMOVING_FILTERS: Partial<Record<OperationName, readonly string[]>> = {
-  removeJobs: ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'ids'],
-  discard: ['offsets', 'error', 'errorKind'],
+  removeJobs: ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'ids', 'before'],
+  discard: ['offsets', 'kind', 'before'],
+  cancelRetries: ['offsets'],
 }
 
 /** Turns the arguments and options of a method into a call of an operation. */

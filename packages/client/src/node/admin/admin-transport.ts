@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto'
-import { isMap, isSet } from 'node:util/types'
 import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
 import {
   type AnswerOf,
@@ -16,11 +15,11 @@ import {
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
 import { operationRefusal } from '../older-brokers.js'
-import { refuse } from '../option-rules.js'
 import { after } from '../timer.js'
 import type { AdminAddress } from './admin-address.js'
 import { exchange, type HttpAnswer, type HttpRequest, openAdminConnection } from './admin-connection.js'
 import { type AddressAdvice, AdminFailures, isPassing } from './admin-failures.js'
+import { jsonText } from './json-text.js'
 import { isRepeatableOperation } from './repeatable-operations.js'
 
 /** Milliseconds for a call with all its attempts. The broker itself gives up a request after the same time. */
@@ -289,18 +288,10 @@ function authorizationOf(login: NonNullable<AdminTransportOptions['login']>): st
 function encoded(name: OperationName, input: object): Omit<HttpRequest, 'headers'> {
   try {
     const { method, url, body } = requestOf(OPERATIONS[name], input)
-    return { method, url, body: body && JSON.stringify(body, keptByJson) }
+    return { method, url, body: body && jsonText(body) }
   } catch (error) {
     throw GomqError.from(error, 'INVALID_ARGUMENT')
   }
-}
-
-/** Refuses what JSON would change in silence: NaN into null, which means "no limit", or a `Map` into `{}`. */
-function keptByJson(this: Record<string, unknown>, field: string, value: unknown): unknown {
-  const given = this[field]
-  if (Number.isNaN(given)) refuse(field, given, 'a number')
-  if (ArrayBuffer.isView(given) || isMap(given) || isSet(given)) refuse(field, given, 'a value that JSON can hold')
-  return value
 }
 
 /** A signal that fires with `outer`, or after `ms`, until it is stopped. */

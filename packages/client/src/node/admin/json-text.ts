@@ -1,0 +1,34 @@
+import { isBoxedPrimitive, isMap, isNativeError, isSet } from 'node:util/types'
+import { hasHiddenData } from '@gomq/protocol/internal'
+import { refuse, warnOfLoss } from '../option-rules.js'
+
+/**
+ * A request as JSON, which changes some values in silence. Refuses NaN, because null means "no limit", and a `Map`,
+ * which becomes `{}`. Warns of the other losses in a payload.
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function jsonText(request: object): string {
+  /** Of the objects in the payload, the field `body`. */
+  const paths = new Map<unknown, string>()
+  return JSON.stringify(request, function (this: Record<string, unknown>, field, value: unknown) {
+    const given = this[field]
+    if (Number.isNaN(given)) refuse(field, given, 'a number')
+    if (ArrayBuffer.isView(given) || isMap(given) || isSet(given)) refuse(field, given, 'a value that JSON can hold')
+    const parent = paths.get(this)
+    if (parent === undefined && field !== 'body') return value
+    const path = parent === undefined ? field : Array.isArray(this) ? `${parent}[${field}]` : `${parent}.${field}`
+    if (typeof value === 'object' && value !== null) paths.set(value, path)
+    const lost = lostByJson(value)
+    if (lost) warnOfLoss(`${path} is ${lost}, which JSON cannot hold; send plain data, or give it a toJSON`)
+    return value
+  })
+}
+
+/** What the value is, if JSON loses its data. */
+function lostByJson(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : `${value}`
+  if (typeof value !== 'object' || value === null || Array.isArray(value) || isBoxedPrimitive(value)) return undefined
+  if (typeof (value as { readonly then?: unknown }).then === 'function') return 'a promise'
+  const isLost = isNativeError(value) || (Object.getPrototypeOf(value) !== null && hasHiddenData(value))
+  return isLost ? `an instance of ${value.constructor.name}` : undefined
+}
