@@ -404,6 +404,15 @@ describe('a schedule with bounds', () => {
     expect(b.runMinutes()).toEqual([-0.25])
   })
 
+  test('does not run now if it is set again before its first run, with a start of now', () => {
+    const b = new ScheduleBench()
+    b.keep('s', { everyMs: HOUR_MS })
+    b.pass(MINUTE_MS)
+    b.keep('s', { everyMs: HOUR_MS, startAt: b.nowMs - 1 })
+    b.pass(MINUTE_MS)
+    expect(b.runMinutes()).toEqual([])
+  })
+
   test('keeps its count over crashes, snapshots and deployments, also of a version without maxRuns', () => {
     const b = new ScheduleBench()
     for (let i = 0; i < 8; i++) {

@@ -146,11 +146,11 @@ test('a job has the progress and the result that its worker sends, and the worke
   const id = await add()
   const [{ receipt, headers }] = (await take()) as [TakenItem]
   expect(headers).toMatchObject({ 'gomq-job': id })
-  await extend({ receipts: [receipt], progress: { percent: 40 } })
-  expect(await jobOf(id)).toMatchObject({ state: 'inWork', attempt: 1, progress: { percent: 40 } })
-  await settle([{ receipt, outcome: 'done', result: { pages: 3 } }])
+  await extend({ receipts: [receipt], progress: { percent: 40, cut: '\ud83c' } })
+  expect(await jobOf(id)).toMatchObject({ state: 'inWork', attempt: 1, progress: { percent: 40, cut: '\ufffd' } })
+  await settle([{ receipt, outcome: 'done', result: { pages: 3, cut: '\ud83c' } }])
   expect(codes(await settle([{ receipt, outcome: 'done', result: 'another' }]))).toEqual(['ok'])
-  expect(await jobOf(id)).toMatchObject({ state: 'done', attempt: 1, result: { pages: 3 } })
+  expect(await jobOf(id)).toMatchObject({ state: 'done', attempt: 1, result: { pages: 3, cut: '\ufffd' } })
 
   const other = await add()
   const [{ receipt: second }] = (await take()) as [TakenItem]
