@@ -184,6 +184,15 @@ test.each([0, 3])('an async schema keeps the order of the starts, with batches o
   expect(started).toEqual(numbers(60).filter((value) => value !== 13))
 })
 
+test("so does that of a topic's worker", async () => {
+  await using mq = await connect((await embeddedBroker()).url)
+  await mq.publishAll('t', numbers(12))
+  const { schema } = checkedBy((value) => sleep(value % 7 === 0 ? 10 : 0))
+  const started: unknown[] = []
+  mq.topic('t', schema).worker({ group: 'g', from: 'earliest', concurrency: 8 }, ({ value }) => started.push(value))
+  await expect.poll(() => started).toEqual(numbers(12))
+})
+
 test('a schema that hangs holds up later jobs only until its attempt ends', async () => {
   await using mq = await connect((await embeddedBroker()).url)
   const plain = mq.queue('q')

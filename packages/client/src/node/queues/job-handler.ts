@@ -4,7 +4,6 @@ import { isRecord, refuse, warnOnce } from '../option-rules.js'
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { MessageChecker, type OnInvalid } from '../typed/message-checker.js'
 import { checkedHandler, toDeadLetters } from '../typed/typed-topic.js'
-import { CheckOrder } from './check-order.js'
 import { hasKind, type JobKinds } from './job-kinds.js'
 import type { QueueJob } from './queue-job.js'
 import type { QueueTarget } from './queue-options.js'
@@ -24,9 +23,8 @@ export function jobHandler(queue: QueueTarget, given: Handler, hasBatches: boole
   if (kinds === undefined && schema === undefined) return given
   const isByKind = kinds !== undefined && isRecord(given) && !isHandlerFile(given)
   if (isByKind && hasBatches) refuse('the handler', given, 'one function, because a batch has jobs of several kinds')
-  const order = new CheckOrder()
   return checkedHandler(isByKind ? byKind(kinds, given as never) : given, {
-    check: (job) => order.run(job, parseJob(queue, job, toDeadLetters) ?? leaveToOthers(job as QueueJob)),
+    check: (job) => parseJob(queue, job, toDeadLetters) ?? leaveToOthers(job as QueueJob),
   })
 }
 

@@ -14,6 +14,7 @@ import type { Message } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
+import { CheckOrder } from './check-order.js'
 import { MessageChecker, type OnInvalid } from './message-checker.js'
 import type { PublishOrder } from './publish-order.js'
 import type { SchemaInput, SchemaOutput, SchemaResult, StandardSchema } from './standard-schema.js'
@@ -202,19 +203,21 @@ export class TypedTopic<S extends StandardSchema> {
   }
 }
 
-/** Wraps the handler of a worker, so that it gets only messages that match a schema. */
+/** Wraps the handler of a worker, so that it gets only messages that match a schema, in their order. */
 export function checkedHandler(
   handler: ((work: never) => unknown) | HandlerFile,
   checker: Pick<MessageChecker<unknown, GroupMessage, { readonly value: unknown }>, 'check'>,
 ): CheckedFile | ((source: GroupMessage | GroupMessage[]) => Promise<unknown>) {
-  if (isHandlerFile(handler)) return new CheckedFile(handler, (source) => checker.check(source))
+  const order = new CheckOrder()
+  const check = (source: GroupMessage) => order.run(source, checker.check(source))
+  if (isHandlerFile(handler)) return new CheckedFile(handler, check)
   if (!callback.accepts(handler)) refuse('the handler', handler, HANDLER_EXPECTED)
   return async (source) => {
     if (!Array.isArray(source)) {
-      const message = await checker.check(source)
+      const message = await check(source)
       return message && handler(message as never)
     }
-    const checked = await Promise.all(source.map((each) => checker.check(each)))
+    const checked = await Promise.all(source.map(check))
     const messages = checked.filter((message) => message !== undefined)
     return messages.length > 0 ? handler(messages as never) : undefined
   }
