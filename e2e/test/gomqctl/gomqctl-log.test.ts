@@ -163,6 +163,8 @@ test('messages exported from a backup by time can be imported elsewhere with the
   expect(await log(['backup', broker.dataDirectory, backup])).toMatchObject({ code: 0 })
   const exported = await log(['export', backup, '-t', 'a', '--to', new Date(end).toISOString()])
   expect(exported).toMatchObject({ code: 0, stderr: '3 messages exported\n' })
+  const inSeconds = await log(['export', backup, '--to', String(Math.floor(end / 1000))])
+  expect(inSeconds).toMatchObject({ code: 0, stderr: expect.stringMatching(/Unix time, write --to 20\d\d-/) })
   // PowerShell saves the output of a program like this.
   writeFileSync(file, `\ufeff${exported.stdout.replaceAll('\n', '\r\n')}\r\n`, 'utf16le')
   await using second = await BrokerProcess.start()

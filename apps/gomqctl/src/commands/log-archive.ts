@@ -24,13 +24,11 @@ import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { withProgress } from '../output/progress.js'
 import type { LogPlace, OutputOptions } from '../program/options.js'
+import { unixTimeAmong } from '../program/unix-times.js'
 import { findingsTable } from './log-verify.js'
 
 /** Without a terminal, a restore reports its progress in a line this often. */
 const PROGRESS_LINE_MS = 10_000
-
-/** A number may be meant as a Unix time if that is so close to today: 20 years. */
-const UNIX_TIME_WITHIN_MS = 20 * 365 * 86_400_000
 
 /** The logs at one address; at least one. */
 type Logs = readonly ArchivedLog[]
@@ -93,16 +91,14 @@ async function onlyLog(logs: Logs): Promise<ArchivedLog> {
   throw usageError(text)
 }
 
-/** @throws GomqError INVALID_ARGUMENT  the number is a Unix time, in seconds or ms, and no offset of the log */
-async function refuseUnixTime(log: ArchivedLog, flag: string, { offset = 0 }: LogPlace): Promise<void> {
-  const timeMs = [1000 * offset, offset].find((ms) => Math.abs(ms - Date.now()) < UNIX_TIME_WITHIN_MS)
-  if (timeMs === undefined) return
-  // A restored log has skipped the offsets of its longest object.
-  const objects = (await listObjects(log)).filter(({ from, to }) => to - from < SKIPPED_OFFSETS_MIN)
-  if (objects.some(({ from, to }) => from <= offset && offset <= to)) return
-  throw usageError(
-    `${flag} ${offset} is read as an offset, which the log does not have; if it is a Unix time, write ${flag} ${timeText(timeMs)}`,
-  )
+/** @throws GomqError INVALID_ARGUMENT  see {@link unixTimeAmong} */
+async function refuseUnixTime(log: ArchivedLog, places: Record<string, LogPlace>): Promise<void> {
+  const mistake = await unixTimeAmong(places, async (offset) => {
+    // A restored log has skipped the offsets of its longest object.
+    const objects = (await listObjects(log)).filter(({ from, to }) => to - from < SKIPPED_OFFSETS_MIN)
+    return objects.some(({ from, to }) => from <= offset && offset <= to)
+  })
+  if (mistake !== undefined) throw usageError(mistake)
 }
 
 /**
@@ -136,7 +132,7 @@ export async function restoreFromArchive(
   notes: Notes,
 ): Promise<void> {
   const log = await onlyLog(logs)
-  await refuseUnixTime(log, '--to', to)
+  await refuseUnixTime(log, { to })
   const nowMs = Date.now()
   let lineMs = nowMs
   const { timeMs, ...restored } = await withProgress((showBar) =>
@@ -169,8 +165,7 @@ export async function exportFromArchive(
   notes: Notes,
 ): Promise<void> {
   const log = await onlyLog(logs)
-  await refuseUnixTime(log, '--from', from)
-  await refuseUnixTime(log, '--to', to)
+  await refuseUnixTime(log, { from, to })
   const writer = new ExportWriter(notes, topics)
   let thinned = 0
   let hasMetQueue = false

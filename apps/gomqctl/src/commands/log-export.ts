@@ -10,6 +10,10 @@ import { storedRecordsOf } from '../messages/stored-records.js'
 import { WaitingMessages } from '../messages/waiting-messages.js'
 import type { Notes } from '../output/notes.js'
 import type { LogPlace } from '../program/options.js'
+import { unixTimeAmong } from '../program/unix-times.js'
+
+/** Cleaning leaves gaps, so a number counts as an offset of the log if a record is within this distance. */
+const NEAR_OFFSETS = 1_000_000
 
 /** Options of `log export`. */
 export interface ExportFlags {
@@ -36,6 +40,9 @@ export async function exportMessages(
   notes: Notes,
 ): Promise<void> {
   const writer = new ExportWriter(notes, topics, await readLogOrigin(nodeFileSystem(), directory, crc32))
+  const mistake = await unixTimeAmong({ from, to }, (offset) => hasRecordNear(directory, live, offset))
+  // A script may write 2147483647 for "no end", so it is not refused.
+  if (mistake !== undefined) notes.warn(mistake)
   const range = {
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),
@@ -76,6 +83,12 @@ export async function exportMessages(
   if (missing > 0)
     writer.warn(`the broker cleaned away up to ${missing} delayed messages meanwhile; export a backup instead`)
   writer.report()
+}
+
+async function hasRecordNear(directory: string, isLive: boolean, offset: number): Promise<boolean> {
+  const [from, to] = [offset - NEAR_OFFSETS, offset + NEAR_OFFSETS] as [Offset, Offset]
+  for await (const _ of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive, from, to })) return true
+  return false
 }
 
 /** The other messages can be exported without the state, which matters when a damaged log is rescued. */
