@@ -1,4 +1,4 @@
-import { asError, reasonOf } from '../thrown-value.js'
+import { asError, causesOf, reasonOf } from '../thrown-value.js'
 
 /** At most so many errors are printed in each period. One that is left out is printed when it comes again. */
 const [PRINTED_MAX, PERIOD_MS] = [10, 60_000]
@@ -16,7 +16,7 @@ export class UnheardErrors {
   print(owner: string, thrown: unknown, nowMs: number): void {
     if (nowMs >= this.#periodEndMs) [this.#periodEndMs, this.#left] = [nowMs + PERIOD_MS, PRINTED_MAX]
     if (this.#left === 0) return
-    const reason = reasonOf(thrown).slice(0, LENGTH_MAX)
+    const reason = [thrown, ...causesOf(thrown)].map(reasonOf).join('; caused by ').slice(0, LENGTH_MAX)
     if (this.#known.has(reason)) return
     if (this.#known.size === KNOWN_MAX) this.#known.clear()
     this.#known.add(reason)
