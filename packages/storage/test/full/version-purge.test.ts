@@ -47,6 +47,20 @@ test.each(
   expect(await Body!.transformToString()).toBe('current')
 })
 
+test.each(PROGRAMS)('%s: a removed object from before versioning is not listed', async (program) => {
+  const { s3, Bucket, put, left } = await versionedBucket(false, program)
+  const store = await openStore(`s3://${Bucket}/gomq`)
+  onTestFinished(() => store.close())
+  for (const key of ['1', '2', '20']) await put(key, 'unversioned')
+  await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+  for (const key of ['2', '3']) await put(key, 'versioned')
+  for (const key of ['1', '2', '3']) await store.delete(key)
+  const keys: string[] = []
+  for await (const { key } of store.list('')) keys.push(key)
+  expect(keys).toEqual(['20'])
+  expect((await left()).filter((text) => text === 'versioned')).toHaveLength(2)
+})
+
 test.each(PROGRAMS)('%s: more than 1,000 versions go', async (program) => {
   const { put, purge, left } = await versionedBucket(true, program)
   await Promise.all(Array.from({ length: 34 }, (_, i) => put(`own/0/batches/${i}`, ...Array(29).fill('old'), 'new')))

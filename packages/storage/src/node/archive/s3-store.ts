@@ -105,7 +105,12 @@ export class S3Store implements ObjectStore {
   }
 
   async delete(key: string): Promise<void> {
-    await this.#delete(key)
+    const { DeleteMarker, VersionId, server } = await this.#delete(key)
+    // SeaweedFS 4.18 lists an object from before versioning until that version is deleted, and readers would miss it.
+    // Other stores are not asked, because each listing may cost money.
+    if (!DeleteMarker || VersionId === 'null' || !server?.startsWith('SeaweedFS')) return
+    for await (const listed of this.list(key))
+      if (listed.key === key) await this.deleteVersion({ key, id: 'null', isOld: true })
   }
 
   async *versions(): AsyncGenerator<ObjectVersion, void> {
@@ -192,8 +197,14 @@ export class S3Store implements ObjectStore {
     return (await this.#delete(PROBE_KEY)).DeleteMarker === true
   }
 
-  #delete(key: string): Promise<DeleteObjectOutput> {
+  /** @returns the answer, with its header Server */
+  #delete(key: string): Promise<DeleteObjectOutput & { readonly server?: string }> {
     const command = new DeleteObjectCommand(this.#place(key))
+    command.middlewareStack.add((next) => async (args) => {
+      const answer = await next(args)
+      const { server } = (answer.response as { headers: { server?: string } }).headers
+      return { ...answer, output: { ...answer.output, server } }
+    })
     return this.#call('s3:DeleteObject', (abortSignal) => this.#client.send(command, { abortSignal }))
   }
 
