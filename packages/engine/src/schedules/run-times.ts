@@ -24,6 +24,9 @@ export type ReadCron = (cron: string, timeZone: string | null, isZoneKept: boole
 
 const AHEAD_MS_MAX = 24 * 60 * 60 * 1000
 
+/** How far new rules of a time zone usually move a run. */
+const SHIFT_MS_MAX = 60 * 60 * 1000
+
 /** Whether `pastMs`, an earlier reading of the clock, is more than a day after `nowMs`. If so, it was wrong. */
 export function isByWrongClock(pastMs: number, nowMs: number): boolean {
   return pastMs > nowMs + AHEAD_MS_MAX
@@ -60,6 +63,19 @@ export class RunTimes {
     if (everyMs === null) return this.#nextRun(cron!, timeZone!, afterMs)
     const originMs = startAt ?? startMs
     return originMs + everyMs * (Math.floor((afterMs - originMs) / everyMs) + 1)
+  }
+
+  /**
+   * Like {@link next}, after a leader that has planned a run for `plannedMs`. If new rules of the time zone move that
+   * run, it still comes once: at its new time, or as planned if that has passed.
+   */
+  nextInstead(plannedMs: number, lastMs: number, nowMs: number): number {
+    const nextMs = this.next(lastMs, nowMs)
+    if (nextMs === plannedMs || this.#settings.everyMs !== null || this.next(lastMs, plannedMs - 1) === plannedMs)
+      return nextMs
+    const movedMs = this.next(lastMs, plannedMs - SHIFT_MS_MAX - 1)
+    if (movedMs > plannedMs + SHIFT_MS_MAX) return nextMs
+    return movedMs > nowMs ? movedMs : plannedMs
   }
 
   /**

@@ -387,9 +387,11 @@ export class Scheduling {
   #computeAnew(name: string, nowMs: number): void {
     const schedule = this.#context.state.schedules.get(name)
     if (schedule === undefined || !hasNextRun(schedule) || schedule.nextMs <= nowMs || this.#coming.has(name)) return
-    const lastMs = isByWrongClock(schedule.lastMs, nowMs) ? nowMs : schedule.lastMs
+    const wasWrong = isByWrongClock(schedule.lastMs, nowMs)
+    const lastMs = wasWrong ? nowMs : schedule.lastMs
     try {
-      const nextMs = this.#timesOf(schedule.settings).next(lastMs, nowMs)
+      const times = this.#timesOf(schedule.settings)
+      const nextMs = wasWrong ? times.next(lastMs, nowMs) : times.nextInstead(schedule.nextMs, lastMs, nowMs)
       if (nextMs !== schedule.nextMs)
         this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), lastMs, nextMs }, nowMs)
     } catch (error) {

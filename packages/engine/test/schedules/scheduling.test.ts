@@ -217,6 +217,26 @@ test('a new leader whose clock is an hour slow repeats no run', () => {
   expect(b.runMinutes()).toEqual([60, 120, 180])
 })
 
+test.each([
+  { shift: -60, at: 30, minutes: [1380, 2820] },
+  { shift: -60, at: 1410, minutes: [1440, 2820] },
+  { shift: 60, at: 30, minutes: [1500, 2940] },
+  { shift: 60, at: 1470, minutes: [1440, 2940] },
+])(
+  'new rules of a zone move runs by $shift minutes, and lose or repeat none, at minute $at',
+  ({ shift, at, minutes }) => {
+    let shiftMs = 0
+    const daily = (afterMs: number) => (Math.floor((afterMs - shiftMs) / DAY_MS) + 1) * DAY_MS + shiftMs
+    const b = new ScheduleBench({ options: { nextRun: (_cron, _zone, afterMs) => daily(afterMs) } })
+    b.keep('s', { cron: '@daily', missed: 'skip' })
+    b.pass(at * MINUTE_MS)
+    shiftMs = shift * MINUTE_MS
+    b.crash()
+    b.pass((3000 - at) * MINUTE_MS)
+    expect(b.runMinutes()).toEqual(minutes)
+  },
+)
+
 test('a schedule continues after the clock was years ahead', () => {
   const b = new ScheduleBench()
   b.nowMs += 5_000 * DAY_MS
