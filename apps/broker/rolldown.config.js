@@ -13,8 +13,15 @@ const { version, gomqctl } = JSON.parse(readFileSync(new URL('package.json', imp
 /** Libraries that fastify loads only for schemas and for `inject()`. The broker uses neither. */
 const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request']
 
+/** Source code that replaces some modules in each bundle. */
+const forAll = {
+  // A bundled `require` runs its module at the first call, which only a broker with a schedule makes.
+  'node/calendar/zone-library.js': "export const zoneLibrary = () => require('moment-timezone')",
+}
+
 /** Source code that replaces some modules in the single-file bundle of the test broker. */
 const forTests = {
+  ...forAll,
   // etcd's library takes longer to load than all the rest.
   'node/cluster.js': "export const joinCluster = () => { throw new Error('a broker for tests joins no cluster') }",
   // AWS's library is large, and a test has no need of a bucket.
@@ -34,9 +41,9 @@ const realTimers = Object.fromEntries(
   ]),
 )
 
-function moduleForTests(id) {
-  const path = id.replaceAll('\\', '/')
-  return Object.entries(forTests).find(([end]) => path.endsWith(`/dist/${end}`))?.[1]
+function replacing(modules) {
+  const load = (id) => Object.entries(modules).find(([end]) => id.replaceAll('\\', '/').endsWith(`/dist/${end}`))?.[1]
+  return { name: 'replacing', load }
 }
 
 /** Adds the entry point that bundlers choose by the condition `module`. It must be an ES module. */
@@ -67,7 +74,7 @@ export default defineConfig([
     },
     external: ['etcd3', ...unused],
     platform: 'node',
-    plugins: [licences(), buildId()],
+    plugins: [licences(), buildId(), replacing(forAll)],
     output: { dir, format: 'esm', chunkFileNames: '[name].js', comments: { jsdoc: false }, cleanDir: true },
   },
   // The test broker as CommonJS, which Jest loads by default. It is one file, because `import()` does not work there.
@@ -75,7 +82,7 @@ export default defineConfig([
     input: 'dist/node/testing/index.js',
     platform: 'node',
     transform: { inject: realTimers },
-    plugins: [licences(), builtins(), { name: 'for-tests', load: moduleForTests }, forBundlers()],
+    plugins: [licences(), builtins(), replacing(forTests), forBundlers()],
     output: { dir: commonjs, format: 'cjs', entryFileNames: 'testing.cjs', codeSplitting: false, cleanDir: true },
   },
   {

@@ -1,4 +1,4 @@
-import moment from 'moment-timezone'
+import { zoneLibrary } from './zone-library.js'
 
 /** The periods in which the clock of a zone has one offset, in their order. */
 export interface ZoneRules {
@@ -17,7 +17,7 @@ const known = new WeakMap<object, ZoneRules>()
  * @returns undefined if the database lacks the name. Node.js has a few more, such as `JST`
  */
 export function zoneRules(name: string): ZoneRules | undefined {
-  const zone = moment.tz.zone(name)
+  const zone = zoneLibrary().tz.zone(name)
   // The library also takes `_` for `/`.
   if (zone === null || zone.name.toLowerCase() !== name.toLowerCase()) return undefined
   if (!known.has(zone))
