@@ -23,7 +23,7 @@ import {
 } from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
 import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
-import { type Database, runnerInside, runnerOf } from './database/libraries.js'
+import { type Database, runnerInside, runnerOf, unreadableRows } from './database/libraries.js'
 import { definitionsOf, migrate, ROW_SETTING } from './database/migration.js'
 import { type Run, sql, textOf, textsOf } from './database/statement.js'
 import { CANCELLED, Tables } from './database/tables.js'
@@ -311,6 +311,7 @@ export class Outbox {
       extract(epoch from clock_timestamp() - min(created_at) filter (where error is null))::text as age
       from ${this.#tables.outbox}`)
     const { waiting, age, refused } = row!
+    if (waiting === undefined) throw unreadableRows()
     return { waiting: Number(waiting), oldestMs: Math.ceil(Number(age) * 1000), refused: Number(refused) }
   }
 

@@ -101,6 +101,7 @@ test('rows that the outbox cannot read are an error, not an empty table', async 
   const asArrays = (text: string, values: string[]) => pool.query({ text, values, rowMode: 'array' })
   await expect(outbox.status(asArrays)).rejects.toThrow('cannot read the rows')
   const renaming = postgres(server.url, { transform: postgres.toPascal })
+  await expect(outbox.status(renaming)).rejects.toThrow('cannot read the rows')
   const errors: string[] = []
   const relay = outbox.relay(renaming, mq, { onError: ({ message }) => void errors.push(message) })
   await expect.poll(() => errors[0]).toContain('cannot read the rows')
