@@ -76,10 +76,15 @@ describe('days on which clocks change', () => {
 test.each([
   ['America/Vancouver', '16:00'],
   ['Canada/Pacific', '16:00'],
+  ['america/vancouver', '16:00'],
   ['America/Edmonton', '15:00'],
   ['America/Winnipeg', '14:00'],
 ])('9:00 in %s follows the present rules, on every version of Node.js', (zone, time) => {
   expect(runs('0 9 15 1 *', zone, '2026-12-01', '2027-12-01')).toEqual([`2027-01-15T${time}`])
+})
+
+test('a fixed time does not come again for a leader that starts in the repeated hour', () => {
+  expect(runs('30 2 * * *', 'Europe/Berlin', '2026-10-25T01:10Z', '2026-10-27')).toEqual(['2026-10-26T01:30'])
 })
 
 test('a name that only Node.js has keeps working, and one that neither has is refused', () => {

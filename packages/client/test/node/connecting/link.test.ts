@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:net'
 import { connectPacketWith, GomqError } from '@gomq/protocol'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { parseAddress } from '../../../src/node/connecting/address.js'
+import { Connection } from '../../../src/node/connecting/connection.js'
 import { Link } from '../../../src/node/connecting/link.js'
 
 const servers: Server[] = []
@@ -130,6 +131,18 @@ test('a client connects at once to the leader that a broker names, also if that 
   expect(log).toEqual(['open', 'closed', 'open'])
   expect(connections).toBe(1)
   await link.close(new GomqError('CLOSED', ''))
+})
+
+test('a client that has never reached a named leader gives it half a second when it reconnects', async () => {
+  const [leader, balancer] = [await listen(), await listen()]
+  const { link } = linkTo([balancer], 60_000, (to, opens) => {
+    if (opens === 1) to.handleEstablished(1000)
+  })
+  const destroy = vi.spyOn(Connection.prototype, 'destroy')
+  onTestFinished(() => link.close(new GomqError('CLOSED', '')).finally(() => destroy.mockRestore()))
+  await link.connect()
+  link.disconnect(new GomqError('NOT_LEADER', ''), leader)
+  await expect.poll(() => destroy.mock.calls.join()).toContain(`${leader} did not answer within 500 ms`)
 })
 
 test('a client stops following two brokers that name each other as leader', async () => {

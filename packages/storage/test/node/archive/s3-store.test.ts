@@ -161,6 +161,23 @@ test('a read decides between two latest versions, also if they are on two pages'
   ])
 })
 
+test.each([
+  ['the only one without a mark is current', `<Version>${KEY}<VersionId>null</VersionId></Version>`, false],
+  [
+    'a removed one is old, although it is marked as the latest',
+    version('null', true) + version('a', true).replaceAll('Version>', 'DeleteMarker>'),
+    true,
+  ],
+])('of the versions in a listing, %s', async (_, entries, isOld) => {
+  const store = await storeOf(({ url }, answer) => {
+    if (url!.includes('versions')) answer.end(lastPage(entries))
+    else answer.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>')
+  })
+  const found: unknown[] = []
+  for await (const each of store.versions()) found.push(each)
+  expect(found).toMatchObject([{ id: 'null', isOld }])
+})
+
 test("Google Cloud Storage is asked for Amazon's listing, and gets the generation to delete", async () => {
   const generations = new Set(['1700000000000001', '1700000000000002'])
   const store = await storeOf(({ method, url, headers }, answer) => {
