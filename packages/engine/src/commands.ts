@@ -64,7 +64,7 @@ export interface Commands {
   /** @internal Changes of jobs. Each method checks the rights of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
   /** @internal */
-  readonly jobUpdating?: Pick<JobUpdating, 'update'>
+  readonly jobUpdating?: Pick<JobUpdating, 'update' | 'save'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
   whenJobsReviewed?(then: () => void): void
   /**

@@ -325,7 +325,14 @@ export function validateRetry(retry: RetryDelays): void {
       delaysMs.every(isDelay)
     )
       return
-  } else if (isDelay(retry?.firstMs) && isDelay(retry.maxMs) && retry.firstMs <= retry.maxMs) return
+  } else if (isDelay(retry?.firstMs) && isDelay(retry.maxMs)) {
+    if (retry.firstMs <= retry.maxMs) return
+    refuse(
+      'retry.maxMs',
+      retry.maxMs,
+      `at least firstMs, which is ${retry.firstMs}, because the delays grow up to maxMs`,
+    )
+  }
   refuse(
     'retry',
     // `refuse` makes the text, and knows what to do if that fails.

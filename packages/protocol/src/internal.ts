@@ -19,7 +19,7 @@ export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
-export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL } from './feature-level.js'
+export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL, QUEUE_CALLS_FEATURE, QUEUE_CALLS_LEVEL } from './feature-level.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export type { RemovableSetting } from './group-setting-table.js'
 export {
@@ -41,7 +41,7 @@ export {
   validateJobTopic,
   WORKER_KINDS_MAX,
 } from './job-topics.js'
-export { jobUpdateOf } from './job-update.js'
+export { jobUpdateOf, updatedRecord } from './job-update.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
@@ -90,10 +90,11 @@ export {
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
-export type { DeathreqPacket, DeathsPacket, JobUpdate, LoggedLine } from './packets/queue.js'
+export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'
 export {
   type DescribedJob,
   type JobSelection,
+  LISTED_WORKERS_MAX,
   NAMED_QUEUES_MAX,
   QUEUES_FEATURE,
   type QueuereqPacket,
@@ -124,6 +125,8 @@ export * from './take-limits.js'
 export {
   fromRateField,
   hasBurst,
+  hasQuota,
+  isQuota,
   rateField,
   shortTenant,
   TENANTS_LISTED_MAX,

@@ -1,6 +1,6 @@
 import type { DelayOptions } from './batch/delay-options.js'
 import { delayFrom } from './batch/delay-options.js'
-import type { RecordInput } from './batch/record.js'
+import { CONTENT_TYPE_HEADER, type DecodedRecord, MSGPACK_CONTENT_TYPE, type RecordInput } from './batch/record.js'
 import { jobTopicOf } from './job-topics.js'
 import type { JobUpdate } from './packets/queue.js'
 import { encodeUtf8 } from './utf8.js'
@@ -19,6 +19,17 @@ export function jobUpdateOf(
   jobTopicOf('', { priority })
   const delay = (time.delayMs ?? time.deliverAt) == null ? null : (delayFrom(time) ?? 0)
   return { value: content === undefined ? null : valueIn(content), delay, priority: priority ?? null }
+}
+
+/** The record of a job with a new value. It keeps its key and its own headers. */
+export function updatedRecord(
+  record: DecodedRecord,
+  { bytes, format }: NonNullable<JobUpdate['value']>,
+): DecodedRecord {
+  const headers = { ...record.headers }
+  if (format === 'msgpack') headers[CONTENT_TYPE_HEADER] = MSGPACK_CONTENT_TYPE
+  else if (headers[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE) delete headers[CONTENT_TYPE_HEADER]
+  return { ...record, value: bytes, isText: format === 'text', headers }
 }
 
 function valueIn({ value, headers }: Pick<RecordInput, 'value' | 'headers'>): JobUpdate['value'] {

@@ -6,3 +6,6 @@ export const TAKE_BYTES_MAX: number = 8 * 1024 * 1024
 
 /** The longest wait of one request, in ms. Proxies and load balancers end requests that are silent for longer. */
 export const TAKE_WAIT_MS_MAX = 20_000
+
+/** Longer than any receipt. */
+export const RECEIPT_LENGTH_MAX = 1_024

@@ -4,8 +4,10 @@ import { checkFields, checkWhole } from './setting-checks.js'
 import { shown } from './shown-value.js'
 import { decodeUtf8, encodeUtf8, isUtf8, utf8Bytes } from './utf8.js'
 
-/** Longest period of a rate, in ms: an hour. A new leader waits for one gap of a rate before it delivers. */
-export const RATE_PER_MS_MAX: number = 60 * 60 * 1000
+const HOUR_MS = 60 * 60 * 1000
+
+/** Longest period of a rate, in ms: 31 days. */
+export const RATE_PER_MS_MAX: number = 31 * 24 * HOUR_MS
 
 /** Longest name of a tenant, in bytes. Longer keys and topic levels are shortened. */
 export const TENANT_BYTES_MAX = 256
@@ -20,11 +22,11 @@ const TOPIC_LEVEL_MAX = 64
 export interface Rate {
   /** 1 to 1,000,000. */
   readonly count: number
-  /** 1 to 3,600,000, which is an hour. */
+  /** 1 to 2,678,400,000, which is 31 days. More than an hour needs @gomq/broker 0.7.0. */
   readonly perMs: number
   /**
    * How many deliveries may follow each other at once, up to `count`. What is not used is saved up for the next burst.
-   * A restart or a new leader begins with none saved, and still counts the deliveries before it.
+   * A restart or a new leader still counts the deliveries before it. With a `perMs` up to an hour it has none saved.
    */
   readonly burst?: number | undefined
 }
@@ -100,11 +102,21 @@ export function hasBurst({ rate, tenants }: Pick<TenantChange, 'rate'> & { reado
   return [rate, (tenants as TenantSettings | undefined)?.rate].some((each) => each && each.burst != null)
 }
 
+/** Whether a rate is a _quota_: its period is longer than an hour. Brokers before 0.7.0 have none. */
+export function isQuota({ perMs }: Pick<Rate, 'perMs'>): boolean {
+  return perMs > HOUR_MS
+}
+
+/** Whether these settings or limits have a {@link isQuota quota}. */
+export function hasQuota({ rate, tenants }: Parameters<typeof hasBurst>[0]): boolean {
+  return [rate, (tenants as TenantSettings | undefined)?.rate].some((each) => each && isQuota(each))
+}
+
 /** @throws GomqError INVALID_ARGUMENT */
 export function validateRate(name: string, rate: Rate): void {
   checkFields(name, rate, ['count', 'perMs', 'burst'], '{ count: 30, perMs: 60_000 }')
   checkWhole(`${name}.count`, rate.count, 1, GROUP_IN_WORK_MAX)
-  checkWhole(`${name}.perMs`, rate.perMs, 1, RATE_PER_MS_MAX, ', which is an hour')
+  checkWhole(`${name}.perMs`, rate.perMs, 1, RATE_PER_MS_MAX, ', which is 31 days')
   if (rate.burst != null) checkWhole(`${name}.burst`, rate.burst, 1, rate.count, ', which is its count')
 }
 

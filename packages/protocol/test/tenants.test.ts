@@ -24,7 +24,7 @@ test.each([
   [{ tenants: { by: 'key', inWorkMax: 5 }, orderBy: 'key' }, 'one message in work at a time'],
   [{ tenants: { by: 'key', inWorkMax: -1 } }, 'tenants.inWorkMax is -1'],
   [{ tenants: { by: 'key', rate: { count: 0.5, perMs: 1000 } } }, 'tenants.rate.count is 0.5'],
-  [{ rate: { count: 1, perMs: 86_400_000 } }, 'which is an hour'],
+  [{ rate: { count: 1, perMs: 31 * 86_400_000 + 1 } }, 'which is 31 days'],
   [{ rate, ratePerSec: 5 }, 'a group has one rate'],
 ])('%j is refused with the reason', (part, reason) => {
   expect(() => complete(part)).toThrow(reason)

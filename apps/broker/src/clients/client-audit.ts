@@ -73,7 +73,7 @@ export class ClientAudit {
       request: `${method} ${printable(url)}`,
     }
     const isOfJobs = packet.type === PacketType.QUEUEREQ || packet.type === PacketType.JOBREQ
-    const count = name === 'setGroup' ? undefined : changedCountOf(answer)
+    const count = name === 'setGroup' || name === 'deleteGroup' ? undefined : changedCountOf(answer)
     if (error === undefined) return logChange(this.#log, who, { group: isOfJobs && packet.group, ...input }, { count })
     this.#loggedReason = error.message
     this.#pacedLog.info(

@@ -10,6 +10,8 @@ export type NativeOperation = Extract<
   | `list${'Delayed' | 'InProgress' | 'Waiting' | 'Tenants'}`
   | `set${'Group' | 'Tenant' | 'Schedule'}`
   | 'cancelRetries'
+  | 'deleteGroup'
+  | 'listGroups'
   | 'retryNow'
   | 'cancelDelayed'
   | 'deliverDelayed'
@@ -83,7 +85,11 @@ export function operationOf(packet: EngineRequest): NamedOperation | undefined {
       const { action, group, id, selection } = packet
       // A program that adds jobs makes its queue, as `addJob` does.
       if (action === 'create') return undefined
-      if (action === 'pause' || action === 'resume') return ['setGroup', { name: group }]
+      // A handler that saves its place does its work, and is no operator.
+      if (action === 'update' && packet.holder) return undefined
+      if (action === 'delete') return ['deleteGroup', { name: group }]
+      if (action === 'workers') return ['listGroups', { name: group }]
+      if (action === 'pause' || action === 'resume' || action === 'set') return ['setGroup', { name: group }]
       if (id !== null) return [OF_QUEUES[action], { id }]
       const change = OF_MANY[action]
       if (change === undefined) return [OF_QUEUES[action], { group }]

@@ -54,7 +54,7 @@ export type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } fr
 export { Transaction, type TransactionAck } from './publishing/transaction.js'
 export { type JobKind, type JobKinds, jobKind } from './queues/job-kinds.js'
 export type { KindHandlers, KindJob, KindQueue } from './queues/kind-queue.js'
-export { Queue, type QueueScheduleOptions } from './queues/queue.js'
+export { Queue, type QueueScheduleOptions, type QueueWorkerInfo } from './queues/queue.js'
 export { QueueJob } from './queues/queue-job.js'
 export type { QueueJobOptions, QueueOptions, QueueWorkerOptions } from './queues/queue-options.js'
 export type { QueueSet } from './queues/queue-set.js'

@@ -21,6 +21,7 @@ import {
   FENCES_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
@@ -101,6 +102,7 @@ export class ConnectRequest {
         QUEUES_FEATURE,
         FENCES_FEATURE,
         JOB_ROWS_FEATURE,
+        QUEUE_CALLS_FEATURE,
       ],
       clientId,
       authMethod,

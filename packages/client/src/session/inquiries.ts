@@ -23,12 +23,14 @@ import {
   type FencereqPacket,
   type FencerespPacket,
   hasBurst,
+  hasQuota,
   hasTimeLimit,
   isBounded,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   type JobreqPacket,
   type JobrespPacket,
+  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   type QueuereqPacket,
   type QueuerespPacket,
@@ -71,6 +73,13 @@ export const NO_TIME_LIMITS =
 /** The refusal of a broker that lacks what 0.6.0 has added to queues. */
 export const NO_JOB_COMMANDS =
   'the broker cannot update jobs, keep their logs, tell a pause, or select jobs in this way; that came with @gomq/broker 0.6.0; upgrade it'
+
+/** The refusal of a broker without quotas. */
+export const NO_QUOTAS =
+  'the broker has no rate with a perMs above an hour; that came with @gomq/broker 0.7.0; upgrade it'
+
+const NO_QUEUE_CALLS =
+  'the broker has no queue.set, queue.workers and queue.delete, and no update of a running job; they came with @gomq/broker 0.7.0; upgrade it'
 
 /** The feature that each request needs, and the error if the broker does not have it. */
 const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
@@ -276,7 +285,7 @@ function isCall(inquiry: Inquiry): boolean {
   if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
   if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
   if (inquiry.type === PacketType.QUEUEREQ)
-    return !['counts', 'list', 'get', 'create', 'logs', 'queues', 'total'].includes(inquiry.action)
+    return !['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers'].includes(inquiry.action)
   if (inquiry.type === PacketType.TENANTREQ) return inquiry.change !== null
   return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
 }
@@ -329,6 +338,10 @@ function replacedBy(inquiry: Inquiry): string | undefined {
 
 /** Like {@link NEEDS}, also for the fields that came later than their packet. */
 function needOf(inquiry: Inquiry): readonly [feature: string, refusal: string] {
+  if (inquiry.type === PacketType.QUEUEREQ && (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)))
+    return [QUEUE_CALLS_FEATURE, NO_QUEUE_CALLS]
+  if (inquiry.type === PacketType.QUEUEREQ && hasQuota(inquiry.settings ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
+  if (inquiry.type === PacketType.TENANTREQ && hasQuota(inquiry.change ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
   if (inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {})) return [QUEUES_FEATURE, NO_QUEUES]
   if (inquiry.type === PacketType.SCHEDULE && isBounded(inquiry.settings)) return [JOB_ROWS_FEATURE, NO_BOUNDS]
   if (inquiry.type === PacketType.SCHEDULE && hasTimeLimit(topicOf(inquiry.message)))

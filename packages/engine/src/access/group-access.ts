@@ -1,4 +1,4 @@
-import { differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
+import { deadLetterTopicOf, differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
 import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Group } from '../state/groups/groups.js'
@@ -152,6 +152,31 @@ export function checkManagesGroup(principal: Principal, group: GuardedGroup): vo
       `the group ${JSON.stringify(group.name)} has topics that are not yours; choose another name`,
     )
   for (const filter of group.settings.filters) principal.manages(filter)
+}
+
+/**
+ * Checks the right to make or change a group as an operator.
+ * @param known    undefined: the group is new
+ * @param filters  those of the change, or of the queue
+ * @throws GomqError NOT_AUTHORIZED
+ */
+export function checkSetsGroup(
+  principal: Principal,
+  name: string,
+  known: GroupSettings | undefined,
+  change: { readonly deadLetterTopic?: unknown; readonly filters?: unknown },
+  filters: readonly string[],
+): void {
+  if (known !== undefined) checkManagesGroup(principal, { name, settings: known })
+  for (const filter of filters) principal.manages(filter)
+  const { deadLetterTopic: topic = known?.deadLetterTopic } = change
+  if (typeof topic !== 'string' || topic === deadLetterTopicOf(name)) return
+  // Otherwise a user could use dead letters to write to a topic without the right to publish there.
+  if (change.deadLetterTopic !== undefined) principal.publishes(topic)
+  const isRerouted = topic !== known?.deadLetterTopic || filters.some((filter) => !known.filters.includes(filter))
+  // Otherwise a user could read messages without the right, as dead letters in a topic of its own choice.
+  if (isRerouted && principal.mayRead(topic) && !principal.isAdministrator)
+    for (const filter of change.filters === undefined ? (known?.filters ?? filters) : filters) principal.reads(filter)
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
 import type { RateLimiter } from './rate-limiter.js'
 
-/** Stores what a group and its tenants have used of their rates with a burst, so that no leader grants it again. */
+/** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
 export class BurstNotes {
   readonly #spent: SpentRates
   readonly #group: string
@@ -17,6 +17,11 @@ export class BurstNotes {
   /** See {@link SpentRates.of}. */
   storedOf(tenant: string | null): readonly number[] {
     return this.#spent.of(this.#group, tenant)
+  }
+
+  /** See {@link SpentRates.allOf}. */
+  stored(): Iterator<SpentRate, void> | undefined {
+    return this.#spent.allOf(this.#group)
   }
 
   /** Must be called when the limiter has counted handouts. @param tenant  null: it is that of the group */

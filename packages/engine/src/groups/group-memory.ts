@@ -1,7 +1,7 @@
 import { MemoryPart, type SharedMemory } from '../state/shared-memory.js'
 
-/** Memory on the leader for a retry or a range of unfinished messages, for a backlog, and for a tenant's rate. */
-const [UNFINISHED_BYTES, BACKLOG_BYTES, RATE_BYTES] = [100, 900, 400]
+/** Memory on the leader for a retry or a range of unfinished messages, and for a backlog. */
+const [UNFINISHED_BYTES, BACKLOG_BYTES] = [100, 900]
 
 /** Entries by the names of tenants or keys. */
 interface Named {
@@ -34,10 +34,10 @@ export class GroupMemory {
   }
 
   /** Notes the backlogs and rates. @returns from 1 on, the group must begin no further backlog */
-  fillOfBacklogs(backlogs: Named, rates: Named): number {
+  fillOfBacklogs(backlogs: Named, rates: { readonly bytes: number }): number {
     // The committed state has the name of a backlog again.
-    const names = 4 * backlogs.nameLength + 2 * rates.nameLength
-    this.#backlogs.bytes = backlogs.size * BACKLOG_BYTES + rates.size * RATE_BYTES + names
+    const names = 4 * backlogs.nameLength
+    this.#backlogs.bytes = backlogs.size * BACKLOG_BYTES + rates.bytes + names
     return this.#backlogs.fill
   }
 

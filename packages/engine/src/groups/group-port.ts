@@ -1,6 +1,6 @@
 import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
 import type { JobWaitFacts } from '@gomq/protocol/api/internal'
-import type { JobTraits } from '@gomq/protocol/internal'
+import type { JobHolder, JobTraits, ListedWorker } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
@@ -52,6 +52,12 @@ export interface MessagesOfGroup {
   /** Undefined: it is new, done or dead. @param member  null: the caller knows that no member has it */
   stateOf(offset: number, member?: null): HandedState | undefined
   holderOf(offset: number): MessageHolder
+  /**
+   * Whether a worker still has the message by this delivery or receipt.
+   * @returns undefined while the group loads, or a member of an earlier leader may still claim the message
+   */
+  isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined
+  workers(): ListedWorker[]
   /** What the group is doing with the message that the log does not show yet. */
   notesOf(offset: number): MessageNotes
   /** The attempt of a message that is in work. */
@@ -67,6 +73,10 @@ export interface MessagesOfGroup {
 
   /** Makes the group of a queue unless it exists. @param principal  undefined: the broker itself */
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void
+  /** Changes settings as an operator, and makes the group if need be. It checks the rights. */
+  set(settings: GroupSettingsPart, principal: Principal, reply: Reply<undefined>): void
+  /** @throws GomqError NO_SUCH_GROUP, SUBSCRIPTION_IN_USE */
+  delete(reply: Reply<undefined>): void
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void
 
   /** Asks the members to give back those of the messages that they have fetched and not started. */

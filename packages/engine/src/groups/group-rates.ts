@@ -2,7 +2,7 @@ import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import type { Group } from '../state/groups/groups.js'
 import { BurstNotes } from './burst-notes.js'
-import { RateLimiter, restMsOf } from './rate-limiter.js'
+import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
 
 /** The rate limits of a group and of its tenants, with what earlier leaders may have used of them. */
@@ -22,7 +22,7 @@ export class GroupRates {
     this.ofGroup = new RateLimiter(
       count,
       perMs,
-      burst === undefined ? 0 : inheritedMs,
+      isStored(settings.rate) ? inheritedMs : 0,
       burst,
       this.bursts.storedOf(null),
     )
@@ -32,7 +32,7 @@ export class GroupRates {
   /** Until this time an earlier leader may have used up the group's rate. */
   get restedMs(): number {
     const [count, perMs] = rateOf(this.#settings)
-    return count > 0 ? this.#inheritedMs + restMsOf({ count, perMs }) : 0
+    return count > 0 ? this.#inheritedMs + takeoverMsOf({ count, perMs }) : 0
   }
 
   handleSettings(settings: GroupSettings): void {
@@ -43,12 +43,12 @@ export class GroupRates {
   /** Counts messages that are handed out for the group's rate. */
   take(count: number, nowMs: number): void {
     this.ofGroup.take(count, nowMs)
-    if (this.#settings.rate?.burst !== undefined) this.bursts.note(null, this.ofGroup)
+    if (isStored(this.#settings.rate)) this.bursts.note(null, this.ofGroup)
   }
 
   /** Counts a message that an earlier leader may have handed out without recording it. */
   takeInherited(nowMs: number): void {
-    if (this.#settings.rate?.burst === undefined) return
+    if (!isStored(this.#settings.rate)) return
     this.ofGroup.takeInherited(nowMs)
     this.bursts.note(null, this.ofGroup)
   }

@@ -6,7 +6,7 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import { GROUP_SETTINGS, hasBurst, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, hasBurst, hasQuota, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -293,6 +293,8 @@ export class GroupRecords {
   #needLevelOf(group: string, settings: GroupSettings, nowMs: number): void {
     if (this.#context.jobPort.of(group).rules.ownsMessages)
       this.#context.needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
+    if (hasQuota(settings))
+      this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
     if (hasBurst(settings)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
       if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)

@@ -1,12 +1,16 @@
 import type { Rate } from '@gomq/protocol'
+import { isQuota } from '@gomq/protocol/internal'
 
 const SECOND_MS = 1000
 
 /** Most entries for the handouts of one period. Handouts that are closer together share an entry. */
 const ENTRIES_MAX = 1000
 
+/** The same for a quota, whose tenants stay in memory for days. */
+const QUOTA_ENTRIES_MAX = 100
+
 /**
- * After a pause, the quota for this many milliseconds may be handed out at once. Two ticks of the engine may be this
+ * After a pause, the share of this many milliseconds may be handed out at once. Two ticks of the engine may be this
  * far apart.
  */
 const BURST_MS = 100
@@ -19,12 +23,22 @@ export function restMsOf({ count, perMs }: Rate): number {
   return Math.ceil(perMs / count) + BURST_MS
 }
 
+/** For how long a new leader hands out nothing. Under a quota that could be days, so it goes by the log instead. */
+export function takeoverMsOf(rate: Rate): number {
+  return isQuota(rate) ? 0 : restMsOf(rate)
+}
+
+/** Whether the handouts under this rate go into the log. */
+export function isStored(rate: Rate | undefined): boolean {
+  return rate !== undefined && (rate.burst !== undefined || isQuota(rate))
+}
+
 /** Limits the messages that are handed out in any stretch of time, and spreads them evenly. */
 export class RateLimiter {
   #count = 0
   #perMs = SECOND_MS
   /**
-   * Upper limit of `#left`: the quota for `BURST_MS`, plus 1 so that a late tick loses no fraction of a message; or
+   * Upper limit of `#left`: the share of `BURST_MS`, plus 1 so that a late tick loses no fraction of a message; or
    * the burst of the rate.
    */
   #burst = 1
@@ -39,7 +53,7 @@ export class RateLimiter {
 
   /**
    * @param count    messages in `perMs`; 0: no limit
-   * @param startMs  the quota for a burst grows from this time on
+   * @param startMs  a burst is saved up from this time on, except for a quota
    * @param burst    how many messages may be handed out at once
    * @param runs     what earlier leaders have handed out, from their {@link takeRuns}
    */
@@ -57,19 +71,30 @@ export class RateLimiter {
     this.setRate(count, perMs, burst)
   }
 
+  get entryCount(): number {
+    return this.#passed.length
+  }
+
   /** Changes the limit. What was handed out so far still counts. */
   setRate(count: number, perMs: number = SECOND_MS, burst = 0): void {
+    const most = Math.max(burst, 1 + (count * BURST_MS) / perMs)
+    if (count === this.#count && perMs === this.#perMs && most === this.#burst) return
     this.#count = count
     this.#perMs = perMs
-    this.#burst = Math.max(burst, 1 + (count * BURST_MS) / perMs)
+    this.#burst = most
+    if (!this.#isQuota) return
+    // A quota has saved up what its known handouts have left.
+    this.#countedMs = Number.NEGATIVE_INFINITY
+    for (const run of this.#passed) {
+      this.#grow(run.atMs)
+      this.#left = Math.max(0, this.#left - run.count)
+    }
   }
 
   /** Number of messages that may be handed out now. */
   leftAt(nowMs: number): number {
     if (this.#count === 0) return Number.POSITIVE_INFINITY
-    const grown = this.#left + ((nowMs - this.#countedMs) * this.#count) / this.#perMs
-    this.#left = Math.min(this.#burst, grown)
-    this.#countedMs = nowMs
+    this.#grow(nowMs)
     while (this.#passed.length > 0 && this.#passed[0]!.atMs <= nowMs - this.#perMs)
       this.#passedCount -= this.#passed.shift()!.count
     return Math.floor(Math.min(this.#left, this.#count - this.#passedCount))
@@ -90,7 +115,9 @@ export class RateLimiter {
 
   /** Counts a message that an earlier leader may have handed out without a record; at most one burst in all. */
   takeInherited(nowMs: number): void {
-    if (++this.#inheritedCount <= this.#burst) this.#pass(1, nowMs)
+    if (++this.#inheritedCount > this.#burst) return
+    if (!this.#isQuota) this.#pass(1, nowMs)
+    else if (this.leftAt(nowMs) >= 1) this.take(1, nowMs)
   }
 
   /** The period, and the runs of handouts that have changed since the last call, as in `SpentRate`. */
@@ -100,9 +127,19 @@ export class RateLimiter {
     return [this.#perMs, changed.flatMap(({ firstMs, atMs, count }) => [firstMs, atMs, count])]
   }
 
+  get #isQuota(): boolean {
+    return isQuota({ perMs: this.#perMs })
+  }
+
+  #grow(nowMs: number): void {
+    this.#left = Math.min(this.#burst, this.#left + ((nowMs - this.#countedMs) * this.#count) / this.#perMs)
+    this.#countedMs = nowMs
+  }
+
   #pass(count: number, nowMs: number): void {
     const last = this.#passed.at(-1)
-    const isNew = last === undefined || nowMs - last.firstMs >= this.#perMs / ENTRIES_MAX
+    const isNew =
+      last === undefined || nowMs - last.firstMs >= this.#perMs / (this.#isQuota ? QUOTA_ENTRIES_MAX : ENTRIES_MAX)
     this.#passedCount += count
     if (isNew || this.#changedCount === 0) this.#changedCount++
     if (isNew) return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count })

@@ -9,6 +9,7 @@ import {
   type SchedulePacket,
   topicOf,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { maySeeSchedule, scheduleGuard } from '../access/schedule-access.js'
 import type { Reply } from '../calls/reply.js'
@@ -47,8 +48,7 @@ export class ScheduleRequests {
   handle(connection: Connection, packet: SchedreqPacket, nowMs: number): void {
     const { requestId, action, name } = packet
     this.#inTurn(connection, packet, nowMs, (atMs) => {
-      if (action === 'list')
-        return this.#context.send(connection.id, this.#answerOf(requestId, this.#visibleAfter(connection, name)))
+      if (action === 'list') return this.#context.send(connection.id, this.#pageAfter(connection, requestId, name))
       this.#once(connection, packet, (reply) =>
         this.#scheduling[action](name, scheduleGuard(this.#principalOf(connection), packet.name), atMs, reply),
       )
@@ -98,6 +98,15 @@ export class ScheduleRequests {
   #answerOf(requestId: number, schedules: readonly AnsweredSchedule[]): SchedrespPacket {
     const all = schedules.map((schedule) => listed(schedule, scheduleWarning(schedule, this.#context.state.groups)))
     return { type: PacketType.SCHEDRESP, requestId, schedules: all }
+  }
+
+  #pageAfter(connection: Connection, requestId: number, name: string): SchedrespPacket {
+    const [principal, visible] = [this.#principalOf(connection), this.#visibleAfter(connection, name)]
+    const answer = this.#answerOf(requestId, visible)
+    const schedules = answer.schedules.map((each, i) =>
+      isOfQueue(each.topic) && principal.mayRead(each.topic) ? { ...each, message: visible[i]!.message } : each,
+    )
+    return { ...answer, schedules }
   }
 
   #principalOf({ identity }: Connection): Principal {

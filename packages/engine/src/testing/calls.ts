@@ -1,4 +1,4 @@
-import type { RetryDelays } from '@gomq/protocol'
+import type { Rate, RetryDelays } from '@gomq/protocol'
 import type { JobState, JobTraits } from '@gomq/protocol/internal'
 
 /** The settings of a queue. An `inWorkMax` of 0 is no limit. */
@@ -7,7 +7,9 @@ export interface Settings {
   readonly maxInterruptions?: number | false
   readonly retry: RetryDelays
   readonly inWorkMax: number
-  readonly tenants: false | { readonly inWorkMax: number }
+  /** Only a quota that may be used at once, and whose period outlasts the program. The same for tenants. */
+  readonly rate?: Rate | false
+  readonly tenants: false | { readonly inWorkMax: number; readonly rate?: Rate }
   readonly keep: Readonly<Record<'done' | 'dead', { readonly count: number; readonly ms: number }>>
 }
 
@@ -96,6 +98,8 @@ export interface QueueCalls {
 
   progress(id: number, value: string): void
   log(id: number, text: string): void
+  /** The worker of the job's latest attempt updates its value, even if that attempt has ended. */
+  save(id: number, value: string): void
   settle(id: number, outcome: Outcome): void
 
   status(id: number): Status

@@ -20,6 +20,8 @@ export class ModelQueue implements QueueCalls {
   readonly paused: Set<string | undefined> = new Set()
   /** By `dedupeId`: its job, and the end of `dedupeMs` or `maxWaitMs`. */
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
+  /** The tenant of each start under a quota; undefined stands for the queue's own. */
+  readonly #spent: (string | undefined)[] = []
   readonly #choice: Choice
   #ends = 0
   #lastStep = this.now
@@ -104,7 +106,19 @@ export class ModelQueue implements QueueCalls {
     if (this.paused.has(undefined) || this.#running().length >= (inWorkMax || NEVER)) return false
     if (tenants && this.paused.has(row.tenant ?? '')) return false
     if (tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)) return false
+    if (this.#spentQuotasOf(row).length > 0) return false
     return !this.rows.some((other) => other !== row && this.#holdsUp(other, row))
+  }
+
+  /** The reasons for the quotas that the job needs, and that are used up. */
+  #spentQuotasOf({ tenant = '' }: Row): string[] {
+    const { rate, tenants } = this.settings
+    const isSpent = (quota: Settings['rate'], by?: string) =>
+      quota && this.#spent.filter((each) => each === by).length >= quota.count
+    return [
+      ...(isSpent(rate) ? ['rate'] : []),
+      ...(isSpent(tenants !== false && tenants.rate, tenant) ? [`rate ${tenant}`] : []),
+    ]
   }
 
   #holdsUp(other: Row, row: Row): boolean {
@@ -120,6 +134,9 @@ export class ModelQueue implements QueueCalls {
   /** A worker begins one of {@link next}. @returns the number of the attempt */
   start(id: number): number {
     const row = this.#row(id)
+    const { rate, tenants } = this.settings
+    if (rate) this.#spent.push(undefined)
+    if (tenants !== false && tenants.rate) this.#spent.push(row.tenant ?? '')
     Object.assign(row, {
       state: 'inWork',
       attempt: row.attempt + 1,
@@ -137,6 +154,11 @@ export class ModelQueue implements QueueCalls {
   log(id: number, text: string): void {
     const row = this.#row(id)
     row.lines = [...(row.lines ?? []), `${row.attempt} ${text}`]
+  }
+
+  save(id: number): void {
+    const { state } = this.#row(id)
+    if (state !== 'inWork') refuse(state === 'cancelled' ? 'JOB_CANCELLED' : 'MESSAGE_REASSIGNED')
   }
 
   settle(id: number, outcome: Outcome): void {
@@ -336,6 +358,7 @@ export class ModelQueue implements QueueCalls {
       ...holders.flatMap(({ id }) => [`key ${id}`, 'key']),
       ...running.map(({ id, unique }) => unique !== undefined && unique === row.unique && `name ${id}`),
       this.#hasOpenChild(row) && 'children',
+      ...this.#spentQuotasOf(row),
       tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)
         ? `limit ${tenant}`
         : running.length >= (inWorkMax || NEVER)

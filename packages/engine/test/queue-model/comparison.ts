@@ -91,6 +91,9 @@ class Comparison {
     this.#compareAll()
     this.#hearDeaths()
     for (const tenant of [...model.paused]) this.#both('pause', false, tenant)
+    const { rate, tenants } = model.settings
+    if (rate || (tenants !== false && tenants.rate))
+      this.#both('configure', { ...model.settings, rate: false, tenants: tenants && { inWorkMax: tenants.inWorkMax } })
     for (let waits = 0; waits < 100; ) {
       this.#startWorker()
       const running = model.rows.find((row) => row.isRunning)
@@ -166,6 +169,13 @@ class Comparison {
       case 'progress':
         return this.#withJob(step.job, isRunning, (id) =>
           this.#both(step.does as 'log' | 'progress', id, `step ${step.job}`),
+        )
+      case 'save':
+        this.#startWorker()
+        return this.#withJob(
+          step.job,
+          (row) => (step.job < 45 ? row.isRunning : row.hasRun && !this.#mayExpire),
+          (id) => this.#both('save', id, `place ${step.job}`),
         )
       case 'killWorker':
         return this.#withJob(step.job, isRunning, (id) => this.#killWorker(id))

@@ -17,6 +17,7 @@ import {
   columnOf,
   type DescribedJob,
   JOB_STATES,
+  type JobHolder,
   type JobreqPacket,
   type JobState,
   jobTopicOf,
@@ -74,6 +75,8 @@ export class EngineQueue implements QueueCalls {
   crashesAfter: number | undefined
   /** By the id of its job. */
   readonly #workers = new Map<number, Worker>()
+  /** By job id: the delivery of its latest attempt. */
+  readonly #holders = new Map<number, JobHolder>()
   readonly #added = new Map<number, NewJob & Pick<Update, 'value'>>()
   /** The connection of the worker that waits for a job. */
   #idle: number | undefined
@@ -155,11 +158,15 @@ export class EngineQueue implements QueueCalls {
     this.#askQueue(action, { id: idOf(id) })
   }
 
-  update(id: number, update: Update): void {
+  save(id: number, value: string): void {
+    this.update(id, { value }, this.#holders.get(id))
+  }
+
+  update(id: number, update: Update, holder?: JobHolder): void {
     const { delayMs: delay = null, priority = null } = update
     const value =
       update.value === undefined ? null : ({ bytes: utf8(valueOfJob({ id, ...update })), format: 'text' } as const)
-    this.#askQueue('update', { id: idOf(id), update: { value, delay, priority } })
+    this.#askQueue('update', { id: idOf(id), update: { value, delay, priority }, holder })
     this.#added.set(id, { ...this.#added.get(id)!, ...update })
   }
 
@@ -186,9 +193,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   configure(settings: Settings): void {
-    this.#command(({ groups }, reply) =>
-      groups.put(QUEUE, groupSettingsOf(settings), undefined, this.bench.nowMs, reply),
-    )
+    this.#askQueue('set', { settings: groupSettingsOf(settings) })
     this.rest()
   }
 
@@ -239,6 +244,7 @@ export class EngineQueue implements QueueCalls {
     assert.equal(job.text, valueOfJob(this.#added.get(id)!))
     this.#idle = undefined
     this.#workers.set(id, { connection, job })
+    this.#holders.set(id, { member: connection, handout: job.handout })
     this.bench.sendBegin(connection, [job], 'stored')
     assert.equal(this.#until(() => this.bench.takeSettled(connection)[0]).late, null)
     return { id, attempt: job.attempt }

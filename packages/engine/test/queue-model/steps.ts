@@ -17,7 +17,7 @@ export type JobPlan = Omit<NewJob, 'id'>
 /** What a step does. `job` and `ids` are numbers that choose among the jobs that exist then. */
 export type Deed =
   | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
-  | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'killWorker'; readonly job: number }
+  | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
@@ -68,11 +68,19 @@ const kept = record({
   ms: weighted([3, of(KEEP_ALL.ms)], [2, keepMs]),
 })
 
+const quotaOf = (count: number) => ({ count, perMs: 31 * 86_400_000, burst: count })
+
 /** The settings that change while a program runs. */
 const SETTINGS = {
   retry,
   inWorkMax: of(0, 0, 1, 2),
-  tenants: of<Settings['tenants'][]>(false, false, { inWorkMax: 0 }, { inWorkMax: 1 }),
+  tenants: of<Settings['tenants'][]>(
+    false,
+    false,
+    { inWorkMax: 0 },
+    { inWorkMax: 1 },
+    { inWorkMax: 0, rate: quotaOf(3) },
+  ),
   keep: record({ done: kept, dead: kept }),
 }
 
@@ -150,6 +158,7 @@ const step = weighted(
   [6, stepOf('settle', { job, outcome })],
   [2, stepOf('progress', { job })],
   [2, stepOf('log', { job })],
+  [6, stepOf('save', { job })],
   [6, stepOf('update', { job, update })],
   [4, stepOf('update', { job, update: record({ value: name }) })],
   [4, stepOf('killWorker', { job })],
@@ -179,7 +188,12 @@ const LEFT_OUT = [
 export const programs: fc.Arbitrary<Program> = record({
   steps: fc.array(step, { maxLength: 80, size: 'max' }),
   used: fc.subarray(LEFT_OUT),
-  settings: record<Settings>({ maxAttempts, maxInterruptions: of<(number | false)[]>(false, 0, 1, 2), ...SETTINGS }),
+  settings: record<Settings>({
+    maxAttempts,
+    maxInterruptions: of<(number | false)[]>(false, 0, 1, 2),
+    rate: weighted<NonNullable<Settings['rate']>>([5, of(false)], [1, of(quotaOf(4), quotaOf(9))]),
+    ...SETTINGS,
+  }),
   hasTinyLimits: fc.boolean(),
 }).map(({ steps, used, ...program }) => {
   const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()

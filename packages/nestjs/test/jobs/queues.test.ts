@@ -165,3 +165,24 @@ test('a module passes all its queues on with exports: [GomqModule]', async () =>
   class Accounts {}
   expect((await startApp([], {}, [], [Accounts])).get('names')).toEqual(names)
 })
+
+test('a method saves its place, and its retry waits until the daily quota is raised', async () => {
+  const daily = (count: number) => ({ rate: { count, perMs: 86_400_000, burst: count } })
+  @Injectable()
+  class Importer {
+    @GomqQueueWorker('imports', daily(1))
+    async run(page: number, job: QueueJob<number>) {
+      if (job.attempt > 1) return page
+      await job.update({ value: page + 1 })
+      throw new Error('the source is away')
+    }
+  }
+  const app = await startApp([Importer], {}, [], [registering('imports', { retry: { delaysMs: [0] } })])
+  const imports = app.get<Queue>(getGomqQueueToken('imports'))
+  const job = await imports.add(7)
+  await expect
+    .poll(() => admin(app.get(GomqClient)).jobs.get(job.id))
+    .toMatchObject({ attempt: 1, wait: { reason: 'rate' } })
+  await imports.set(daily(2))
+  expect(await job.result()).toBe(8)
+})

@@ -37,6 +37,9 @@ const ACTIONS = [
   'logs',
   'queues',
   'total',
+  'set',
+  'workers',
+  'delete',
 ] as const
 
 /** The most names of queues in a packet. */
@@ -74,6 +77,25 @@ export interface JobUpdate {
   readonly priority: number | null
 }
 
+/** The delivery by which a worker has a job. It stays the same over reconnects. */
+export interface JobHolder {
+  /** The `member` of its JOIN. */
+  readonly member: number
+  readonly handout: number
+}
+
+/** The most workers in a packet. */
+export const LISTED_WORKERS_MAX = 10_000
+
+/** A worker of a queue. */
+export interface ListedWorker {
+  readonly clientId: string
+  readonly host: string | null
+  readonly pid: number | null
+  /** Number of jobs that it runs or has fetched. */
+  readonly inWork: number
+}
+
 /** A line that a handler has written to the log of its job. */
 export interface LoggedLine {
   readonly attempt: number
@@ -98,6 +120,11 @@ export interface LoggedLine {
  * - `update` changes the job with the `id`, and `logs` reads its lines.
  * - An empty `group` stands for any with an `id`, and for the `queues` of the selection in `counts` and `list`.
  * - `queues`: the groups of the queues with jobs that the user may change.
+ *
+ * With the feature `queue-calls`, and only for a queue:
+ *
+ * - `update` with a `holder` changes the value of a job that this worker runs.
+ * - `set` gives the queue the `settings`, `workers` lists its workers, and `delete` deletes it if it exists.
  */
 export interface QueuereqPacket {
   readonly type: typeof PacketType.QUEUEREQ
@@ -114,6 +141,7 @@ export interface QueuereqPacket {
   readonly update?: JobUpdate | null | undefined
   /** For `counts`: asks for `startsSoon`, which needs the right to read the queue. */
   readonly soonMs?: number | null | undefined
+  readonly holder?: JobHolder | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -157,6 +185,8 @@ export interface QueuerespPacket {
   readonly awaitsResume?: boolean | null | undefined
   /** Whether a job waits for a rate limit, or a due job or a retry under a rate limit starts within `soonMs`. */
   readonly startsSoon?: boolean | null | undefined
+  /** For `workers`. */
+  readonly workers?: ListedWorker[] | null | undefined
 }
 
 /**
@@ -213,6 +243,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
       }),
     ),
     soonMs: addedLater(u32),
+    holder: addedLater(tuple<JobHolder>({ member: counter, handout: counter })),
   },
 }
 
@@ -246,6 +277,17 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
     queues,
     awaitsResume: addedLater(bool),
     startsSoon: addedLater(bool),
+    workers: addedLater(
+      list(
+        tuple<ListedWorker>({
+          clientId: message(JOB_NAME_BYTES_MAX),
+          host: nullable(message(PROCESS_NAME_LENGTH_MAX)),
+          pid: nullable(counter),
+          inWork: u32,
+        }),
+        LISTED_WORKERS_MAX,
+      ),
+    ),
   },
 }
 

@@ -51,6 +51,8 @@ export interface ListedSchedule {
   readonly warning?: string
   /** The runs that count towards `maxRuns`. Missing if the schedule never had that setting. */
   readonly runCount?: number
+  /** A batch with the job that it adds. Only in lists, for a queue that the user may read. */
+  readonly message?: Uint8Array
 }
 
 /**
@@ -76,13 +78,19 @@ const settings: Field<ScheduleSettingsPart> = {
 
 const listed: Field<ListedSchedule> = {
   description:
-    '[name, topic, settings, paused, next run in ms, last run in ms or nil, offset or nil, warning if any, number of runs if any]',
-  encode: ({ name: its, topic, settings: how, isPaused, nextMs, publishedMs, offset, warning, runCount }) => [
+    '[name, topic, settings, paused, next run in ms, last run in ms or nil, offset or nil, warning if any, number of runs if any, batch of its job if any]',
+  encode: ({ name: its, topic, settings: how, isPaused, nextMs, publishedMs, offset, warning, runCount, message }) => [
     ...[its, topic, toScheduleFields(how), isPaused, nextMs, publishedMs, offset],
-    ...(runCount !== undefined ? [warning ?? null, runCount] : warning === undefined ? [] : [warning]),
+    ...(message !== undefined
+      ? [warning ?? null, runCount ?? null, message]
+      : runCount !== undefined
+        ? [warning ?? null, runCount]
+        : warning === undefined
+          ? []
+          : [warning]),
   ],
   decode: (value, where) => {
-    const [its, topic, how, isPaused, nextMs, publishedMs, offset, warning, runCount] = Array.isArray(value)
+    const [its, topic, how, isPaused, nextMs, publishedMs, offset, warning, runCount, message] = Array.isArray(value)
       ? (value as unknown[])
       : []
     const timeOrNull = (time: unknown) => (time == null ? null : counter.decode(time, where))
@@ -96,6 +104,7 @@ const listed: Field<ListedSchedule> = {
       offset: timeOrNull(offset) as Offset | null,
       ...(typeof warning === 'string' && { warning }),
       ...(runCount != null && { runCount: counter.decode(runCount, where) }),
+      ...(message != null && { message: bytes.decode(message, where) }),
     }
   },
 }

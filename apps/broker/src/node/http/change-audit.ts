@@ -12,6 +12,9 @@ import { auditOf } from './access/requester.js'
  */
 export function beginAudit(broker: Broker, log: BrokerLog, request: FastifyRequest): (answer: unknown) => void {
   const input = fieldsOf(request.method === 'DELETE' ? request.query : request.body)
+  // A worker that saves its place is no operator.
+  if (request.routeOptions.url === OPERATIONS.updateJob.path && typeof input['receipt'] === 'string')
+    return () => undefined
   const { id, name } = input
   const listing = broker.state === 'serving' ? broker.listing : undefined
   const group = (typeof id === 'string' ? listing?.groupOfJob(id) : undefined) ?? input['group']

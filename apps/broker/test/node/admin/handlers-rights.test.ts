@@ -335,7 +335,10 @@ function twinsOf(made: Scene): Twin[] {
       ['cancelJob', byId(2), ofJob('cancel', byId(2))],
     ],
   }
-  const queues: Record<Exclude<QueuereqPacket['action'], 'create' | 'logs' | 'queues' | 'total'>, Twin[]> = {
+  const queues: Record<
+    Exclude<QueuereqPacket['action'], 'create' | 'logs' | 'queues' | 'total' | 'workers' | 'delete'>,
+    Twin[]
+  > = {
     counts: [['countJobs', { group: QUEUE }, ofQueue('counts', inStates())]],
     list: [['listJobs', { group: QUEUE }, ofQueue('list', inStates())]],
     get: [['getJob', byId(3), ofQueue('get', byId(3))]],
@@ -352,6 +355,11 @@ function twinsOf(made: Scene): Twin[] {
       ['removeJob', byId(3), ofQueue('remove', byId(3))],
       ['removeJobs', { group: QUEUE, states: ['delayed'] }, ofQueue('remove', inStates('delayed'))],
     ],
+    set: [{ maxAttempts: 4 }, { deadLetterTopic: 'own/dead' }].map((settings) => [
+      'setGroup',
+      { name: QUEUE, ...settings },
+      ofQueue('set', { settings }),
+    ]),
     pause: [['setGroup', { name: QUEUE, isPaused: true }, ofQueue('pause')]],
     resume: [['setGroup', { name: QUEUE, isPaused: false }, ofQueue('resume')]],
   }

@@ -1,6 +1,14 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError, type SettleOutcome, type TenantSettings, validateRetryDelay } from '@gomq/protocol'
-import { errorOfGroup, isOfQueue, JOB_HEADER, JOB_ID_PATTERN, type ListedJob, tenantOf } from '@gomq/protocol/internal'
+import {
+  errorOfGroup,
+  isOfQueue,
+  JOB_HEADER,
+  JOB_ID_PATTERN,
+  type JobUpdate,
+  type ListedJob,
+  tenantOf,
+} from '@gomq/protocol/internal'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import { NO_TENANTS } from '../../session/inquiries.js'
@@ -90,6 +98,8 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   progress(held: Held, value: Uint8Array): void
   /** Adds a line to the log of a job. */
   log?(held: Held, line: string): void
+  /** Stores the value of a running job. In a thread it resolves with what `QueueJob.saveWith` has returned. */
+  save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
@@ -307,6 +317,13 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** @internal */
   logWith(line: string): void {
     this.#groupOwner.log?.(this.#held, line)
+  }
+
+  /** @internal */
+  async sendUpdate(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const refusal = this.cancelledBy ?? this.lostBy ?? this.#givenUpBy
+    if (refusal !== undefined || this.isSettled) throw refusal ?? this.#reassigned('it is settled; await update first')
+    return this.#groupOwner.save!(this.#held, this.jobId!, update)
   }
 
   /** @internal */

@@ -137,6 +137,10 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         held.handout.membership.log(held, line)
         owner.flushAfterTurn()
       },
+      save: async ({ handout: { membership, number } }, id, update) => {
+        const holder = { member: membership.key, handout: number }
+        return void (await askAboutQueue(owner, membership.request.group, { action: 'update', id, update, holder }))
+      },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,
     }

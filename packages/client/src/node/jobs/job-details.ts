@@ -74,7 +74,7 @@ export function askAboutQueue(
   port: { ask(inquiry: Inquiry): Promise<InquiryAnswer> },
   group: string,
   question: Pick<QueuereqPacket, 'action'> &
-    Partial<Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs'>>,
+    Partial<Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder'>>,
 ): Promise<QueuerespPacket> {
   const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
   return port.ask(inquiry) as Promise<QueuerespPacket>
@@ -99,7 +99,11 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
   }
 }
 
-function contentOf(message: Uint8Array | null, parsesJson: boolean) {
+/** Decodes a batch with the one message of a job. */
+export function contentOf(
+  message: Uint8Array | null,
+  parsesJson: boolean,
+): Pick<JobDetails, 'value' | 'key' | 'headers' | 'addedAt'> {
   const records = message && DeliveredRecords.ofBatch(message, crc32)
   try {
     if (records === null) return { value: undefined, key: null, headers: {}, addedAt: null }

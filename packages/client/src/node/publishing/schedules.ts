@@ -9,9 +9,10 @@ import {
   type ScheduleSettingsPart,
   validateScheduleName,
 } from '@gomq/protocol'
-import { asQueueError, hasNextRun, ignoredChange, timeOf } from '@gomq/protocol/internal'
+import { asQueueError, hasNextRun, ignoredChange, isOfQueue, jobTraitsOf, timeOf } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
+import { contentOf } from '../jobs/job-details.js'
 import { scheduleRefusal } from '../older-brokers.js'
 import {
   checkOptions,
@@ -72,6 +73,10 @@ export interface Schedule {
   readonly name: string
   /** The topic that each run is published to. */
   readonly topic: string
+  /** The `kind` of the jobs that it adds to a queue; missing if they have none. */
+  readonly kind?: string
+  /** The value of these jobs. Only `list` has it, and only if the user may subscribe to the queue. */
+  readonly value?: unknown
   /** When the schedule runs, as the broker has stored it. */
   readonly settings: ScheduleOptions
   /** True between `pause` and `resume`. */
@@ -257,12 +262,15 @@ export class Schedules {
 }
 
 function toSchedule(
-  { settings, isPaused, nextMs, publishedMs, offset, ...rest }: ListedSchedule,
+  { settings, isPaused, nextMs, publishedMs, offset, message, ...rest }: ListedSchedule,
   prefix: string,
 ): Schedule {
   const said = Object.entries(settings).filter(([, value]) => value !== null)
+  const kind = isOfQueue(rest.topic) ? jobTraitsOf(rest.topic).kind : undefined
   return {
     ...rest,
+    ...(kind !== undefined && { kind }),
+    ...(message !== undefined && { value: contentOf(new Uint8Array(message), true).value }),
     name: rest.name.slice(prefix.length),
     settings: Object.fromEntries(said) as ScheduleOptions,
     isPaused,

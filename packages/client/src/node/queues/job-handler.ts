@@ -42,6 +42,7 @@ export function parseJob(
 ): Promise<QueueJob | undefined> | undefined {
   const job = message as QueueJob
   const own = kinds !== undefined && hasKind(kinds, job.kind) ? kinds[job.kind] : schema
+  job.checkWith(own)
   return own && new MessageChecker(own, onInvalid, (_, value) => job.withValue(value)).check(job)
 }
 

@@ -6,7 +6,10 @@ const SETTING = 'give it to mq.queue(name, { … })'
 const WORKER = 'give it to queue.work(handler, { … })'
 const TRAIT = 'give it to queue.add(value, { … })'
 
-/** What to write in place of an option of BullMQ, of pg-boss, of a group, or of another call of a queue. */
+/**
+ * What to write in place of an option of BullMQ, of pg-boss, of a group, or of another call of a queue. A key that
+ * begins with a call is only for that call.
+ */
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['attempts', 'write maxAttempts, for the queue or for one job'],
   ['retryLimit', 'write maxAttempts, which also counts the first attempt'],
@@ -23,6 +26,10 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['delay', 'give delayMs to add'],
   ['startAfter', 'give delayMs or deliverAt to add'],
   ['name', 'give kind to add'],
+  ['work name', 'a worker is named by its client, so give clientId to connect'],
+  ['queue name', 'the name is the first argument of mq.queue'],
+  ['set name', 'a queue keeps its name'],
+  ['set kinds', SETTING],
   ['data', 'write value'],
   ['opts', 'put options such as delayMs beside the value'],
   ['parent', 'add the children first, and give after to the parent'],
@@ -59,7 +66,10 @@ export function checkNames<Options extends object>(call: string, options: Option
   for (const name of Object.keys(options)) {
     if (known.includes(name) || options[name as keyof Options] === undefined) continue
     const meant = closest(name, known)
-    const advice = ADVICE.get(name) ?? (meant === undefined ? `it has ${known.join(', ')}` : `did you mean ${meant}?`)
+    const advice =
+      ADVICE.get(`${call} ${name}`) ??
+      ADVICE.get(name) ??
+      (meant === undefined ? `it has ${known.join(', ')}` : `did you mean ${meant}?`)
     throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
   }
   return options

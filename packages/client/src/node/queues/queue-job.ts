@@ -1,15 +1,35 @@
 import { format } from 'node:util'
-import { GomqError } from '@gomq/protocol'
-import { isOfQueue, jobTraitsOf, lastAttemptOf, logLineOf, queueOf } from '@gomq/protocol/internal'
+import { type DecodedRecord, GomqError, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
+import {
+  isOfQueue,
+  type JobUpdate,
+  jobTraitsOf,
+  jobUpdateOf,
+  lastAttemptOf,
+  logLineOf,
+  queueOf,
+  updatedRecord,
+} from '@gomq/protocol/internal'
 import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
+import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { printAs } from '../jobs/printing.js'
+import { isRecord, refuse, warnOfLoss } from '../option-rules.js'
+import { silent } from '../subscribing/silent.js'
+import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
+import { InvalidValueError } from '../typed/typed-message.js'
 
 /** What the handler of a queue gets: the message of a job, with the job's id and traits. */
 export class QueueJob<T = unknown> extends GroupMessage<T> {
   static {
     printAs(QueueJob, 'QueueJob', (job) => ({ ...job.toJSON(), value: valueOrError(job) }))
   }
+
+  /** The schema of its queue or kind. In a thread there is none, because the main thread checks. */
+  #schema: StandardSchema | undefined
+  /** The last save that waits for an async schema. */
+  #checking: Promise<unknown> | undefined
+  #isSaved = false
 
   /** The id of the job, as `queue.add` has returned it. */
   get id(): string {
@@ -62,9 +82,72 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     this.logWith(logLineOf(format(...parts)))
   }
 
+  /**
+   * Saves the handler's place: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
+   * then has it too. Call it as often as you like; each value replaces the one before.
+   *
+   *     await job.update({ value: { ...job.value, nextPage: 8 } })
+   *
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  this worker no longer has the job, so the handler should end
+   * @throws GomqError INVALID_ARGUMENT     the value does not match the schema
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.7.0
+   * @throws GomqError MESSAGE_TOO_LARGE, DISK_FULL, NO_SUCH_JOB, OUTCOME_UNKNOWN
+   */
+  update(change: { readonly value: T }): Promise<void> {
+    const saving: Promise<void> = this.#update(change).catch((error) => {
+      // The end of a job must not end a process that has not awaited the call.
+      if (['MESSAGE_REASSIGNED', 'JOB_CANCELLED', 'NO_SUCH_JOB'].includes(error?.code)) void silent(saving)
+      throw error
+    })
+    return saving
+  }
+
+  /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
+  async saveWith(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const record = updatedRecord(this.record, update.value!)
+    const value = this.valueIn(record)
+    const send = async (result: SchemaResult<unknown> | undefined) => {
+      if (result?.issues !== undefined) throw new InvalidValueError(this.queue, result.issues)
+      const checked = (await this.sendUpdate(update)) ?? (result && { value: result.value })
+      this.#handleSaved(record)
+      if (checked !== undefined) this.withValue(checked.value)
+      return checked
+    }
+    const answer = this.#schema?.['~standard'].validate(value)
+    if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
+    const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
+    this.#checking = saving
+    return saving
+  }
+
+  /** A failed batch is tried again in parts, which begin at their saved places. @internal */
+  override renewed(): GroupMessage<T> {
+    const job = super.renewed() as QueueJob<T>
+    if (this.#isSaved) job.#handleSaved(this.record)
+    return job
+  }
+
+  /** Names the schema for {@link update}. @internal */
+  checkWith(schema: StandardSchema | undefined): void {
+    this.#schema = schema
+  }
+
   /** Gives the job the value that its queue's schema has returned. @internal */
   withValue(value: unknown): this {
     return Object.defineProperty(this, 'value', { value, configurable: true })
+  }
+
+  async #update(change: { readonly value: T }): Promise<void> {
+    if (!isRecord(change) || change.value === undefined || Object.keys(change).length > 1)
+      refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
+    const { value } = jobUpdateOf(encodeValue(change.value, null, MESSAGE_BYTES_LIMIT, warnOfLoss), {}, undefined)
+    // The bytes may be the program's own, or a view of a large buffer.
+    await this.saveWith({ value: { ...value!, bytes: new Uint8Array(value!.bytes) }, delay: null, priority: null })
+  }
+
+  #handleSaved(record: DecodedRecord): void {
+    this.#isSaved = true
+    this.handleUpdated(record)
   }
 }
 

@@ -21,8 +21,8 @@ import { checkNames } from './option-names.js'
 type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
 
 /**
- * The settings of a queue. The first `add` makes the queue with them. After that only a worker changes them, when it
- * starts; those that it leaves out stay as they are.
+ * The settings of a queue. The first `add` makes the queue with them. After that `queue.set` changes them, and so does a
+ * worker when it starts. Those that are left out stay as they are.
  */
 export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */
@@ -101,6 +101,12 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
   }
   const isEmpty = Object.values(settings).every((value) => value == null)
   return { name, group, settings: isEmpty ? null : settings, schema: schema ?? undefined, kinds: kinds ?? undefined }
+}
+
+/** The settings of `queue.set`. @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
+export function changedSettings(name: string, given: QueueOptions): GroupSettingsPart | null {
+  const stored = QUEUE_NAMES.filter((each) => each !== 'schema' && each !== 'kinds')
+  return queueTarget(name, checkNames('set', given, stored)).settings
 }
 
 /**

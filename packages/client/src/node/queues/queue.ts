@@ -1,5 +1,5 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { asQueueError, type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
 import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { Worker, WorkerOptions } from '../groups/worker.js'
@@ -17,7 +17,14 @@ import { jobHandler, kindsToName, parseJob } from './job-handler.js'
 import type { JobKinds } from './job-kinds.js'
 import { checkNames } from './option-names.js'
 import type { QueueJob } from './queue-job.js'
-import { checkJob, type QueueJobOptions, type QueueTarget, type QueueWorkerOptions } from './queue-options.js'
+import {
+  changedSettings,
+  checkJob,
+  type QueueJobOptions,
+  type QueueOptions,
+  type QueueTarget,
+  type QueueWorkerOptions,
+} from './queue-options.js'
 import type { QueueWorker } from './queue-worker.js'
 
 /** When the jobs of `queue.schedule` are added. Give either `cron` or `everyMs`. */
@@ -28,6 +35,18 @@ export interface QueueScheduleOptions extends Omit<ScheduleOptions, 'skipWhileOp
 
 /** Options of the jobs that a schedule adds. */
 export type ScheduledJobOptions = JobTraits & Omit<ScheduledMessageOptions, 'qos'>
+
+/** A worker as `queue.workers` lists it. */
+export interface QueueWorkerInfo {
+  /** The `clientId` of its connection. */
+  readonly clientId: string
+  /** The name of its machine; null if it has sent none. */
+  readonly host: string | null
+  /** Its process there; null if it has sent none. */
+  readonly pid: number | null
+  /** Number of jobs that it runs or has fetched ahead. */
+  readonly inWork: number
+}
 
 /** What a queue needs from its client. */
 export interface QueuePort extends GroupPort {
@@ -58,7 +77,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   /** Lists and controls the schedules that {@link schedule} has made, by the names that it got. */
   readonly schedules: Schedules
   /** @internal */
-  readonly target: QueueTarget
+  target: QueueTarget
   /** Public in a `KindQueue`. @internal */
   readonly kinds: JobKinds | undefined
   readonly #port: QueuePort
@@ -245,6 +264,45 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     await askAboutQueue(this.#port, this.target.group, { action: 'resume', settings: this.target.settings })
   }
 
+  /**
+   * Changes settings at once, for all workers. Those that are left out stay as they are. A worker that starts later
+   * applies the settings that its own program passes to `client.queue`.
+   *
+   *     await emails.set({ inWorkMax: 5, rate: false })
+   *
+   * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0
+   */
+  async set(change: Omit<QueueOptions, 'schema' | 'kinds'>): Promise<void> {
+    const settings = changedSettings(this.name, change)
+    // A later `work` of this object must not undo the change.
+    const ownAfter = ({ settings: own }: QueueTarget) =>
+      own && Object.fromEntries(Object.entries(own).filter(([name]) => Object(settings)[name] == null))
+    await this.#port.whenAdded?.(this.target.group)
+    await Promise.all([this.target.settings && this.#ask('create', ownAfter(this.target)), this.#ask('set', settings)])
+    this.target = { ...this.target, settings: ownAfter(this.target) }
+  }
+
+  /**
+   * Lists the connected workers of all processes. One over HTTP counts while it waits for jobs or holds some.
+   *
+   * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE
+   */
+  async workers(): Promise<QueueWorkerInfo[]> {
+    return (await this.#ask('workers')).workers!
+  }
+
+  /**
+   * Deletes the queue with its jobs, settings and schedules. Does nothing if it does not exist.
+   *
+   * @throws GomqError SUBSCRIPTION_IN_USE  it has workers; close them first
+   * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE
+   */
+  async delete(): Promise<void> {
+    await this.#port.whenAdded?.(this.target.group)
+    await this.#ask('delete')
+  }
+
   /** Lists the tenants of a queue with the option `tenants`. See `group.tenants`. */
   async tenants(options: TenantListOptions = {}): Promise<TenantInfo[]> {
     return this.#group.tenants(options).catch((error) => {
@@ -257,5 +315,11 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   async setTenant(tenant: string, change: TenantChange): Promise<void> {
     await askAboutQueue(this.#port, this.target.group, { action: 'create', settings: this.target.settings })
     return this.#group.setTenant(tenant, change)
+  }
+
+  #ask(action: 'create' | 'set' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {
+    return askAboutQueue(this.#port, this.target.group, { action, settings }).catch((error) => {
+      throw asQueueError(error)
+    })
   }
 }

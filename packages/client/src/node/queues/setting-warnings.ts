@@ -25,7 +25,7 @@ export class SettingWarnings {
           warn(
             group,
             name,
-            `has another ${name} than this program gives to mq.queue, because only a worker changes an existing queue; give the setting to the worker's program`,
+            `has another ${name} than this program gives to mq.queue, because only a worker changes an existing queue; give the setting to the worker's program, or to queue.set`,
           )
     return answer
   }

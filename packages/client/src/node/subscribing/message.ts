@@ -111,8 +111,7 @@ export class Message<T = unknown> {
    *   acknowledged
    */
   get value(): T {
-    const { value, isText, headers } = this.#decoded()
-    return (this.#owner.parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
+    return this.valueIn(this.#decoded())
   }
 
   /** @internal */
@@ -237,6 +236,21 @@ export class Message<T = unknown> {
     const batch = builder.finish(producer, crc32)
     stampLeader(batch, this.offset, epoch, appendTimeMs)
     return batch
+  }
+
+  /** @internal */
+  get record(): DecodedRecord {
+    return this.#decoded()
+  }
+
+  /** Called when the broker has stored another content for the message. @internal */
+  handleUpdated(record: DecodedRecord): void {
+    this.#record = record
+  }
+
+  /** The {@link value} of a message with this content. @internal */
+  valueIn({ value, isText, headers }: DecodedRecord): T {
+    return (this.#owner.parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
   }
 
   #decoded(): DecodedRecord {

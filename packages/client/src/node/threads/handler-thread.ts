@@ -8,6 +8,7 @@ import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
+import type { QueueJob } from '../queues/queue-job.js'
 import type { ReplyOptions } from '../subscribing/message.js'
 import { asError, reasonOf } from '../thrown-value.js'
 import { after } from '../timer.js'
@@ -224,7 +225,7 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     const { delayMs, pauses } = argument as { delayMs: number; pauses: SettleDetails['pauses'] }
     return message.postpone(delayMs, { wholeTenant: pauses === 'tenant', wholeGroup: pauses === 'group' })
   }
-  if (method !== 'reply') return (message[method] as (argument: unknown) => Promise<void>)(argument)
+  if (method !== 'reply') return ((message as QueueJob)[method] as (argument: unknown) => Promise<void>)(argument)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)
 }

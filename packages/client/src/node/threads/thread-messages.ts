@@ -41,7 +41,7 @@ export type ToThread =
   | { readonly kind: 'answer'; readonly call: number; readonly result?: unknown; readonly error?: PlainError }
 
 /** Methods of a message that a handler in a thread may call. */
-export type MessageMethod = 'ackWith' | 'childrenFrom' | 'nack' | 'fail' | 'release' | 'postpone' | 'reply'
+export type MessageMethod = 'ackWith' | 'childrenFrom' | 'nack' | 'fail' | 'release' | 'postpone' | 'reply' | 'saveWith'
 
 /** Messages from the thread. */
 export type FromThread =

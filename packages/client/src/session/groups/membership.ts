@@ -135,7 +135,7 @@ export class Membership {
   /** Whether the broker lets a member take its credit back. */
   canResetCredit = false
   /** Identifies this member to the broker on all its connections. */
-  readonly #key: number
+  readonly key: number
   readonly #listener: MembershipListener
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
@@ -186,7 +186,7 @@ export class Membership {
     onDirty: (membership: Membership) => void,
   ) {
     this.id = id
-    this.#key = key
+    this.key = key
     this.request = request
     this.#listener = listener
     this.#onDirty = onDirty
@@ -273,7 +273,7 @@ export class Membership {
     const filters = isNew || !this.request.settings.filters ? null : [...this.request.settings.filters]
     // The client grants credit when a loop asks for a message.
     const credit = { creditMessages: 0, creditBytes: 0 }
-    const member = { member: this.#key, ...(this.#settings && this.#claims()) }
+    const member = { member: this.key, ...(this.#settings && this.#claims()) }
     return {
       type: PacketType.JOIN,
       requestId,

@@ -16,13 +16,15 @@ import {
   type DeathsPacket,
   errorOfGroup,
   hasBurst,
+  hasQuota,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
-import { NO_INTERRUPTIONS, NO_QUEUES, NO_TENANTS } from '../inquiries.js'
+import { NO_INTERRUPTIONS, NO_QUEUES, NO_QUOTAS, NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -353,6 +355,8 @@ export class Memberships {
     const { rate, tenants, mqttErrors, keep } = settings
     if ((isOfQueue(group) || keep || hasBurst(settings)) && !this.#port.hasFeature(QUEUES_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES))
+    if (hasQuota(settings) && !this.#port.hasFeature(QUEUE_CALLS_FEATURE))
+      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_QUOTAS))
     // An older broker would ignore these settings.
     if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))

@@ -10,16 +10,18 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  hasQuota,
   hasTimeLimit,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   laneOf,
   NO_ROOM_FOR_JOBS,
+  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
 } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
-import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_TIME_LIMITS } from '../inquiries.js'
+import { NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_QUOTAS, NO_TIME_LIMITS } from '../inquiries.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
@@ -344,6 +346,8 @@ export class Transactions {
       jobs?.some((each) => typeof each?.settings?.maxInterruptions === 'number')
     )
       return new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS)
+    if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => hasQuota(each?.settings ?? {})))
+      return new GomqError('UNSUPPORTED_FEATURE', NO_QUOTAS)
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)

@@ -1,4 +1,6 @@
 import type { DecodedRecord, GroupSettingsPart, Offset, OffsetRanges } from '@gomq/protocol'
+import { type JobHolder, type ListedWorker, queueTopics } from '@gomq/protocol/internal'
+import { checkSetsGroup, isTeamOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -18,6 +20,7 @@ import type {
 } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
 import type { GroupCommands } from './group-commands.js'
+import { membersOf } from './group-view.js'
 import { messageStanding } from './message-standing.js'
 import { type GroupNow, messageState } from './message-state.js'
 import { MessageWaits } from './message-waits.js'
@@ -68,6 +71,19 @@ export class JobMessages implements MessagesOfGroup {
     return { member, isInWork, mayBeInWork: kind !== 'none', isBegun }
   }
 
+  isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined {
+    if (!this.prepare()) return undefined
+    if (typeof holder === 'string') return this.#work?.taken.receiptOf(offset) === holder
+    const { member, kind = 'none' } = this.#work?.holders.of(offset) ?? {}
+    if (member === undefined) return kind === 'none' ? false : undefined
+    return member.key === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
+  }
+
+  workers(): ListedWorker[] {
+    const members = this.#work ? membersOf(this.#work, this.#context.connections) : []
+    return members.map(({ clientId, host = null, pid = null, inWork }) => ({ clientId, host, pid, inWork }))
+  }
+
   notesOf(offset: number): MessageNotes {
     const messages = this.#work?.messages
     // A message that is set aside keeps its key before any record says so, and no member has it.
@@ -113,6 +129,18 @@ export class JobMessages implements MessagesOfGroup {
 
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
     this.#commands.makeQueue(this.#name, settings, principal, nowMs)
+  }
+
+  set(settings: GroupSettingsPart, principal: Principal, reply: Reply<undefined>): void {
+    const [name, { filters }] = [this.#name, queueTopics(this.#name)]
+    const deadLetterTopic = settings.deadLetterTopic ?? undefined
+    checkSetsGroup(principal, name, this.#groups.records.coming(name)?.settings, { deadLetterTopic }, filters)
+    const change = { ...settings, by: reply.by, isByTeam: isTeamOf(principal, filters) }
+    this.#commands.put(name, change, undefined, this.#nowMs, reply)
+  }
+
+  delete(reply: Reply<undefined>): void {
+    this.#commands.remove(this.#name, this.#nowMs, reply)
   }
 
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void {
@@ -165,7 +193,8 @@ export class JobMessages implements MessagesOfGroup {
     const work = this.#work
     if (work === undefined) return
     if (changed.priority) work.messages.handlePriority(offset)
-    if (changed.value) work.messages.ready.readAnew()
+    // A message in work is read anew in any case. Frequent saves must not keep its group from reading the others.
+    if (changed.value && !work.holders.of(offset).isInWork) work.messages.ready.readAnew()
     this.#groups.handOutLater(work)
   }
 

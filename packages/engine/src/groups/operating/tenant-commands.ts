@@ -1,5 +1,13 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type TenantInfo, topicOf } from '@gomq/protocol'
-import { hasBurst, QUEUES_LEVEL, shortTenant, tenantOf, validateTenantChange } from '@gomq/protocol/internal'
+import {
+  hasBurst,
+  hasQuota,
+  QUEUE_CALLS_LEVEL,
+  QUEUES_LEVEL,
+  shortTenant,
+  tenantOf,
+  validateTenantChange,
+} from '@gomq/protocol/internal'
 import { maySeeAllTenants, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import { readVisible } from '../../access/visible-messages.js'
@@ -97,6 +105,7 @@ export class TenantCommands {
         'LIMIT_EXCEEDED',
         `${TENANT_OWN_LIMITS_MAX} tenants of the group are paused or have limits of their own, the limit; give some the group's limits again`,
       )
+    if (hasQuota(change)) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
     if (hasBurst(change)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     const records: TenantRecord[] = [{ kind: 'tenantLimits', name, tenant, inWorkMax, rate, isPaused }]
     if (change.isPaused === false) records.push(...this.#groups.records.endOfPause(name, tenant, nowMs))

@@ -83,6 +83,12 @@ export class TakenLeases {
     return (this.#leases.get(offset) ?? this.#revoked.get(offset))?.taker
   }
 
+  /** The receipt of the message's lease, if it has one. */
+  receiptOf(offset: number): string | undefined {
+    const lease = this.#leases.get(offset)
+    return lease && receiptText({ group: this.#port.name, offset, delivery: lease.delivery.number }, this.#salt!)
+  }
+
   /** When {@link lapse} must be called; infinity: never. */
   get nextMs(): number {
     return Math.max(this.#deadlines.nextMs ?? Number.POSITIVE_INFINITY, this.#pausedUntilMs)

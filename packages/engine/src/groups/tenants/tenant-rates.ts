@@ -1,19 +1,31 @@
 import type { Rate } from '@gomq/protocol'
+import { isQuota } from '@gomq/protocol/internal'
 import { Deadlines } from '../../deadlines.js'
+import type { SpentRate } from '../../state/groups/spent-rates.js'
 import type { BurstNotes } from '../burst-notes.js'
-import { RateLimiter, restMsOf } from '../rate-limiter.js'
+import { isStored, RateLimiter, restMsOf, takeoverMsOf } from '../rate-limiter.js'
+
+/** Memory for a tenant, for its quota in the committed state, and for each entry of a quota here and there. */
+const [TENANT_BYTES, QUOTA_BYTES, ENTRY_BYTES] = [400, 600, 130]
+
+/** Most stored rates that a new leader takes over in one tick. */
+const LOADED_AT_ONCE = 1_000
 
 /** The rates of a group's tenants. A tenant is remembered until its last delivery no longer counts. */
 export class TenantRates {
   readonly #inheritedMs: number
   readonly #bursts: BurstNotes
-  readonly #limiters = new Map<string, RateLimiter>()
+  readonly #limiters = new Map<string, { readonly limiter: RateLimiter; bytes: number }>()
   readonly #rested = new Deadlines<string>()
-  #nameLength = 0
+  #bytes = 0
+  /** The stored rates whose memory is not counted yet, and when the next of them are. */
+  #unloaded: ReturnType<BurstNotes['stored']>
+  #loadMs = 0
 
   /** @param inheritedMs  until this time an earlier leader may have delivered; minus infinity: there was none */
   constructor(inheritedMs: number, bursts: BurstNotes) {
     this.#bursts = bursts
+    this.#unloaded = bursts.stored()
     this.#inheritedMs = inheritedMs
   }
 
@@ -21,23 +33,22 @@ export class TenantRates {
     return this.#limiters.size
   }
 
-  /** The characters of all names together. */
-  get nameLength(): number {
-    return this.#nameLength
+  /** The memory of all remembered tenants. */
+  get bytes(): number {
+    return this.#bytes
   }
 
   /** When {@link handleTick} must be called; undefined: no tenant is remembered. */
   get nextMs(): number | undefined {
-    return this.#rested.nextMs
+    return this.#unloaded === undefined ? this.#rested.nextMs : this.#loadMs
   }
 
   /** When the tenant may get its next message. Not after `nowMs`: at once. */
   nextMsOf(tenant: string, rate: Rate, nowMs: number): number {
-    const restedMs = this.#inheritedMs + restMsOf(rate)
+    const restedMs = this.#inheritedMs + takeoverMsOf(rate)
     const isKnown = this.#limiters.has(tenant) || this.#inheritedRunsOf(tenant, rate, nowMs).length > 0
     if (!isKnown || nowMs < restedMs) return restedMs
     const limiter = this.#limiterOf(tenant, rate, nowMs)
-    limiter.setRate(rate.count, rate.perMs, rate.burst)
     return limiter.leftAt(nowMs) < 1 ? limiter.nextMsFrom(nowMs) : nowMs
   }
 
@@ -47,28 +58,53 @@ export class TenantRates {
     limiter.leftAt(nowMs)
     if (isInherited) limiter.takeInherited(nowMs)
     else limiter.take(1, nowMs)
-    if (rate.burst !== undefined) this.#bursts.note(tenant, limiter)
-    this.#rested.set(tenant, nowMs + (rate.burst === undefined ? restMsOf(rate) : rate.perMs))
+    if (isStored(rate)) this.#bursts.note(tenant, limiter)
+    this.#keep(tenant, rate, nowMs + (isStored(rate) ? rate.perMs : restMsOf(rate)))
   }
 
   handleTick(nowMs: number): void {
-    for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs))
-      if (this.#limiters.delete(tenant)) this.#nameLength -= tenant.length
+    for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs)) {
+      this.#bytes -= this.#limiters.get(tenant)!.bytes
+      this.#limiters.delete(tenant)
+    }
+    for (let i = 0; i < LOADED_AT_ONCE && this.#unloaded !== undefined; i++) {
+      const { done, value } = this.#unloaded.next()
+      if (done) this.#unloaded = undefined
+      else this.#load(value, nowMs)
+    }
+    this.#loadMs = nowMs + 1
+  }
+
+  /** Without this, each new leader could fill the memory for quotas once more. The count is set at the next use. */
+  #load([tenant, perMs]: SpentRate, nowMs: number): void {
+    const rate = { count: 1, perMs }
+    if (tenant === null || !isQuota(rate) || this.#limiters.has(tenant)) return
+    if (this.#inheritedRunsOf(tenant, rate, nowMs).length > 0) this.#limiterOf(tenant, rate, nowMs)
   }
 
   #limiterOf(tenant: string, rate: Rate, nowMs: number): RateLimiter {
-    const known = this.#limiters.get(tenant)
-    if (known !== undefined) return known
     const { count, perMs, burst } = rate
-    const startMs = burst === undefined ? nowMs : this.#inheritedMs
-    const limiter = new RateLimiter(count, perMs, startMs, burst, this.#inheritedRunsOf(tenant, rate, nowMs))
-    this.#limiters.set(tenant, limiter)
-    this.#nameLength += tenant.length
-    this.#rested.set(tenant, nowMs + perMs)
+    const known = this.#limiters.get(tenant)?.limiter
+    known?.setRate(count, perMs, burst)
+    if (known !== undefined) return known
+    const runs = this.#inheritedRunsOf(tenant, rate, nowMs)
+    const limiter = new RateLimiter(count, perMs, isStored(rate) ? this.#inheritedMs : nowMs, burst, runs)
+    this.#limiters.set(tenant, { limiter, bytes: 0 })
+    this.#keep(tenant, rate, (isQuota(rate) ? (runs.at(-2) ?? nowMs) : nowMs) + perMs)
     return limiter
   }
 
-  #inheritedRunsOf(tenant: string, { perMs, burst }: Rate, nowMs: number): readonly number[] {
-    return burst !== undefined && nowMs < this.#inheritedMs + perMs ? this.#bursts.storedOf(tenant) : []
+  #keep(tenant: string, rate: Rate, untilMs: number): void {
+    const known = this.#limiters.get(tenant)!
+    const ofQuota = isQuota(rate) ? QUOTA_BYTES + ENTRY_BYTES * known.limiter.entryCount : 0
+    const bytes = TENANT_BYTES + 2 * tenant.length + ofQuota
+    this.#bytes += bytes - known.bytes
+    known.bytes = bytes
+    this.#rested.set(tenant, untilMs)
+  }
+
+  #inheritedRunsOf(tenant: string, rate: Rate, nowMs: number): readonly number[] {
+    const runs = isStored(rate) && nowMs < this.#inheritedMs + rate.perMs ? this.#bursts.storedOf(tenant) : []
+    return nowMs < runs.at(-2)! + rate.perMs ? runs : []
   }
 }

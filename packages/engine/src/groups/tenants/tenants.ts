@@ -3,6 +3,7 @@ import { Deadlines } from '../../deadlines.js'
 import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits } from '../../state/groups/tenant-limits.js'
 import type { Backlog } from '../backlogs/backlogs.js'
+import { isStored } from '../rate-limiter.js'
 import type { TenantRates } from './tenant-rates.js'
 
 /** A rank is `inWork` times this value, plus `turn` modulo this value. Even the largest rank fits into 53 bits. */
@@ -149,11 +150,11 @@ export class Tenants {
     this.count(tenant, 1)
   }
 
-  /** Counts a message for its tenant's burst that an earlier leader may have handed out without a record. */
+  /** Counts a message for its tenant's rate that an earlier leader may have handed out without a record. */
   handleUnrecorded(name: string): void {
     const tenant = this.of(name)
     const { rate } = this.#limitsOf(tenant)
-    if (rate?.burst !== undefined) this.#port.rates.take(name, rate, this.#port.nowMs(), true)
+    if (rate !== undefined && isStored(rate)) this.#port.rates.take(name, rate, this.#port.nowMs(), true)
     this.review(tenant)
   }
 

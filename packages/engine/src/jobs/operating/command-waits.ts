@@ -38,15 +38,18 @@ export class CommandWaits implements Timed {
     this.#looks.clear()
   }
 
-  /** Recalls these jobs from their workers, and lets no worker get them until the returned function is called. */
-  withhold(group: string, keys: readonly number[]): () => void {
+  /**
+   * Lets no worker get these jobs until the returned function is called.
+   * @param recalls  whether workers must give back those that they have fetched
+   */
+  withhold(group: string, keys: readonly number[], recalls = true): () => void {
     const { withheld } = this.#context.jobs
     for (const key of keys) {
       const { count = 0, waiting = [] } = withheld.get(key) ?? {}
       withheld.set(key, { count: count + 1, waiting })
     }
     const found = keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
-    this.#parts.groups.of(group).recall(this.fetched(found, group).map(({ offset }) => offset))
+    if (recalls) this.#parts.groups.of(group).recall(this.fetched(found, group).map(({ offset }) => offset))
     return () => {
       for (const key of keys) {
         const hold = withheld.get(key)!

@@ -25,3 +25,13 @@ export function whyDiscarded({ groups, policies }: CommittedState, { kind, offse
 export function noLongerKept(): GomqError {
   return new GomqError('NO_SUCH_JOB', 'the job is no longer kept')
 }
+
+/** Runs a later step of a request, whose refusal can no longer be thrown. */
+export function orFail(fail: (error: GomqError) => void, run: () => void): void {
+  try {
+    run()
+  } catch (error) {
+    if (!(error instanceof GomqError)) throw error
+    fail(error)
+  }
+}

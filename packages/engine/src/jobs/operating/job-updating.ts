@@ -3,21 +3,22 @@ import {
   attributesOf,
   BatchBuilder,
   baseTimestampMsOf,
-  CONTENT_TYPE_HEADER,
   DELAY_MS_MAX,
   GomqError,
-  MSGPACK_CONTENT_TYPE,
   topicOf,
 } from '@gomq/protocol'
-import type { JobUpdate } from '@gomq/protocol/internal'
+import type { JobHolder, JobUpdate } from '@gomq/protocol/internal'
 import {
   endOfDelay,
   JOB_ROWS_LEVEL,
   jobTopicOf,
   jobTraitsOf,
   NO_PRODUCER,
+  QUEUE_CALLS_LEVEL,
   RESULTS_PREFIX,
+  updatedRecord,
 } from '@gomq/protocol/internal'
+import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import { recordsOf } from '../../calls/reply.js'
@@ -41,7 +42,7 @@ import { checkChangesJob } from './job-access.js'
 import type { JobAddress } from './job-address.js'
 import { findJob } from './job-address.js'
 import type { ChangedJobs } from './job-filter.js'
-import { ADVICE, noLongerKept, whyDiscarded } from './job-refusals.js'
+import { ADVICE, noLongerKept, orFail, whyDiscarded } from './job-refusals.js'
 import type { JobReports } from './job-reports.js'
 
 /** The parts with which {@link JobUpdating} works. */
@@ -50,6 +51,9 @@ interface JobUpdatingParts extends Omit<JobSweepParts, 'parents'> {
   readonly reports: JobReports
   readonly room: JobRoom
 }
+
+/** Ends an update. */
+type End = (error?: GomqError) => void
 
 /** What an update changes. */
 interface Change {
@@ -67,6 +71,7 @@ interface Change {
  *
  *     value             [940 in $results][812 has the copy 940]
  *     time, priority    [the group must not run 812][812 is due at 12:00][812 is delayed]
+ *     save              [955 in $results][812 has the copy 955, and 940 no more]
  */
 export class JobUpdating {
   readonly #context: EngineContext
@@ -87,32 +92,108 @@ export class JobUpdating {
     checkChangesJob(principal, kind, 'update')
     this.#check(kind, update)
     if (update.value !== null) principal.publishes(kind.topic)
+    this.#inTurn(key, kind, true, reply, (end) =>
+      waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
+        this.#withBatch(principal, key, update, end, (batch) =>
+          this.#whenFree(key, kind.group, () => orFail(end, () => this.#store(key, update, batch, reply, end))),
+        ),
+      ),
+    )
+  }
+
+  /**
+   * Stores a value for the worker that runs the job. It counts if the worker has the job when it arrives, and the next
+   * attempt waits for it.
+   * @param holder  the worker's delivery, or its receipt
+   * @throws GomqError  as {@link update}
+   */
+  save(
+    principal: Principal,
+    address: JobAddress,
+    update: JobUpdate,
+    holder: JobHolder | string,
+    reply: Reply<ChangedJobs | GomqError>,
+  ): void {
+    const { jobs, state } = this.#context
+    const { key, kind, offset } = findJob(jobs, principal, address)
+    const [stored, group] = [state.groups.get(kind.group), this.#parts.groups.of(kind.group)]
+    if (stored === undefined) throw noLongerKept()
+    checkWorksIn(principal, stored)
+    this.#check(kind, update)
+    if ((update.delay ?? update.priority) !== null)
+      refuse('a running job takes only a new value; to let it wait, postpone it')
+    let isHeld = group.isHeldBy(offset, holder)
+    const isUnknown = () => (isHeld ??= group.isHeldBy(offset, holder)) === undefined
+    this.#inTurn(key, kind, false, reply, (end) =>
+      this.#parts.waits.waitWhile(isUnknown, () => {
+        if (!isHeld) return end(lost(jobs.get(key)))
+        this.#withBatch(principal, key, update, end, (batch) => this.#storeSaved(key, offset, batch!, reply, end))
+      }),
+    )
+  }
+
+  /** Runs the updates of a job one by one. No worker gets the job meanwhile. @throws GomqError LIMIT_EXCEEDED */
+  #inTurn(
+    key: number,
+    { group }: JobKind,
+    recalls: boolean,
+    reply: Reply<ChangedJobs | GomqError>,
+    run: (end: End) => void,
+  ): void {
     if (this.#waiting.get(key)?.length === WAITING_UPDATES_MAX)
       throw new GomqError('LIMIT_EXCEEDED', `${WAITING_UPDATES_MAX} updates of the job are waiting; await them first`)
-
-    const release = waits.withhold(kind.group, [key])
-    const end = (error?: GomqError) => {
+    const release = this.#parts.waits.withhold(group, [key], recalls)
+    const end: End = (error) => {
       release()
       reply(error ?? UPDATED)
       const next = this.#waiting.get(key)!.shift()
       if (next === undefined) this.#waiting.delete(key)
       else next()
     }
-    const store = (batch: Uint8Array | undefined) =>
-      this.#whenFree(key, kind.group, () => orFail(end, () => this.#store(key, update, batch, reply, end)))
-    const run = () =>
-      waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () => {
-        const [job, { value }] = [jobs.committed(key), update]
-        if (job === undefined || value === null) return store(undefined)
-        this.#parts.reports.describe(principal, [job], (found) =>
-          found instanceof GomqError
-            ? end(found)
-            : orFail(end, () => store(this.#withValue(kind, found[0]!.message, value))),
-        )
-      })
-    if (this.#waiting.get(key)?.push(run)) return
+    if (this.#waiting.get(key)?.push(() => run(end))) return
     this.#waiting.set(key, [])
-    run()
+    run(end)
+  }
+
+  /** Calls `then` with the batch for the new value; with undefined if there is none, or the job is forgotten. */
+  #withBatch(
+    principal: Principal,
+    key: number,
+    { value }: JobUpdate,
+    end: End,
+    then: (batch?: Uint8Array) => void,
+  ): void {
+    const job = this.#context.jobs.committed(key)
+    if (job === undefined || value === null) return orFail(end, then)
+    this.#parts.reports.describe(principal, [job], (found) =>
+      found instanceof GomqError
+        ? end(found)
+        : orFail(end, () => then(this.#withValue(job.kind, found[0]!.message, value))),
+    )
+  }
+
+  /** The value replaces the one before it, which the cleaner removes. The row takes no step. @throws GomqError */
+  #storeSaved(key: number, offset: number, batch: Uint8Array, reply: Reply<ChangedJobs>, end: End): void {
+    const { jobs, state, queue, delivery, reserve, needFeatureLevel } = this.#context
+    const { groups, room } = this.#parts
+    const job = jobs.get(key)
+    if (job === undefined || state.erasures.has(offset)) throw noLongerKept()
+    if (job.offset !== offset || job.stage === 'delayed' || job.stage === 'cancelled') throw lost(job)
+    if (reserve.noRoom !== undefined) throw reserve.noRoom
+    const { user, group, topic } = job.kind
+    const { updates } = state.jobs
+    const replaced = updates.sources.get(offset)
+    if (replaced === undefined)
+      room.book({ user, byGroup: new Map([[group, { count: 0, extraBytes: UPDATED_BYTES }]]) })
+    needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
+    groups.flush()
+    const copies = [...updates.copiesOf(key).filter((copy) => copy !== replaced), queue.logEndOffset]
+    const { placedAt = key } = updates.byKey.get(key) ?? {}
+    const record = { kind: 'jobUpdated', key, topic, copies, placedAt, dueMs: job.wait?.dueMs ?? 0 } as const
+    groups.write([{ batch, topic: topicOf(batch) }], [record, ...recordsOf(reply, UPDATED)], () => {
+      groups.of(group).handleUpdated(offset, { priority: false, value: true })
+      end()
+    })
   }
 
   /** Takes the step of a job whose group is ready. @returns the records that the caller must flush at once */
@@ -150,19 +231,11 @@ export class JobUpdating {
   }
 
   /** A batch for the results, with the key, headers and time of the job's message. */
-  #withValue(
-    { group }: JobKind,
-    message: Uint8Array | null,
-    { bytes, format }: NonNullable<JobUpdate['value']>,
-  ): Uint8Array {
+  #withValue({ group }: JobKind, message: Uint8Array | null, value: NonNullable<JobUpdate['value']>): Uint8Array {
     if (message === null) throw noLongerKept()
-    const record = storedRecord(message, 0)
-    const headers = { ...record.headers }
-    if (format === 'msgpack') headers[CONTENT_TYPE_HEADER] = MSGPACK_CONTENT_TYPE
-    else if (headers[CONTENT_TYPE_HEADER] === MSGPACK_CONTENT_TYPE) delete headers[CONTENT_TYPE_HEADER]
     const attributes = attributesOf(message) & (Attribute.QOS_MASK | Attribute.KEYED)
     const builder = new BatchBuilder(RESULTS_PREFIX + group, attributes, RESULT_TTL_MS)
-    builder.append({ ...record, value: bytes, isText: format === 'text', headers })
+    builder.append(updatedRecord(storedRecord(message, 0), value))
     return builder.finish({ baseTimestampMs: baseTimestampMsOf(message), ...NO_PRODUCER }, this.#context.options.crc32)
   }
 
@@ -188,7 +261,7 @@ export class JobUpdating {
   #refusalOf(job: JobRow): string | undefined {
     const { state, delivery } = this.#context
     if (!allows(job.state, 'edit'))
-      return `only a waiting or dead job can be updated, and this one is ${job.state}; ${ADVICE[job.state]}`
+      return `only a waiting or dead job can be updated, and this one is ${job.state}; ${ADVICE[job.state]}${job.state === 'inWork' ? OWN_UPDATE : ''}`
     const refusal = this.#whyBusy(job.key)
     if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
     const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)
@@ -250,6 +323,8 @@ export class JobUpdating {
 
 const BEING_CHANGED = 'the job is being changed; try again'
 
+const OWN_UPDATE = '. Its own handler can call update on the job that it has got, or send its receipt'
+
 const UPDATED: ChangedJobs = { count: 1, next: null }
 
 /** A job keeps its place unless its time or its priority changes. A dead one stays dead unless it gets a time. */
@@ -265,15 +340,14 @@ function placeAfter(job: JobRow, { delay, priority }: JobUpdate, nowMs: number):
   return { kind, dueMs: stays ? undefined : dueMs }
 }
 
-function isPublished({ stage }: JobRow): boolean {
-  return stage === 'queued' || stage === 'dead'
+function lost(job: JobRow | undefined): GomqError {
+  if (job?.state === 'cancelled') return new GomqError('JOB_CANCELLED', 'the job was cancelled; stop working on it')
+  return new GomqError(
+    'MESSAGE_REASSIGNED',
+    'the value is not stored, because this worker no longer has the job; stop working on it',
+  )
 }
 
-function orFail(fail: (error: GomqError) => void, run: () => void): void {
-  try {
-    run()
-  } catch (error) {
-    if (!(error instanceof GomqError)) throw error
-    fail(error)
-  }
+function isPublished({ stage }: JobRow): boolean {
+  return stage === 'queued' || stage === 'dead'
 }

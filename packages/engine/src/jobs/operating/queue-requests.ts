@@ -1,9 +1,16 @@
 import { GomqError, PacketType, validateGroupName } from '@gomq/protocol'
 import type { JobUpdate } from '@gomq/protocol/internal'
-import { isOfQueue, jobTopicOf, type QueuereqPacket, type QueuerespPacket, queueTopics } from '@gomq/protocol/internal'
-import { checkManagesGroup } from '../../access/group-access.js'
+import {
+  isOfQueue,
+  jobTopicOf,
+  LISTED_WORKERS_MAX,
+  type QueuereqPacket,
+  type QueuerespPacket,
+  queueTopics,
+} from '@gomq/protocol/internal'
+import { checkManagesGroup, type GuardedGroup, maySeeConsumers } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
-import { mappedReply } from '../../calls/reply.js'
+import { mappedReply, recordsOf } from '../../calls/reply.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -11,6 +18,7 @@ import { unappliedIn } from '../../state/groups/setting-authors.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobQueries } from './job-queries.js'
+import { orFail } from './job-refusals.js'
 import type { JobUpdating } from './job-updating.js'
 
 type Outcome = Partial<Omit<QueuerespPacket, 'type' | 'requestId' | 'unapplied'>> & { readonly count?: number }
@@ -38,14 +46,14 @@ export class QueueRequests {
   handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
     const { authorizer, calls, send } = this.#context
     const { queries, commands, updating } = this.#parts
-    const { requestId, action, group, id } = packet
+    const { requestId, action, group, id, holder } = packet
     for (const name of group === '' ? (packet.selection?.queues ?? []) : [group]) validateGroupName(name)
     const principal = new Principal(authorizer, connection.identity)
     const answerOf = (outcome: Outcome | GomqError) => {
       if (outcome instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, ...rest } = outcome
-      const unapplied = unappliedIn(this.#context.state.groups, [packet])
+      const unapplied = action === 'set' ? undefined : unappliedIn(this.#context.state.groups, [packet])
       return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied, ...rest }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
@@ -63,7 +71,10 @@ export class QueueRequests {
         })
       case 'logs':
         return queries.logs(principal, address, (lines) => answer(lines instanceof GomqError ? lines : { lines }))
+      case 'workers':
+        return this.#listWorkers(principal, group, answer)
       case 'update':
+        if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))
         return once((reply) => updating.update(principal, address, updateOf(packet), reply))
       case 'list':
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
@@ -91,17 +102,38 @@ export class QueueRequests {
     queries.counts(principal, group, then, selection ?? undefined)
   }
 
+  #listWorkers(principal: Principal, name: string, answer: (outcome: Outcome) => void): void {
+    const [queue, group] = [guardedQueue('workers', name), this.#parts.groups.of(name)]
+    if (!maySeeConsumers(principal, queue)) checkManagesGroup(principal, queue)
+    group.whenReady(() => answer({ workers: group.workers().slice(0, LISTED_WORKERS_MAX) }))
+  }
+
   #change(principal: Principal, { action, group, settings }: QueuereqPacket, nowMs: number, reply: ChangeReply): void {
     const { groups } = this.#parts
-    if (!isOfQueue(group)) throw new GomqError('INVALID_ARGUMENT', `${action} needs a queue, and this is another group`)
+    const queue = guardedQueue(action, group)
     const done = { count: 1, next: null }
     if (action === 'create') principal.publishes(jobTopicOf(group, {}))
-    else checkManagesGroup(principal, { name: group, settings: queueTopics(group) })
+    else checkManagesGroup(principal, queue)
+    const answer = mappedReply(reply, () => done)
+    if (action === 'set') return groups.of(group).set(settings ?? {}, principal, answer)
+    if (action === 'delete')
+      return groups.of(group).whenReady(() => {
+        if (groups.of(group).topics !== undefined) return orFail(reply, () => groups.of(group).delete(answer))
+        // The answer is stored, or a resent call would delete a queue that was made meanwhile.
+        const records = recordsOf(reply, done)
+        if (records.length === 0) reply(done)
+        else groups.write([], records, () => reply(done))
+      })
     groups.of(group).makeQueue(settings ?? {}, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
-    const answer = mappedReply(reply, () => done)
     groups.of(group).setPaused(action === 'pause', reply.by, nowMs, answer)
   }
+}
+
+/** @throws GomqError INVALID_ARGUMENT */
+function guardedQueue(action: string, name: string): GuardedGroup {
+  if (isOfQueue(name)) return { name, settings: queueTopics(name) }
+  throw new GomqError('INVALID_ARGUMENT', `${action} needs a queue, and this is another group`)
 }
 
 function selectionOf({ selection }: QueuereqPacket): NonNullable<QueuereqPacket['selection']> {

@@ -160,8 +160,9 @@ export class JobSweep implements Timed, TableWatcher {
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
         return
       case 'jobUpdated':
-        // Its step follows, and files it with its new kind.
-        return jobs.states.unlist(state.jobs.get(record.key)!)
+        // It may have a new kind.
+        jobs.states.unlist(state.jobs.get(record.key)!)
+        return void jobs.file(jobs.committed(record.key)!)
       case 'jobsForgotten':
         return this.#kept.handleForgotten(record.keys)
       case 'delays':

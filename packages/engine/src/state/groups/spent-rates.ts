@@ -1,9 +1,10 @@
+import { Deadlines } from '../../deadlines.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 
 /**
- * Handouts under a rate with a burst, and the period of that rate. The tenant is null for the rate of the group. Each
+ * Handouts under a quota or a rate with a burst, and its period. The tenant is null for the rate of the group. Each
  * run of handouts has three numbers: the times of its first and its last one in ms since 1970, and its count.
  */
 export type SpentRate = readonly [tenant: string | null, perMs: number, runs: readonly number[]]
@@ -15,7 +16,14 @@ export interface SpentRecord {
   readonly rates: readonly SpentRate[]
 }
 
-/** The handouts that still count for the rates with a burst. Committed state. */
+interface SpentOfGroup {
+  /** By tenant, the one with the latest handout last. */
+  readonly rates: Map<string | null, readonly [tenant: string | null, perMs: number, runs: number[]]>
+  /** When the last handout of each tenant no longer counts. */
+  readonly ends: Deadlines<string | null>
+}
+
+/** The handouts that still count for quotas and for rates with a burst. Committed state. */
 export class SpentRates implements Feature {
   readonly records: RecordFormats<SpentRecord> = {
     ratesSpent: {
@@ -32,12 +40,16 @@ export class SpentRates implements Feature {
       restore: (rows) => this.#add(rows.text(), [rows.texts()[0] ?? null, rows.number(), rows.numbers()]),
     },
   ]
-  /** For each group by tenant, the one with the latest handout last. */
-  readonly #byGroup = new Map<string, Map<string | null, { readonly perMs: number; readonly runs: number[] }>>()
+  readonly #byGroup = new Map<string, SpentOfGroup>()
 
   /** The runs of a {@link SpentRate}, the oldest first. */
   of(group: string, tenant: string | null): readonly number[] {
-    return this.#byGroup.get(group)?.get(tenant)?.runs ?? []
+    return this.#byGroup.get(group)?.rates.get(tenant)?.[2] ?? []
+  }
+
+  /** Undefined: the group has none. Reads the state while it is iterated, so a rate may come twice. */
+  allOf(group: string): Iterator<SpentRate, void> | undefined {
+    return this.#byGroup.get(group)?.rates.values()
   }
 
   apply(record: SpentRecord | GroupRecord): void {
@@ -46,22 +58,22 @@ export class SpentRates implements Feature {
   }
 
   #add(group: string, [tenant, perMs, latest]: SpentRate): void {
-    const rates = this.#byGroup.get(group) ?? this.#byGroup.set(group, new Map()).get(group)!
-    const [runs, nowMs] = [rates.get(tenant)?.runs ?? [], latest.at(-2)!]
+    if (!this.#byGroup.has(group)) this.#byGroup.set(group, { rates: new Map(), ends: new Deadlines() })
+    const { rates, ends } = this.#byGroup.get(group)!
+    const [runs, nowMs] = [rates.get(tenant)?.[2] ?? [], latest.at(-2)!]
     while (runs.at(-3)! >= latest[0]!) runs.length -= 3
     while (runs[1]! + perMs <= nowMs) runs.splice(0, 3)
     runs.push(...latest)
     rates.delete(tenant)
-    for (const [oldest, rate] of rates) {
-      if (rate.runs.at(-2)! + rate.perMs > nowMs) break
-      rates.delete(oldest)
-    }
-    rates.set(tenant, { perMs, runs })
+    rates.set(tenant, [tenant, perMs, runs])
+    ends.set(tenant, nowMs + perMs)
+    for (let over = ends.takeDue(nowMs); over !== undefined; over = ends.takeDue(nowMs)) rates.delete(over)
   }
 
   *#rows(): Generator<Row> {
     // A copy, because a rate that changes meanwhile would come again.
-    for (const [name, rates] of this.#byGroup)
-      for (const [tenant, { perMs, runs }] of [...rates]) yield [name, tenant === null ? [] : [tenant], perMs, runs]
+    for (const [name, { rates }] of this.#byGroup)
+      for (const [tenant, perMs, runs] of [...rates.values()])
+        yield [name, tenant === null ? [] : [tenant], perMs, runs]
   }
 }

@@ -12,7 +12,7 @@ export interface Updated {
   readonly placedAt: number
 }
 
-/** A job of a queue is updated. Its step follows in the same batch. */
+/** A job of a queue is updated. Its step follows in the same batch, unless its own worker has saved a value. */
 export interface JobUpdatedRecord extends Updated {
   readonly kind: 'jobUpdated'
   readonly key: number

@@ -3,7 +3,7 @@ import { JOB_LOG_LINES_MAX } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { FETCHED_WAIT_MS, JOB_COPIES_MAX } from '../../../src/limits.js'
 import { idOf } from '../../support/job-bench.js'
-import { JOB_IN, jobsInEveryState, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+import { JOB_IN, jobsInEveryState, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const UPDATED = [{ count: 1, next: null }]
 const refused = (code: string) => [expect.objectContaining({ code })]
@@ -135,4 +135,47 @@ test('a retrying job keeps its attempts with a new time, over a crash', () => {
   expect(bench.takeHanded(2)).toEqual([])
   bench.pass(1_100)
   expect(bench.takeHanded(2)).toMatchObject([{ attempt: 2 }])
+})
+
+/** Sends a value for job 1. @returns the answers so far */
+function save(bench: QueueBench, value: string, member: number, handout: number) {
+  const update = {
+    value: { bytes: new TextEncoder().encode(value), format: 'text' },
+    delay: null,
+    priority: null,
+  } as const
+  const address = { group: QUEUE, id: idOf(1), name: null }
+  return bench.ask(({ jobUpdating }, reply) => jobUpdating!.save(OPERATOR, address, update, { member, handout }, reply))
+}
+
+test('any number of saves keeps one value in memory and in the log', () => {
+  const { bench, handed } = fetched()
+  for (let i = 0; i <= 2 * JOB_COPIES_MAX; i++)
+    expect(save(bench, `place ${i}`, 1, handed[0]!.handout)).toEqual(UPDATED)
+  bench.clean()
+  expect(bench.state.jobs.pinnedCount).toBeLessThan(4)
+  expect(bench.log.filter((batch) => new TextDecoder().decode(batch).includes('place '))).toHaveLength(1)
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'no room'))
+  expect(save(bench, 'more', 1, handed[0]!.handout)).toEqual(refused('DISK_FULL'))
+})
+
+test('neither another worker nor an earlier delivery to the same one can save', () => {
+  const { bench, handed } = fetched()
+  bench.settle(1, handed, 'returned')
+  bench.pass(100)
+  const { handout } = bench.takeHanded(1)[0]!
+  expect(save(bench, 'old', 1, handed[0]!.handout)).toEqual(refused('MESSAGE_REASSIGNED'))
+  expect(save(bench, 'other', 2, handout)).toEqual(refused('MESSAGE_REASSIGNED'))
+  expect(save(bench, 'own', 1, handout)).toEqual(UPDATED)
+})
+
+test('a save that reaches a new leader before the claim of its worker waits for it', () => {
+  const { bench, handed } = fetched()
+  bench.sendBegin(1, handed, 'stored')
+  bench.commitAll()
+  bench.crash()
+  const answers = save(bench, 'new', 1, handed[0]!.handout)
+  bench.work(1, { settings: {}, claims: handed }, QUEUE)
+  bench.pass(100)
+  expect(answers).toEqual(UPDATED)
 })

@@ -2,6 +2,7 @@ import { checkTimeUnit } from '../../batch/delay-options.js'
 import { JOB_KIND_BYTES_MAX } from '../../job-topics.js'
 import { GROUP_PRIORITY_MAX } from '../../limits.js'
 import { JOB_NAME_BYTES_MAX, JOB_STATES, JOB_WAIT_MS_MAX, type JobState } from '../../packets/job.js'
+import { RECEIPT_LENGTH_MAX } from '../../take-limits.js'
 import { TENANT_BYTES_MAX } from '../../tenants.js'
 import { digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import { type Listing, PAGE_BY_NAME, PAGE_BY_OFFSET, page } from '../listing.js'
@@ -244,6 +245,8 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
   readonly delayMs?: number | string | undefined
   readonly deliverAt?: number | string | undefined
   readonly priority?: number | undefined
+  /** For a running job: the receipt of its worker, which may change only the body. */
+  readonly receipt?: string | undefined
 }
 
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
@@ -262,6 +265,10 @@ export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChang
     delayMs: TOPIC_FIELDS.delayMs as Field<number | string>,
     deliverAt: TOPIC_FIELDS.deliverAt as Field<number | string>,
     priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'Higher priorities run first.'),
+    receipt: text(
+      RECEIPT_LENGTH_MAX,
+      'From `POST /v1/groups/take`. With it, a worker stores the `body` of its running job for later attempts.',
+    ),
   },
   example: '{"id": ..., "body": ...}',
 }

@@ -11,7 +11,7 @@ import {
 import type { SettleOutcome } from '../../packets/group.js'
 import { JOB_LOG_LINE_LENGTH_MAX, JOB_LOG_LINES_MAX, JOB_PROGRESS_BYTES_MAX, logLineOf } from '../../packets/job.js'
 import { HOST_LENGTH_MAX } from '../../process-name.js'
-import { TAKE_MESSAGES_MAX, TAKE_WAIT_MS_MAX } from '../../take-limits.js'
+import { RECEIPT_LENGTH_MAX, TAKE_MESSAGES_MAX, TAKE_WAIT_MS_MAX } from '../../take-limits.js'
 import type { Field } from '../field.js'
 import {
   bodySchema,
@@ -125,9 +125,6 @@ export interface InvalidItem {
   readonly receipt: string | null
   readonly error: GomqError
 }
-
-/** Longer than any receipt. */
-const RECEIPT_LENGTH_MAX = 1_024
 
 const receipt = required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.'))
 

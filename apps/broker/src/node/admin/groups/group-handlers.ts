@@ -1,5 +1,5 @@
-import { checkManagesGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
-import { deadLetterTopicOf, type Offset } from '@gomq/protocol'
+import { checkSetsGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
+import type { Offset } from '@gomq/protocol'
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/internal'
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
@@ -53,22 +53,7 @@ export function groupHandlers(
 
     setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
-      const checkRights = () => {
-        const known = broker.listing.group(name)
-        if (known !== undefined) checkManagesGroup(requester, known)
-        for (const filter of filters) requester.manages(filter)
-        // Otherwise a user could use dead letters to write to a topic without the right to publish there.
-        if (typeof change.deadLetterTopic === 'string' && change.deadLetterTopic !== deadLetterTopicOf(name))
-          requester.publishes(change.deadLetterTopic)
-        const { deadLetterTopic = known?.settings.deadLetterTopic } = change
-        const isRerouted =
-          deadLetterTopic !== known?.settings.deadLetterTopic ||
-          filters.some((filter) => !known?.settings.filters.includes(filter))
-        // Otherwise a user could read messages without the right, as dead letters in a topic of its own choice.
-        if (isRerouted && isChosenToRead(requester, name, deadLetterTopic))
-          for (const filter of change.filters === undefined ? (known?.settings.filters ?? filters) : filters)
-            requester.reads(filter)
-      }
+      const checkRights = () => checkSetsGroup(requester, name, broker.listing.group(name)?.settings, change, filters)
       checkRights()
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
@@ -122,14 +107,6 @@ export function groupHandlers(
       return { name, position, ...backlog, ...(dryRun && { dryRun }) }
     },
   }
-}
-
-/**
- * Whether the dead letters of a group go to another topic than the usual one, and the requester may read them there.
- */
-function isChosenToRead(requester: Requester, name: string, topic: unknown): boolean {
-  if (typeof topic !== 'string' || topic === deadLetterTopicOf(name)) return false
-  return requester.mayRead(topic) && !requester.isAdministrator
 }
 
 /** The filters that are strings. The engine refuses the others later. */

@@ -145,12 +145,15 @@ export function queueHandlers(
       }
     },
 
-    updateJob: async (input, { requester, memory }) => {
+    updateJob: async ({ receipt, ...input }, { requester, memory }) => {
       const { answer } = await storedChange(
         broker,
         memory,
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
-        ({ jobUpdating }, _, reply) => jobUpdating!.update(requester, addressOf(input), updateOf(input), reply),
+        ({ jobUpdating }, _, reply) =>
+          receipt === undefined
+            ? jobUpdating!.update(requester, addressOf(input), updateOf(input), reply)
+            : jobUpdating!.save(requester, addressOf(input), updateOf(input), receipt, reply),
       )
       return answer
     },

@@ -1,0 +1,129 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { QueueJob } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { z } from 'zod'
+import { gate, reaches } from '../../support/clients/job-world.js'
+import { queueWorld } from '../../support/clients/queue-world.js'
+import { temporaryDirectory } from '../../support/temporary-directory.js'
+
+const retry = { delaysMs: [0] }
+const codeOf = (call: Promise<unknown>) =>
+  call.then(
+    () => 'stored',
+    ({ code }) => code,
+  )
+
+const HANDLER = `export default async (job) => {
+  if (job.attempt > 1) return job.value
+  await job.update({ value: { page: 1 } })
+  const refusal = await job.update({ value: { page: 'two' } }).catch(({ code }) => code)
+  await job.update({ value: { page: job.value.page + 1, note: job.value.note + ' ' + refusal } })
+  throw new Error('the source is away')
+}`
+
+test.for(['function', 'thread'])('a %s saves what its schema accepts, for the next attempt', async (how) => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q', { retry, schema: z.object({ page: z.number(), note: z.string().default('default') }) })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, HANDLER)
+  queue.work(how === 'thread' ? path : (await import(path)).default)
+  const job = await queue.add({ page: 0, note: 'first' })
+  expect(await job.result()).toEqual({ page: 2, note: 'default INVALID_ARGUMENT' })
+})
+
+test('the parts of a failed batch begin at their saved places', async () => {
+  const queue = (await queueWorld()).mq.queue<number>('q', { retry })
+  await queue.addAll([{ value: 10 }, { value: 20 }])
+  const seen: number[] = []
+  const handler = async (jobs: QueueJob<number>[]) => {
+    if (seen.push(...jobs.map(({ value }) => value)) > 2) return
+    await Promise.all(jobs.map((job) => job.update({ value: job.value + 1 })))
+    throw new Error('the source is away')
+  }
+  queue.work(handler, { batch: { size: 2, waitMs: 600_000 } })
+  await queue.whenEmpty()
+  expect(seen.sort()).toEqual([10, 11, 20, 21])
+})
+
+test.for([false, true])('a retry gets the last save that was not awaited; tenants: %s', async (tenants) => {
+  const queue = (await queueWorld()).mq.queue<number>('q', { retry, tenants })
+  queue.work((job) => {
+    if (job.attempt > 1) return job.value
+    for (let value = 1; value <= 5; value++) void job.update({ value })
+    throw new Error('the source is away')
+  })
+  expect(await (await queue.add(0)).result()).toBe(5)
+})
+
+test('saves keep their order under an async schema', async () => {
+  const second = gate()
+  const schema = z.number().refine(async (value) => {
+    if (value === 1) await second.opened.then(() => queue.counts())
+    if (value === 2) second.open()
+    return true
+  })
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q')
+  mq.queue('q', { schema }).work((job) =>
+    Promise.all([1, 2].map((value) => job.update({ value }))).then(() => job.value),
+  )
+  const job = await queue.add(0)
+  expect([await job.result(), (await job.get()).value]).toEqual([2, 2])
+})
+
+test('a handler saves over a lost connection, a crash of the broker and the closing of its client', async () => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue<number>('q')
+  const [codes, saved] = [[] as unknown[], gate()]
+  await queue.add(0)
+  queue.work(async (job) => {
+    for (const fault of [() => broker.dropConnections(), () => broker.crash().then(() => broker.start())]) {
+      const saving = codeOf(job.update({ value: job.value + 1 }))
+      await fault()
+      codes.push(await saving, (await queue.job(job.id).get()).value)
+    }
+    void mq.close()
+    codes.push(await codeOf(job.update({ value: 3 })))
+    saved.open()
+  })
+  await saved.opened
+  expect(codes).toEqual(['stored', 1, 'stored', 2, 'stored'])
+})
+
+test('only the running attempt saves, and only a value', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { retry })
+  const [attempts, end] = [[] as QueueJob[], gate()]
+  queue.work((own) => (attempts.push(own) === 1 ? own.nack() : end.opened))
+  const job = await queue.add('first')
+  await expect.poll(() => attempts.length).toBe(2)
+  await reaches(job, { state: 'inWork' })
+  expect(await codeOf(attempts[0]!.update({ value: 1 }))).toBe('MESSAGE_REASSIGNED')
+  await expect(job.update({ value: 1 })).rejects.toThrow('Its own handler can call update')
+  for (const change of [{}, null, 1, { page: 1 }, { value: 1, delayMs: 5 }])
+    expect(await codeOf(attempts[1]!.update(change as never))).toBe('INVALID_ARGUMENT')
+  await job.cancel()
+  void attempts[1]!.update({ value: 'not awaited' })
+  expect([await codeOf(attempts[1]!.update({ value: 1 })), (await job.get()).value]).toEqual(['JOB_CANCELLED', 'first'])
+  end.open()
+})
+
+test('a worker over HTTP saves with the receipt of its attempt', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const { jobs } = admin(mq)
+  const post = async (verb: string, input: object) => {
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(input) }
+    return JSON.parse(await (await fetch(`${broker.httpUrl}/v1/groups/${verb}`, request)).text()).items[0]
+  }
+  await jobs.addToQueue({ queue: 'q', body: { page: 0 } })
+  const { id, receipt } = await post('take', { queue: 'q', waitMs: 10_000, leaseMs: 600_000 })
+  await broker.crash()
+  await broker.start()
+  await jobs.update(id, { receipt, body: { page: 1 } })
+  expect(await codeOf(jobs.update(id, { receipt, body: 1, priority: 1 }))).toBe('INVALID_ARGUMENT')
+  await post('settle', { items: [{ receipt, outcome: 'retry', delayMs: 0 }] })
+  expect(await post('take', { queue: 'q', waitMs: 10_000 })).toMatchObject({ attempt: 2, value: { page: 1 } })
+  for (const stale of [receipt, 'none'])
+    expect(await codeOf(jobs.update(id, { receipt: stale, body: 2 }))).toBe('MESSAGE_REASSIGNED')
+})

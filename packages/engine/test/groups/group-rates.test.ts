@@ -1,0 +1,105 @@
+import type { GroupSettingsPart, Rate } from '@gomq/protocol'
+import { tenantLevelOf } from '@gomq/protocol/internal'
+import { describe, expect, test } from 'vitest'
+import { BurstNotes } from '../../src/groups/burst-notes.js'
+import { TenantRates } from '../../src/groups/tenants/tenant-rates.js'
+import { SpentRates } from '../../src/state/groups/spent-rates.js'
+import { QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
+
+const HOUR_MS = 3_600_000
+const perMs = 24 * HOUR_MS
+
+class Bench extends QueueBench {
+  #worker = 200
+
+  constructor(settings: GroupSettingsPart) {
+    super({ groupReturnMs: 5, nowMs: 1_800_000_000_000 })
+    this.silentMs = 0
+    this.set(settings)
+    this.add(...Array.from({ length: 20 }, (_, i) => queueJob(i + 1)))
+  }
+
+  set(settings: GroupSettingsPart): void {
+    this.command(({ groups }, nowMs) => groups.put(QUEUE, settings, undefined, nowMs))
+  }
+
+  /** A worker comes, finishes what it gets, and leaves. @returns the number of its jobs */
+  run(messages = 20): number {
+    this.work(++this.#worker, { settings: {}, messages }, QUEUE)
+    this.pass(50)
+    const handed = this.takeHanded(this.#worker)
+    if (handed.length > 0) this.settle(this.#worker, handed)
+    this.leave(this.#worker)
+    return handed.length
+  }
+
+  restart(hours: number): this {
+    this.takeSnapshot()
+    this.nowMs += hours * HOUR_MS
+    this.crash()
+    return this
+  }
+}
+
+describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
+  const under = (rate: Rate) =>
+    of === 'queue' ? { rate } : { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) }, rate } }
+
+  test('keeps what is left over restarts, and each start counts for one period', () => {
+    const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
+    expect([bench.run(2), ...[2, 21, 1, 2].map((hours) => bench.restart(hours).run())]).toEqual([2, 3, 0, 2, 3])
+  })
+
+  test('without a burst keeps its gap over restarts', () => {
+    const bench = new Bench(under({ count: 4, perMs }))
+    expect([bench.run(), ...[0, 5, 1, 0].map((hours) => bench.restart(hours).run())]).toEqual([1, 0, 0, 1, 0])
+  })
+
+  test('gives the difference at once when it is raised', () => {
+    const bench = new Bench(under({ count: 2, perMs, burst: 2 }))
+    bench.run()
+    bench.set(under({ count: 7, perMs, burst: 7 }))
+    expect(bench.run()).toBe(5)
+  })
+
+  test('counts a start that a crash has kept from the log, but none that it would have refused', () => {
+    const bench = new Bench(under({ count: 1, perMs }))
+    for (const [id, hours] of [
+      [1, 0],
+      [2, 23],
+    ] as const) {
+      bench.work(id, { settings: {}, messages: 0 }, QUEUE)
+      bench.credit(id, 1)
+      while (bench.reads.length > 0) bench.answerRead()
+      expect(bench.takeHanded(id)).toHaveLength(2 - id)
+      bench.restart(hours).run()
+      bench.pass(40_000)
+      expect(bench.run()).toBe(0)
+    }
+    expect(bench.restart(1).run()).toBe(1)
+  })
+
+  test('waits until all brokers know quotas', () => {
+    const bench = new QueueBench({ readableLevel: () => ({ level: 6, reason: 'b2 is old' }) })
+    const put = (rate: Rate) => bench.command(({ groups }, nowMs) => groups.put(QUEUE, under(rate), undefined, nowMs))
+    put({ count: 1, perMs: HOUR_MS })
+    expect(() => put({ count: 1, perMs: HOUR_MS + 1 })).toThrow('needs feature level 7')
+  })
+})
+
+test("a tenant's quota takes bounded memory, which the next leader counts too, until its period is over", () => {
+  const spent = new SpentRates()
+  const notes = new BurstNotes(spent, QUEUE, () => undefined)
+  const rates = new TenantRates(Number.NEGATIVE_INFINITY, notes)
+  for (let nowMs = 0; nowMs < 2 * perMs; nowMs += 60_000) {
+    rates.take('acme', { count: 1_000_000, perMs }, nowMs)
+    rates.take(`brief ${nowMs}`, { count: 2, perMs: 1_000, burst: 2 }, nowMs)
+    rates.handleTick(nowMs + 1_000)
+    for (const record of notes.takeRecords()) spent.apply(record)
+  }
+  const next = new TenantRates(2 * perMs, notes)
+  next.handleTick(2 * perMs)
+  expect([next.bytes, Math.ceil(rates.bytes / 1000), spent.of(QUEUE, 'brief 0')]).toEqual([rates.bytes, 14, []])
+  next.handleTick(3 * perMs)
+  expect([next.bytes, next.nextMs]).toEqual([0, undefined])
+})
