@@ -36,7 +36,8 @@ test('a queue lists its workers, and without them it is deleted with all that it
   expect(await queue.schedules.list()).toMatchObject([{ name: 'digest', kind: 'mail', value: { to: 'all' } }])
   void queue.add(2)
   await Promise.all([queue.delete(), queue.delete()])
-  expect([await queue.counts(), await queue.schedules.list()]).toEqual([NO_JOBS, []])
+  expect([(await queue.counts()).queued, await queue.schedules.list()]).toEqual([0, []])
+  await expect.poll(() => queue.counts()).toEqual(NO_JOBS)
   await expect(admin(mq).groups.get('$queues/q')).rejects.toMatchObject({ code: 'NO_SUCH_GROUP' })
 })
 

@@ -73,18 +73,18 @@ test('saves keep their order under an async schema', async () => {
   expect([await job.result(), (await job.get()).value]).toEqual([2, 2])
 })
 
-test('a handler saves over a lost connection, a crash of the broker and the closing of its client', async () => {
+test('a handler saves over a lost connection, a crash of the broker and the closing of its worker', async () => {
   const { mq, broker } = await queueWorld()
   const queue = mq.queue<number>('q')
   const [codes, saved] = [[] as unknown[], gate()]
   await queue.add(0)
-  queue.work(async (job) => {
+  const worker = queue.work(async (job) => {
     for (const fault of [() => broker.dropConnections(), () => broker.crash().then(() => broker.start())]) {
       const saving = codeOf(job.update({ value: job.value + 1 }))
       await fault()
       codes.push(await saving, (await queue.job(job.id).get()).value)
     }
-    void mq.close()
+    void worker.close()
     codes.push(await codeOf(job.update({ value: 3 })))
     saved.open()
   })
