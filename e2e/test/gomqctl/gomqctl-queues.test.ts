@@ -135,3 +135,15 @@ test('a schedule takes its start, end and number of runs from flags', async () =
   expect([new Date(nextRunAt), new Date(endAt), maxRuns]).toEqual([new Date('2035-01-01'), new Date('2035-02-01'), 2])
   expect((await run(`${set} --end-at soon`)).err).toMatch('--end-at is "soon"')
 })
+
+test('an operator turns events on, and an export has them only on request', async () => {
+  const { out: id } = await run('jobs add --queue told x')
+  expect((await run('queues set told --events yes')).code).toBe(64)
+  expect(JSON.parse((await run('queues set told --events on --json')).out)).toMatchObject({ events: true })
+  await run(`jobs cancel ${id}`)
+  expect(await run(`log export --live ${broker.dataDirectory}`)).toMatchObject({
+    code: 0,
+    out: expect.not.stringContaining('$events'),
+  })
+  expect((await run(`log export --live ${broker.dataDirectory} -t $events/told`)).out).toMatch(id)
+})

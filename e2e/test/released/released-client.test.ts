@@ -112,6 +112,15 @@ describe.each(RELEASED)('release %s', (version) => {
       await expect(admin(`${httpUrl}/elsewhere`).policies.list().next()).rejects.toMatchObject(mistake)
     })
 
+  if (levelOf(version) === 6)
+    test('the current client says that its broker has no events of queues', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      const queue = mq.queue('told', { events: true })
+      const set = () => admin(brokers[1]!.httpUrl).groups.set('$queues/told', { events: true })
+      for (const call of [() => queue.add(1), () => queue.work(() => {}).ready, () => queue.events(), set])
+        await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+    })
+
   if (version === '0.3.0')
     test.each([
       ...[10, true, 'nightly', [1], { euros: 5 }, () => 1].flatMap((value) =>

@@ -18,7 +18,7 @@ import {
   releaseOfLevel,
   stampLeader,
 } from '@gomq/protocol'
-import { BULK_BYTES_MAX } from '@gomq/protocol/internal'
+import { BULK_BYTES_MAX, EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Outbox } from './outbox.js'
 import { type CommittedState, isClearing } from './state/committed-state.js'
 import { type ControlRecord, decodeControlBatch, encodeControlBatch, levelOf } from './state/control-record.js'
@@ -176,9 +176,11 @@ export class CommitQueue {
       count === 1 || this.featureLevel >= ATOMIC_UNIT_LEVEL,
       `an atomic unit needs feature level ${ATOMIC_UNIT_LEVEL}, and the log has ${this.featureLevel}`,
     )
-    // Control records do not count towards the size limit. The caller has already changed its state for them, so they
-    // must not be refused now.
-    const data = batches.map(({ batch }) => batch).filter((batch) => !isControl(batch))
+    // Control records and events do not count towards the size limit. The caller has already changed its state for
+    // them, so they must not be refused now.
+    const data = batches
+      .filter(({ batch, topic }) => !isControl(batch) && !topic.startsWith(EVENTS_PREFIX))
+      .map(({ batch }) => batch)
     if (data.length > 1)
       checkUnitBytes(data, records.some(({ kind }) => kind === 'jobsAdded') ? BULK_BYTES_MAX : undefined)
     const offsets = batches.map(({ batch, topic }, i) => {

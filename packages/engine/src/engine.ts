@@ -35,6 +35,7 @@ import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
+import { QueueEvents } from './jobs/events/queue-events.js'
 import { GroupReports } from './jobs/group-reports.js'
 import { JobService } from './jobs/job-service.js'
 import { JobTable } from './jobs/job-table.js'
@@ -130,7 +131,8 @@ export class Engine extends DeprecatedEngineMethods {
     const turns = new Turns(outbox)
     this.#reads = new LogReads(outbox)
     const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
-    const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox)
+    const events = new QueueEvents(() => this.#context)
+    const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox, events)
     const updatedReads = new UpdatedReads(state, options, this.#reads)
     this.#context = {
       options,
@@ -160,6 +162,7 @@ export class Engine extends DeprecatedEngineMethods {
         isNearlyFull: () => this.#jobs.isNearlyFull,
         isRefusing: () => this.#jobs.isRefusing,
         withNewValues: (...given) => updatedReads.apply(...given),
+        changing: (group, records) => events.changing(group, records),
         notes: jobs,
       },
       calls: new Calls({

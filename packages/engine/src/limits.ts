@@ -670,3 +670,12 @@ export const JOB_SAMPLE_MAX = 500
 
 /** Most combinations of kind, tenant and priority whose counts correct that sample. Each takes a moment to add up. */
 export const JOB_KINDS_COUNTED_MAX = 100_000
+
+/** How long the events of queues are kept, unless an operator changes their policy: seven days. */
+export const EVENTS_KEPT_MS: number = 7 * 86_400_000
+
+/** The same for the bytes of all queues' events together. Keeps a busy queue from filling the disk. */
+export const EVENTS_KEPT_BYTES: number = 1024 * 1024 * 1024
+
+/** Most events in one batch. With the longest kinds and tenants it stays below 1 MiB. */
+export const EVENTS_PER_BATCH = 1_000

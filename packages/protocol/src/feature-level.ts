@@ -25,10 +25,10 @@ export const JOB_ROWS_LEVEL = 6
  */
 export const JOB_ROWS_FEATURE = 'job-rows'
 
-/** The lowest feature level with quotas, and at which a handler can update its job. */
+/** The lowest feature level with quotas and events, and at which a handler can update its job. */
 export const QUEUE_CALLS_LEVEL = 7
 
-/** The feature of a broker that has these two, and the actions `set`, `workers` and `delete` of QUEUEREQ. */
+/** The feature of a broker that has these, and the actions `set`, `workers` and `delete` of QUEUEREQ. */
 export const QUEUE_CALLS_FEATURE = 'queue-calls'
 
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */

@@ -1,5 +1,5 @@
 import { invariant } from './errors.js'
-import { JOB_ROWS_LEVEL } from './feature-level.js'
+import { JOB_ROWS_LEVEL, QUEUE_CALLS_LEVEL } from './feature-level.js'
 import type { KeepSettings } from './keep.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
@@ -67,6 +67,8 @@ export interface GroupSettings {
    * `maxAttempts`. Missing: they count as failed.
    */
   readonly maxInterruptions?: number
+  /** Whether a queue publishes the events of its jobs. Missing: it never has. */
+  readonly events?: boolean
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -77,7 +79,7 @@ export type GroupSettingKind =
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' | 'owner' }
+  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' | 'owner' | 'switch' }
 
 /** The description of one setting. */
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
@@ -103,7 +105,7 @@ export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInter
 export type RemovableSetting = (typeof REMOVABLE_SETTINGS)[number]
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | RemovableSetting
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'events' | RemovableSetting
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -245,6 +247,14 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'max-interruptions',
     text: 'how often a message runs again after its consumer was lost, without using up its attempts',
+  },
+  events: {
+    slot: 20,
+    level: QUEUE_CALLS_LEVEL,
+    kind: 'switch',
+    default: undefined,
+    flag: 'events',
+    text: 'whether a queue publishes the outcomes and the progress of its jobs',
   },
 }
 

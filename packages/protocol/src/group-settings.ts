@@ -101,6 +101,10 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
   }
   for (const field of REMOVABLE_SETTINGS)
     if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
+  // Only a queue that has had events stores `false`, so that its deletion removes them.
+  if (settings.events === false && known?.events === undefined) delete settings.events
+  if (settings.events && !isOfQueue(name))
+    refuse('events', settings.events, 'left out, because only a queue has events')
   const isFixed = (field: keyof GroupSettings) =>
     isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
   for (const field of GROUP_SETTING_NAMES) if (!isFixed(field)) validateGroupSetting(field, settings)
@@ -159,7 +163,8 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
-    if (field === 'owner' || field === 'maxInterruptions') return value !== (settings[field] ?? false)
+    if (field === 'owner' || field === 'maxInterruptions' || field === 'events')
+      return value !== (settings[field] ?? false)
     if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
     return !isSame(canonical(value), canonical(settings[field]))
@@ -229,7 +234,7 @@ const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromK
 export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
   const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
-    if (kind === 'owner' || kind === 'allowance') return value ?? undefined
+    if (kind === 'owner' || kind === 'allowance' || kind === 'switch') return value ?? undefined
     if (kind === 'rate' || kind === 'tenants' || kind === 'keep')
       return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
@@ -272,6 +277,8 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
     case 'duration':
       if (value === undefined && setting.kind === 'allowance') return null
       return isWithin(value, setting.min, setting.max) ? null : `a whole number from ${setting.min} to ${setting.max}`
+    case 'switch':
+      return value === undefined || typeof value === 'boolean' ? null : 'true or false'
     case 'choice':
       return setting.choices.includes(value as string) ? null : setting.choices.map((one) => `'${one}'`).join(' or ')
     case 'filters':

@@ -102,6 +102,7 @@ export {
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
 export { partsOfProcess, processName } from './process-name.js'
+export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './queue-events.js'
 export {
   groupOfQueue,
   isOfQueue,

@@ -121,14 +121,22 @@ const SETTINGS: {
     textOf: (owner) => owner || 'none',
     parse: (text) => text !== 'none' && text,
   },
+  events: {
+    label: 'Events',
+    example: 'on, or off',
+    textOf: (isOn) => (isOn ? 'on' : 'off'),
+    parse: (text) => (text === 'on' || text === 'off' ? text === 'on' : undefined),
+  },
 }
+
+const { events: _, ...SETTINGS_OF_GROUP } = SETTINGS
 
 /** The options of `mq.queue`, and the owner. */
 function settingsOfQueue({ name, ratePerSec }: GroupInfo): Partial<typeof SETTINGS> {
-  const { maxAttempts, maxInterruptions, retry, ackTimeoutMs, inWorkMax, rate, keep, owner } = SETTINGS
+  const { maxAttempts, maxInterruptions, retry, ackTimeoutMs, inWorkMax, rate, keep, owner, events } = SETTINGS
   const ownTopic = deadLetterTopicOf(name)
   return {
-    ...{ maxAttempts, maxInterruptions, retry, ackTimeoutMs, inWorkMax, rate, keep, owner },
+    ...{ maxAttempts, maxInterruptions, retry, ackTimeoutMs, inWorkMax, rate, keep, owner, events },
     // A limit that was set through the queue's group must stay visible.
     ...(ratePerSec > 0 && { ratePerSec: SETTINGS.ratePerSec }),
     deadLetterTopic: {
@@ -150,7 +158,10 @@ function settingsOfQueue({ name, ratePerSec }: GroupInfo): Partial<typeof SETTIN
 export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
   const { group, onDone } = props
   const [typed, setTyped] = useState<Partial<Record<Name, string>>>({})
-  const all = Object.entries(isOfQueue(group.name) ? settingsOfQueue(group) : SETTINGS) as [Name, Setting<unknown>][]
+  const all = Object.entries(isOfQueue(group.name) ? settingsOfQueue(group) : SETTINGS_OF_GROUP) as [
+    Name,
+    Setting<unknown>,
+  ][]
   const rows = all.map(([name, setting]) => {
     const was = setting.textOf(group[name])
     const text = typed[name] ?? was

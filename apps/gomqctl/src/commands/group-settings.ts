@@ -28,13 +28,14 @@ const KEEP_EXAMPLES = 'done=1000,done=1h,dead=7d, where a number is a count; or 
 
 /** Adds an option for each setting of a group. */
 export function addSettingOptions(command: Command): void {
-  for (const setting of Object.values(GROUP_SETTINGS)) if (setting.flag !== null) command.addOption(optionOf(setting))
+  for (const setting of Object.values(GROUP_SETTINGS))
+    if (setting.flag !== null && setting !== GROUP_SETTINGS.events) command.addOption(optionOf(setting))
 }
 
 /** Adds an option for each setting of a queue. */
 export function addQueueSettingOptions(command: Command): void {
-  const { ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner } = GROUP_SETTINGS
-  for (const setting of [ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner])
+  const { ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events } = GROUP_SETTINGS
+  for (const setting of [ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events])
     command.addOption(optionOf(setting))
   const examples = 'on, or in-work-max=5,rate=30/1m; or none'
   // The broker replaces `key` with the tenant of each job.
@@ -61,6 +62,7 @@ export function settingsIn(options: object, filters: readonly string[]): SomeGro
 /** The value of a setting, as its option takes it. */
 export function settingText(setting: GroupSetting, value: unknown): string {
   if (setting.kind === 'duration') return durationText(Number(value) * (setting.unit === 'sec' ? 1000 : 1))
+  if (setting.kind === 'switch') return value ? 'on' : 'off'
   if (setting.kind === 'rate') return rateText(value as Rate)
   if (setting.kind === 'tenants') return tenantsText(value as TenantSettings)
   if (setting.kind === 'keep') return keepText(value as KeepSettings)
@@ -88,6 +90,7 @@ export function groupWords(group: GroupInfo): string {
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
     ...(group.owner ? [`its owner is ${group.owner}`] : []),
+    ...(group.events ? ['it publishes events'] : []),
     ...(isPaused ? ['it is paused'] : []),
   ].join('; ')
 }
@@ -108,6 +111,8 @@ function optionOf(setting: GroupSetting): Option {
         if (timeMs % 1000 === 0) return timeMs / 1000
         throw new InvalidArgumentError('Use whole seconds.')
       })
+    case 'switch':
+      return option('on|off').argParser((text) => text === 'on' || (text !== 'off' && refuse('Use on or off.')))
     case 'choice':
       return option('what').choices(setting.choices)
     case 'retry':

@@ -1,4 +1,4 @@
-import { isJobEnd, selectsStored, shown } from '@gomq/protocol/internal'
+import { EVENTS_PREFIX, isJobEnd, selectsStored, shown } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
@@ -41,7 +41,8 @@ export class ExportWriter {
   selects(topic: string): boolean {
     const matching = this.#filters.filter((filter) => selectsStored(filter, topic))
     for (const filter of matching) this.#unmatched.delete(filter)
-    return matching.length > 0 || this.#filters.length === 0
+    // An import cannot publish events, so only a filter selects them.
+    return matching.length > 0 || (this.#filters.length === 0 && !topic.startsWith(EVENTS_PREFIX))
   }
 
   /** Tells of messages that the export lacks. */

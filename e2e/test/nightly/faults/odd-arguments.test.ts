@@ -62,6 +62,7 @@ const VALID: Readonly<Record<string, readonly (readonly unknown[])[]>> = {
   'Queue.addAll': [[[{ value: 1 }]]],
   'Queue.work': [[nothing, {}]],
   'Queue.schedule': [['s', { everyMs: 1e9 }, 1, {}]],
+  'Queue.events': [[{}]],
   'Queue.jobs': [[{}]],
   'Queue.remove': [[{ states: ['done'] }]],
   'Queue.setTenant': [['t', { inWorkMax: 1 }]],

@@ -582,6 +582,7 @@ export class GomqClient {
       {
         ...this.#groupPort,
         schedules: this.schedules,
+        subscribe: (topic, how) => this.subscribe(topic, how),
         addTo: (...given) => this.#addToQueue(...given),
         transaction: () => this.transaction(),
         ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),

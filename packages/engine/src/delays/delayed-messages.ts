@@ -338,7 +338,7 @@ export class DelayedMessages implements Timed {
       const cancel = { type: 'cancel', reason: 'notPublished', by: then.by } as const
       const ended = this.#context.jobs.stepDelayed(isCancelled ? own : [], () => cancel)
       const records = [{ kind: 'delays', due } as const, ...freed, ...ended.records, ...recordsOf(then, own.length)]
-      queue.appendControl(records, delivery.nowMs, () => {
+      queue.appendAtomic(ended.batches, records, delivery.nowMs, () => {
         ended.handleCommitted()
         release()
         answer(own.length)

@@ -377,6 +377,7 @@ export class ConsumerGroups {
     const { state, delivery } = this.#context
     const { nowMs } = delivery
     const group = state.groups.get(name)
+    for (const record of records) if (record.kind === 'formerFloor') this.handleRemoved([record.floor.filter])
     const hasMoved = records.some(({ kind }) => kind === 'seekGroup')
     if (work === undefined) {
       // Members of an earlier leader may still return and claim messages from before the seek.

@@ -202,13 +202,16 @@ export class GroupRecords {
       this.#checkRoom(name, settings)
     }
     const waiting = this.#hold(name, nowMs)
-    const all = [...this.#droppedJobs(name, records, onCommitted?.by), ...records, ...recordsOf(onCommitted, undefined)]
+    const ofJobs = this.#context.jobPort.changing(name, records)
+    const changes = [...records, ...(ofJobs?.records ?? [])]
+    const all = [...this.#droppedJobs(name, records, onCommitted?.by), ...changes, ...recordsOf(onCommitted, undefined)]
     this.#context.queue.appendControl(all, nowMs, () => {
+      ofJobs?.handleCommitted()
       // Another change may be pending by now.
       if (this.changing.get(name) === waiting) this.changing.delete(name)
       for (const record of records)
         if (record.kind === 'group' && record.history) this.#context.options.outbox.groupChanged?.(name, record.history)
-      this.#port.handleChanged(name, records)
+      this.#port.handleChanged(name, changes)
       onCommitted?.(undefined)
       for (const run of waiting) run()
     })

@@ -18,6 +18,8 @@ export interface JobPort {
    * @param then  called at once if it has no such job
    */
   withNewValues(from: number, read: EngineReadResult, then: (read: EngineReadResult) => void): void
+  /** Must be called just before records that create, change or delete a group are appended. The result joins them. */
+  changing(group: string, records: readonly ControlRecord[]): Omit<TakenChanges, 'batches'> | undefined
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly notes: {
     readonly hasNotes: boolean
@@ -95,6 +97,8 @@ export interface JobsOfGroup {
   /** Follows {@link handleLeft} if the handler has postponed the messages. */
   handlePostponed(ranges: readonly number[]): void
   handleFailed(failed: FailedDelivery): void
+  /** The progress record that is being appended counts this attempt as failed, and the message gets another. */
+  handleRetrying(offset: number, attempt: number): void
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs?: number): void
   /** In place of {@link handleLeft}. @param key  that of the member */
   handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void

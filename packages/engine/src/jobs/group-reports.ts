@@ -115,6 +115,12 @@ export class GroupReports implements JobsOfGroup {
     this.#table.results.addFailure(job, { ...failed, clientId }, run?.attempt === failed.attempt ? run : undefined)
   }
 
+  handleRetrying(offset: number, attempt: number): void {
+    // The committed row is still there if the same unit removes the job.
+    const job = this.#table.stored.ofMessage(this.#name, offset)
+    if (job?.stage === 'queued') this.#table.events.handleFailed(job, attempt)
+  }
+
   handleWaiting(ranges: readonly number[], failuresOf: (offset: number) => number, dueMs = 0): void {
     this.#forEach(ranges, (job) => this.#step(job, { type: 'wait', failures: failuresOf(job.offset), dueMs }))
   }

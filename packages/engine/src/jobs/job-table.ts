@@ -13,6 +13,7 @@ import { type JobChange, type JobsAddedRecord, kindsOf } from '../state/jobs/job
 import type { Jobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
 import { NO_ROW } from '../state/producers/row-index.js'
+import type { QueueEvents } from './events/queue-events.js'
 import { bytesOfResult, JobResults } from './job-results.js'
 import { JobRunNotes } from './job-run-notes.js'
 import { JobStates } from './job-states.js'
@@ -51,6 +52,7 @@ export class JobTable {
   readonly stored: Jobs
   readonly states: JobStates
   readonly runs: JobRunNotes
+  readonly events: QueueEvents
   readonly results: JobResults = new JobResults()
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
@@ -75,7 +77,9 @@ export class JobTable {
     crc32: Crc32,
     nowMs: () => number,
     outbox: Pick<Outbox, 'jobsMeasured'>,
+    events: QueueEvents,
   ) {
+    this.events = events
     this.stored = stored
     this.states = new JobStates(stored.rows, delays)
     this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
@@ -192,7 +196,8 @@ export class JobTable {
   }
 
   /** Like {@link step}, for the jobs among delayed messages. The caller stores this with the end of their wait. */
-  stepDelayed(offsets: readonly number[], eventOf: (index: number) => JobEvent): Omit<TakenChanges, 'batches'> {
+  stepDelayed(offsets: readonly number[], eventOf: (index: number) => JobEvent): TakenChanges {
+    const { endCount } = this.events
     const changed = offsets.flatMap((key, i) => {
       const job = this.at(key)
       return job === undefined || isJobEnd(job.state) ? [] : this.#change(job, eventOf(i))
@@ -201,7 +206,8 @@ export class JobTable {
       for (const each of changed) this.#settle(each.job!.key, each)
     }
     const changes = changed.map(({ job }) => job!)
-    return { records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
+    const batches = this.events.take(endCount)
+    return { batches, records: changes.length === 0 ? [] : [{ kind: 'jobsChanged', changes }], handleCommitted }
   }
 
   /** Called when the time of a delayed job has come. Ignores any other key. */
@@ -262,7 +268,7 @@ export class JobTable {
   }
 
   take(first: number): TakenChanges | undefined {
-    if (!this.hasNotes && !this.runs.hasNotes) return undefined
+    if (!this.hasNotes && !this.runs.hasNotes && !this.events.hasFailures) return undefined
     const noted = this.#noted
     const places: Record<'failure' | 'line', KeptPlace[]> = { failure: [], line: [] }
     let next = first
@@ -281,7 +287,7 @@ export class JobTable {
       runs?.handleCommitted()
       noted.forEach((coming, key) => void this.#settle(key, coming))
     }
-    return { batches, records, handleCommitted }
+    return { batches: [...batches, ...this.events.take()], records, handleCommitted }
   }
 
   /** Called when this broker is no longer the leader. */
@@ -306,8 +312,10 @@ export class JobTable {
 
   #change(job: JobRow, event: JobEvent): Coming {
     const next = transition(job, event, this.#nowMs())
-    if (isJobEnd(next.state) && next.state !== job.state) this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
-    else this.states.set(next)
+    if (isJobEnd(next.state) && next.state !== job.state) {
+      this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
+      this.events.handleEnded(next)
+    } else this.states.set(next)
     return this.#expect(job.key, next, this.#coming.get(job.key)?.id)
   }
 

@@ -5,6 +5,7 @@ import type { JobState, JobTraits } from '@gomq/protocol/internal'
 export interface Settings {
   readonly maxAttempts: number
   readonly maxInterruptions?: number | false
+  readonly events?: boolean
   readonly retry: RetryDelays
   readonly inWorkMax: number
   /** Only a quota that may be used at once, and whose period outlasts the program. The same for tenants. */
@@ -81,6 +82,8 @@ export type Action = 'retry' | 'runNow' | 'remove'
 
 /** All that programs and operators do with a queue. The model and the engine both have it. A refusal is a GomqError. */
 export interface QueueCalls {
+  /** The stored events of each job, in their order. */
+  events(): Record<number, string[]>
   /** Adds all jobs or none. @returns for each its id, or that of the job that it repeats; null if that one is gone */
   add(jobs: readonly NewJob[]): (number | null)[]
   cancel(id: number): boolean

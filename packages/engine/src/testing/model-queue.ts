@@ -22,6 +22,7 @@ export class ModelQueue implements QueueCalls {
   readonly #ids = new Map<string | undefined, { readonly row: Row; readonly untilMs: number }>()
   /** The tenant of each start under a quota; undefined stands for the queue's own. */
   readonly #spent: (string | undefined)[] = []
+  readonly #events: Record<number, string[]> = {}
   readonly #choice: Choice
   #ends = 0
   #lastStep = this.now
@@ -173,6 +174,7 @@ export class ModelQueue implements QueueCalls {
     row.error = outcome.error
     const failures = row.attempt - (row.interruptions ?? 0)
     if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
+    this.#publish('failed', row)
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
   }
 
@@ -396,6 +398,10 @@ export class ModelQueue implements QueueCalls {
     )
   }
 
+  events(): Record<number, string[]> {
+    return this.#events
+  }
+
   logs(id: number): string[] {
     return this.#row(id).lines ?? []
   }
@@ -437,7 +443,12 @@ export class ModelQueue implements QueueCalls {
 
   #end(row: Row, state: JobState, more: Partial<Row> = {}): void {
     Object.assign(row, { state, ended: { ...this.now, number: ++this.#ends } }, more)
+    this.#publish(state === 'done' ? 'completed' : state, row)
     this.#lastStep = this.now
+  }
+
+  #publish(type: string, { id, attempt, kind, tenant }: Row): void {
+    if (this.settings.events) (this.#events[id] ??= []).push([type, attempt, kind, tenant].join())
   }
 
   #cancel(row: Row, reason: CancelReason): void {

@@ -1,5 +1,5 @@
 import { commonFilter, sharedParts } from '@gomq/protocol'
-import { isOfQueue, queueOf, TopicCaches } from '@gomq/protocol/internal'
+import { EVENTS_PREFIX, isOfQueue, queueOf, queueOfEvents, TopicCaches } from '@gomq/protocol/internal'
 import type { Readable } from '../authorizer.js'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Permissions } from '../state/users/user.js'
@@ -25,8 +25,9 @@ export class Rights {
   readonly #subscribe: TopicTrie<true>
   readonly #administer: TopicTrie<true>
   readonly #deny: TopicTrie<true>
-  /** The filters of {@link #subscribe} and {@link #deny}. */
+  /** The filters of {@link #subscribe}, {@link #administer} and {@link #deny}. */
   readonly #readable: readonly string[]
+  readonly #administered: readonly string[]
   readonly #denied: readonly string[]
   #dependsOnOthers = false
   #takenLevel: string | undefined
@@ -42,7 +43,8 @@ export class Rights {
     this.#denied = this.#filledIn(deny, holder, () => false)
     this.#publish = trieOf(this.#filledIn(publish, holder, isTaken))
     this.#subscribe = trieOf(this.#readable)
-    this.#administer = trieOf(this.#filledIn(administer, holder, isTaken))
+    this.#administered = this.#filledIn(administer, holder, isTaken)
+    this.#administer = trieOf(this.#administered)
     this.#deny = trieOf(this.#denied)
   }
 
@@ -71,7 +73,8 @@ export class Rights {
   }
 
   isDenied(topic: string): boolean {
-    return this.#deny.covers(queueOf(topic) ?? topic)
+    const queue = queueOfEvents(topic)
+    return this.#deny.covers(queueOf(topic) ?? topic) || (queue !== undefined && this.#deny.covers(queue))
   }
 
   /**
@@ -80,7 +83,7 @@ export class Rights {
    */
   maySubscribe(filter: string): boolean {
     const read = queueOf(filter) ?? sharedParts(filter)?.filter ?? filter
-    return this.#isAllowed(read) && !this.#denied.some((denied) => commonFilter(denied, read) !== undefined)
+    return this.#isAllowed(read) && !this.#deniedLike(read).some((denied) => commonFilter(denied, read) !== undefined)
   }
 
   /**
@@ -92,11 +95,13 @@ export class Rights {
   readableOf(filter: string, isPartial: boolean): Readable | undefined {
     if (isOfQueue(filter) || sharedParts(filter) !== undefined)
       return this.maySubscribe(filter) ? { filters: [filter], denied: [] } : undefined
-    const allowed = this.#isAllowed(filter) ? [filter] : isPartial ? this.#readable : []
+    const allowed = this.#isAllowed(filter) ? [filter] : isPartial ? this.#readableLike(filter) : []
     const common = allowed.flatMap((each) => commonFilter(each, filter) ?? [])
-    const filters = [...new Set(common)].filter((each) => !this.#deny.covers(each))
+    const filters = [...new Set(common)].filter((each) => !this.isDenied(each))
     if (filters.length === 0) return undefined
-    const denied = this.#denied.filter((each) => filters.some((other) => commonFilter(each, other) !== undefined))
+    const denied = this.#deniedLike(filter).filter((each) =>
+      filters.some((other) => commonFilter(each, other) !== undefined),
+    )
     return { filters, denied }
   }
 
@@ -106,13 +111,26 @@ export class Rights {
    */
   mayAdminister(filter: string): boolean {
     const queue = queueOf(filter)
-    if (queue === undefined) return this.#administer.covers(filter)
+    if (queue === undefined) return this.#administer.covers(queueOfEvents(filter) ?? filter)
     return this.#administer.covers(queue) || (this.mayPublish(queue) && this.maySubscribe(queue))
   }
 
   /** Whether the permissions include the filter, without regard to denied topics. */
   #isAllowed(filter: string): boolean {
+    // Events need the permission to list all jobs of their queue.
+    const queues = queueOfEvents(filter)
+    if (queues !== undefined) return this.#subscribe.covers(queues) || this.#administer.covers(queues)
     return this.#subscribe.covers(filter) || (/^\$SYS(\/|$)/.test(filter) && this.mayAdminister('#'))
+  }
+
+  /** The permitted filters that may overlap with this one. */
+  #readableLike(filter: string): readonly string[] {
+    return filter.startsWith(EVENTS_PREFIX) ? [...this.#readable, ...this.#administered].map(eventsOf) : this.#readable
+  }
+
+  /** The denied filters that may overlap with this one. */
+  #deniedLike(filter: string): readonly string[] {
+    return filter.startsWith(EVENTS_PREFIX) ? [...this.#denied, ...this.#denied.map(eventsOf)] : this.#denied
   }
 
   /**
@@ -139,6 +157,7 @@ export class Rights {
   }
 }
 
+const eventsOf = (queues: string) => EVENTS_PREFIX + queues
 const firstLevelOf = (filter: string) => filter.split('/', 1)[0]!
 
 function trieOf(filters: readonly string[]): TopicTrie<true> {

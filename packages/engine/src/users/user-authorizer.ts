@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { queueOf, queueOfEvents } from '@gomq/protocol/internal'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
@@ -203,7 +203,7 @@ export class UserAuthorizer implements Authorizer {
 
 function refusalOf(identity: Identity, what: string, given: string): GomqError {
   const { user } = identity
-  const filter = queueOf(given) ?? given
+  const filter = queueOf(given) ?? queueOfEvents(given) ?? given
   const shown = JSON.stringify(filter.length > 80 ? `${filter.slice(0, 80)}…` : filter)
   const who = user === null ? 'a client without a user' : `the user ${JSON.stringify(user)}`
   const taken = identity instanceof KnownIdentity ? identity.rights?.takenLevel : undefined
@@ -213,6 +213,6 @@ function refusalOf(identity: Identity, what: string, given: string): GomqError {
       : 'an administrator can allow it with gomqctl users'
   return new GomqError(
     'NOT_AUTHORIZED',
-    `${who} may not ${what} ${isOfQueue(given) ? 'the queue ' : ''}${shown}; ${remedy}`,
+    `${who} may not ${what} ${filter === given ? '' : 'the queue '}${shown}; ${remedy}`,
   )
 }

@@ -210,6 +210,7 @@ class Comparison {
     }
     same('list', { states: [] }, false)
     same('counts')
+    same('events')
     for (const name of NAMES) same('find', name)
     for (const row of this.#model.rows.filter(isOpen)) this.#compareWait(row)
     this.#engine.verify()

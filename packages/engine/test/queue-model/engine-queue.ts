@@ -44,6 +44,7 @@ import { batchOf } from '../support/client-batch.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE } from '../support/queue-bench.js'
+import { storedEvents } from '../support/stored-events.js'
 
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
 const PAGE_JOBS = 3
@@ -347,6 +348,13 @@ export class EngineQueue implements QueueCalls {
 
   children(id: number): (Status | null)[] {
     return this.#askJob('children', { id: idOf(id) }).jobs.map((job) => (job?.id ? statusOf(job) : null))
+  }
+
+  events(): Record<number, string[]> {
+    const byJob: Record<number, string[]> = {}
+    for (const { id, type, attempt, kind, tenant } of storedEvents(this.bench))
+      (byJob[Number.parseInt(id, 16)] ??= []).push([type, attempt, kind, tenant].join())
+    return byJob
   }
 
   logs(id: number): string[] {

@@ -72,6 +72,7 @@ const quotaOf = (count: number) => ({ count, perMs: 31 * 86_400_000, burst: coun
 
 /** The settings that change while a program runs. */
 const SETTINGS = {
+  events: of(true, true, false),
   retry,
   inWorkMax: of(0, 0, 1, 2),
   tenants: of<Settings['tenants'][]>(

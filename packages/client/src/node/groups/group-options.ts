@@ -11,6 +11,7 @@ import {
 } from '@gomq/protocol'
 import {
   type GroupSetting,
+  isOfQueue,
   type KeepSettings,
   mapGroupSettings,
   validateKeep,
@@ -121,10 +122,11 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
 }
 
 /**
- * Every setting is an option, except the filters and the owner, which only an operator sets. This does not compile if
- * {@link GroupOptions} lacks one.
+ * Every setting is an option, except the filters and the owner, which only an operator sets. Only a queue passes
+ * `events`. This does not compile if {@link GroupOptions} lacks one.
  */
-type SettingOptions = Pick<GroupOptions, Exclude<keyof GroupSettings, 'filters' | 'owner'>>
+type SettingOptions = Pick<GroupOptions, 'group' | Exclude<keyof GroupSettings, 'filters' | 'owner' | 'events'>> &
+  Pick<GroupSettings, 'events'>
 
 const { filters: _, owner: _owner, ...SETTING_RULES } = mapGroupSettings(ruleOf)
 
@@ -176,6 +178,7 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'retry':
     case 'topic':
     case 'owner':
+    case 'switch':
       return unchecked
   }
 }
@@ -203,7 +206,7 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
   return mapGroupSettings(({ kind }, name) => {
     if (name === 'filters') return filters.length === 0 ? null : filters
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)
-    if (name === 'owner') return undefined
+    if (name === 'owner' || (name === 'events' && !isOfQueue(options.group))) return undefined
     const value = options[name]
     if (value != null && kind === 'retry') validateRetry(value as RetryDelays)
     if (value != null && kind === 'topic') validateTopicName(value as string)

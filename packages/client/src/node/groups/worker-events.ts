@@ -36,6 +36,8 @@ export interface WorkerEvents<T = unknown> extends LaterEvents<LaterWorkerEvents
 }
 
 interface LaterWorkerEvents<T> {
+  /** An attempt begins: the handler is about to get the message. */
+  active: (info: { readonly message: GroupMessage<T> }) => void
   /** The message is done, and the broker has stored that. `result` is what the handler returned. */
   completed: (info: { readonly message: GroupMessage<T>; readonly result: unknown }) => void
   /**
@@ -55,6 +57,6 @@ interface LaterWorkerEvents<T> {
 /** The listeners of a worker. */
 export class WorkerListeners<T> extends Listeners<WorkerEvents<T>> {
   constructor() {
-    super(['completed', 'failed', 'dead', 'lost', 'cancelled', 'drained', 'error'])
+    super(['active', 'completed', 'failed', 'dead', 'lost', 'cancelled', 'drained', 'error'])
   }
 }

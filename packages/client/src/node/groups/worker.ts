@@ -107,6 +107,8 @@ export class Worker<T = unknown> {
   parseDead: ((job: GroupMessage) => Promise<unknown>) | undefined
   /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
   takesDeaths = true
+  /** Whether a schema checks each job before the handler, and then calls {@link tellActive}. @internal */
+  checksFirst = false
   readonly #group: string
   readonly #isQueue: boolean
   readonly #timeoutMs: number
@@ -119,6 +121,8 @@ export class Worker<T = unknown> {
   readonly #handlePromoted = () => this.#subscription!.handlePromoted()
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
+  /** The attempts for which `active` was emitted. The jobs of a divided batch are checked again. */
+  readonly #active = new WeakSet<object>()
   readonly #unheard = new UnheardErrors()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
@@ -265,6 +269,13 @@ export class Worker<T = unknown> {
     return this.close()
   }
 
+  /** Emits `active`, once for each attempt. @internal */
+  tellActive(message: GroupMessage<T>): void {
+    if (!this.#listeners.has('active') || this.#active.has(message.held)) return
+    this.#active.add(message.held)
+    this.#listeners.tell('active', { message })
+  }
+
   #listenForDeaths(): void {
     const listeners = this.#listeners
     const tell: WorkerEvents<T>['dead'] = async (info) => {
@@ -386,6 +397,7 @@ export class Worker<T = unknown> {
         message.keep()
         if (this.#listeners.has('lost')) this.#watch(message)
         this.#calls.renew(call, message)
+        if (!this.checksFirst) this.tellActive(message)
         try {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
@@ -467,6 +479,7 @@ export class Worker<T = unknown> {
     }
     const begun = taken.filter(({ held }) => !held.isSettled && held.lostBy === undefined)
     for (const message of begun) run(message).keep()
+    if (!this.checksFirst) for (const message of begun) this.tellActive(message)
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
       else this.#handleFailure(message, error)

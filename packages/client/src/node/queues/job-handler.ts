@@ -16,15 +16,21 @@ const UNKNOWN_KIND_MS_MAX = 60_000
 
 /**
  * What the worker of a queue calls: the program's handler, behind the checks of kind and schema.
+ * @param onChecked  gets each job that has passed them
  * @throws GomqError INVALID_ARGUMENT
  */
-export function jobHandler(queue: QueueTarget, given: Handler, hasBatches: boolean): unknown {
+export function jobHandler(
+  queue: QueueTarget,
+  given: Handler,
+  hasBatches: boolean,
+  onChecked: (job: QueueJob) => void,
+): unknown {
   const { kinds, schema } = queue
   if (kinds === undefined && schema === undefined) return given
   const isByKind = kinds !== undefined && isRecord(given) && !isHandlerFile(given)
   if (isByKind && hasBatches) refuse('the handler', given, 'one function, because a batch has jobs of several kinds')
   return checkedHandler(isByKind ? byKind(kinds, given as never) : given, {
-    check: (job) => parseJob(queue, job, toDeadLetters) ?? leaveToOthers(job as QueueJob),
+    check: (job) => parseJob(queue, job, toDeadLetters, onChecked) ?? leaveToOthers(job as QueueJob),
   })
 }
 
@@ -39,11 +45,17 @@ export function parseJob(
   { kinds, schema }: QueueTarget,
   message: GroupMessage,
   onInvalid?: OnInvalid<GroupMessage>,
+  onValid?: (job: QueueJob) => void,
 ): Promise<QueueJob | undefined> | undefined {
   const job = message as QueueJob
   const own = kinds !== undefined && hasKind(kinds, job.kind) ? kinds[job.kind] : schema
   job.checkWith(own)
-  return own && new MessageChecker(own, onInvalid, (_, value) => job.withValue(value)).check(job)
+  const accept = (_: GroupMessage, value: unknown) => {
+    const valid = job.withValue(value)
+    onValid?.(valid)
+    return valid
+  }
+  return own && new MessageChecker(own, onInvalid, accept).check(job)
 }
 
 function byKind(kinds: JobKinds, handlers: Readonly<Record<string, (job: QueueJob) => unknown>>): Handler {

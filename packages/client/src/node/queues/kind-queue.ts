@@ -6,6 +6,7 @@ import type { HandlerFile } from '../threads/handler-file.js'
 import type { SchemaInput, SchemaOutput } from '../typed/standard-schema.js'
 import type { AddedJob, JobKinds, ResultOf } from './job-kinds.js'
 import type { Queue, QueueScheduleOptions, ScheduledJobOptions } from './queue.js'
+import type { QueueEvents, QueueEventsOptions } from './queue-events.js'
 import type { QueueJob } from './queue-job.js'
 import type { QueueJobOptions, QueueWorkerOptions } from './queue-options.js'
 import type { QueueWorker } from './queue-worker.js'
@@ -40,7 +41,7 @@ export type KindHandlers<K extends JobKinds> = {
 export interface KindQueue<K extends JobKinds>
   extends Omit<
     Queue<SchemaOutput<K[Names<K>]>, ResultOf<K[Names<K>]>, SchemaInput<K[Names<K>]>>,
-    'kinds' | 'add' | 'addAll' | 'work' | 'schedule' | 'jobs' | 'remove' | 'counts' | 'page' | 'retry'
+    'kinds' | 'add' | 'addAll' | 'work' | 'schedule' | 'jobs' | 'remove' | 'counts' | 'page' | 'retry' | 'events'
   > {
   /** The option `kinds`. */
   readonly kinds: K
@@ -78,6 +79,8 @@ export interface KindQueue<K extends JobKinds>
   counts(filter?: OfKind<JobFilter, Names<K>>): Promise<JobCounts>
   /** See `Queue.page`. */
   page<N extends Names<K> = Names<K>>(options?: OfKind<JobListOptions, N>): Promise<JobPage<Details<K, N>>>
+  /** See `Queue.events`. */
+  events<Progress = unknown>(options?: QueueEventsOptions): Promise<QueueEvents<Progress, Names<K>>>
   /** See `Queue.retry`. */
   retry(filter?: OfKind<JobFilter, Names<K>>): Promise<number>
 }

@@ -39,6 +39,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['ratePerSec', 'give rate: { count, perMs: 1000 } to mq.queue'],
   ['maxStalledCount', 'give maxInterruptions to mq.queue'],
   ['maxInterruptions', SETTING],
+  ['events', SETTING],
   ['lockDuration', 'give ackTimeoutMs to mq.queue'],
   ['defaultJobOptions', 'give maxAttempts, retry and keep to mq.queue itself'],
   ['connection', 'the queue uses the connection of its client'],

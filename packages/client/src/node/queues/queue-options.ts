@@ -32,6 +32,8 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
    * ends the sharing.
    */
   readonly tenants?: Omit<TenantSettings, 'by'> | boolean
+  /** Whether the broker publishes the outcomes and the progress of its jobs, for `queue.events`. Off by default. */
+  readonly events?: boolean
   /** Checks each value when it is added and when a worker gets it. A job that does not match is dead at once. */
   readonly schema?: StandardSchema
   /** In place of `schema`: the kinds of its jobs, each with a schema or with `jobKind<Value, Result>()`. */
@@ -74,6 +76,7 @@ const QUEUE_NAMES = [
   'keep',
   'deadLetterTopic',
   'tenants',
+  'events',
   'schema',
   'kinds',
 ]

@@ -2,7 +2,7 @@ import type { Worker } from '../groups/worker.js'
 import type { WorkerEvents } from '../groups/worker-events.js'
 import type { QueueJob } from './queue-job.js'
 
-type JobEvent = 'completed' | 'failed' | 'dead' | 'lost' | 'cancelled'
+type JobEvent = 'active' | 'completed' | 'failed' | 'dead' | 'lost' | 'cancelled'
 
 /** What a listener gets, with the types of a queue. */
 type InfoOf<E extends JobEvent, Job, Result, Info = Parameters<NonNullable<WorkerEvents[E]>>[0]> = {

@@ -16,6 +16,7 @@ import type { HandlerFile } from '../threads/handler-file.js'
 import { jobHandler, kindsToName, parseJob } from './job-handler.js'
 import type { JobKinds } from './job-kinds.js'
 import { checkNames } from './option-names.js'
+import { type EventsPort, openEvents, type QueueEvents, type QueueEventsOptions } from './queue-events.js'
 import type { QueueJob } from './queue-job.js'
 import {
   changedSettings,
@@ -49,7 +50,7 @@ export interface QueueWorkerInfo {
 }
 
 /** What a queue needs from its client. */
-export interface QueuePort extends GroupPort {
+export interface QueuePort extends GroupPort, EventsPort {
   readonly schedules: Schedules
   addTo(queue: QueueTarget, value: unknown, options: QueueJobOptions): Promise<Job>
   transaction(): Transaction
@@ -154,8 +155,11 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
       group,
       parseJson: true,
     } as WorkerOptions
-    const checked = jobHandler(this.target, handler, 'batch' in all && all.batch != null)
-    const worker = this.#port.worker(all, checked, kindsToName(this.target))
+    const checked = jobHandler(this.target, handler, 'batch' in all && all.batch != null, (job) =>
+      worker.tellActive(job),
+    )
+    const worker: Worker = this.#port.worker(all, checked, kindsToName(this.target))
+    worker.checksFirst = checked !== handler
     worker.parseDead = async (job) => parseJob(this.target, job)
     return worker as QueueWorker<Value, Result>
   }
@@ -187,6 +191,19 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     await checkJob(this.target, value, options)
     await askAboutQueue(this.#port, group, { action: 'create', settings })
     return this.schedules.put(name, { ...times, ...(skipWhileOpen && { skipWhileOpen: group }) }, topic, value, rest)
+  }
+
+  /**
+   * Reads what happens to the jobs in all workers, by default from now on. The queue needs the setting `events: true`.
+   *
+   *     for await (const { type, id } of await emails.events()) console.log(type, id)
+   *
+   * @throws GomqError NOT_AUTHORIZED       the user may not list all jobs of the queue
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0
+   * @throws GomqError  as `client.subscribe`
+   */
+  events<Progress = unknown>(options: QueueEventsOptions = {}): Promise<QueueEvents<Progress>> {
+    return openEvents(this.#port, this.target, options) as Promise<QueueEvents<Progress>>
   }
 
   /** Returns the job with this id. Whether it exists is checked only when you call one of its methods. */
@@ -293,7 +310,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   }
 
   /**
-   * Deletes the queue with its jobs, settings and schedules. Does nothing if it does not exist.
+   * Deletes the queue with its jobs, events, settings and schedules. Does nothing if it does not exist.
    *
    * @throws GomqError SUBSCRIPTION_IN_USE  it has workers; close them first
    * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE

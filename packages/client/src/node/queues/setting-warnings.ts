@@ -7,6 +7,9 @@ interface Answer {
   readonly unapplied?: UnappliedSettings[] | null | undefined
 }
 
+const OTHER_EVENTS =
+  "has another setting events than this program expects; give events: true or false to mq.queue in the worker's program, or to queue.set"
+
 /** Warns a program once of each setting in which a queue differs from what the program says. */
 export class SettingWarnings {
   /** By group: the settings of a worker that has not joined yet. A job may reach the broker before they apply. */
@@ -25,7 +28,9 @@ export class SettingWarnings {
           warn(
             group,
             name,
-            `has another ${name} than this program gives to mq.queue, because only a worker changes an existing queue; give the setting to the worker's program, or to queue.set`,
+            name === 'events'
+              ? OTHER_EVENTS
+              : `has another ${name} than this program gives to mq.queue, because only a worker changes an existing queue; give the setting to the worker's program, or to queue.set`,
           )
     return answer
   }

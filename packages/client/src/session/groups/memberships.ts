@@ -24,7 +24,7 @@ import {
   QUEUES_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
-import { NO_INTERRUPTIONS, NO_QUEUES, NO_QUOTAS, NO_TENANTS } from '../inquiries.js'
+import { NO_EVENTS, NO_INTERRUPTIONS, NO_QUEUES, NO_QUOTAS, NO_TENANTS } from '../inquiries.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -360,6 +360,8 @@ export class Memberships {
     // An older broker would ignore these settings.
     if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))
+    if (settings.events && !this.#port.hasFeature(QUEUE_CALLS_FEATURE))
+      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_EVENTS))
     if (typeof settings.maxInterruptions === 'number' && !this.#port.hasFeature(JOB_ROWS_FEATURE))
       return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS))
     const requestId = this.#port.nextRequestId()

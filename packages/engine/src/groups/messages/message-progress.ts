@@ -90,6 +90,7 @@ export class MessageProgress {
     this.#port.leases.handleNotesTaken()
     this.#port.places.handleRecordTaken()
     this.obsoleteCount = 0
+    for (const [offset, attempt] of this.#port.notes.retrying.splice(0)) this.#port.jobs.handleRetrying(offset, attempt)
     return this.#port.notes.take(this.#port.ready.positions)
   }
 

@@ -790,6 +790,8 @@ export class MessageStates {
         error: this.policy.worded(CAUSES.leaseEnded),
         isWithheld: false,
       })
+      if (!isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset)))
+        this.#notes.retrying.push([offset, wait.failures])
       this.suspects.add([offset, offset + 1], 'begun')
     }
     this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
@@ -885,6 +887,7 @@ export class MessageStates {
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
     this.#noteWait(offset, { ...wait, dueMs: atMs + waitMs })
+    if (!isPostponed) this.#notes.retrying.push([offset, count])
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
   }

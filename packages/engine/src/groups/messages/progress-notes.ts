@@ -15,6 +15,8 @@ const ERRORS_LENGTH_MAX = 500_000
  *     handed out -> a record -> done        is named in both records
  */
 export class ProgressNotes {
+  /** The failed attempts after which a message gets another. The caller of {@link take} empties this. */
+  readonly retrying: (readonly [offset: number, attempt: number])[] = []
   /**
    * Messages that were handed out, are not done, and are in no record. Any other unfinished message is listed in a
    * record. When such a message is done, a later record must say so.

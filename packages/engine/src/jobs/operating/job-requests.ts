@@ -92,7 +92,9 @@ export class JobRequests {
     const { waiters } = this.#parts
     const job = this.#context.jobs.at(offset)
     if (job?.stage !== 'queued' || job.kind.group !== group) return
-    this.#context.jobs.runs.setProgress(job.key, this.#parts.groups.of(group).attemptOf(offset), value)
+    const attempt = this.#parts.groups.of(group).attemptOf(offset)
+    this.#context.jobs.runs.setProgress(job.key, attempt, value)
+    this.#context.jobs.events.handleProgress(job, attempt, value)
     waiters.handleChanged(job.key)
     waiters.answerDue()
   }

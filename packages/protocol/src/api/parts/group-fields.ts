@@ -25,7 +25,7 @@ export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<
 /** Shapes of the settings of a group. */
 export const GROUP_SETTINGS_SHAPES: Shapes<GroupSettings> = mapGroupSettings((setting) => ({
   schema: schemaOf(setting),
-  ...(isRemovable(setting) && { isOptional: true as const }),
+  ...((isRemovable(setting) || setting.kind === 'switch') && { isOptional: true as const }),
 }))
 
 /** A request may give a time as a duration such as `'30s'`. */
@@ -97,6 +97,8 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
       const withUnit = `${description} In ${setting.unit === 'ms' ? 'milliseconds' : 'seconds'}${'pattern' in time ? ', or with a unit' : ''}.`
       return { ...time, minimum: setting.min, maximum: setting.max, description: withUnit }
     }
+    case 'switch':
+      return { type: 'boolean', description }
     case 'choice':
       return { enum: setting.choices, description }
     case 'filters': {

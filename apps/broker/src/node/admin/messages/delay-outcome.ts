@@ -15,6 +15,7 @@ import {
   topicOfDelayed,
 } from '@gomq/protocol'
 import type { MessageHistory } from '@gomq/protocol/api/internal'
+import { EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
 import { StoredBatches } from './stored-batches.js'
@@ -41,8 +42,8 @@ const UNKNOWN: Outcome = { delayOutcome: 'unknown', deliveredOffset: null }
 export async function delayOutcomeOf(broker: Broker, delayed: Uint8Array, offset: Offset): Promise<Outcome> {
   const end = await findEnd(broker, delayed, offset)
   if (end === undefined) return UNKNOWN
-  const [before] = (await batchesFrom(broker, (end.recordOffset - 1) as Offset, 1))?.batches ?? []
-  if (before === undefined || nextOffsetOf(before) !== end.recordOffset) return UNKNOWN
+  const before = await batchBefore(broker, end.recordOffset)
+  if (before === undefined) return UNKNOWN
   if (!continuesUnit(before)) return { delayOutcome: 'cancelled', deliveredOffset: null }
   if (isControl(before) || isDelayed(before)) return { delayOutcome: 'replaced', deliveredOffset: null }
   const copy = await new StoredBatches(broker).storedAt(end.copyOffset)
@@ -52,6 +53,13 @@ export async function delayOutcomeOf(broker: Broker, delayed: Uint8Array, offset
     topicOf(copy) === topicOfDelayed(topicOf(delayed)) &&
     publishedAtMs(copy, end.copyOffset) === publishedAtMs(delayed, offset)
   return isCopy ? { delayOutcome: 'delivered', deliveredOffset: end.copyOffset } : UNKNOWN
+}
+
+/** The batch before this offset, apart from the events of jobs. Undefined: it is gone. */
+async function batchBefore(broker: Broker, offset: Offset): Promise<Uint8Array | undefined> {
+  const [batch] = (await batchesFrom(broker, (offset - 1) as Offset, 1))?.batches ?? []
+  if (batch === undefined || nextOffsetOf(batch) !== offset) return undefined
+  return topicOf(batch).startsWith(EVENTS_PREFIX) ? batchBefore(broker, baseOffsetOf(batch)) : batch
 }
 
 /**

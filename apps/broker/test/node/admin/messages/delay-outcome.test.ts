@@ -96,3 +96,14 @@ test.each(['record', 'copy'])('the outcome is unknown if the cleaner has removed
   })
   expect(await history(started, offset)).toMatchObject({ delayOutcome: 'unknown', deliveredOffset: null })
 })
+
+test('the event of a cancelled job does not hide why its message waits no longer', async () => {
+  const broker = await startBroker()
+  await put(broker, '/v1/groups', { name: '$queues/q', events: true })
+  const { id } = (await call(broker, 'POST', '/v1/jobs', { queue: 'q', body: 1, delayMs: DAY_MS })).json
+  const { topic, offset } = (await get(broker, `/v1/jobs?id=${id}`)).json
+  await call(broker, 'DELETE', `/v1/delayed?topic=${topic}&offset=${offset}`, '{}')
+  expect((await get(broker, `/v1/messages/history?topic=${topic}&offset=${offset}`)).json).toMatchObject({
+    delayOutcome: 'cancelled',
+  })
+})

@@ -1,0 +1,129 @@
+import { type Crc32, RETENTION_DEFAULTS, topicOf } from '@gomq/protocol'
+import { EVENTS_PREFIX, eventsTopicOf } from '@gomq/protocol/internal'
+import type { CommitQueue } from '../../commit-queue.js'
+import type { Delivery } from '../../delivery/delivery.js'
+import type { TakenChanges } from '../../groups/job-port.js'
+import { EVENTS_KEPT_BYTES, EVENTS_KEPT_MS } from '../../limits.js'
+import type { CommittedState } from '../../state/committed-state.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import type { Job } from '../../state/jobs/job.js'
+import { eventBatches, type NotedEvent, progressBatch } from './event-batches.js'
+
+const DEFAULT_POLICY = {
+  ...RETENTION_DEFAULTS,
+  filter: `${EVENTS_PREFIX}#`,
+  maxAgeMs: EVENTS_KEPT_MS,
+  maxBytes: EVENTS_KEPT_BYTES,
+}
+
+/** What {@link QueueEvents} needs of the engine's context. */
+export interface EventsContext {
+  readonly options: { readonly crc32: Crc32 }
+  readonly state: CommittedState
+  readonly queue: CommitQueue
+  readonly delivery: Delivery
+  readonly jobs: { idOf(key: number): string | undefined }
+  shareUnlogged(batch: Uint8Array, topic: string): void
+}
+
+/** A queue as it will be when its pending changes have committed. */
+interface ComingQueue {
+  readonly events: boolean | undefined
+  /** Jobs below this key are those of a deleted queue of this name. */
+  readonly deletedBefore: number
+}
+
+/** The events of the queues with the setting `events`. The table stores each in the atomic unit of its outcome. */
+export class QueueEvents {
+  readonly #context: () => EventsContext
+  readonly #coming = new Map<string, ComingQueue>()
+  readonly #failures: NotedEvent[] = []
+  readonly #ends: NotedEvent[] = []
+
+  constructor(context: () => EventsContext) {
+    this.#context = context
+  }
+
+  /** Whether failures wait for {@link take}. An end always comes with a change of its row. */
+  get hasFailures(): boolean {
+    return this.#failures.length > 0
+  }
+
+  /** The number of ends that wait for {@link take}. */
+  get endCount(): number {
+    return this.#ends.length
+  }
+
+  /** @param job  has just become done, dead or cancelled */
+  handleEnded(job: Job): void {
+    const type = job.stage === 'done' ? 'completed' : job.stage === 'dead' ? 'dead' : 'cancelled'
+    if (this.#isOn(job)) this.#ends.push(this.#eventOf(type, job, job.attempt))
+  }
+
+  handleFailed(job: Job, attempt: number): void {
+    if (this.#isOn(job)) this.#failures.push(this.#eventOf('failed', job, attempt))
+  }
+
+  /** Passes a progress to the readers that are there now. */
+  handleProgress(job: Job, attempt: number, value: Uint8Array): void {
+    if (!this.#isOn(job)) return
+    const { delivery, options, shareUnlogged } = this.#context()
+    const batch = progressBatch(this.#eventOf('progress', job, attempt), value, delivery.nowMs, options.crc32)
+    if (batch === undefined) return
+    const topic = topicOf(batch)
+    delivery.fanOut(batch, topic, 0)
+    shareUnlogged(batch, topic)
+  }
+
+  /**
+   * Takes the batches of the noted events. Failures come first, because a job may fail and end in one unit.
+   * @param endsLeft  so many of the earliest ends stay, because they belong to another unit
+   */
+  take(endsLeft = 0): TakenChanges['batches'] {
+    const { delivery, options } = this.#context()
+    return eventBatches(this.#failures.splice(0).concat(this.#ends.splice(endsLeft)), delivery.nowMs, options.crc32)
+  }
+
+  /** See `JobPort.changing`. Events get their policy when a queue turns them on, and are removed with their queue. */
+  changing(group: string, changes: readonly ControlRecord[]): Omit<TakenChanges, 'batches'> | undefined {
+    const change = changes.findLast(({ kind }) => kind === 'group' || kind === 'forgetGroup')
+    const [before, events] = [this.#settingOf(group), change?.kind === 'group' ? change.settings.events : undefined]
+    if (change === undefined) return undefined
+    const end = this.#context().queue.logEndOffset
+    const isDeleted = change.kind === 'forgetGroup'
+    const coming = { events, deletedBefore: isDeleted ? end : (this.#coming.get(group)?.deletedBefore ?? 0) }
+    this.#coming.set(group, coming)
+    const records: ControlRecord[] = []
+    if (events && !before && !this.#hasPolicy()) records.push({ kind: 'policy', policy: DEFAULT_POLICY })
+    if (isDeleted && before !== undefined) {
+      const floor = { filter: eventsTopicOf(group), rivals: [], kept: [], before: end, deletedBefore: end }
+      records.push({ kind: 'formerFloor', floor })
+    }
+    const handleCommitted = () => {
+      if (this.#coming.get(group) === coming) this.#coming.delete(group)
+    }
+    return { records, handleCommitted }
+  }
+
+  #hasPolicy(): boolean {
+    const { state, queue } = this.#context()
+    const isPolicy = (record: ControlRecord) =>
+      record.kind === 'policy' && record.policy.filter === DEFAULT_POLICY.filter
+    return state.policies.get(DEFAULT_POLICY.filter) !== undefined || [...queue.pendingControl()].some(isPolicy)
+  }
+
+  #settingOf(group: string): boolean | undefined {
+    return (this.#coming.get(group) ?? this.#context().state.groups.get(group)?.settings)?.events
+  }
+
+  #isOn({ key, kind: { group } }: Job): boolean {
+    if (!this.#settingOf(group)) return false
+    return (
+      key >= (this.#coming.get(group)?.deletedBefore || this.#context().state.jobs.ofGroup(group)?.deletedBefore || 0)
+    )
+  }
+
+  #eventOf(type: NotedEvent['type'], { key, kind }: Job, attempt: number): NotedEvent {
+    return { type, id: this.#context().jobs.idOf(key)!, kind, attempt }
+  }
+}
