@@ -121,6 +121,37 @@ describe.each(RELEASED)('release %s', (version) => {
         await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
     })
 
+  if (version === '0.6.0')
+    test('its broker is too old for quotas and saves, and its worker gets a saved value under a quota', async () => {
+      const rate = { count: 9, perMs: 31 * 86_400_000, burst: 9 }
+      await using mq = await today.connect(brokers[1]!.url)
+      const [queue, limited] = [mq.queue('saves', { tenants: true }), mq.queue('quota', { rate })]
+      const calls: (() => Promise<unknown>)[] = [
+        () => queue.set({ maxAttempts: 1 }),
+        () => queue.workers(),
+        () => queue.delete(),
+        () => queue.setTenant('acme', { rate }),
+        () => limited.add(1),
+        () => limited.pause(),
+        () => limited.work(() => undefined).ready,
+        () => admin(mq).groups.set('$queues/quota', { rate }),
+      ]
+      for (const call of calls) await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+      queue.work((job) => job.update({ value: 2 }).catch(({ code }) => code))
+      expect(await (await queue.add(1)).result()).toBe('UNSUPPORTED_FEATURE')
+
+      await using broker = await BrokerProcess.start()
+      await using ours = await today.connect(broker.url)
+      const job = await ours.queue('quota').add(1)
+      const worker = ours.queue('quota', { rate }).work((own) => own.update({ value: 2 }).then(() => own.fail()))
+      await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+      await worker.close()
+      await job.retry()
+      await using old = await released.connect(broker.url)
+      old.queue('quota', { maxAttempts: 2 }).work(({ value }) => value)
+      expect(await job.result()).toBe(2)
+    })
+
   if (version === '0.3.0')
     test.each([
       ...[10, true, 'nightly', [1], { euros: 5 }, () => 1].flatMap((value) =>

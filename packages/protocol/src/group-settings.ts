@@ -334,10 +334,9 @@ export function validateRetry(retry: RetryDelays): void {
       return
   } else if (isDelay(retry?.firstMs) && isDelay(retry.maxMs)) {
     if (retry.firstMs <= retry.maxMs) return
-    refuse(
-      'retry.maxMs',
-      retry.maxMs,
-      `at least firstMs, which is ${retry.firstMs}, because the delays grow up to maxMs`,
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      `retry.maxMs is ${retry.maxMs}; it must be at least firstMs, which is ${retry.firstMs}, because the delays grow up to maxMs`,
     )
   }
   refuse(

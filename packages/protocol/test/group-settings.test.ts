@@ -59,7 +59,7 @@ describe('the settings of a group', () => {
   const bad: [string, GroupSettingsPart, string][] = [
     ['no attempt at all', { maxAttempts: 0 }, "the group's maxAttempts is 0; it must be a whole number from 1 to 1000"],
     ['a delay beyond a year', { retry: { delaysMs: [400 * 86_400_000] } }, 'in milliseconds up to 366 days'],
-    ['delays that shrink', { retry: { firstMs: 10, maxMs: 5 } }, '{ firstMs, maxMs }'],
+    ['delays that shrink', { retry: { firstMs: 10, maxMs: 5 } }, 'at least firstMs, which is 10'],
     ['no delays', { retry: { delaysMs: [] } }, '1 to 100 delays'],
     ['a priority too many', { priorities: [1, 2] }, 'for each of the 1 filters'],
     ['a text for a number', { ackTimeoutMs: '5s' as never }, `the group's ackTimeoutMs is "5s"`],

@@ -527,6 +527,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         group: '$queues/emails',
         update: null,
         soonMs: null,
+        holder: null,
         id: null,
         settings: null,
       },
@@ -538,7 +539,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'queueresp',
     {
       ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null, before: null },
-      ...{ isPaused: null, lines: null, queues: null, awaitsResume: null, startsSoon: null },
+      ...{ isPaused: null, lines: null, queues: null, awaitsResume: null, startsSoon: null, workers: null },
       jobs: [
         {
           job: {

@@ -10,16 +10,17 @@ export type NativeOperation = Extract<
   | `list${'Delayed' | 'InProgress' | 'Waiting' | 'Tenants'}`
   | `set${'Group' | 'Tenant' | 'Schedule'}`
   | 'cancelRetries'
-  | 'deleteGroup'
-  | 'listGroups'
   | 'retryNow'
   | 'cancelDelayed'
   | 'deliverDelayed'
   | `${'retry' | 'run' | 'remove'}Jobs`
 >
 
+/** The admin operations that have a packet only if the group is a queue. */
+type QueueOperation = Extract<OperationName, 'deleteGroup' | 'listGroups'>
+
 /** An admin operation, with the fields that say what it is about. */
-export type NamedOperation = readonly [name: NativeOperation, input: object]
+export type NamedOperation = readonly [name: NativeOperation | QueueOperation, input: object]
 
 const OF_SCHEDULES = {
   list: 'listSchedules',

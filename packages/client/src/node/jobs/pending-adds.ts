@@ -4,7 +4,7 @@ import type { Inquiry } from '../../session/inquiries.js'
 
 /**
  * A client's calls that add jobs and have no outcome yet. Counts and lists wait for earlier ones, because the broker
- * answers from what it has stored. Later calls do not prolong that wait.
+ * answers from what it has stored. A deletion waits too. Later calls do not prolong that wait.
  */
 export class PendingAdds {
   /** By group: its latest round, until that has ended. */
@@ -59,7 +59,8 @@ export class PendingAdds {
 
   #groupsReadBy(inquiry: Inquiry): readonly string[] {
     if (inquiry.type === PacketType.TENANTREQ && inquiry.change === null) return [inquiry.group]
-    if (inquiry.type !== PacketType.QUEUEREQ || !['counts', 'list', 'total'].includes(inquiry.action)) return []
+    if (inquiry.type !== PacketType.QUEUEREQ || !['counts', 'list', 'total', 'delete'].includes(inquiry.action))
+      return []
     if (inquiry.group !== '') return [inquiry.group]
     return inquiry.selection?.queues ?? [...this.#rounds.keys()].filter(isOfQueue)
   }

@@ -21,8 +21,8 @@ import { checkNames } from './option-names.js'
 type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax' | 'rate' | 'keep'
 
 /**
- * The settings of a queue. The first `add` makes the queue with them. After that `queue.set` changes them, and so does a
- * worker when it starts. Those that are left out stay as they are.
+ * The settings of a queue. The first `add` makes the queue with them. After that `queue.set` changes them, and so does
+ * a worker when it starts. Those that are left out stay as they are.
  */
 export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /** A topic that gets a copy of each dead job. By default there is none: the job itself stays in the queue. */

@@ -1,5 +1,5 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { asQueueError, type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
 import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { Worker, WorkerOptions } from '../groups/worker.js'
@@ -295,7 +295,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     // A later `work` of this object must not undo the change.
     const ownAfter = ({ settings: own }: QueueTarget) =>
       own && Object.fromEntries(Object.entries(own).filter(([name]) => Object(settings)[name] == null))
-    await this.#port.whenAdded?.(this.target.group)
     await Promise.all([this.target.settings && this.#ask('create', ownAfter(this.target)), this.#ask('set', settings)])
     this.target = { ...this.target, settings: ownAfter(this.target) }
   }
@@ -316,7 +315,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError NOT_AUTHORIZED, UNSUPPORTED_FEATURE
    */
   async delete(): Promise<void> {
-    await this.#port.whenAdded?.(this.target.group)
     await this.#ask('delete')
   }
 
@@ -335,8 +333,6 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   }
 
   #ask(action: 'create' | 'set' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {
-    return askAboutQueue(this.#port, this.target.group, { action, settings }).catch((error) => {
-      throw asQueueError(error)
-    })
+    return askAboutQueue(this.#port, this.target.group, { action, settings })
   }
 }
