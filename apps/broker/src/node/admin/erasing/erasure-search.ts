@@ -76,7 +76,7 @@ export class ErasureSearch {
   /** The delayed messages from which those at the given offsets have come. */
   readonly #origins: DelayedMessage[] = []
   readonly #clues: ErasureClues
-  /** The keys of the queues' jobs whose published messages are at the given offsets. */
+  /** The keys of the queues' jobs whose published messages were found. Their saved values name only these. */
   readonly #jobKeys = new Set<number>()
   /** The keys of the found jobs that were updated. */
   readonly #updated = new Set<number>()
@@ -198,7 +198,7 @@ export class ErasureSearch {
   /** No copy of a message to erase is below this offset. */
   get #first(): number {
     const [asked = 0] = this.#asked
-    const first = Math.min(asked, ...this.#jobKeys)
+    const first = [...this.#jobKeys].reduce((min, key) => Math.min(min, key), asked)
     return this.#clues.replaced.size > 0 ? 0 : this.#origins.reduce((min, { offset }) => Math.min(min, offset), first)
   }
 
@@ -277,8 +277,11 @@ export class ErasureSearch {
     const message = messagesOf(batch).find((one) => one.offset === offset)
     if (message === undefined) return
     this.#clues.addReleased(topic, message)
-    const { origin } = message.record
-    if (typeof origin === 'number' && isOfQueue(topicOf(batch))) this.#jobKeys.add(origin)
+    this.#noteJobKey(batch, message.record)
+  }
+
+  #noteJobKey(batch: Uint8Array, { origin }: DecodedRecord): void {
+    if (typeof origin === 'number' && isOwn(batch) && isOfQueue(topicOf(batch))) this.#jobKeys.add(origin)
   }
 
   /** Finds the messages of the filter that have left the log, and that an export from the archive would still get. */
@@ -293,6 +296,7 @@ export class ErasureSearch {
         // Also if it is erased already: its copies and older values may not be.
         if (this.#asked.has(offset)) await this.#addAsked(batch, offset)
         if (!this.#hasKey(record)) continue
+        this.#noteJobKey(batch, record)
         if (isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)
       }
@@ -520,6 +524,7 @@ export class ErasureSearch {
       if (!mayHaveKey && !hasLetters) return
       for (const { offset, record, publishedAtMs } of messagesOf(batch)) {
         const isNamed = mayHaveKey && this.#hasKey(record)
+        if (isNamed && !isLate) this.#noteJobKey(batch, record)
         if (isNamed && !isLate && isDelayed(batch)) this.#delayedAtMs.add(publishedAtMs)
         if (isNamed && !isLate)
           this.#add(batch, offset, isDelayed(batch) && this.#broker.listing.delayedUntil(offset) === undefined)

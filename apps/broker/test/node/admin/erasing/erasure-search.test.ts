@@ -285,3 +285,15 @@ test.for(['key', 'offset'])(
     expect(keysWith('secret')).toEqual([])
   },
 )
+
+test('an erasure finds the replaced values of a job whose delayed message has left the log', async () => {
+  const { disk, startPlain } = scene()
+  const broker = await startPlain(disk)
+  await broker.call('addJob', { queue: 'q', key: 'ann', body: 'secret', delayMs: 5 })
+  await broker.pass(500)
+  const { id, receipt } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
+  await broker.call('startScrub', {})
+  await broker.pass(1000)
+  for (let body = 0; body < 5; body++) await broker.call('updateJob', { id, receipt, body })
+  expect(await broker.call('eraseMessages', { filter: 'q', key: 'ann' })).toMatchObject({ messages: 1, copies: 6 })
+})
