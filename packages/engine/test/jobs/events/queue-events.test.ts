@@ -1,4 +1,4 @@
-import { PacketType, recordCountOf, topicOf } from '@gomq/protocol'
+import { GomqError, PacketType, recordCountOf, topicOf } from '@gomq/protocol'
 import { jobTopicOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { EVENTS_KEPT_BYTES, EVENTS_KEPT_MS, EVENTS_PER_BATCH } from '../../../src/limits.js'
@@ -44,8 +44,10 @@ test("events get a default policy, which never replaces an operator's", () => {
 test('the setting holds from its place in the log on, before it has committed', () => {
   const bench = queueWith(false)
   bench.add(queueJob(1, { delay: 60_000 }))
+  const { offset, topic } = bench.get(1).job
   sendSet(bench, true)
-  bench.sendAsk(1, 'cancel')
+  bench.engine.command(bench.nowMs, ({ delayed }) => delayed.settle(topic, [offset], true, () => {}))
+  while (bench.reads.length > 0) bench.answerRead()
   bench.commitAll()
   expect(eventsOf(bench)).toEqual(['1 cancelled 0'])
 })
@@ -126,4 +128,28 @@ test('progress is not stored, and readers get none that they cannot decode', () 
   bench.commitAll()
   expect(bench.take(CALLER).filter(({ type }) => type === PacketType.DELIVER)).toHaveLength(1)
   expect(eventsOf(bench)).toEqual([])
+})
+
+test('a failure has its event also on a nearly full disk', () => {
+  const bench = queueWith()
+  bench.work(1, { settings: {} }, QUEUE)
+  bench.add(queueJob(1))
+  const handed = bench.takeHanded(1)
+  bench.sendBegin(1, handed, 'stored')
+  bench.commitAll()
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'the disk is nearly full'))
+  bench.settle(1, handed, 'retry', { delayMs: 60_000 })
+  expect(eventsOf(bench)).toEqual(['1 failed 1'])
+})
+
+test('a group forgets its retry of an event when the queue is deleted', () => {
+  const bench = queueWith()
+  bench.work(1, { settings: { filters: ['$events/q'] } })
+  bench.add(queueJob(1))
+  bench.cancel(1)
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 60_000 })
+  expect(bench.state.groups.get('g')!.waiting.size).toBe(1)
+  bench.command(({ groups }, nowMs) => groups.remove(QUEUE, nowMs))
+  bench.pass(100)
+  expect(bench.state.groups.get('g')!.waiting.size).toBe(0)
 })
