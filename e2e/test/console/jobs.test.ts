@@ -200,6 +200,20 @@ test('a parent shows its children by state, the open ones first', async () => {
   await expect.poll(async () => (await rowsOf(page, 'Children'))[0]).toContain('Cancelled')
 })
 
+test('a flow is cancelled from the page of its parent, and the job that ended last is listed first', async () => {
+  const parts = await mq.queue('scenes').addAll([{ value: 1 }, { value: 2 }])
+  const film = await mq.queue('films').add('the film', { after: parts, onChildFailure: 'wait' })
+  await parts[1]!.cancel()
+  const page = await open()
+  await follow(page, '1 blocked job of films')
+  await follow(page, film.id)
+  await see(page, `its child ${parts[1]!.id}`)
+  await change(page, 'Cancel flow', 'Cancel it and its descendants')
+  await see(page, 'The flow is cancelled.')
+  await page.goto(`${broker.httpUrl}/#/queues/scenes?state=cancelled`)
+  await expect.poll(async () => (await rowsOf(page))[0]).toContain(parts[0]!.id)
+})
+
 test('a paused tenant is listed before 60 busier ones, and any other can be found', async () => {
   const imports = mq.queue<number>('imports', { tenants: true })
   const tenants = Array.from({ length: 120 }, (_, at) => `customer-${at % 60}`)

@@ -122,6 +122,29 @@ test('jobs in every state, with any options, are the same after an export and an
   }
 })
 
+test('an imported parent keeps its onChildFailure, and gomqctl explains and ends its flow', async () => {
+  await using source = await BrokerProcess.start()
+  await using target = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  const run = async (broker: BrokerProcess, line: string) => (await gomqctl(broker, line.split(' '))).stdout.trim()
+  const [first, second, removed] = (await mq.queue('q').addAll([1, 2, 3].map((value) => ({ value })))).map(
+    ({ id }) => id,
+  )
+  const parent = await run(
+    source,
+    `jobs add --queue q p --after ${first} --after ${second} --after ${removed} --on-child-failure wait`,
+  )
+  await mq.queue('q').job(removed!).remove()
+  expect(await gomqctl(target, ['log', 'import'], { input: await exportOf(source) })).toMatchObject({ code: 0 })
+  await run(target, `jobs cancel ${second}`)
+  expect(await run(target, `why ${parent}`)).toContain(second)
+  await run(target, `jobs cancel ${parent} --children`)
+  const ended = await run(target, 'jobs list --queue q --state cancelled --sort-by ended')
+  expect(ended).toMatch(new RegExp(`${second}.*${first}`, 's'))
+  await run(source, `jobs remove ${parent} --children`)
+  expect((await mq.queue('q').page()).total).toBe(0)
+})
+
 test('an import right after the deletion of its queue brings back every job, and the order of a key', async () => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)

@@ -587,6 +587,9 @@ export const JOBS_SWEPT_PER_TURN = 500
 /** Most jobs that one step of a retry, run or removal of many changes. A larger step would delay other clients. */
 export const JOBS_CHANGED_AT_ONCE = 1_000
 
+/** Most children on all levels of a flow that one call ends. They are found in one turn, and named in one record. */
+export const ENDED_FLOW_CHILDREN_MAX = 50_000
+
 /** Most jobs that a filter looks at in one turn of the event loop. */
 export const JOBS_SCANNED_AT_ONCE = 5_000
 

@@ -17,6 +17,9 @@ import { isOfQueue, laneOf, OUTBOX_HEADER, outboxIdOf } from '@gomq/protocol/int
  */
 const NEWER_SEND = 'send2'
 
+/** The same for a job with `onChildFailure`, which a relay before 0.7.0 would ignore outside a queue. */
+const STOPPING_SEND = 'send3'
+
 /** A message or a job to store. Rows outlive a deployment, so later versions must read this form. */
 export interface Sending {
   readonly kind: 'send'
@@ -133,7 +136,7 @@ export function sendingOf(
   const all = {
     ...Object.fromEntries(KEPT.map((name) => [name, given[name]])),
     // A `keepMs` of 0 leaves the time to the job's queue.
-    ...(job && { unique: job.name, keepMs: job.keepMs || null, after: job.after }),
+    ...(job && { unique: job.name, keepMs: job.keepMs || null, after: job.after, onChildFailure: job.onChildFailure }),
     ...(job?.isUniqueWhileWaiting && { uniqueWhile: 'waiting' }),
     key: request.key,
     headers: { ...request.headers, [OUTBOX_HEADER]: `${id}@${timestamp}` },
@@ -206,14 +209,15 @@ function hashOf(scope: string, name: string): string {
 export function packEntry(entry: Entry): string {
   const isNewer =
     entry.kind === 'send' && (isOfQueue(entry.topic) || entry.options.uniqueWhile !== undefined || entry.isCancelled)
-  const stored = isNewer ? { ...entry, kind: NEWER_SEND } : entry
+  const isStopping = entry.kind === 'send' && entry.options.onChildFailure !== undefined
+  const stored = { ...entry, kind: isStopping ? STOPPING_SEND : isNewer ? NEWER_SEND : entry.kind }
   return Buffer.from(packValue(stored, { bytesMax: 2 ** 30 })).toString('base64')
 }
 
 /** Reverses {@link packEntry}. */
 export function unpackEntry(base64: string): Entry {
   const stored = unpackValue(Buffer.from(base64, 'base64')) as { readonly kind: string }
-  return (stored.kind === NEWER_SEND ? { ...stored, kind: 'send' } : stored) as Entry
+  return (stored.kind === NEWER_SEND || stored.kind === STOPPING_SEND ? { ...stored, kind: 'send' } : stored) as Entry
 }
 
 /**

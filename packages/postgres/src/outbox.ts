@@ -204,6 +204,11 @@ export class Outbox {
     what: OutboxJobAddress | OutboxMessage | { readonly seq: string | number },
   ): Promise<void> {
     const run = runnerInside(transaction)
+    if (Object(what).children === true)
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'the outbox cancels single jobs; cancel the parent and then each child, or call job.cancel({ children: true }) on a client',
+      )
     const job = jobAt(what)
     if (job !== undefined) return this.#insert(run, job.group, job)
     const { seq } = Object(what)

@@ -39,6 +39,22 @@ test('the first job makes its queue with the settings, and has its own traits an
   expect(seen).toEqual(Array(2).fill([id, 'ann', 'a/b', 3, 'acme']))
 })
 
+test('a parent keeps its onChildFailure, and waits for a child that the outbox has cancelled', async () => {
+  const { outbox, commit, relay, drained, mq } = await setUp()
+  const [child, parent] = await commit(async (tx) => {
+    const child = await outbox.add(tx, { queue: 'q' }, 'copy')
+    return [
+      child,
+      await outbox.add(tx, { queue: 'q' }, 'delete', { after: [child.id], onChildFailure: 'wait' }),
+    ] as const
+  })
+  await expect(commit((tx) => outbox.cancel(tx, { ...parent, children: true } as never))).rejects.toThrow('single jobs')
+  await commit((tx) => outbox.cancel(tx, child))
+  relay()
+  await drained()
+  expect(await admin(mq).jobs.get(parent.id)).toMatchObject({ state: 'blocked', wait: { heldBy: child.id } })
+})
+
 test('a program without a client names the queue, and a job stays as long as its queue or its keepMs says', async () => {
   const { outbox, commit, relay, drained, mq, broker } = await setUp()
   await commit(async (tx) => {

@@ -20,6 +20,7 @@ export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export { errorMessage } from './error-message.js'
 export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL, QUEUE_CALLS_FEATURE, QUEUE_CALLS_LEVEL } from './feature-level.js'
+export { CHILD_FAILURE_RULES, type StoppingRule } from './flows.js'
 export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
 export type { RemovableSetting } from './group-setting-table.js'
 export {

@@ -528,6 +528,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         update: null,
         soonMs: null,
         holder: null,
+        withChildren: null,
         id: null,
         settings: null,
       },
@@ -539,7 +540,15 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'queueresp',
     {
       ...{ type: PacketType.QUEUERESP, requestId: 37, counts: [], next: 640, unapplied: null, before: null },
-      ...{ isPaused: null, lines: null, queues: null, awaitsResume: null, startsSoon: null, workers: null },
+      ...{
+        isPaused: null,
+        lines: null,
+        queues: null,
+        awaitsResume: null,
+        startsSoon: null,
+        workers: null,
+        nextMs: null,
+      },
       jobs: [
         {
           job: {
@@ -695,7 +704,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
     'jobreq',
     {
       ...{ type: PacketType.JOBREQ, requestId: 42, action: 'result', group: 'reports', id: JOB_ID, name: null },
-      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: null },
+      ...{ waitMs: 20_000, seen: null, from: 0, call: null, fence: null, before: null, withChildren: null },
     },
   ],
   [

@@ -1,7 +1,7 @@
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { groupUrl } from '../words.js'
-import { isFiltered, type JobFilter, orderOf, timeIn } from './job-filter.js'
+import { isFiltered, type JobFilter, orderOf, sortOf, timeIn } from './job-filter.js'
 
 interface FormProps {
   readonly group: string
@@ -56,7 +56,7 @@ export function SearchForm({ group, filter }: FormProps): JSX.Element {
       {isFiltered(filter) && <a href={groupUrl(group, { state })}>Clear</a>}
       {text === undefined && (
         <span class="dim end">
-          By enqueue time, {orderOf(filter)} first.{' '}
+          By {sortOf(filter) === 'ended' ? 'finish' : 'enqueue'} time, {orderOf(filter)} first.{' '}
           <a href={groupUrl(group, { ...filter, order: other })}>Show the {other}</a>
         </span>
       )}

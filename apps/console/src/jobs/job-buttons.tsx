@@ -52,6 +52,26 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
           onDone={onDone}
         />
       )}
+      {children > 0 && state !== 'done' && (
+        <Change
+          label="Cancel flow"
+          question="Cancel it and its descendants, even running ones? Those that another parent needs go on."
+          operation="cancelJob"
+          input={{ id, children: true }}
+          done={({ isCancelled }) => (isCancelled ? 'The flow is cancelled.' : 'The flow had already finished.')}
+          onDone={onDone}
+        />
+      )}
+      {children > 0 && isJobEnd(state) && (
+        <Change
+          label="Remove flow"
+          question="Remove it and its descendants permanently? Those that another parent needs stay."
+          operation="removeJob"
+          input={{ id, children: true }}
+          done={() => 'The flow is removed.'}
+          onDone={() => location.replace(groupUrl(group))}
+        />
+      )}
     </>
   )
 }

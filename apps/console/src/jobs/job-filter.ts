@@ -63,3 +63,8 @@ export function isFiltered(filter: JobFilter): boolean {
 export function orderOf({ order, state }: JobFilter): 'oldest' | 'newest' {
   return order ?? (state === undefined || isJobEnd(state) ? 'newest' : 'oldest')
 }
+
+/** Finished jobs are sorted by their end, so that the latest failure comes first. */
+export function sortOf({ state }: JobFilter): 'added' | 'ended' {
+  return state !== undefined && isJobEnd(state) ? 'ended' : 'added'
+}

@@ -8,7 +8,7 @@ import { groupUrl } from '../words.js'
 import { FilterForm, SearchForm } from './filter-forms.js'
 import { JobActions } from './job-actions.js'
 import { JobErrors } from './job-errors.js'
-import { conditionsOf, isFiltered, type JobFilter, orderOf } from './job-filter.js'
+import { conditionsOf, isFiltered, type JobFilter, orderOf, sortOf } from './job-filter.js'
 import { JobTable } from './job-table.js'
 import { ROW_TEXT_MAX, ROWS_MAX, stateText } from './job-words.js'
 import { StateTabs } from './state-tabs.js'
@@ -64,7 +64,7 @@ function Rows({ group, counts, filter, onDone }: ListProps): JSX.Element {
   return (
     <Paged
       list="listJobs"
-      input={{ ...input, order: orderOf(filter), limit: ROWS_MAX, valueLength: ROW_TEXT_MAX }}
+      input={{ ...input, order: orderOf(filter), sortBy: sortOf(filter), limit: ROWS_MAX, valueLength: ROW_TEXT_MAX }}
       onTurn={() => setChoice(undefined)}
     >
       {(newest, refresh) => {

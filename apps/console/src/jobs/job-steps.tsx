@@ -26,12 +26,17 @@ export function JobSteps(props: {
   const took = durationMs == null ? '' : millisText(durationMs)
   const now: Readonly<Record<JobInfo['state'], ComponentChildren>> = {
     delayed: `${attempt > 0 ? 'Postponed' : 'Delayed'} until ${due}.`,
-    blocked: 'Waits until all its children have finished.',
+    blocked: job.wait?.heldBy
+      ? 'Waits until a failed child is retried or removed.'
+      : 'Waits until all its children have finished.',
     queued: job.wait ? 'Queued.' : `Waits for a worker${own ? waitReasonText(own) : ''}.`,
     inWork: `Running${took && ` for ${took}`}.`,
     retrying: `Attempt ${countText(attempt + 1)} is due at ${due}.`,
     done: `Done${took && ` in ${took}`}.`,
-    dead: `Dead after ${attempt === 1 ? 'one attempt' : `${countText(attempt)} attempts`}.`,
+    dead:
+      attempt === 0
+        ? 'Dead without an attempt.'
+        : `Dead after ${attempt === 1 ? 'one attempt' : `${countText(attempt)} attempts`}.`,
     cancelled: `Cancelled${cancelledBy ? ` by ${cancelledBy}` : ''}.${job.isStopping ? ' Its handler is still running.' : ''}`,
   }
   return (

@@ -4,7 +4,7 @@ import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
 import { print } from '../output/output.js'
 import { addAdminCommand } from '../program/command.js'
-import { addQueryOptions, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
+import { addQueryOptions, CHILDREN_HELP, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
 
 /** A change of a million jobs may take longer than the usual limit of a request. */
 const TIMEOUT_MS = 600_000
@@ -56,21 +56,29 @@ ${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join
 
 Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
 `,
-      action: async ({ notes, globals }, named: string[], options: QueryOptions & DryRunInput) => {
-        const { state, kind, tenant, since, until, error, errorKind, dryRun } = options
+      action: async (
+        { notes, globals },
+        named: string[],
+        options: QueryOptions & DryRunInput & { children?: boolean },
+      ) => {
+        const { state, kind, tenant, since, until, error, errorKind, dryRun, children } = options
         const isSelected = (state ?? kind ?? tenant ?? since ?? until ?? error ?? errorKind) !== undefined
         if (named.length > 0 ? isSelected : verb === 'remove' ? state === undefined : !isSelected)
           throw usageError('name either jobs, or the states of the jobs with --state')
         if (named.length > 0 && dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
+        if (named.length === 0 && children) throw usageError('--children is for named jobs; name the parents')
         const textOf = (count: number) => `${count} ${count === 1 ? 'job is' : 'jobs are'} ${done}`
         const unique = [...new Set(named)]
         for (const [i, job] of unique.entries())
-          await forJob(job, options, (choice) => ask(globals, one, choice)).catch((error) => {
-            if (unique.length > 1) notes.report(`${textOf(i)}; the command has stopped at ${JSON.stringify(job)}`)
-            // The broker's advice names the client's method.
-            if (error.code === 'WRONG_JOB_STATE') error.message = error.message.replace('runNow', "'gomqctl jobs run'")
-            throw error
-          })
+          await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...(children && { children }) })).catch(
+            (error) => {
+              if (unique.length > 1) notes.report(`${textOf(i)}; the command has stopped at ${JSON.stringify(job)}`)
+              // The broker's advice names the client's method.
+              if (error.code === 'WRONG_JOB_STATE')
+                error.message = error.message.replace('runNow', "'gomqctl jobs run'")
+              throw error
+            },
+          )
         const answer =
           named.length > 0
             ? { [field]: unique.length }
@@ -84,5 +92,6 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
     addQueryOptions(command)
       .argument('[jobs...]', `each by ${JOB_HELP}`)
       .option('--dry-run', 'count the matching jobs, and change nothing')
+    if (verb === 'remove') command.option('--children', CHILDREN_HELP)
   }
 }

@@ -78,3 +78,6 @@ function parseTime(text: string): number {
   if (typeof position === 'object' && 'time' in position) return Math.floor(position.time)
   throw new InvalidArgumentError('Use a time such as 2027-03-01T09:00:00Z, or how long ago, such as 12h.')
 }
+
+/** The help for `--children`. */
+export const CHILDREN_HELP = 'also its descendants, except those that another parent needs'

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/protocol/api/internal'
-import { groupOfQueue, isJobEnd, JOB_STATES, type JobTraits } from '@gomq/protocol/internal'
+import { CHILD_FAILURE_RULES, groupOfQueue, isJobEnd, JOB_STATES, type JobTraits } from '@gomq/protocol/internal'
 import { type Command, Option } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { addLines, bodyOf, readJobLines } from '../messages/job-lines.js'
@@ -29,6 +29,7 @@ import {
   addFilterOptions,
   addOwnerOptions,
   addQueryOptions,
+  CHILDREN_HELP,
   forJob,
   JOB_HELP,
   type QueryOptions,
@@ -49,6 +50,7 @@ const VALUE_LENGTH_MAX = 40
 interface ListOptions extends QueryOptions {
   readonly parent?: string
   readonly newest?: boolean
+  readonly sortBy?: 'added' | 'ended'
   readonly skip?: number
   readonly count?: number
 }
@@ -67,6 +69,7 @@ interface AddOptions extends JobTraits {
   readonly keep?: number
   readonly delay?: number
   readonly after?: string[]
+  readonly onChildFailure?: NewJob['onChildFailure']
 }
 
 /** Adds `jobs`. */
@@ -97,9 +100,9 @@ Then it enqueues up to 1,000 in each call.
       if (!options.lines && words.length === 0)
         throw usageError('name the group, the topic and the value, or use --queue')
       const target = queue === undefined ? { group: given[0], topic: given[1] } : { queue }
-      const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after } = options
+      const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after, onChildFailure } = options
       const shared = {
-        ...{ key, unique, uniqueWhile, keepMs, ttlMs, delayMs, deliverAt, after },
+        ...{ key, unique, uniqueWhile, keepMs, ttlMs, delayMs, deliverAt, after, onChildFailure },
         ...{ kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs: options.attemptTimeout },
       }
       const portions = options.lines
@@ -144,6 +147,11 @@ Then it enqueues up to 1,000 in each call.
     .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must finish first; can be repeated', parseEach(String))
+    .addOption(
+      new Option('--on-child-failure <rule>', 'if a job of --after is dead or cancelled (default: run)').choices(
+        CHILD_FAILURE_RULES,
+      ),
+    )
   addList(jobs)
   addCounts(jobs)
   const show = addAdminCommand(jobs, 'show', {
@@ -171,11 +179,12 @@ Then it enqueues up to 1,000 in each call.
   const cancel = addAdminCommand(jobs, 'cancel', {
     operation: 'cancelJob',
     description: 'cancel a job, even if it is running',
-    action: async ({ call, report }, job: string, owner: JobOwner) => {
-      const answer = await forJob(job, owner, call)
-      await report(answer.isCancelled ? 'the job is cancelled' : 'the job had finished before', answer)
+    action: async ({ call, report }, job: string, { children, ...owner }: JobOwner & { children?: boolean }) => {
+      const answer = await forJob(job, owner, (choice) => call({ ...choice, children }))
+      const what = children ? 'the flow' : 'the job'
+      await report(answer.isCancelled ? `${what} is cancelled` : `${what} had finished before`, answer)
     },
-  })
+  }).option('--children', CHILDREN_HELP)
   for (const command of [show, wait, cancel]) addOwnerOptions(command).argument('<job>', JOB_HELP)
   addUpdate(jobs)
   addJobChanges(jobs)
@@ -240,10 +249,16 @@ Examples:
   gomqctl jobs list --queue emails --state dead,retrying  what fails, and why
   gomqctl jobs list --group reports --error timeout --newest --json
 `,
-    action: async ({ globals, notes }, { parent, newest, skip, count, ...options }: ListOptions) => {
+    action: async ({ globals, notes }, { parent, newest, sortBy, skip, count, ...options }: ListOptions) => {
       // A cell of a table shows no more, and a value may have megabytes.
       const valueLength = process.stdout.isTTY && !globals.json ? VALUE_LENGTH_MAX : undefined
-      const query = { ...queryOf(options, parent), order: newest ? 'newest' : 'oldest', skip, valueLength } as const
+      const query = {
+        ...queryOf(options, parent),
+        order: newest ? 'newest' : 'oldest',
+        sortBy,
+        skip,
+        valueLength,
+      } as const
       const pages = firstOf(pagesOf(globals, 'listJobs', query), count)
       const layout = { columns: JOB_COLUMNS, lineColumns: JOB_LINE_COLUMNS, emptyHint: 'there are no such jobs' }
       await printPages(pages, layout, globals)
@@ -259,6 +274,12 @@ Examples:
       ]),
     )
     .option('--newest', 'print the newest first')
+    .addOption(
+      new Option('--sort-by <time>', 'ended needs --state with done, dead or cancelled (default: added)').choices([
+        'added',
+        'ended',
+      ]),
+    )
     .option('--skip <n>', 'skip this many jobs', parseLimit)
     .option('-n, --count <n>', 'stop after this many jobs', parseCount)
 }

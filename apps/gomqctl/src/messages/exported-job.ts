@@ -1,6 +1,6 @@
 import type { CommittedState } from '@gomq/engine'
 import { isPostponement, storedWaitOf } from '@gomq/engine/internal'
-import { type JobState, type JobTraits, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
+import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol/internal'
 
 /** What an exported line says about the job of a queue, besides its message. */
 export interface ExportedJob extends JobTraits {
@@ -12,6 +12,7 @@ export interface ExportedJob extends JobTraits {
   readonly keepMs?: number | undefined
   /** The ids of its children; empty text for one that is no longer kept. */
   readonly after?: readonly string[] | undefined
+  readonly onChildFailure?: StoppingRule | undefined
 }
 
 /**
@@ -35,7 +36,9 @@ export function exportedJobAt(
     ...jobTraitsOf(kind.topic),
     unique: name,
     keepMs: kind.keepMs || undefined,
-    after: wait?.after.map((child) => jobs.idOf(child) ?? ''),
+    // A parent with a rule goes on without the children that were removed.
+    after: wait?.after.flatMap((child) => jobs.idOf(child) ?? (wait.onChildFailure ? [] : '')),
+    onChildFailure: wait?.onChildFailure,
   }
   return {
     job,

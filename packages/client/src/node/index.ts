@@ -36,6 +36,7 @@ export type { ClientHook, Delivery, PublishCall, PublishOutcome, RequestCall, Se
 export {
   type FoundJob,
   Job,
+  type JobEndOptions,
   type JobLogLine,
   type JobStatus,
   type JobUpdateOptions,

@@ -69,6 +69,10 @@ export const NO_INTERRUPTIONS =
 /** The refusal of a broker that would ignore the setting `events`. */
 export const NO_EVENTS = 'the broker has no events of queues; they came with @gomq/broker 0.7.0; upgrade it'
 
+/** The refusal of a broker that would ignore these options. */
+export const NO_FLOWS =
+  'the broker has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it'
+
 /** The refusal of a broker without time limits of jobs. */
 export const NO_TIME_LIMITS =
   'the broker has no attemptTimeoutMs; that came with @gomq/broker 0.6.0; upgrade it, or give timeoutMs to the worker'
@@ -346,6 +350,8 @@ function needOf(inquiry: Inquiry): readonly [feature: string, refusal: string] {
   if (inquiry.type === PacketType.QUEUEREQ && hasQuota(inquiry.settings ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
   if (inquiry.type === PacketType.TENANTREQ && hasQuota(inquiry.change ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
   if (inquiry.type === PacketType.QUEUEREQ && inquiry.settings?.events) return [QUEUE_CALLS_FEATURE, NO_EVENTS]
+  if ('withChildren' in inquiry && inquiry.withChildren) return [QUEUE_CALLS_FEATURE, NO_FLOWS]
+  if (inquiry.type === PacketType.QUEUEREQ && inquiry.selection?.isByEnd) return [QUEUE_CALLS_FEATURE, NO_FLOWS]
   if (inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {})) return [QUEUES_FEATURE, NO_QUEUES]
   if (inquiry.type === PacketType.SCHEDULE && isBounded(inquiry.settings)) return [JOB_ROWS_FEATURE, NO_BOUNDS]
   if (inquiry.type === PacketType.SCHEDULE && hasTimeLimit(topicOf(inquiry.message)))

@@ -78,6 +78,8 @@ export interface JobsOfGroup {
   storedAt(offset: number): (Pick<Job, 'stage' | 'atMs' | 'attempt'> & { readonly isMissed: boolean }) | undefined
   /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
+  /** Why the job must die without an attempt; undefined: no child has failed it. */
+  childFailureAt(offset: number): { readonly cause: string } | undefined
   /** @param handleFree  gets a parked message that may pass now */
   admission(handleFree: (offset: number) => void): Admission
   /** The records that end the jobs below `before`, for an operator's change of the group. */
@@ -114,8 +116,8 @@ export interface JobsOfGroup {
 export interface Admission {
   /** Whether each message in [from, to) passes, so that {@link admit} is not needed. */
   admitsAll(from: number, to: number): boolean
-  /** `refused`: the message must never be handed out. */
-  admit(offset: number): 'admitted' | 'parked' | 'refused'
+  /** `refused`: the message must not be handed out. `yielding`: it is parked, and leaves the line of its key. */
+  admit(offset: number): 'admitted' | 'parked' | 'yielding' | 'refused'
   /** For which other job a free message waits: one in work with its `unique` name, or a redriven child. */
   otherJobOf(offset: number): 'name' | 'child' | undefined
   /** The message is in work, and was not admitted here. */

@@ -6,7 +6,7 @@ import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import { cancelReasonOf, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
-import { allows, type JobEvent, type JobRow } from '../state/jobs/transition.js'
+import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/transition.js'
 import { JobAdmission } from './flows/job-admission.js'
 import type { JobTable } from './job-table.js'
 
@@ -74,6 +74,13 @@ export class GroupReports implements JobsOfGroup {
   processAt(offset: number): string | undefined {
     const job = this.#table.ofMessage(this.#name, offset)
     return job && this.#table.runs.of(job.key)?.process
+  }
+
+  childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {
+    const { parents, stored } = this.#table
+    const job = this.#table.ofMessage(this.#name, offset)
+    const child = job?.stage === 'queued' ? stored.get(parents.failedChildOf(job.key) ?? -1) : undefined
+    return child && { cause: `its child ${stored.idOf(child.key)} is ${child.stage}` }
   }
 
   admission(handleFree: (offset: number) => void): Admission {
@@ -157,7 +164,7 @@ export class GroupReports implements JobsOfGroup {
 
   /** A job has one end, and the first counts. But its message may go on, after a cancel or a seek. */
   #step(job: JobRow | undefined, event: JobEvent): boolean {
-    if (job === undefined || !allows(job.state, event.type)) return false
+    if (job === undefined || !allows(ownStateOf(job), event.type)) return false
     this.#table.step(job, event)
     return true
   }

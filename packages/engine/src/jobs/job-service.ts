@@ -9,7 +9,6 @@ import { verifyJobTable } from '../state/jobs/verify-job-table.js'
 import { pinnedOffsetsOf } from '../state/retention/retention-rules.js'
 import type { Timed } from '../timed.js'
 import { JobAdding } from './adding/job-adding.js'
-import { JobParents } from './flows/job-parents.js'
 import { JobCancelling } from './job-cancelling.js'
 import { JobRoom } from './job-room.js'
 import { CommandWaits } from './operating/command-waits.js'
@@ -48,14 +47,14 @@ export class JobService {
   readonly #deadLimits: GroupPort['deadLimits']
 
   constructor(context: EngineContext, groups: GroupPort, delayed: DelayedMessages, ids: IdFilter, reads: LogReads) {
-    const parents = new JobParents()
+    const { parents } = context.jobs
     const room = new JobRoom(context, groups, parents)
     const cancelling = new JobCancelling(context, groups, delayed)
     const records = new RecordReads(context, reads)
     const errors = new JobErrors(context, groups, records)
     const reports = new JobReports(context, groups, records, errors)
     const waiters = new JobWaiters(context, reports)
-    const sweep = new JobSweep(context, { groups, delayed, cancelling, parents }, room)
+    const sweep = new JobSweep(context, { groups, delayed, cancelling, parents, ids }, room)
     this.#room = room
     context.jobs.watcher = sweep
     this.#context = context
@@ -72,7 +71,6 @@ export class JobService {
       queries,
       sweep,
       reads,
-      ids,
       waits,
     })
     this.#waits = waits
@@ -80,7 +78,7 @@ export class JobService {
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
     this.adding = new JobAdding(context, groups, ids, { parents, room, sweep })
-    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling })
+    this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep })
     this.queries = queries
     this.commands = commands
     this.queueWaits = new QueueWaits(context, groups)

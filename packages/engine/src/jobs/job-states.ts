@@ -1,4 +1,4 @@
-import { isJobEnd, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import type { Delays } from '../state/delays/delays.js'
 import type { Job, JobKind, JobStep } from '../state/jobs/job.js'
 import type { JobRows } from '../state/jobs/job-rows.js'
@@ -61,7 +61,7 @@ export class JobStates {
     const earliestMs = this.#earliestMsOf(key, job, dueMs)
     if (known === place) return void (place > 0 && lists![place - 1]!.retime(key, earliestMs))
     this.#packed[row]! += place - known
-    if (lists === undefined) this.#byGroup.set(kind.group, (lists = JOB_STATES.map((each) => this.#newList(each))))
+    if (lists === undefined) this.#byGroup.set(kind.group, (lists = JOB_STATES.map(() => this.#newList())))
     if (known > 0) lists[known - 1]!.delete(key)
     if (place > 0) lists[place - 1]!.add(key, kind, earliestMs)
     else if (lists.every(({ count }) => count === 0)) this.#byGroup.delete(kind.group)
@@ -90,15 +90,14 @@ export class JobStates {
     return this.listOf(group, state)?.find(-1, 1, countMax, () => true).found ?? []
   }
 
-  #newList(state: JobState): SortedJobs {
-    if (isJobEnd(state)) return new SortedJobs()
+  #newList(): SortedJobs {
     return new SortedJobs((key) => {
       const row = this.#rows.rowOfKey(key)
       return row === NO_ROW ? 0 : this.#earliestMsOf(key, this.#rows.stepAt(row), this.#dueMs.get(key))
     })
   }
 
-  /** Lower bound of the time at which a job is due, or has started. */
+  /** Lower bound of the time at which a job is due, or has started. For an ended job it is the time of its end. */
   #earliestMsOf(key: number, { stage, atMs }: JobStep, dueMs = 0): number {
     return Math.max(atMs, stage === 'delayed' ? (this.#delays.dueMsOf(key) ?? 0) : dueMs)
   }

@@ -14,6 +14,7 @@ import type { Jobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
 import { NO_ROW } from '../state/producers/row-index.js'
 import type { QueueEvents } from './events/queue-events.js'
+import { JobParents } from './flows/job-parents.js'
 import { bytesOfResult, JobResults } from './job-results.js'
 import { JobRunNotes } from './job-run-notes.js'
 import { JobStates } from './job-states.js'
@@ -53,6 +54,7 @@ export class JobTable {
   readonly states: JobStates
   readonly runs: JobRunNotes
   readonly events: QueueEvents
+  readonly parents: JobParents
   readonly results: JobResults = new JobResults()
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
@@ -69,8 +71,6 @@ export class JobTable {
   /** The last change of each job that is in no record yet. */
   #noted = new Map<number, Coming>()
   #isUrgent = false
-  /** By the key of an open job, the functions to call at its end. */
-  readonly #endListeners = new Map<number, (() => void)[]>()
 
   constructor(
     { jobs: stored, delays, earlyDrops }: CommittedState,
@@ -81,6 +81,7 @@ export class JobTable {
   ) {
     this.events = events
     this.stored = stored
+    this.parents = new JobParents(stored, (key) => this.hasEnded(key))
     this.states = new JobStates(stored.rows, delays)
     this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
     this.#earlyDrops = earlyDrops
@@ -152,11 +153,6 @@ export class JobTable {
     return job?.kind.group === group && job.offset === offset && job.stage !== 'delayed' ? job : undefined
   }
 
-  /** Calls `then` when the end of the open job with this key has committed. */
-  whenEnded(key: number, then: () => void): void {
-    if (!this.#endListeners.get(key)?.push(then)) this.#endListeners.set(key, [then])
-  }
-
   /** See {@link EarlyDrops.has}. */
   hasDroppedEarly(group: string): boolean {
     return this.#earlyDrops.has(group, this.#nowMs())
@@ -193,6 +189,13 @@ export class JobTable {
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
     else this.#noted.set(job.key, this.#change(job, event))
     this.#isUrgent = true
+  }
+
+  /** The job after an event. A published parent is `blocked` in place of `queued` while it waits for a child again. */
+  after(job: JobRow, event: JobEvent, nowMs: number = this.#nowMs()): JobRow {
+    const next = transition(job, event, nowMs)
+    const isBlocked = next.wait && next.state === 'queued' && next.stage === 'queued' && this.parents.waits(next.key)
+    return isBlocked ? rowOf(next, 'blocked') : next
   }
 
   /** Like {@link step}, for the jobs among delayed messages. The caller stores this with the end of their wait. */
@@ -293,7 +296,7 @@ export class JobTable {
   /** Called when this broker is no longer the leader. */
   clear(): void {
     this.take(0)
-    for (const map of [this.#coming, this.#comingIds, this.#comingNames, this.#endListeners]) map.clear()
+    for (const map of [this.#coming, this.#comingIds, this.#comingNames]) map.clear()
   }
 
   /** A new leader restores the state of a job when it first needs it. */
@@ -302,7 +305,7 @@ export class JobTable {
   }
 
   #pass(job: JobRow, event: PassingEvent): JobRow {
-    const next = transition(job, event, this.#nowMs())
+    const next = this.after(job, event)
     this.states.set(next)
     this.file(this.isPending(job.key) ? this.committed(job.key)! : next)
     // A postponed job is queued again when it is due, also if no worker is free.
@@ -311,7 +314,7 @@ export class JobTable {
   }
 
   #change(job: JobRow, event: JobEvent): Coming {
-    const next = transition(job, event, this.#nowMs())
+    const next = this.after(job, event)
     if (isJobEnd(next.state) && next.state !== job.state) {
       this.#outbox.jobsMeasured?.(job.kind.group, next.state, 1)
       this.events.handleEnded(next)
@@ -332,10 +335,6 @@ export class JobTable {
     if (this.#coming.get(key) === coming) this.#coming.delete(key)
     const name = job?.name && nameIn(job.kind.group, job.name)
     if (name && this.#comingNames.get(name) === key) this.#comingNames.delete(name)
-    if (this.#endListeners.size === 0 || isOpen(job)) return
-    const listeners = this.#endListeners.get(key) ?? []
-    this.#endListeners.delete(key)
-    for (const then of listeners) then()
   }
 }
 

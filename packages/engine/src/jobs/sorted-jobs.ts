@@ -10,11 +10,16 @@ const EARLIEST_CHUNKS_MAX = 4
 /** Whether the job with this key and kind is wanted. */
 export type JobChooser = (key: number, kind: JobKind) => boolean
 
+/** Whether any job with a time in this closed range may be wanted. */
+export type TimeChooser = (earliestMs: number, latestMs: number) => boolean
+
 interface Chunk {
   readonly keys: number[]
   readonly kinds: JobKind[]
   /** Lower bound of the times of its jobs. */
   earliestMs: number
+  /** Upper bound, in a list of ended jobs. */
+  latestMs: number
 }
 
 /** The jobs of one kind. When the job at an end has left, the key stays as a bound. */
@@ -58,11 +63,12 @@ export class SortedJobs {
     const last = this.#chunks.at(-1)
     const isNewest = last === undefined || key > last.keys.at(-1)!
     if (last === undefined || (isNewest && last.keys.length >= CHUNK_JOBS_MAX / 2))
-      return this.#append({ keys: [key], kinds: [kind], earliestMs })
+      return this.#append({ keys: [key], kinds: [kind], earliestMs, latestMs: earliestMs })
     const index = isNewest ? this.#chunks.length - 1 : this.#chunkIndexOf(key)
     const chunk = this.#chunks[index]!
     const { keys, kinds } = chunk
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
+    chunk.latestMs = Math.max(chunk.latestMs, earliestMs)
     if (key > keys.at(-1)!) {
       keys.push(key)
       kinds.push(kind)
@@ -75,18 +81,19 @@ export class SortedJobs {
     if (keys.length <= CHUNK_JOBS_MAX) return
     const half = CHUNK_JOBS_MAX / 2
     // Both halves are copies, because an array that was cut keeps its memory.
-    const part = (from: number, to?: number) => ({
-      keys: keys.slice(from, to),
-      kinds: kinds.slice(from, to),
-      earliestMs: Math.min(...keys.slice(from, to).map(this.#earliestMsOf)),
-    })
+    const part = (from: number, to?: number) => {
+      const times = keys.slice(from, to).map(this.#earliestMsOf)
+      const [earliestMs, latestMs] = [Math.min(...times), Math.max(...times)]
+      return { keys: keys.slice(from, to), kinds: kinds.slice(from, to), earliestMs, latestMs }
+    }
     this.#chunks.splice(index, 1, part(0, half), part(half))
   }
 
-  /** Must be called when the time of a job in this list may have become earlier. */
+  /** Must be called when the time of a job in this list may have changed. */
   retime(key: number, earliestMs: number): void {
     const chunk = this.#chunks[this.#chunkIndexOf(key)]!
     chunk.earliestMs = Math.min(chunk.earliestMs, earliestMs)
+    chunk.latestMs = Math.max(chunk.latestMs, earliestMs)
   }
 
   /** @param key  must be here */
@@ -110,13 +117,21 @@ export class SortedJobs {
   /**
    * Looks at the first `countMax` jobs that follow `after` in a direction.
    * @param step  1: ascending; -1: descending
+   * @param wantsTimes  lets it pass over whole chunks
    * @returns the keys of the wanted ones, and the last key that was looked at unless the list has ended before
    */
-  find(after: number, step: 1 | -1, countMax: number, isWanted: JobChooser): { found: number[]; last?: number } {
+  find(
+    after: number,
+    step: 1 | -1,
+    countMax: number,
+    isWanted: JobChooser,
+    wantsTimes?: TimeChooser,
+  ): { found: number[]; last?: number } {
     const found: number[] = []
     let left = countMax
     for (let index = this.#chunkIndexOf(after); this.#chunks[index] !== undefined; index += step) {
-      const { keys, kinds } = this.#chunks[index]!
+      const { keys, kinds, earliestMs, latestMs } = this.#chunks[index]!
+      if (wantsTimes?.(earliestMs, latestMs) === false) continue
       const first = step === 1 ? firstFrom(keys, after + 1) : firstFrom(keys, after) - 1
       for (let at = first; at >= 0 && at < keys.length; at += step) {
         if (isWanted(keys[at]!, kinds[at]!)) found.push(keys[at]!)
@@ -210,7 +225,13 @@ export class SortedJobs {
   /** Copies the chunk before it, because an array that has grown has spare memory. */
   #append(chunk: Chunk): void {
     const last = this.#chunks.pop()
-    if (last) this.#chunks.push({ keys: last.keys.slice(), kinds: last.kinds.slice(), earliestMs: last.earliestMs })
+    if (last)
+      this.#chunks.push({
+        keys: last.keys.slice(),
+        kinds: last.kinds.slice(),
+        earliestMs: last.earliestMs,
+        latestMs: last.latestMs,
+      })
     this.#chunks.push(chunk)
   }
 

@@ -1,9 +1,9 @@
 import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
-import { isOpen, type Job } from '../state/jobs/job.js'
+import { hasFailed, isOpen, type Job } from '../state/jobs/job.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
-import { type JobRow, transition } from '../state/jobs/transition.js'
+import type { JobRow } from '../state/jobs/transition.js'
 import { describeJob } from '../state/jobs/verify-job-table.js'
 import { isPassing } from './job-states.js'
 import type { JobQueryParts } from './operating/job-queries.js'
@@ -20,7 +20,7 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
   for (const job of all) {
     const mayWait = isJobEnd(job.stage) || sweep.hasDeadline(job)
     const stranded = mayWait ? undefined : whyStranded(context, groups, job, nowMs)
-    const why = stranded ?? whyMisfiled(parts, job, nowMs) ?? whyNotEnded(context, job)
+    const why = stranded ?? whyMisfiled(context, parts, job, nowMs) ?? whyNotEnded(context, job)
     if (why !== undefined) yield `${describeJob(jobs, job)}, and ${why}`
   }
   for (const name of new Set([...jobs.groupNames, ...Array.from(context.state.groups.values(), ({ name }) => name)]))
@@ -38,12 +38,17 @@ export function* verifyJobs(context: EngineContext, parts: JobQueryParts, nowMs:
 }
 
 /** The row has its state from reports. A new leader would have it from delays and groups. */
-function whyMisfiled({ groups, sweep }: JobQueryParts, job: JobRow, nowMs: number): string | undefined {
+function whyMisfiled(
+  { jobs }: EngineContext,
+  { groups, sweep }: JobQueryParts,
+  job: JobRow,
+  nowMs: number,
+): string | undefined {
   // The next tick finds that it is due.
   if (job.state === 'delayed' && job.stage === 'delayed' && job.dueMs <= nowMs) return undefined
   if (groups.of(job.kind.group).notesOf(job.offset).isDying) return undefined
   const textOf = ({ state, attempt, dueMs }: JobRow) => `${state} at attempt ${attempt} until ${Math.max(dueMs, nowMs)}`
-  const [told, found] = [job, isPassing(job) ? transition(job, sweep.restore(job), nowMs) : job].map(textOf)
+  const [told, found] = [job, isPassing(job) ? jobs.after(job, sweep.restore(job), nowMs) : job].map(textOf)
   return told === found ? undefined : `its row says ${told}, and its message ${found}`
 }
 
@@ -59,7 +64,8 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): st
 function whyStranded({ state }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
   const { key, offset, stage, wait, kind } = job
   if (stage === 'delayed') return state.delays.dueMsOf(key) === undefined ? 'has no due time' : undefined
+  const blocks = (child?: Job) => isOpen(child) || (wait!.onChildFailure === 'wait' && hasFailed(child))
   if (stage === 'blocked')
-    return wait!.after.some((child) => isOpen(state.jobs.get(child))) ? undefined : 'has no open child'
+    return wait!.after.some((child) => blocks(state.jobs.get(child))) ? undefined : 'has no open child'
   return groups.of(kind.group).whyStranded(kind.topic, offset, nowMs)
 }

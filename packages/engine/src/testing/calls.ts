@@ -1,5 +1,5 @@
 import type { Rate, RetryDelays } from '@gomq/protocol'
-import type { JobState, JobTraits } from '@gomq/protocol/internal'
+import type { JobState, JobTraits, StoppingRule } from '@gomq/protocol/internal'
 
 /** The settings of a queue. An `inWorkMax` of 0 is no limit. */
 export interface Settings {
@@ -30,6 +30,7 @@ export interface NewJob extends JobTraits {
   readonly replace?: boolean
   readonly maxWaitMs?: number
   readonly after?: readonly number[]
+  readonly onChildFailure?: StoppingRule
 }
 
 /** How a handler ends its attempt: it returns, throws, calls `fail`, or releases or postpones the job. */
@@ -86,8 +87,8 @@ export interface QueueCalls {
   events(): Record<number, string[]>
   /** Adds all jobs or none. @returns for each its id, or that of the job that it repeats; null if that one is gone */
   add(jobs: readonly NewJob[]): (number | null)[]
-  cancel(id: number): boolean
-  change(action: Action, id: number): void
+  cancel(id: number, withChildren?: boolean): boolean
+  change(action: Action, id: number, withChildren?: boolean): void
   /** @returns the number of changed jobs */
   changeAll(action: Action, filter: Filter): number
   update(id: number, update: Update): void

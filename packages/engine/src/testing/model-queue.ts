@@ -6,7 +6,9 @@ import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, St
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
-export type Choice = (id: number) => { readonly state: JobState; readonly offset: number } | undefined
+export type Choice = (
+  id: number,
+) => { readonly state: JobState; readonly offset: number; readonly error?: string | null } | undefined
 
 const NEVER = Number.POSITIVE_INFINITY
 
@@ -103,7 +105,7 @@ export class ModelQueue implements QueueCalls {
   /** Whether the job needs nothing but a worker. */
   mayStart(row: Row): boolean {
     const { inWorkMax, tenants } = this.settings
-    if (!isWaiting(row) || row.dueMs > this.now.ms || this.hasExpired(row) || this.#hasOpenChild(row)) return false
+    if (!isWaiting(row) || row.dueMs > this.now.ms || this.hasExpired(row) || this.#waitsForChild(row)) return false
     if (this.paused.has(undefined) || this.#running().length >= (inWorkMax || NEVER)) return false
     if (tenants && this.paused.has(row.tenant ?? '')) return false
     if (tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)) return false
@@ -197,21 +199,44 @@ export class ModelQueue implements QueueCalls {
 
   // Commands
 
-  cancel(id: number): boolean {
+  cancel(id: number, withChildren = false): boolean {
     const row = this.#row(id)
+    const below = withChildren ? this.#descendantsOf(row) : []
+    return [this.#withdraw(row, 'asked'), ...below.map((each) => this.#withdraw(each, 'withParent'))].includes(true)
+  }
+
+  #withdraw(row: Row, reason: CancelReason): boolean {
     if (!isOpen(row)) return false
     if (isEarly(row)) this.#freeId(row)
-    this.#cancel(row, 'asked')
+    this.#cancel(row, reason)
     return true
   }
 
-  change(action: Action, id: number): void {
+  change(action: Action, id: number, withChildren = false): void {
     const row = this.#row(id)
-    if (!this.#allows(action, row)) refuse('WRONG_JOB_STATE')
+    const isStopping = row.state !== 'done' && this.#parentsOf(row).some((parent) => parent.onChildFailure)
+    const leavesFlow = action === 'remove' && !row.isRunning && isStopping
+    if (!leavesFlow && !this.#allows(action, row)) refuse('WRONG_JOB_STATE')
+    const below = withChildren ? this.#descendantsOf(row) : []
+    this.#change(action, row)
+    if (leavesFlow) this.#forget(row)
+    for (const each of below) {
+      this.#withdraw(each, 'withParent')
+      each.isRemoved = true
+    }
+    this.#forgetRemoved()
+  }
+
+  #forgetRemoved(): void {
+    for (const row of this.rows.toReversed())
+      if (row.isRemoved && this.#allows('remove', row)) this.#change('remove', row)
+  }
+
+  #change(action: Action, row: Row): void {
     if (action === 'retry') Object.assign(row, { interruptions: 0, isUnheard: false, movedMs: this.now.ms })
     if (action === 'retry') return this.#wait(row, 0, 0)
     if (action === 'runNow') return this.#wait(row, Math.min(0, row.dueMs - this.now.ms))
-    this.cancel(id)
+    this.cancel(row.id)
     this.#freeId(row)
     if (!this.#isNeeded(row)) this.#forget(row)
   }
@@ -248,7 +273,7 @@ export class ModelQueue implements QueueCalls {
     let count = 0
     for (const { id } of this.list(filter, true)) {
       if (!this.#allows(action, this.#row(id))) continue
-      this.change(action, id)
+      this.#change(action, this.#row(id))
       count++
     }
     return count
@@ -286,11 +311,28 @@ export class ModelQueue implements QueueCalls {
   /** Takes all steps that are due. */
   catchUp(): void {
     for (const row of this.rows) {
-      if (row.state === 'delayed' || (row.state === 'blocked' && !this.#hasOpenChild(row))) this.#wait(row)
+      if (row.state === 'delayed' || (row.state === 'blocked' && !this.#waitsForChild(row))) this.#wait(row)
+      if (this.isDoomed(row)) this.#failByChild(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
     }
+    this.#forgetRemoved()
     this.#keepDead()
     this.#keepDone()
+  }
+
+  /** Whether a job dies at its turn, because of a child. */
+  isDoomed(row: Row): boolean {
+    return row.onChildFailure === 'fail' && isWaiting(row) && this.#failedChildrenOf(row).length > 0
+  }
+
+  /** The broker chooses the child that it names. A job that stays is among {@link next}, and must not start. */
+  #failByChild(row: Row): void {
+    const { state, error } = this.#choice(row.id) ?? {}
+    const errors = this.#failedChildrenOf(row).map(
+      (child) => `its child ${child.id.toString(16).padStart(24, '0')} is ${child.state}`,
+    )
+    if (state === 'dead')
+      this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
   }
 
   #keepDead(): void {
@@ -346,7 +388,8 @@ export class ModelQueue implements QueueCalls {
     const { inWorkMax, tenants } = this.settings
     const [running, tenant] = [this.#running(), row.tenant ?? '']
     if (row.isRunning) return ['running']
-    if (row.state === 'blocked') return ['children']
+    const failed = this.#failedChildrenOf(row).map(({ id }) => `children ${id}`)
+    if (this.#stateOf(row) === 'blocked') return failed.length > 0 ? failed : ['children']
     if (row.dueMs > this.now.ms) return [row.attempt > 0 ? 'retry' : 'delay']
     if (this.paused.has(undefined)) return ['pause']
     if (tenants && this.paused.has(tenant)) return [`pause ${tenant}`]
@@ -359,7 +402,7 @@ export class ModelQueue implements QueueCalls {
     return [
       ...holders.flatMap(({ id }) => [`key ${id}`, 'key']),
       ...running.map(({ id, unique }) => unique !== undefined && unique === row.unique && `name ${id}`),
-      this.#hasOpenChild(row) && 'children',
+      this.#waitsForChild(row) && 'children',
       ...this.#spentQuotasOf(row),
       tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)
         ? `limit ${tenant}`
@@ -370,7 +413,9 @@ export class ModelQueue implements QueueCalls {
   }
 
   /** Since when an open job waits or runs. An attempt that its worker has given back may count as waiting. */
-  timesOf({ state, movedMs, dueMs, returnedMs }: Row): number[] {
+  timesOf(row: Row): number[] {
+    const { state, movedMs, dueMs, returnedMs } = row
+    if (this.#stateOf(row) !== state) return [movedMs, Math.max(movedMs, dueMs)]
     if (state === 'blocked' || dueMs > this.now.ms) return [movedMs]
     return [Math.max(movedMs, dueMs), ...(dueMs === returnedMs ? [movedMs] : [])]
   }
@@ -379,7 +424,7 @@ export class ModelQueue implements QueueCalls {
     const { state, attempt, dueMs, ended, result = null, error = null } = this.#row(id)
     const atMs = isJobEnd(state) ? ended!.ms : state !== 'blocked' && dueMs > this.now.ms ? dueMs : null
     const hasError = ['retrying', 'dead', 'cancelled'].includes(state) || (state === 'inWork' && attempt > 1)
-    return { id, state, attempt, atMs, result, error: hasError ? error : null }
+    return { id, state: this.#stateOf(this.#row(id)), attempt, atMs, result, error: hasError ? error : null }
   }
 
   get(id: number): Details {
@@ -418,7 +463,7 @@ export class ModelQueue implements QueueCalls {
     skip = 0,
   ): Details[] {
     return (isNewestFirst ? this.rows.toReversed() : this.rows)
-      .filter((row) => (states.length === 0 || states.includes(row.state)) && (ids?.includes(row.id) ?? true))
+      .filter((row) => (states.length === 0 || states.includes(this.#stateOf(row))) && (ids?.includes(row.id) ?? true))
       .filter((row) => row.kind === (kind ?? row.kind) && row.tenant === (tenant ?? row.tenant))
       .filter((row) => isOpen(row) || (sinceMs <= row.ended!.ms && row.ended!.ms < untilMs))
       .slice(skip)
@@ -463,13 +508,41 @@ export class ModelQueue implements QueueCalls {
     if (this.#ids.get(row.dedupeId)?.row === row) this.#ids.delete(row.dedupeId)
   }
 
-  #hasOpenChild({ after }: Row): boolean {
-    return after !== undefined && this.rows.some((row) => after.includes(row.id) && isOpen(row))
+  /** A queued parent shows that it waits for a child again. */
+  #stateOf(row: Row): JobState {
+    return row.state === 'queued' && this.#waitsForChild(row) ? 'blocked' : row.state
   }
 
-  /** Whether a parent may still read the end of this job. */
-  #isNeeded({ id }: Row): boolean {
-    return this.rows.some((parent) => parent.after?.includes(id) && (isOpen(parent) || parent.state === 'dead'))
+  #waitsForChild(row: Row): boolean {
+    if (this.#failedChildrenOf(row).length > 0) return row.onChildFailure === 'wait'
+    return row.after !== undefined && this.rows.some((child) => row.after!.includes(child.id) && isOpen(child))
+  }
+
+  /** The children that stop a parent. */
+  #failedChildrenOf({ after, onChildFailure }: Row): Row[] {
+    if (onChildFailure === undefined) return []
+    return this.rows.filter(({ id, state }) => after?.includes(id) && (state === 'dead' || state === 'cancelled'))
+  }
+
+  /** The parents that may still read the end of this job. */
+  #parentsOf({ id }: Row): Row[] {
+    return this.rows.filter((parent) => parent.after?.includes(id) && (isOpen(parent) || parent.state === 'dead'))
+  }
+
+  #isNeeded(row: Row): boolean {
+    return this.#parentsOf(row).length > 0
+  }
+
+  /** Those that no other parent needs. */
+  #descendantsOf(root: Row): Row[] {
+    const flow = [root]
+    for (const row of this.rows.toReversed())
+      if (
+        flow.some(({ after }) => after?.includes(row.id)) &&
+        this.#parentsOf(row).every((each) => flow.includes(each))
+      )
+        flow.push(row)
+    return flow.slice(1)
   }
 
   /** @param like  only those of this job's tenant */

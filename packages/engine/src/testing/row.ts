@@ -25,6 +25,8 @@ export interface Row extends NewJob {
   /** Whether it had run before an update gave it a new place. */
   hadRun?: boolean
   lines?: string[]
+  /** Whether its flow was removed. It stays while its handler runs. */
+  isRemoved?: boolean
   /** Whether it is beyond `keep.dead`, and whether it was ever beyond the count of `keep.done`. */
   isDiscarded?: boolean
   wasSurplus?: boolean

@@ -100,12 +100,21 @@ class Comparison {
       if (running !== undefined) this.#both('settle', running.id, { is: 'done', result: null })
       else if (!model.rows.some(isOpen)) return this.#compareAll()
       else {
+        this.#removeFailedChildren()
         this.#wait()
         waits++
       }
       this.#rest()
     }
     assert.fail('some jobs never end')
+  }
+
+  #removeFailedChildren(): void {
+    const { rows } = this.#model
+    const awaited = rows.flatMap((row) => (isOpen(row) && row.onChildFailure === 'wait' ? row.after! : []))
+    const failed = rows.find((row) => awaited.includes(row.id) && !isOpen(row) && row.state !== 'done')
+    this.#engine.stopIdleWorker()
+    if (failed !== undefined) this.#both('change', 'remove', failed.id)
   }
 
   #run(step: Step): unknown {
@@ -118,6 +127,16 @@ class Comparison {
         return engine.add(this.#jobsOf(step.jobs.map(({ after: _, ...job }) => job)), groupOfQueue('other'))
       case 'cancel':
         return this.#both('cancel', this.#anyJob(step.job, isOpen))
+      case 'cancelFlow':
+        return this.#both('cancel', this.#anyJob(step.job, isParent), true)
+      case 'removeFlow':
+        return this.#both('change', 'remove', this.#anyJob(step.job, isParent), true)
+      case 'removeChild':
+        return this.#both(
+          'change',
+          'remove',
+          this.#anyJob(step.job, ({ id }) => model.rows.some(({ after }) => after?.includes(id))),
+        )
       case 'erase':
         return this.#withJob(
           step.job,
@@ -211,6 +230,7 @@ class Comparison {
     same('list', { states: [] }, false)
     same('counts')
     same('events')
+    if (length % 4 === 0) this.#engine.verifyOrderOfEnds(length % 8 === 0, length % 3)
     for (const name of NAMES) same('find', name)
     for (const row of this.#model.rows.filter(isOpen)) this.#compareWait(row)
     this.#engine.verify()
@@ -238,6 +258,7 @@ class Comparison {
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
+    assert(!model.rows.some((row) => row.id === job.id && model.isDoomed(row)), `a child has failed job ${job.id}`)
     assert.equal(job.attempt, model.start(job.id))
   }
 
@@ -288,10 +309,16 @@ class Comparison {
   #jobsOf(plans: readonly JobPlan[]): NewJob[] {
     const jobs: NewJob[] = []
     const isPlain = (job: JobPlan) => (job.unique ?? job.dedupeId) === undefined
-    for (const { after, ...plan } of plans) {
+    for (const { after, onChildFailure, ...plan } of plans) {
       const earlier = [...this.#model.rows, ...(isPlain(plan) ? jobs.filter(isPlain) : [])].slice(-6)
       const children = earlier.length > 0 && after?.map((n) => earlier[n % earlier.length]!.id)
-      jobs.push({ id: this.#added.length + jobs.length + 1, ...plan, ...(children && { after: children }) })
+      // The broker chooses when a failing parent leaves the line of its key, and which of two causes ends it.
+      const hasRule = onChildFailure === 'wait' || (onChildFailure === 'fail' && !plan.key && !plan.ttlMs)
+      jobs.push({
+        id: this.#added.length + jobs.length + 1,
+        ...plan,
+        ...(children && { after: children, ...(hasRule && { onChildFailure }) }),
+      })
     }
     this.#added.push(...jobs)
     return jobs
@@ -316,6 +343,7 @@ class Comparison {
   }
 }
 
+const isParent = (row: Row) => row.after !== undefined
 const isRunning = (row: Row) => row.isRunning
 const shown = (value: unknown) =>
   typeof value === 'string'

@@ -112,10 +112,11 @@ export class EngineQueue implements QueueCalls {
           : { ids, dedupeMs: dedupeMs ?? maxWaitMs, isReplacing: replace, callId: id }
       }),
       jobs: batches.map((alike) => {
-        const { keepMs = 0, after, uniqueWhile, unique } = alike.find((job) => job.unique) ?? alike[0]!
+        const { keepMs = 0, after, onChildFailure, uniqueWhile, unique } = alike.find((job) => job.unique) ?? alike[0]!
         return {
           ...{ group, keepMs, ids: alike.map(({ id }) => idOf(id)), after: after?.map(idOf) ?? null },
           names: unique === undefined ? null : alike.map((job) => job.unique ?? null),
+          onChildFailure,
           isUniqueWhileWaiting: uniqueWhile === 'waiting',
           columns: hasColumns
             ? {
@@ -151,12 +152,12 @@ export class EngineQueue implements QueueCalls {
     })
   }
 
-  cancel(id: number): boolean {
-    return this.#askJob('cancel', { id: idOf(id) }).isCancelled
+  cancel(id: number, withChildren = false): boolean {
+    return this.#askJob('cancel', { id: idOf(id), withChildren }).isCancelled
   }
 
-  change(action: Action, id: number): void {
-    this.#askQueue(action, { id: idOf(id) })
+  change(action: Action, id: number, withChildren = false): void {
+    this.#askQueue(action, { id: idOf(id), withChildren })
   }
 
   save(id: number, value: string): void {
@@ -376,6 +377,28 @@ export class EngineQueue implements QueueCalls {
     return pages.flatMap(({ jobs }) => jobs.map((job) => this.#detailsOf(job)))
   }
 
+  /** Checks that the list by end is the plain list, sorted. The model's clock is not exact enough for that. */
+  verifyOrderOfEnds(isNewestFirst: boolean, skip = 0): void {
+    const filter: Filter = { states: ['done', 'dead', 'cancelled'] }
+    const sorted = this.list(filter, isNewestFirst).sort((a, b) => (isNewestFirst ? -1 : 1) * (a.atMs! - b.atMs!))
+    let afterMs: number | null | undefined
+    const pages = everyPage((after) => {
+      const selection = {
+        ...selectionOf(filter, isNewestFirst, after),
+        isByEnd: true,
+        afterMs,
+        skip: afterMs ? 0 : skip,
+      }
+      const page = this.#askQueue('list', { selection })
+      afterMs = page.nextMs
+      return page
+    })
+    assert.deepEqual(
+      pages.flatMap(({ jobs }) => jobs.map((job) => this.#detailsOf(job))),
+      sorted.slice(skip),
+    )
+  }
+
   /** Also checks that the job still has all that it was added with. */
   #detailsOf({ job, name, message, begunMs }: DescribedJob): Details {
     const status = statusOf(job)
@@ -438,7 +461,7 @@ export class EngineQueue implements QueueCalls {
     const { bench } = this
     const endMs = START_MS + timeMs
     for (;;) {
-      while (this.#turn());
+      for (let turns = 0; this.#turn(); turns++) assert(turns < 20_000, 'the engine turns for ever')
       if (bench.nowMs >= endMs) return
       const dueMs = bench.engine.nextDeadlineMs() ?? Number.POSITIVE_INFINITY
       bench.nowMs = Math.min(endMs, Math.max(dueMs, bench.nowMs + 1))

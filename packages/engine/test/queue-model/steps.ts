@@ -18,6 +18,7 @@ export type JobPlan = Omit<NewJob, 'id'>
 export type Deed =
   | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
   | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
+  | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
@@ -96,6 +97,7 @@ const OPTIONS: fc.Arbitrary<JobPlan>[] = [
   record({ ttlMs: ms }),
   record({ keepMs }),
   record({ after: fc.array(job, { minLength: 1, maxLength: 3 }) }),
+  record({ onChildFailure: of('wait', 'fail') }),
   fc.oneof(
     record({ unique: name, uniqueWhile: of('open', 'waiting') }),
     record({ dedupeId: name, dedupeMs: ms }),
@@ -165,6 +167,9 @@ const step = weighted(
   [4, stepOf('killWorker', { job })],
   [2, stepOf('hearDeaths')],
   [4, stepOf('cancel', { job })],
+  [2, stepOf('cancelFlow', { job })],
+  [2, stepOf('removeFlow', { job })],
+  [2, stepOf('removeChild', { job })],
   [12, stepOf('change', { action, job })],
   [4, stepOf('changeAll', { action, filter })],
   [2, stepOf('list', { filter, isNewestFirst: fc.boolean(), skip: of(0, 0, 1, 4) })],
@@ -177,6 +182,18 @@ const step = weighted(
   [3, stepOf('clean')],
 )
 
+const after = fc.array(job, { minLength: 1, maxLength: 3 })
+const flowJob = someOf<JobPlan>(2, [record({ after }), record({ after, onChildFailure: of('wait', 'fail') })])
+
+/** Steps in which most jobs are parents, and many children die and are retried. */
+const flowStep = weighted(
+  [6, step],
+  [2, stepOf('add', { jobs: fc.array(flowJob, { minLength: 1, maxLength: 3 }) })],
+  [3, stepOf('work', { job, outcome: record({ is: of('dead'), error }) })],
+  [2, stepOf('change', { action: of('retry'), job })],
+  [2, fc.oneof(stepOf('cancelFlow', { job }), stepOf('removeFlow', { job }), stepOf('removeChild', { job }))],
+)
+
 /** The options that a program may leave out. Options that belong together are one entry. */
 const LEFT_OUT = [
   ...['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'key', 'ttlMs', 'keepMs', 'after'].map((one) => [one]),
@@ -187,7 +204,10 @@ const LEFT_OUT = [
 
 /** Random programs. Each uses only some of the options, or hardly any two jobs would be alike. */
 export const programs: fc.Arbitrary<Program> = record({
-  steps: fc.array(step, { maxLength: 80, size: 'max' }),
+  steps: weighted(
+    [3, fc.array(step, { maxLength: 80, size: 'max' })],
+    [1, fc.array(flowStep, { maxLength: 50, size: 'max' })],
+  ),
   used: fc.subarray(LEFT_OUT),
   settings: record<Settings>({
     maxAttempts,

@@ -44,6 +44,14 @@ describe('control records', () => {
     expect(levelOf(record)).toBe(6)
   })
 
+  test("keep a parent's onChildFailure, which needs feature level 7", () => {
+    const wait = { after: [7], dueMs: 1, onChildFailure: 'fail' } as const
+    const record = { ...RECORDS.find((each) => each.kind === 'jobsAdded')!, wait }
+    golden.expectBytes('control-jobsAdded-rule', encodeControlBatch([record], 1_700_000_000_000, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-jobsAdded-rule')))).toEqual([record])
+    expect(levelOf(record)).toBe(7)
+  })
+
   test('keep who has cancelled a job', () => {
     const step = { stage: 'cancelled', offset: 812, atMs: 1_700_000_000_000, attempt: 0, detail: 0 } as const
     const changes = ['ann', undefined, 'bob', 'ann'].map((cancelledBy, key) => ({ ...step, key, cancelledBy }))

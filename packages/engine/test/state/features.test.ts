@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -78,6 +78,13 @@ const LOG: readonly Uint8Array[] = [
   control(sample('queuesSampled')),
   control(sample('backlogSize')),
   control({ ...sample('jobRuns'), runs: [{ ...sample('jobRuns').runs[0]!, postponements: 3 }] }),
+  control({
+    ...sample('jobsAdded'),
+    offset: 900,
+    ids: ['e'.repeat(24)],
+    wait: { after: [7], dueMs: 1, onChildFailure: 'wait' },
+  }),
+  control(sample('flowEnded')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

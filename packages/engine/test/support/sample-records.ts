@@ -223,6 +223,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'backlogSize', name: 'full', backlog: 'billing', count: 500_000, extraBytes: 4_900 },
   { kind: 'jobsDroppedEarly', group: 'billing', untilMs: 1_700_000_000_000 },
   { kind: 'jobsFailed', failures: [[812, 812, 940]] },
+  { kind: 'flowEnded', keys: [812, 813], isRemoval: true, by: 'ann' },
   { kind: 'jobsLogged', lines: [[812, 812, 941]] },
   {
     kind: 'jobUpdated',

@@ -41,6 +41,24 @@ test('a provider injects a queue, and a method of another module works on it wit
   expect(logged).toEqual([])
 })
 
+test('a failed child fails its parent without a call of the method, and the flow can be removed', async () => {
+  const calls: string[] = []
+  @Injectable()
+  class Mover {
+    @GomqQueueWorker('moves')
+    step(name: string) {
+      calls.push(name)
+      throw new Error('the disk is full')
+    }
+  }
+  const app = await startApp([Mover], {}, [], [registering('moves', { maxAttempts: 1 })])
+  const moves = app.get<Queue>(getGomqQueueToken('moves'))
+  const parent = await moves.add('delete', { after: [await moves.add('copy')], onChildFailure: 'fail' })
+  await expect(parent.result()).rejects.toThrow('its child')
+  await parent.remove({ children: true })
+  expect([calls, (await moves.counts()).dead]).toEqual([['copy'], 0])
+})
+
 test('a method gets what the schema of its queue returns, also in batches and with a named client', async () => {
   const schema: StandardSchema = {
     '~standard': { version: 1, vendor: 'test', validate: (value) => ({ value: Number(value) }) },

@@ -1,3 +1,4 @@
+import type { StoppingRule } from '../flows.js'
 import type { GroupSettingsPart } from '../group-settings.js'
 import { GROUP_NAME_BYTES_MAX, GROUP_REASON_LENGTH_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import { isOfQueue } from '../queue-names.js'
@@ -116,6 +117,8 @@ export interface BatchJobs {
   readonly columns?: JobColumns | null | undefined
   /** The id of a parent that a later transaction adds. The jobs are kept for it. Brokers before 0.6.0 ignore this. */
   readonly laterParent?: string | null | undefined
+  /** With `after` and the feature `queue-calls`: what a dead or cancelled child means. Nil: the job runs all the same. */
+  readonly onChildFailure?: StoppingRule | null | undefined
 }
 
 /** What the jobs of a batch need not have in common. The topic of the batch ends with their priority. */
@@ -182,6 +185,8 @@ export interface JobreqPacket {
   readonly fence?: number | null | undefined
   /** Finds only a job that was added below this offset. */
   readonly before?: number | null | undefined
+  /** For `cancel` of one job, with the feature `queue-calls`: also its descendants that no other parent needs. */
+  readonly withChildren?: boolean | null | undefined
 }
 
 /** A job as the broker reports it. */
@@ -254,6 +259,7 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
     }),
   ),
   laterParent: addedLater(word),
+  onChildFailure: addedLater(oneOf('wait', 'fail')),
 })
 
 /** Pairs of ids in TRANSACTED. */
@@ -313,6 +319,7 @@ export const JOBREQ: PacketTable<JobreqPacket> = {
     call: addedLater(callField),
     fence: addedLater(tokenField),
     before: addedLater(counter),
+    withChildren: addedLater(bool),
   },
 }
 

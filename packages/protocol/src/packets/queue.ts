@@ -67,6 +67,10 @@ export interface JobSelection {
   readonly skip?: number | null | undefined
   /** With an empty `group`: the groups of the queues; nil: all that the user may ask about. */
   readonly queues?: string[] | null | undefined
+  /** For `list`, with the feature `queue-calls`: the order is that of the jobs' ends. All `states` must be ends. */
+  readonly isByEnd?: boolean | null | undefined
+  /** The `nextMs` of the page before. */
+  readonly afterMs?: number | null | undefined
 }
 
 /** A change of a queue's job. What is nil stays as it is. */
@@ -142,6 +146,8 @@ export interface QueuereqPacket {
   /** For `counts`: asks for `startsSoon`, which needs the right to read the queue. */
   readonly soonMs?: number | null | undefined
   readonly holder?: JobHolder | null | undefined
+  /** For `remove` of one job, with the feature `queue-calls`: also its descendants that no other parent needs. */
+  readonly withChildren?: boolean | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -187,6 +193,8 @@ export interface QueuerespPacket {
   readonly startsSoon?: boolean | null | undefined
   /** For `workers`. */
   readonly workers?: ListedWorker[] | null | undefined
+  /** For a list by end: when the job of `next` ended, ms since 1970. */
+  readonly nextMs?: number | null | undefined
 }
 
 /**
@@ -230,6 +238,8 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
         untilMs: addedLater(counter),
         skip: addedLater(counter),
         queues,
+        isByEnd: addedLater(bool),
+        afterMs: addedLater(counter),
       }),
     ),
     settings: nullable(groupSettingsField),
@@ -244,6 +254,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     ),
     soonMs: addedLater(u32),
     holder: addedLater(tuple<JobHolder>({ member: counter, handout: counter })),
+    withChildren: addedLater(bool),
   },
 }
 
@@ -288,6 +299,7 @@ export const QUEUERESP: PacketTable<QueuerespPacket> = {
         LISTED_WORKERS_MAX,
       ),
     ),
+    nextMs: addedLater(counter),
   },
 }
 

@@ -74,7 +74,9 @@ export function askAboutQueue(
   port: { ask(inquiry: Inquiry): Promise<InquiryAnswer> },
   group: string,
   question: Pick<QueuereqPacket, 'action'> &
-    Partial<Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder'>>,
+    Partial<
+      Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder' | 'withChildren'>
+    >,
 ): Promise<QueuerespPacket> {
   const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
   return port.ask(inquiry) as Promise<QueuerespPacket>

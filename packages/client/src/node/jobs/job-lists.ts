@@ -43,8 +43,10 @@ export interface JobRemoveOptions extends JobFilter {
 
 /** Which jobs `jobs` lists. */
 export interface JobListOptions extends JobFilter {
-  /** Which come first, by when they were added: `'oldest'` (default) or `'newest'`. */
+  /** Which come first: `'oldest'` (default) or `'newest'`. */
   readonly order?: 'oldest' | 'newest' | undefined
+  /** The time that `order` goes by: `'added'` (default), or `'ended'` if all `states` are done, dead or cancelled. */
+  readonly sortBy?: 'added' | 'ended' | undefined
   /** How many jobs to leave out at the start. */
   readonly skip?: number | undefined
   /** The most jobs in the list. By default `jobs` has all, and `page` 100. */
@@ -63,7 +65,7 @@ export interface JobPage<Details = JobDetails> {
 type Scope = string | string[] | null
 
 const FILTER_NAMES = ['states', 'kind', 'tenant', 'since', 'until']
-const LIST_NAMES = [...FILTER_NAMES, 'order', 'skip', 'limit']
+const LIST_NAMES = [...FILTER_NAMES, 'order', 'sortBy', 'skip', 'limit']
 
 /** The longest pause between two counts of `whenEmpty`, in ms. */
 const COUNT_AGAIN_MS_MAX = 250
@@ -72,6 +74,7 @@ const COUNT_AGAIN_MS_MAX = 250
 const PAGE_JOBS = 100
 
 const ORDER = oneOf('oldest', 'newest')
+const SORT_BY = oneOf('added', 'ended')
 const SKIP = integer(0, Number.MAX_SAFE_INTEGER)
 const LIMIT = integer(1, Number.MAX_SAFE_INTEGER)
 
@@ -146,7 +149,7 @@ export async function pageOfJobs<Value, Result>(
   scope: Scope,
   options: JobListOptions,
 ): Promise<JobPage<JobDetails<Value, Result>>> {
-  const { order: _, skip: __, limit, ...filter } = checkNames('page', options, LIST_NAMES)
+  const { order: _, skip: __, sortBy: ___, limit, ...filter } = checkNames('page', options, LIST_NAMES)
   const jobs: JobDetails<Value, Result>[] = []
   if (limit !== 0)
     for await (const job of listJobs<Value, Result>(port, scope, { ...options, limit: limit ?? PAGE_JOBS }))
@@ -164,11 +167,13 @@ export async function* listJobs<Value, Result>(
   scope: Scope,
   options: JobListOptions,
 ): AsyncGenerator<JobDetails<Value, Result>, void, undefined> {
-  const { order, skip, limit } = checkNames('jobs', options, LIST_NAMES)
+  const { order, sortBy, skip, limit } = checkNames('jobs', options, LIST_NAMES)
   if (skip != null && !SKIP.accepts(skip)) refuse('skip', skip, SKIP.expected)
   if (order != null && !ORDER.accepts(order)) refuse('order', order, ORDER.expected)
+  if (sortBy != null && !SORT_BY.accepts(sortBy)) refuse('sortBy', sortBy, SORT_BY.expected)
   if (limit != null && !LIMIT.accepts(limit)) refuse('limit', limit, LIMIT.expected)
   let selection = { ...selectionOf(scope, options), isNewestFirst: order === 'newest', skip: skip || null }
+  if (sortBy === 'ended') selection = { ...selection, isByEnd: true }
   if (options.states != null && selection.states.length === 0) return
   let before: number | null | undefined
   for (let left = limit ?? Number.POSITIVE_INFINITY; left > 0; ) {
@@ -178,7 +183,7 @@ export async function* listJobs<Value, Result>(
     for (const job of jobs) yield detailsOf(job)
     if (next === null) return
     left -= jobs.length
-    selection = { ...selection, after: next, skip: null }
+    selection = { ...selection, after: next, afterMs: page.nextMs, skip: null }
   }
 }
 

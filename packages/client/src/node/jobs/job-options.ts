@@ -1,11 +1,13 @@
 import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
 import {
+  CHILD_FAILURE_RULES,
   JOB_AFTER_MAX,
   JOB_ID_PATTERN,
   JOB_KEEP_MS_DEFAULT,
   JOB_KEEP_MS_MAX,
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
+  type StoppingRule,
 } from '@gomq/protocol/internal'
 import {
   checkOptions,
@@ -22,7 +24,7 @@ import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
 import { chosenJobId, laterParentOf, newJobId, sharesName } from './job-ids.js'
 
-/** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and four more. */
+/** Options of `group.add` and `transaction.add`: those of `publish`, except `retain` and QoS 0, and some more. */
 export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
   /** As for `publish`. A job is always stored, so there is no QoS 0. */
   readonly qos?: 1 | 2 | undefined
@@ -42,10 +44,15 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
    */
   readonly keepMs?: number | undefined
   /**
-   * Up to 10,000 jobs, or their ids, of any groups. The job is `blocked` until all of them have ended, in whichever
-   * way. Its handler reads their ends with `message.results()`.
+   * Up to 10,000 jobs, or their ids, of any groups. The job is `blocked` until all of them have ended.
+   * Its handler reads their ends with `message.results()`.
    */
   readonly after?: Iterable<Job | string> | undefined
+  /**
+   * What the job does if one of `after` is dead or cancelled. `'run'` (default): it runs all the same. `'wait'`: it is
+   * `blocked` until that child is retried or removed. `'fail'`: it dies at its turn, and its handler is not called.
+   */
+  readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
 }
 
 /** What makes a message a job. */
@@ -56,6 +63,7 @@ export interface JobRequest {
   readonly keepMs: number
   /** Null: the job waits for none. */
   readonly after: string[] | null
+  readonly onChildFailure?: StoppingRule | undefined
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
   readonly laterParent?: string | undefined
@@ -80,6 +88,7 @@ const JOB_RULES = optionRules<JobOptions & Pick<PublishOptions, 'retain'>>(
     uniqueWhile: oneOf('open', 'waiting'),
     keepMs: integer(JOB_KEEP_MS_MIN, JOB_KEEP_MS_MAX),
     after: unchecked,
+    onChildFailure: oneOf(...CHILD_FAILURE_RULES),
   },
   'add',
 )
@@ -115,6 +124,9 @@ export function jobRequest(
       'a job has unique or dedupeId, not both: unique holds until the job has ended, and dedupeId for dedupeMs',
     )
   if (name === null && options.uniqueWhile != null) refuse('unique', undefined, 'a name, because uniqueWhile is given')
+  const rule = options.onChildFailure ?? 'run'
+  if (rule !== 'run' && options.after == null)
+    refuse('after', undefined, 'the children, because onChildFailure is an option of their parent')
   const id = chosenJobId(given) ?? newJobId()
   const after = options.after == null ? null : idsOf(options.after, commit)
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
@@ -126,6 +138,7 @@ export function jobRequest(
     name,
     keepMs,
     after,
+    onChildFailure: after === null || rule === 'run' ? undefined : rule,
     isUniqueWhileWaiting,
     sharesName: shares,
     laterParent: laterParentOf(given),

@@ -1,5 +1,5 @@
 import { GomqError, MESSAGE_BYTES_LIMIT, type Offset, PacketType, type TransactedPacket } from '@gomq/protocol'
-import type { JobUpdate, QueuereqPacket } from '@gomq/protocol/internal'
+import type { QueuereqPacket } from '@gomq/protocol/internal'
 import {
   isJobEnd,
   JOB_ID_PATTERN,
@@ -18,7 +18,7 @@ import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import type { RulesOf } from '../option-rules.js'
-import { abortSignal, checkOptions, duration, optionRules, warnOfLoss } from '../option-rules.js'
+import { abortSignal, checkOptions, duration, isRecord, oneOf, optionRules, warnOfLoss } from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import { resultOf, unpacked } from './job-results.js'
@@ -66,6 +66,17 @@ export interface JobUpdateOptions<Value = unknown> {
   readonly priority?: number | undefined
 }
 
+/** Options of `job.cancel` and `job.remove`. */
+export interface JobEndOptions {
+  /**
+   * Also ends the job's descendants in all queues, except those that another parent needs. Running ones are cancelled.
+   * If your user may not change one of them, nothing is changed.
+   */
+  readonly children?: boolean | undefined
+}
+
+const END_RULES = optionRules<JobEndOptions>({ children: oneOf(true, false) }, 'job.cancel or job.remove')
+
 /** A line that a handler has passed to `job.log`. */
 export interface JobLogLine {
   /** The number of the attempt that wrote it. */
@@ -97,7 +108,8 @@ export interface JobPort {
 }
 
 /** A JOBREQ without its request id, group and id. Fields that are left out have no effect. */
-type JobQuestion = Pick<JobreqPacket, 'action'> & Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from'>>
+type JobQuestion = Pick<JobreqPacket, 'action'> &
+  Partial<Pick<JobreqPacket, 'name' | 'waitMs' | 'seen' | 'from' | 'withChildren'>>
 
 /** The commit of a transaction, as its jobs see it. */
 export interface JobCommit {
@@ -231,15 +243,19 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     }
   }
 
+  /** @ignore  As a callback it gets any argument. There the compiler takes `any` for `None`. */
+  cancel<None extends never = never>(ignored?: None): Promise<boolean>
   /**
    * Cancels the job. If it has not begun, it never runs. If it is running, `message.signal` aborts, and the job is not
    * tried again. Resolves when the broker has stored that: with true, or with false if the job had already ended.
+   * With `children` it is true if any job of the flow was cancelled.
    *
    * @throws GomqError NO_SUCH_JOB     the group has no such job, or no longer keeps it
    * @throws GomqError NOT_AUTHORIZED  your user did not add the job, and may not administer its topic
    */
-  async cancel(): Promise<boolean> {
-    return (await this.#ask({ action: 'cancel' })).isCancelled
+  cancel<_None extends never = never>(options?: JobEndOptions): Promise<boolean>
+  async cancel(options?: JobEndOptions): Promise<boolean> {
+    return (await this.#ask({ action: 'cancel', ...scopeOf(options) })).isCancelled
   }
 
   /**
@@ -269,7 +285,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     const update = jobUpdateOf(content, time, priority)
     const checking = this.#port.checkValue?.(this, value)
     if (checking !== undefined) await checking
-    await this.#do('update', update)
+    await this.#do('update', { update })
   }
 
   /**
@@ -301,15 +317,19 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     await this.#do('runNow')
   }
 
+  /** @ignore  As for `cancel`. */
+  remove<None extends never = never>(ignored?: None): Promise<void>
   /**
    * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
+   * A parent with `onChildFailure: 'wait'` or `'fail'` goes on without this child, even if the child has failed.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
    * @throws GomqError OUTCOME_UNKNOWN  the job is removed, but a silent worker had fetched it and may have started it
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
    */
-  async remove(): Promise<void> {
-    await this.#do('remove')
+  remove<_None extends never = never>(options?: JobEndOptions): Promise<void>
+  async remove(options?: JobEndOptions): Promise<void> {
+    await this.#do('remove', scopeOf(options))
   }
 
   /** Whether the job belongs to another transaction, which is not stored. @internal */
@@ -357,9 +377,12 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     return askAboutJob(this.#port, this.group, this.#storedId(), question, timeoutMs)
   }
 
-  async #do(action: QueuereqPacket['action'], update?: JobUpdate): Promise<QueuerespPacket> {
+  async #do(
+    action: QueuereqPacket['action'],
+    more?: Pick<QueuereqPacket, 'update' | 'withChildren'>,
+  ): Promise<QueuerespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
-    return askAboutQueue(this.#port, this.group, { action, id: this.#storedId(), update })
+    return askAboutQueue(this.#port, this.group, { action, id: this.#storedId(), ...more })
   }
 
   /** @throws GomqError NO_SUCH_JOB  the broker cannot have a job with this id */
@@ -392,13 +415,13 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
   return Object.assign(finding, {
     result: async (options?: JobWaitOptions) => (await finding).result(options),
     status: async () => (await finding).status(),
-    cancel: async () => (await finding).cancel(),
+    cancel: async (options?: JobEndOptions) => (await finding).cancel(options),
     get: async () => (await finding).get(),
     update: async (change: JobUpdateOptions) => (await finding).update(change),
     logs: async () => (await finding).logs(),
     retry: async () => (await finding).retry(),
     runNow: async () => (await finding).runNow(),
-    remove: async () => (await finding).remove(),
+    remove: async (options?: JobEndOptions) => (await finding).remove(options),
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
     },
@@ -410,10 +433,10 @@ export function askAboutJob(
   port: Pick<JobPort, 'ask'>,
   group: string,
   id: string | null,
-  { action, name = null, waitMs = 0, seen = null, from = 0 }: JobQuestion,
+  { action, name = null, waitMs = 0, seen = null, from = 0, ...more }: JobQuestion,
   timeoutMs?: number,
 ): Promise<JobrespPacket> {
-  const inquiry = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from } as const
+  const inquiry = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from, ...more } as const
   return port.ask(inquiry, timeoutMs) as Promise<JobrespPacket>
 }
 
@@ -435,6 +458,12 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
     if (code !== 'OUTCOME_UNKNOWN')
       throw new GomqError('NO_SUCH_JOB', `the job was not added, because its transaction failed: ${message}`, { cause })
   }
+}
+
+/** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
+function scopeOf(options: JobEndOptions | undefined): { withChildren?: true } {
+  if (!isRecord(options) || !Object.keys(options!).some((name) => /child/i.test(name))) return {}
+  return checkOptions(options!, END_RULES).children ? { withChildren: true } : {}
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {

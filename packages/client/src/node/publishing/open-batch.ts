@@ -94,14 +94,26 @@ export class OpenBatch {
   /** @param groups  those of the earlier batches; the call adds this one. Only a queue's first batch needs settings */
   jobs(groups: Set<string>): BatchJobs | null {
     if (this.#first.job === undefined) return null
-    const { group, keepMs, after, laterParent } = this.#first.job
+    const { group, keepMs, after, laterParent, onChildFailure } = this.#first.job
     const settings = groups.has(group) ? undefined : this.#first.job.settings
     groups.add(group)
     const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
     const ids = this.entries.map(({ job }) => job!.id)
     const names = this.#named === undefined ? null : this.entries.map(({ job }) => job!.name)
     const columns = this.#columns()
-    return { group, keepMs, after, ids, names, isUniqueWhileWaiting, settings, sharesName, columns, laterParent }
+    return {
+      group,
+      keepMs,
+      after,
+      ids,
+      names,
+      isUniqueWhileWaiting,
+      settings,
+      sharesName,
+      columns,
+      laterParent,
+      onChildFailure,
+    }
   }
 
   #bytesMaxWith(delay: number): number {

@@ -33,6 +33,14 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['data', 'write value'],
   ['opts', 'put options such as delayMs beside the value'],
   ['parent', 'add the children first, and give after to the parent'],
+  ['failParentOnFailure', "give onChildFailure: 'fail' to the parent"],
+  ...['ignoreDependencyOnFailure', 'removeDependencyOnFailure', 'continueParentOnFailure'].map(
+    (name) =>
+      [
+        name,
+        "leave it out: with its default onChildFailure: 'run', a parent runs when all children have ended, even if some failed",
+      ] as const,
+  ),
   ['repeat', 'use queue.schedule'],
   ['lifo', 'the oldest job goes first; give urgent ones a priority'],
   ['limiter', 'give rate: { count, perMs } to mq.queue'],

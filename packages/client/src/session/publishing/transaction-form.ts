@@ -79,7 +79,7 @@ function tooMany(what: string, limit: number | string): GomqError {
 }
 
 /** The most bytes that the jobs of a batch take in the packet. */
-function bytesOfJobs({ group, ids, names, after, settings, columns, laterParent }: BatchJobs): number {
+function bytesOfJobs({ group, ids, names, after, settings, columns, laterParent, onChildFailure }: BatchJobs): number {
   const settingsBytes = settings == null ? 0 : utf8Bytes(JSON.stringify(settings)) + ID_BYTES_MAX
   const namesBytes = sumOf(names, bytesOfText) + (names?.length ?? 0)
   const idsBytes = (ids.length + (after?.length ?? 0) + (laterParent ? 1 : 0)) * JOB_ID_BYTES_MAX
@@ -88,6 +88,7 @@ function bytesOfJobs({ group, ids, names, after, settings, columns, laterParent 
     utf8Bytes(group) +
     settingsBytes +
     namesBytes +
+    (onChildFailure ? bytesOfText(onChildFailure) : 0) +
     idsBytes +
     (columns ? bytesOfColumns(columns) : 0)
   )

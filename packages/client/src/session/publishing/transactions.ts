@@ -21,7 +21,7 @@ import {
   QUEUES_FEATURE,
 } from '@gomq/protocol/internal'
 import { reassigned } from '../groups/membership.js'
-import { NO_EVENTS, NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_QUOTAS, NO_TIME_LIMITS } from '../inquiries.js'
+import { NO_EVENTS, NO_FLOWS, NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_QUOTAS, NO_TIME_LIMITS } from '../inquiries.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
@@ -350,6 +350,8 @@ export class Transactions {
       return new GomqError('UNSUPPORTED_FEATURE', NO_QUOTAS)
     if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => each?.settings?.events))
       return new GomqError('UNSUPPORTED_FEATURE', NO_EVENTS)
+    if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => each?.onChildFailure))
+      return new GomqError('UNSUPPORTED_FEATURE', NO_FLOWS)
     if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
     if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
       return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)

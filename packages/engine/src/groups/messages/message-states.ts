@@ -379,7 +379,11 @@ export class MessageStates {
     const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
     const admitted = this.places.admitByKey(batch, left)
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
-    return this.places.admitByJob(base, inOrder, (offset) => this.finish([offset, offset + 1]))
+    return this.places.admitByJob(base, inOrder, (offset) => {
+      const cause = this.jobs.childFailureAt(offset)
+      if (cause === undefined) this.finish([offset, offset + 1])
+      else this.#giveUp(offset, cause)
+    })
   }
 
   /** @returns the other record positions */
@@ -734,7 +738,8 @@ export class MessageStates {
       const wait = this.attempts.waitOf(offset)!
       const { reason, dueMs } = wait
       const isFree = !isLease(reason) && !isSpent(wait, this.policy.limitsOf(offset))
-      if (reason === 'dying') this.dying.add(offset, this.policy.lastCauseOf(offset))
+      if (reason === 'dying')
+        this.dying.add(offset, this.jobs.childFailureAt(offset) ?? this.policy.lastCauseOf(offset))
       else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
       // Until the next tick, messages of a lower priority would pass it.
       else if (isFree && dueMs <= this.#port.context.delivery.nowMs) this.ready.addAgain(offset, offset + 1)

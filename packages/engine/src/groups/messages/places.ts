@@ -71,7 +71,7 @@ export class Places {
 
   /**
    * Like {@link admitByKey}, for what the rows of jobs demand. A job that is parked stays the first of its key.
-   * @param onRefused  gets a message that must never be handed out
+   * @param onRefused  gets a message that must not be handed out
    */
   admitByJob(base: number, positions: number[], onRefused: (offset: number) => void): number[] {
     if (positions.length === 0 || this.#admission.admitsAll(base + positions[0]!, base + positions.at(-1)!))
@@ -80,6 +80,7 @@ export class Places {
       const [offset, verdict] = [base + position, this.#admission.admit(base + position)]
       if (verdict === 'refused') onRefused(offset)
       if (verdict === 'parked') this.leave(offset, offset + 1)
+      if (verdict === 'yielding') this.forget(offset, offset + 1)
       return verdict === 'admitted'
     })
   }

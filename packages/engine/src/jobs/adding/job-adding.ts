@@ -20,6 +20,7 @@ import {
   JOB_ROWS_LEVEL,
   laneOf,
   publishedTopicOf,
+  QUEUE_CALLS_LEVEL,
   QUEUES_LEVEL,
   shown,
   TRANSACTION_JOBS_MAX,
@@ -140,6 +141,8 @@ export class JobAdding {
     if (stored > 0) this.#room.book({ user: principal.user ?? null, ...sender, byGroup })
     if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    if (given.some((each) => each.jobs?.onChildFailure))
+      this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)
@@ -275,7 +278,7 @@ export class JobAdding {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns, laterParent }: BatchJobs,
+    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
@@ -298,7 +301,13 @@ export class JobAdding {
     }
     if (stored.length > 0) {
       const dueMs = adding.debounced.get(baseOffset)
-      const wait = after?.length ? { after: after.map(keyOf), dueMs: dueMs ?? dueMsAt(given, 0, nowMs) } : undefined
+      const wait = after?.length
+        ? {
+            after: after.map(keyOf),
+            dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
+            onChildFailure: onChildFailure ?? undefined,
+          }
+        : undefined
       const { ownsMessages } = jobRulesOf(group)
       // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
       const mayHaveKeys = !ownsMessages && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
@@ -324,7 +333,7 @@ export class JobAdding {
       adding.onCommitted.push(changes.expect(record))
       if (wait !== undefined) {
         if (dueMs !== 0) adding.due.push(baseOffset, baseOffset + 1, BLOCKED_DUE_MS)
-        this.#parents.hold(baseOffset, wait.after)
+        this.#parents.hold(baseOffset, wait)
       } else if (columns && isDelayed(batch))
         for (const [n, i] of stored.entries())
           if (!adding.debounced.has(baseOffset + n))

@@ -28,7 +28,9 @@ export class JobAdmission implements Admission {
     const { stored, withheld } = this.#table
     const open = stored.ofGroup(this.#group)?.open
     if (this.#needsRows && open?.countIn(from, to) !== to - from) return false
-    return open === undefined || (withheld.size === 0 && !stored.hasNamesOrChildren(from, to))
+    return (
+      open === undefined || (withheld.size + stored.ending.byKey.size === 0 && !stored.hasNamesOrChildren(from, to))
+    )
   }
 
   admit(offset: number): ReturnType<Admission['admit']> {
@@ -36,18 +38,25 @@ export class JobAdmission implements Admission {
     const job = table.ofMessage(this.#group, offset)
     if (this.#needsRows && job?.stage !== 'queued') return 'refused'
     if (job === undefined) return 'admitted'
-    // Children mostly end in their order, so few of them are waited for.
-    const child = job.wait?.after.findLast((key) => !table.hasEnded(key))
+    // The sweep is about to cancel it.
+    if (job.stage === 'queued' && table.stored.ending.of(job.key)) {
+      this.#parked.set(offset, 'command')
+      return 'parked'
+    }
+    const isParent = job.wait !== undefined && job.stage === 'queued'
+    const waits = isParent && table.parents.waits(job.key)
+    if (isParent && !waits && table.parents.failedChildOf(job.key) !== undefined) return 'refused'
     const command = table.withheld.get(job.key)
     const namesake = this.#byName.get(job.name ?? '')
     const free = () => void (this.unpark(offset) && this.#handleFree(offset))
-    if (child !== undefined) table.whenEnded(child, free)
+    if (waits) table.parents.park(job.key, free)
     else if (!(command ?? namesake)?.waiting.push(free)) {
       this.start(offset)
       return 'admitted'
     }
-    this.#parked.set(offset, child !== undefined ? 'child' : command ? 'command' : 'name')
-    return 'parked'
+    this.#parked.set(offset, waits ? 'child' : command ? 'command' : 'name')
+    // Such a parent may have been published before a child with its key.
+    return waits && job.wait!.onChildFailure === 'fail' ? 'yielding' : 'parked'
   }
 
   otherJobOf(offset: number): 'name' | 'child' | undefined {

@@ -1,18 +1,35 @@
+import { hasFailed, type JobWait } from '../../state/jobs/job.js'
+import type { Jobs } from '../../state/jobs/jobs.js'
+
 const NO_JOBS: readonly number[] = []
 
+/** A job that holds its children. */
+interface Parent {
+  readonly wait: JobWait
+  /** Its committed dead and cancelled children; undefined: they do not stop it. */
+  readonly failed: Set<number> | undefined
+  /** The index of the child that was last seen open. */
+  place: number
+  /** Set while its message is parked. */
+  free: (() => void) | undefined
+}
+
 /**
- * Which jobs wait for which, in the leader's memory. A parent holds its children, so that their results stay. A blocked
- * parent watches only one open child at a time, so the work grows with the number of children and no faster.
+ * Which jobs wait for which, in the leader's memory. A parent holds its children, so that their results stay. It goes
+ * on from the child that was last open, so the work grows with the number of children and no faster.
  */
 export class JobParents {
-  /** The children of each parent that holds them. */
-  readonly #children = new Map<number, readonly number[]>()
-  /** How many times each child is held. */
-  readonly #holds = new Map<number, number>()
-  /** By child, the parents that watch it. */
-  readonly #watchers = new Map<number, Set<number>>()
-  /** By parent, the index of the child that it watches. */
-  readonly #places = new Map<number, number>()
+  readonly #stored: Jobs
+  readonly #hasEnded: (key: number) => boolean
+  readonly #parents = new Map<number, Parent>()
+  /** By child, the parents that hold it. Most have one, which needs no set. */
+  readonly #holds = new Map<number, number | Set<number>>()
+
+  /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
+  constructor(stored: Jobs, hasEnded: (key: number) => boolean) {
+    this.#stored = stored
+    this.#hasEnded = hasEnded
+  }
 
   /** Number of jobs that a parent holds. */
   get heldCount(): number {
@@ -21,55 +38,85 @@ export class JobParents {
 
   /** @param ending  holds that do not count, see {@link planRelease} */
   isHeld(child: number, ending?: ReadonlyMap<number, number>): boolean {
-    return (this.#holds.get(child) ?? 0) > (ending?.get(child) ?? 0)
+    const holds = this.#holds.get(child)
+    return holds !== undefined && (typeof holds === 'number' ? 1 : holds.size) > (ending?.get(child) ?? 0)
+  }
+
+  /** Whether the failure of this job stops a parent. */
+  canStopParent(child: number): boolean {
+    return [...this.#parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
   }
 
   /** Counts in `ending`, by child, the holds that {@link release} would end. */
   planRelease(parent: number, ending: Map<number, number>): void {
-    for (const child of this.#children.get(parent) ?? []) ending.set(child, (ending.get(child) ?? 0) + 1)
+    const children = this.#parents.get(parent)?.wait.after
+    for (const child of children ? new Set(children) : NO_JOBS) ending.set(child, (ending.get(child) ?? 0) + 1)
   }
 
   /** Does nothing if the parent holds its children already. */
-  hold(parent: number, children: readonly number[]): void {
-    if (this.#children.has(parent)) return
-    this.#children.set(parent, children)
-    for (const child of children) this.#holds.set(child, (this.#holds.get(child) ?? 0) + 1)
+  hold(parent: number, wait: JobWait): void {
+    if (this.#parents.has(parent)) return
+    const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#stored.get(child))))
+    this.#parents.set(parent, { wait, failed, place: 0, free: undefined })
+    for (const child of wait.after) {
+      const holds = this.#holds.get(child)
+      this.#holds.set(child, typeof holds === 'number' ? new Set([holds, parent]) : (holds?.add(parent) ?? parent))
+    }
   }
 
   /** Ends the parent's hold, if it has one. @returns the children that no parent holds now */
   release(parent: number): readonly number[] {
-    if (this.#children.size === 0) return NO_JOBS
-    const children = this.#children.get(parent) ?? []
-    this.#children.delete(parent)
-    this.#places.delete(parent)
-    return children.filter((child) => {
-      const holds = this.#holds.get(child)! - 1
-      if (holds > 0) this.#holds.set(child, holds)
-      return holds === 0 && this.#holds.delete(child)
+    if (this.#parents.size === 0) return NO_JOBS
+    const { wait, free } = this.#parents.get(parent) ?? {}
+    this.#parents.delete(parent)
+    free?.()
+    return (wait?.after ?? NO_JOBS).filter((child) => {
+      const holds = this.#holds.get(child)
+      const isLast = typeof holds !== 'object' || (holds.delete(parent) && holds.size === 0)
+      return isLast && this.#holds.delete(child)
     })
   }
 
-  /** Lets the parent watch its next open child. @returns whether it has one */
-  watch(parent: number, isOpen: (child: number) => boolean): boolean {
-    const children = this.#children.get(parent) ?? []
-    const from = this.#places.get(parent) ?? 0
+  /** A dead or cancelled child that stops the parent. */
+  failedChildOf(parent: number): number | undefined {
+    for (const child of this.#parents.get(parent)?.failed ?? NO_JOBS) if (this.#hasEnded(child)) return child
+    return undefined
+  }
+
+  /** Whether a job must wait for a child. One that a child has failed goes on, to die at its turn. */
+  waits(key: number): boolean {
+    const parent = this.#parents.get(key)
+    if (parent === undefined) return false
+    const { after, onChildFailure } = parent.wait
+    if (this.failedChildOf(key) !== undefined) return onChildFailure === 'wait'
     // It goes round once, because a dead child that it has passed may have been redriven.
-    for (let step = 0; step < children.length; step++) {
-      const place = (from + step) % children.length
-      const child = children[place]!
-      if (!isOpen(child)) continue
-      this.#places.set(parent, place)
-      this.#watchers.set(child, (this.#watchers.get(child) ?? new Set<number>()).add(parent))
-      return true
-    }
+    for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
+      if (!this.#hasEnded(after[parent.place]!)) return true
     return false
   }
 
-  /** Called when a job has ended. @returns the parents that have watched it */
-  takeWatchers(child: number): Iterable<number> {
-    if (this.#watchers.size === 0) return NO_JOBS
-    const parents = this.#watchers.get(child) ?? []
-    this.#watchers.delete(child)
-    return parents
+  /** Lets {@link review} call `free` when a parent that {@link waits} no longer does. */
+  park(parent: number, free: () => void): void {
+    this.#parents.get(parent)!.free = free
+  }
+
+  review(key: number): void {
+    const parent = this.#parents.get(key)
+    if (parent?.free === undefined || this.waits(key)) return
+    parent.free()
+    parent.free = undefined
+  }
+
+  /** Must be called when a step of a job has committed, or its forgetting. @returns the parents to review */
+  handleChanged(child: number): Iterable<number> {
+    const keys = this.#parentsOf(child)
+    for (const key of keys)
+      this.#parents.get(key)!.failed?.[hasFailed(this.#stored.get(child)) ? 'add' : 'delete'](child)
+    return keys
+  }
+
+  #parentsOf(child: number): Iterable<number> {
+    const holds = this.#holds.get(child) ?? NO_JOBS
+    return typeof holds === 'number' ? [holds] : holds
   }
 }

@@ -2,7 +2,6 @@ import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
 import { isJobEnd, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
-import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { MessagesOfGroup } from '../../groups/group-port.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
@@ -11,6 +10,7 @@ import type { ControlRecord } from '../../state/control-record.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/transition.js'
+import { flowEnding } from '../flows/flow-ending.js'
 import type { JobSweep, JobSweepParts } from '../upkeep/job-sweep.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
@@ -38,7 +38,6 @@ export interface JobCommandParts extends JobSweepParts {
   readonly sweep: JobSweep
   readonly reads: LogReads
   readonly waits: CommandWaits
-  readonly ids: IdFilter
 }
 
 /** What one step of a command changes. */
@@ -46,6 +45,8 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
   readonly group: string
   /** Jobs that cannot be changed, or are not in these states, are skipped. Undefined: the one job is refused. */
   readonly states?: readonly JobState[]
+  /** The caller, if the one job is removed with its descendants. */
+  readonly flowRemover?: Principal | undefined
 }
 
 /** What the rows do not tell. */
@@ -56,6 +57,8 @@ interface Facts {
   readonly expired: ReadonlySet<number>
   /** By child, the holds of the parents that are chosen for removal. */
   readonly ending: Map<number, number>
+  /** Whether the caller has named the job, and not chosen it by a filter. */
+  readonly isNamed: boolean
 }
 
 /** The states of the jobs that each action changes. */
@@ -89,8 +92,8 @@ export class JobCommands {
   }
 
   /** Cancels a job that does not run, and forgets it. If its parent needs it, it stays until the parent is done. */
-  remove(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    this.#changeOne(principal, 'remove', address, reply)
+  remove(principal: Principal, address: JobAddress, reply: ChangeReply, withChildren = false): void {
+    this.#changeOne(principal, 'remove', address, reply, withChildren ? principal : undefined)
   }
 
   /**
@@ -121,13 +124,21 @@ export class JobCommands {
     )
   }
 
-  #changeOne(principal: Principal, action: Step['action'], address: JobAddress, reply: ChangeReply): void {
+  #changeOne(
+    principal: Principal,
+    action: Step['action'],
+    address: JobAddress,
+    reply: ChangeReply,
+    flowRemover?: Principal,
+  ): void {
     const { jobs } = this.#context
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, action === 'runNow' ? 'run' : action)
     const ask = (): void =>
       this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
-        jobs.isPending(key) ? ask() : this.#change({ group: kind.group, action, keys: [key], next: null }, reply),
+        jobs.isPending(key)
+          ? ask()
+          : this.#change({ group: kind.group, action, keys: [key], next: null, flowRemover }, reply),
       )
     ask()
   }
@@ -165,17 +176,21 @@ export class JobCommands {
   /** Stores the step in one atomic unit. */
   #apply(step: Step, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
-    const { action, states, dryRun, next } = step
+    const { action, states, dryRun, next, flowRemover } = step
     const messages = this.#parts.groups.of(step.group)
-    const facts = { held: messages.held(), expired, ending: dryRun ?? new Map<number, number>() }
+    const facts = { held: messages.held(), expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
+    if (flowRemover) this.#parts.groups.flush()
+    const flow = flowRemover ? flowEnding(this.#context, flowRemover, 'remove', chosen[0]!, reply.by) : []
+    if (flow instanceof GomqError) return reply(flow)
     const unsure = action === 'remove' && !dryRun ? this.#parts.waits.fetched(chosen, step.group).length : 0
     const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
-    if (action === 'remove') this.#remove(chosen, messages, recordsOf(reply, result), reply.by)
+    if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else this.#hurry(chosen, messages, recordsOf(reply, result))
     this.#parts.groups.flush()
+    if (flow.length > 0) return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action !== 'remove') this.#parts.delayed.handleTick(delivery.nowMs)
@@ -211,7 +226,7 @@ export class JobCommands {
     if (action === 'remove') {
       if (state === 'inWork' || (isJobEnd(state) && facts.held?.has(offset)))
         return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
-      const isNeeded = isJobEnd(state) && this.#parts.parents.isHeld(key, facts.ending)
+      const isNeeded = isJobEnd(state) && this.#parts.parents.isHeld(key, facts.ending) && !this.#leavesFlow(job, facts)
       return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
     }
     const rule =
@@ -220,6 +235,11 @@ export class JobCommands {
     if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
     if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
     return state === 'dead' ? whyDiscarded(this.#context.state, job) : undefined
+  }
+
+  /** Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. */
+  #leavesFlow({ key, state }: JobRow, { isNamed }: Facts): boolean {
+    return isNamed && state !== 'done' && this.#parts.parents.canStopParent(key)
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */
@@ -234,20 +254,16 @@ export class JobCommands {
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
   }
 
-  #remove(chosen: JobRow[], messages: MessagesOfGroup, records: readonly ControlRecord[], by?: string): void {
-    const { state, jobs, delivery } = this.#context
-    const { cancelling, parents, sweep, ids } = this.#parts
+  #remove(chosen: JobRow[], facts: Facts, records: readonly ControlRecord[], by?: string): void {
+    const { jobs, delivery } = this.#context
+    const { cancelling, parents, sweep } = this.#parts
     const removed = new Map(chosen.map((job) => [job, jobs.idOf(job.key)!]))
-    const dead: number[] = []
     for (const job of chosen) {
-      const { key, offset, kind } = job
       if (allows(job.state, 'cancel')) cancelling.cancel(job, 'asked', by)
-      else if (state.groups.get(kind.group)?.dead.has(offset) && job.state === 'dead') dead.push(offset)
-      if (parents.isHeld(key)) sweep.release(key)
+      if (parents.isHeld(job.key) && !this.#leavesFlow(job, facts)) sweep.release(job.key)
       else sweep.forget(job)
     }
-    if (dead.length > 0) messages.discard(dead)
-    cancelling.flush([...ids.removing(removed, delivery.nowMs), ...records], delivery.nowMs)
+    cancelling.flush([...sweep.clearAway(removed, delivery.nowMs), ...records], delivery.nowMs)
   }
 }
 

@@ -6,6 +6,7 @@ import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { QueuedOfTopic } from '../../groups/job-port.js'
+import { JOBS_SCANNED_AT_ONCE } from '../../limits.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
 import type { JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
@@ -21,6 +22,7 @@ import { type JobFilter, jobChooser, kindChooser, NO_CONDITIONS, statesOf } from
 import { noLongerKept } from './job-refusals.js'
 import type { JobDetails, JobReports } from './job-reports.js'
 import { JobScans } from './job-scans.js'
+import { findByEnd } from './jobs-by-end.js'
 import type { JobsView } from './jobs-view.js'
 
 /** The states in which a job may have an error. */
@@ -40,6 +42,8 @@ export interface JobPage {
   readonly before?: number
   /** The `after` of the next page; null after the last. */
   readonly next: number | null
+  /** In a list by end: the `afterMs` of the next page. */
+  readonly nextMs?: number | undefined
 }
 
 /** The parts with which {@link JobQueries} works. */
@@ -130,8 +134,47 @@ export class JobQueries {
     const maySee = (kind: JobKind) => maySeeJob(principal, kind)
     const before = filter.before ?? this.#context.queue.logEndOffset
     const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
+    if (filter.isByEnd) return this.#listByEnd(principal, groups, { ...filter, before }, answer)
     const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, answer)
     this.#parts.sweep.whenSwept(() => this.select(groups, { ...filter, before }, maySee, describe))
+  }
+
+  #listByEnd(
+    principal: Principal,
+    groups: readonly string[],
+    filter: JobFilter,
+    then: (page: JobPage | GomqError) => void,
+  ): void {
+    const { jobs } = this.#context.state
+    const [states, limit] = [statesOf(filter), lookedAtOnce(filter)]
+    if (!states.every(isJobEnd))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'only finished jobs can be sorted by their end; name their states: done, dead or cancelled',
+      )
+    const fits = jobChooser(jobs, filter, (kind) => maySeeJob(principal, kind))
+    const isWanted = (key: number, kind: JobKind) => key < filter.before! && fits(key, kind)
+    const after = filter.after === null ? undefined : ([filter.after, filter.afterMs ?? 0] as const)
+    const wanted = {
+      groups,
+      states,
+      isNewestFirst: filter.isNewestFirst,
+      isWanted,
+      after,
+      skip: filter.skip ?? 0,
+      skipMax: this.#context.options.limits.groupMessagesPerTurn ?? JOBS_SCANNED_AT_ONCE,
+      limit,
+    }
+    this.#parts.sweep.whenSwept(() =>
+      findByEnd(this.scans, jobs.rows, wanted, (found) => {
+        const [ends, next] = [new Map(found), found[limit - 1]?.[0] ?? null]
+        const answer = (page: JobPage | GomqError) =>
+          then(page instanceof GomqError ? page : { ...page, nextMs: ends.get(page.next ?? -1) })
+        this.#withError([...ends.keys()], filter, (keys) =>
+          this.#describe(principal, { keys, next }, filter, (key) => key, answer),
+        )
+      }),
+    )
   }
 
   /** Like {@link counts}, for those children of a job that the user may see. @throws GomqError  as {@link get} */

@@ -1,6 +1,5 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import {
-  isJobEnd,
   JOB_PROGRESS_BYTES_MAX,
   type JobreqPacket,
   jobTraitsOf,
@@ -16,9 +15,11 @@ import type { EngineContext } from '../../engine-context.js'
 import { runFenced } from '../../fenced-request.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
-import { type Job, needsChildren } from '../../state/jobs/job.js'
-import { allows } from '../../state/jobs/transition.js'
+import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
+import { allows, ownStateOf } from '../../state/jobs/transition.js'
+import { flowEnding } from '../flows/flow-ending.js'
 import type { JobCancelling } from '../job-cancelling.js'
+import type { JobSweep } from '../upkeep/job-sweep.js'
 import { checkChangesJob, checkSeesJob, maySeeChild, maySeeJob, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -37,6 +38,7 @@ export interface JobRequestParts {
   readonly reports: JobReports
   readonly waiters: JobWaiters
   readonly cancelling: JobCancelling
+  readonly sweep: Pick<JobSweep, 'whenSwept'>
 }
 
 /** Answers questions about jobs and cancels them, for packets and for HTTP. It checks the rights of each caller. */
@@ -61,8 +63,10 @@ export class JobRequests {
       return { type: PacketType.JOBRESP, requestId, jobs, isCancelled: result === true }
     }
     if (action === 'cancel')
-      calls.once<boolean>(connection, packet, answerOf, (reply) =>
-        runFenced(connection, packet.fence, () => this.cancel(principal, packet, reply)),
+      calls.once<boolean | GomqError>(connection, packet, answerOf, (reply) =>
+        runFenced(connection, packet.fence, () =>
+          this.cancel(principal, packet, reply, packet.withChildren ? { refuse: reply } : undefined),
+        ),
       )
     else this.ask(principal, { ...packet, action }, nowMs, (jobs) => send(connection.id, answerOf(jobs)))
   }
@@ -81,7 +85,7 @@ export class JobRequests {
   addLines(group: string, offset: number, lines: readonly string[]): void {
     const { jobs, state, reserve } = this.#context
     const job = jobs.ofMessage(group, offset)
-    if (job === undefined || !allows(job.state, 'log') || state.erasures.has(offset) || lines.length === 0) return
+    if (job === undefined || !allows(ownStateOf(job), 'log') || state.erasures.has(offset) || lines.length === 0) return
     if (reserve.noRoom !== undefined || !jobs.watcher.admitNotes(job, lines.length)) return
     jobs.step(job, { type: 'log', attempt: this.#parts.groups.of(group).attemptOf(offset), lines })
     if (jobs.isFullWith()) this.#parts.groups.flush()
@@ -147,21 +151,29 @@ export class JobRequests {
   /**
    * Cancels a job, unless it has ended.
    * @param reply  called when the job's end has committed, with whether this call has caused it
+   * @param flow   if given, the job's descendants are cancelled too, and count for the reply
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED
    */
-  cancel(principal: Principal, address: JobAddress, reply: Reply<boolean>): void {
+  cancel(
+    principal: Principal,
+    address: JobAddress,
+    reply: Reply<boolean>,
+    flow?: { refuse(error: GomqError): void },
+  ): void {
     const { jobs, queue, delivery } = this.#context
-    const { groups, cancelling } = this.#parts
+    const { groups, cancelling, sweep } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'cancel')
     groups.of(kind.group).whenReady(() => {
       const job = jobs.get(key)
-      if (job === undefined || isJobEnd(job.stage)) {
-        groups.flush()
-        return queue.whenCommitted(() => reply(false))
-      }
-      cancelling.cancel(job, 'asked', reply.by)
-      cancelling.flush(recordsOf(reply, true), delivery.nowMs, () => reply(true))
+      if (flow || !isOpen(job)) groups.flush()
+      const records = flow && job ? flowEnding(this.#context, principal, 'cancel', job, reply.by) : []
+      if (records instanceof GomqError) return flow!.refuse(records)
+      if (isOpen(job)) cancelling.cancel(job!, 'asked', reply.by)
+      else if (records.length === 0) return queue.whenCommitted(() => reply(false))
+      const answer = () => reply(true)
+      cancelling.flush([...records, ...recordsOf(reply, true)], delivery.nowMs, flow ? undefined : answer)
+      if (flow) sweep.whenSwept(answer)
     })
   }
 

@@ -1,15 +1,17 @@
 import type { JobSelection, JobState } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { JOBS_SCANNED_AT_ONCE } from '../../limits.js'
-import type { JobChooser } from '../sorted-jobs.js'
+import type { JobChooser, TimeChooser } from '../sorted-jobs.js'
 
 /** A search through the lists of jobs. */
-interface Scan extends Pick<JobSelection, 'isNewestFirst' | 'after'> {
+export interface Scan extends Pick<JobSelection, 'isNewestFirst' | 'after'> {
   readonly groups: readonly string[]
   readonly states: readonly JobState[]
   /** Number of jobs that the first portion takes from each list, if that is enough for the caller. */
   readonly limit?: number
   readonly isWanted: JobChooser
+  /** Only for ended jobs. Others than those of the wanted times may be visited too. */
+  readonly wantsTimes?: TimeChooser
   /** Gets each wanted job once, in the order of adding. @returns whether to go on */
   visit(key: number, state: JobState): boolean
 }
@@ -53,7 +55,7 @@ export class JobScans {
 
   /** Goes equally far in all lists, so a job that changes its state is not missed. @returns where to go on */
   #portion(
-    { groups, states, isNewestFirst, isWanted, visit }: Scan,
+    { groups, states, isNewestFirst, isWanted, wantsTimes, visit }: Scan,
     after: number | null,
     countMax = JOBS_SCANNED_AT_ONCE,
   ): number | undefined {
@@ -71,7 +73,7 @@ export class JobScans {
     for (const { state, list } of lists) {
       // Half of the portion is shared equally, and half by the lengths of the lists.
       const limit = Math.min(countMax, Math.ceil(half / lists.length + (half * list.count) / total))
-      const { found, last } = list.find(start, step, limit, isWanted)
+      const { found, last } = list.find(start, step, limit, isWanted, wantsTimes)
       if (last !== undefined) end = Math.min(end, step * last)
       for (const key of found) wanted.push({ key, state })
     }

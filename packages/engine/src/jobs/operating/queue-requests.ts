@@ -84,7 +84,8 @@ export class QueueRequests {
       case 'runNow':
 
       case 'remove':
-        if (id !== null) return once((reply) => commands[action](principal, address, reply))
+        if (id !== null)
+          return once((reply) => commands[action](principal, address, reply, packet.withChildren === true))
         return once((reply) => commands.changeAll(principal, group, { ...selectionOf(packet), action }, reply))
       default:
         return once((reply) => this.#change(principal, packet, nowMs, reply))

@@ -22,6 +22,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
   if (state.erasures.has(offset) || state.erasures.has(key)) return 'erased'
   if (key < deletedBefore) return 'groupDeleted'
+  if (state.jobs.ending.of(key)) return 'withParent'
   const isPurged = key < purgedBefore && (state.jobs.updates.byKey.get(key)?.placedAt ?? key) < purgedBefore
   if (stage !== 'queued') {
     if (isPurged) return 'skipped'

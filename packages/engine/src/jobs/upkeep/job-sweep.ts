@@ -1,4 +1,5 @@
 import { isJobEnd, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
 import { offsetsOf, pairsOf } from '../../flat-ranges.js'
@@ -21,7 +22,7 @@ import { fateOf, isAhead, type JobFate, nextFateMs } from './job-fate.js'
 import { KeptJobs } from './kept-jobs.js'
 
 /** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
-const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped']
+const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped', 'withParent']
 
 /** Up to this length, looking up each page of a range is faster than sorting the pages of the index. */
 const SHORT_RANGE = 4_096
@@ -44,7 +45,7 @@ export class JobSweep implements Timed, TableWatcher {
   /** Number of ended jobs that this leader has forgotten before their time, for lack of room. */
   droppedEarly = 0
   readonly #context: EngineContext
-  readonly #parts: JobSweepParts
+  readonly #parts: JobSweepParts & { readonly ids: IdFilter }
   readonly #room: JobRoom
   readonly #kept: KeptJobs
   /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
@@ -59,6 +60,10 @@ export class JobSweep implements Timed, TableWatcher {
   readonly #overdue = new Set<number>()
   /** By blocked job, the position of the last seek for which its children were checked. */
   readonly #checkedSeeks = new Map<number, number>()
+  /** The jobs of removed flows that this portion has forgotten, with their ids. */
+  readonly #removed = new Map<JobRow, string>()
+  /** The groups for which jobs of ended flows wait. */
+  readonly #awaitedGroups = new Set<string>()
   /** The callers of {@link whenSwept}. */
   readonly #waiting: (() => void)[] = []
   #isLeading = false
@@ -66,7 +71,7 @@ export class JobSweep implements Timed, TableWatcher {
   /** The last turn whose portion was used up. */
   #spentTurn = -1
 
-  constructor(context: EngineContext, parts: JobSweepParts, room: JobRoom) {
+  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobRoom) {
     this.#room = room
     this.#context = context
     this.#parts = parts
@@ -102,7 +107,7 @@ export class JobSweep implements Timed, TableWatcher {
     for (const { name } of groups.values()) this.#hasNewKeep(name)
     // First, so that no child is forgotten before its parent is looked at.
     for (const key of jobs.parents)
-      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!.after)
+      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!)
     this.hasFiledAll = jobs.count === 0
     if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
   }
@@ -132,6 +137,8 @@ export class JobSweep implements Timed, TableWatcher {
         if (done) this.#sweeps.delete(name)
         else this.#look(value, records, nowMs)
       }
+    if (this.#removed.size > 0) records.push(...this.clearAway(this.#removed, nowMs))
+    this.#removed.clear()
     // Adds may wait for the room.
     const expireMax = budget.keptJobs.isFull ? perTurn : portion
     if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left === 0) {
@@ -158,12 +165,16 @@ export class JobSweep implements Timed, TableWatcher {
         return
       case 'jobsChanged':
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
+        if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
         return
+      case 'flowEnded':
+        return void this.#sweeps.set(record, record.keys.values())
       case 'jobUpdated':
         // It may have a new kind.
         jobs.states.unlist(state.jobs.get(record.key)!)
         return void jobs.file(jobs.committed(record.key)!)
       case 'jobsForgotten':
+        if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#lookAtParents(key)
         return this.#kept.handleForgotten(record.keys)
       case 'delays':
         for (let i = 0; i < record.due.length; i += 3)
@@ -225,9 +236,23 @@ export class JobSweep implements Timed, TableWatcher {
     this.release(job.key)
   }
 
+  /**
+   * Discards the dead letters of removed jobs, whose groups must be ready.
+   * @param removed  each job as it was before, with its id
+   * @returns the records that free their `dedupeId`s
+   */
+  clearAway(removed: Map<JobRow, string>, nowMs: number): readonly ControlRecord[] {
+    for (const { state, kind, offset } of removed.keys())
+      if (state === 'dead' && this.#context.state.groups.get(kind.group)?.dead.has(offset))
+        this.#parts.groups.of(kind.group).discard([offset])
+    return this.#parts.ids.removing(removed, nowMs)
+  }
+
   /** Ends the hold on its children of a parent that no longer needs them. */
   release(parent: number): void {
-    this.#lookSoon(this.#parts.parents.release(parent))
+    const children = this.#parts.parents.release(parent)
+    // One portion may release many wide parents, so their children get portions of their own.
+    if (children.length > 0) this.#sweeps.set(children, children.values())
   }
 
   /** A job that only waits for its time or for a worker needs no look. */
@@ -243,7 +268,12 @@ export class JobSweep implements Timed, TableWatcher {
   #handleChanged(job: JobRow | undefined): void {
     if (job === undefined || !this.#context.jobs.file(job)) return
     if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
-    else this.lookAt(job.key, 0)
+    if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.lookAt(job.key, 0)
+  }
+
+  #lookAtParents(child: number): void {
+    for (const key of this.#parts.parents.handleChanged(child))
+      if (isOpen(this.#context.state.jobs.get(key))) this.lookAt(key, 0)
   }
 
   /** @param offsets  of messages, or keys */
@@ -286,9 +316,8 @@ export class JobSweep implements Timed, TableWatcher {
     return known !== this.#keeps.get(name)
   }
 
-  /** Drops what only an open job needs. The parents that have watched it go on. */
+  /** Drops what only an open job needs. */
   #drop(key: number): void {
-    this.#lookSoon(this.#parts.parents.takeWatchers(key))
     if (this.#looks.count > 0) this.#looks.delete(key)
     for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
   }
@@ -298,25 +327,55 @@ export class JobSweep implements Timed, TableWatcher {
     this.#overdue.delete(key)
     this.#looks.delete(key)
     const job = jobs.committed(key)
+    if (job === undefined || !jobs.file(job)) return
+    const ending = state.jobs.ending.of(key)
     // A job with a pending change is handled when that has committed.
-    if (job === undefined || !jobs.file(job) || jobs.isPending(key)) return
+    if (jobs.isPending(key)) return void (ending && this.#overdue.add(key))
+    if (ending && !this.#isReadyToEnd(job.kind.group)) return void this.#overdue.add(key)
+    if (ending?.isRemoval && !this.#parts.parents.isHeld(key) && this.#remove(job)) return
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
     this.#room.spared.release(job)
+    if (job.wait !== undefined) this.#parts.parents.review(key)
     const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
-    if (fate === 'open' && job.state !== 'blocked') return this.#keepOpen(job, nowMs)
+    if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
     this.#looks.set(key, nowMs + JOB_LOOK_MS)
     if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
   }
 
+  /** Whether the group is ready. If not, the jobs of ended flows are swept again as soon as it is. */
+  #isReadyToEnd(group: string): boolean {
+    const messages = this.#parts.groups.of(group)
+    if (messages.prepare()) return true
+    if (this.#awaitedGroups.has(group)) return false
+    this.#awaitedGroups.add(group)
+    messages.whenReady(() => {
+      const { ending } = this.#context.state.jobs
+      this.#awaitedGroups.delete(group)
+      this.#sweeps.set(ending, ending.byKey.keys())
+      this.#context.turns.wake()
+    })
+    return false
+  }
+
+  /** Removes a job with its flow. @returns false if a worker has it, so that for now it can only be cancelled */
+  #remove(job: JobRow): boolean {
+    if ((isOpen(job) || job.state === 'cancelled') && this.#mayStillRun(job)) return false
+    if (isOpen(job)) this.#settle(job, 'withParent')
+    this.#removed.set(job, this.#context.jobs.idOf(job.key)!)
+    this.forget(job)
+    return true
+  }
+
   #keepOpen(job: JobRow, nowMs: number): void {
     const { state, jobs } = this.#context
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
     if (Number.isFinite(nextMs)) this.#looks.set(job.key, nextMs)
-    if (job.state === 'queued' || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
-    // Its time may have come, or a seek may have taken its retries and its worker.
+    const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
+    if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
+    // Its time may have come, a child may have changed, or a seek may have taken its retries and its worker.
     jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
   }
 
@@ -345,11 +404,11 @@ export class JobSweep implements Timed, TableWatcher {
     return isLoading ? isNoted : messages.holderOf(offset).isInWork
   }
 
-  /** Lets a blocked job be published if all its children have ended. @returns false if that must be tried again */
+  /** Lets a blocked job be published unless it waits for a child. @returns false if that must be tried again */
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
-    const { state, jobs } = this.#context
+    const { jobs } = this.#context
     const { key, wait } = job
-    const waits = this.#parts.parents.watch(key, (child) => isOpen(state.jobs.get(child)))
+    const waits = this.#parts.parents.waits(key)
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
@@ -381,7 +440,8 @@ export class JobSweep implements Timed, TableWatcher {
     const { groups, cancelling } = this.#parts
     const { key, offset, kind } = job
     const reason = fate === 'overlooked' ? 'gone' : fate
-    const by = this.#context.state.droppers.of(kind, reason)
+    const { jobs, droppers } = this.#context.state
+    const by = jobs.ending.of(key)?.by || droppers.of(kind, reason)
     if (job.stage !== 'queued') {
       cancelling.cancel(job, reason, by)
       return true
@@ -400,7 +460,7 @@ export class JobSweep implements Timed, TableWatcher {
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
       (reason === 'expired' && isNoted) ||
-      ['erased', 'topicDeleted', 'topicLeft'].includes(reason) ||
+      ['erased', 'topicDeleted', 'topicLeft', 'withParent'].includes(reason) ||
       (reason === 'skipped' && offset !== key)
     if (isInGroup) cancelling.cancel(job, reason, by)
     else this.#context.jobs.step(job, { type: 'cancel', reason, by })

@@ -28,7 +28,8 @@ export class JobReasons {
   of(job: JobRow): JobWaitFacts {
     const [{ state, jobs, reserve }, facts, nowMs] = [this.#context, this.#facts, this.#nowMs]
     const lastMs = Math.max(job.atMs, jobs.runs.of(job.key)?.begunMs ?? 0)
-    if (job.state === 'blocked') return { reason: 'children', since: lastMs }
+    if (job.state === 'blocked')
+      return { reason: 'children', since: lastMs, heldBy: jobs.idOf(jobs.parents.failedChildOf(job.key) ?? -1) }
     const isPublished = job.stage === 'queued'
     const message = isPublished ? facts.stateOf(job.offset) : undefined
     if (message?.state === 'inWork') return this.#withWorker(job, message.member, message.isBegun, lastMs)

@@ -1,5 +1,13 @@
-import { isOfQueue, JOB_ROWS_LEVEL, type JobColumns, QUEUES_LEVEL, valueAt } from '@gomq/protocol/internal'
+import {
+  isOfQueue,
+  JOB_ROWS_LEVEL,
+  type JobColumns,
+  QUEUE_CALLS_LEVEL,
+  QUEUES_LEVEL,
+  valueAt,
+} from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
+import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
@@ -77,6 +85,7 @@ export type JobRecord =
   /** The same for the lines of logs. */
   | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptPlace[] }
   | JobUpdatedRecord
+  | FlowEndedRecord
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
    * An operator has moved the group to `before`, or has deleted it when the log ended there. The leader then cancels
@@ -99,20 +108,32 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
   jobsAdded: {
     type: 62,
     level: JOBS_LEVEL,
-    levelOf: ({ jobKind, columns }) =>
-      columns ? JOB_ROWS_LEVEL : isOfQueue(jobKind.group) ? QUEUES_LEVEL : JOBS_LEVEL,
+    levelOf: ({ jobKind, columns, wait }) =>
+      wait?.onChildFailure
+        ? QUEUE_CALLS_LEVEL
+        : columns
+          ? JOB_ROWS_LEVEL
+          : isOfQueue(jobKind.group)
+            ? QUEUES_LEVEL
+            : JOBS_LEVEL,
     toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
       [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
       // Only jobs of queues have columns, and only others are marked as keyless.
-      ...(columns ? [[columns.topics, columns.keepMs]] : isKeyless ? [true] : laterParent ? [null] : []),
-      ...(laterParent ? [laterParent] : []),
+      ...(columns
+        ? [[columns.topics, columns.keepMs]]
+        : isKeyless
+          ? [true]
+          : laterParent || wait?.onChildFailure
+            ? [null]
+            : []),
+      ...(wait?.onChildFailure ? [laterParent ?? null, wait.onChildFailure] : laterParent ? [laterParent] : []),
     ],
     fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, last, ...more]) => {
       const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
-      const wait = after === null ? undefined : { after, dueMs }
+      const wait = after === null ? undefined : { after, dueMs, onChildFailure: more.at(1) }
       const jobKind = { group, topic, user, keepMs, ttlMs }
-      const laterParent = more.at(0)
+      const laterParent = more.at(0) ?? undefined
       const rest = Array.isArray(last)
         ? { columns: { topics: last[0], keepMs: last[1] } }
         : { isKeyless: last ?? undefined }
@@ -201,6 +222,12 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       copies,
       placedAt,
     }),
+  },
+  flowEnded: {
+    type: FLOW_ENDED_TYPE,
+    level: QUEUE_CALLS_LEVEL,
+    toBody: ({ keys, isRemoval, by }) => [keys, isRemoval, by],
+    fromBody: ([keys, isRemoval, by]) => ({ kind: 'flowEnded', keys, isRemoval, by }),
   },
   jobsForgotten: {
     type: 64,

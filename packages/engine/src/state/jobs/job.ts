@@ -1,4 +1,4 @@
-import { isJobEnd, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, type JobState, type StoppingRule } from '@gomq/protocol/internal'
 
 /** The states that the log records. The others are states of the message in its group. */
 export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>
@@ -18,6 +18,7 @@ export const CANCEL_REASONS = {
   notPublished: 'its delayed message was cancelled or replaced',
   gone: 'its message is no longer in the log',
   topicLeft: 'its group has not read its topic for seven days',
+  withParent: 'its parent was cancelled or removed with its children',
 } as const
 
 /** A key of {@link CANCEL_REASONS}. */
@@ -60,6 +61,8 @@ export interface JobWait {
   readonly after: readonly number[]
   /** When its own delay ends, ms since 1970. */
   readonly dueMs: number
+  /** Undefined: it runs however its children have ended. */
+  readonly onChildFailure?: StoppingRule | undefined
 }
 
 /** What changes in the life of a job. */
@@ -149,6 +152,11 @@ export class JobCopy<State> implements Job {
 /** Whether the job has not ended. @param job  undefined: it is forgotten */
 export function isOpen(job: Job | undefined): boolean {
   return job !== undefined && !isJobEnd(job.stage)
+}
+
+/** Whether the job has ended without being done. @param job  undefined: it is forgotten */
+export function hasFailed(job: JobStep | undefined): boolean {
+  return job?.stage === 'dead' || job?.stage === 'cancelled'
 }
 
 /** A dead parent keeps its children, because it may be redriven. */

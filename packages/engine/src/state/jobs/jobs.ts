@@ -1,11 +1,18 @@
 import { invariant, type Offset } from '@gomq/protocol'
-import { isJobEnd, JOB_LOG_LINES_MAX, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
+import {
+  isJobEnd,
+  JOB_LOG_LINES_MAX,
+  JOB_ROWS_LEVEL,
+  QUEUE_CALLS_LEVEL,
+  type StoppingRule,
+} from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import { ATTEMPTS_MAX } from '../groups/failed-attempts.js'
 import { Inheritance } from '../inheritance.js'
 import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import { type Row, type StateRows, sparseRows } from '../state-rows.js'
+import { EndingJobs } from './ending-jobs.js'
 import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { ENDED_JOB_BYTES, extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JobKinds } from './job-kinds.js'
@@ -72,6 +79,8 @@ export class Jobs implements Feature {
   readonly messageKeys: MessageKeys = new MessageKeys((key) => this.rows.rowOfKey(key) !== NO_ROW)
   /** @internal */
   readonly updates: JobUpdates = new JobUpdates()
+  /** @internal */
+  readonly ending: EndingJobs = new EndingJobs((key) => this.rows.rowOfKey(key) !== NO_ROW)
   /** The jobs that are not inherited, open or ended. */
   readonly kept: JobHoldings = new JobHoldings()
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
@@ -117,6 +126,8 @@ export class Jobs implements Feature {
       restore: (rows) => this.#awaitParent(rows.number(), rows.text()),
     },
     this.#columnPart(159, 'cancelledBy', (rows) => this.#sharedCanceller(rows.text())),
+    { kind: 84, level: QUEUE_CALLS_LEVEL, entries: () => this.#ruleRows(), restore: (rows) => this.#restoreRule(rows) },
+    this.ending.snapshot,
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
@@ -272,6 +283,7 @@ export class Jobs implements Feature {
       for (const [key, , at] of record.failures) this.#pin(this.#failures, key, [at])
     else if (record.kind === 'jobsLogged') for (const [key, , at] of record.lines) this.#pin(this.#lines, key, [at])
     else if (record.kind === 'jobUpdated') this.#resize(record.key, () => this.#update(record))
+    else if (record.kind === 'flowEnded') this.ending.apply(record)
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
       const group = this.#groups.get(record.group)
@@ -352,6 +364,7 @@ export class Jobs implements Feature {
     if (row === NO_ROW) return
     this.#leave(row, key)
     this.#enter(row, key, step)
+    this.ending.handleChanged(key, step.stage)
   }
 
   #update(record: JobUpdatedRecord): void {
@@ -359,7 +372,7 @@ export class Jobs implements Feature {
     const { kind, wait } = this.get(key)!
     this.rows.setKind(this.rows.rowOfKey(key), this.kinds.add({ ...kind, topic }))
     this.kinds.remove(kind)
-    if (wait !== undefined) this.#waits.set(key, { after: wait.after, dueMs })
+    if (wait !== undefined) this.#waits.set(key, { ...wait, dueMs })
     this.updates.set(key, record)
   }
 
@@ -379,6 +392,7 @@ export class Jobs implements Feature {
     this.#lines.delete(key)
     this.updates.forget(key)
     this.runs.forget(key)
+    this.ending.handleChanged(key, undefined)
     this.messageKeys.forget(key)
     this.kinds.remove(this.rows.kindAt(row))
     this.rows.remove(row)
@@ -522,6 +536,15 @@ export class Jobs implements Feature {
   #sharedCanceller(name: string): string {
     if (name !== this.#lastCanceller) this.#lastCanceller = name
     return this.#lastCanceller
+  }
+
+  #ruleRows(): Iterable<Row> {
+    return sparseRows(this.#waits, ([key, { onChildFailure }]) => onChildFailure && [key, onChildFailure])
+  }
+
+  #restoreRule(rows: StateRows): void {
+    const [key, onChildFailure] = [rows.number(), rows.text() as StoppingRule]
+    if (this.#waits.has(key)) this.#waits.set(key, { ...this.#waits.get(key)!, onChildFailure })
   }
 
   *#groupRows(): Generator<Row> {

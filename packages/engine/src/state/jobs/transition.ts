@@ -70,9 +70,14 @@ export function allows(state: JobState, event: JobEvent['type']): boolean {
   return STEPS[state][event] !== undefined
 }
 
+/** The state whose steps a job takes. A published parent that is `blocked` again takes those of `queued`. */
+export function ownStateOf({ state, stage }: JobRow): JobState {
+  return state === 'blocked' ? stage : state
+}
+
 /** The job after an event, which its state must {@link allows allow}. Nothing else changes a job. */
 export function transition(row: JobRow, event: JobEvent, nowMs: number): JobRow {
-  const next = STEPS[row.state][event.type]
+  const next = STEPS[ownStateOf(row)][event.type]
   if (next === undefined) invariant(false, `a job that is ${row.state} cannot ${event.type}`)
   const job = storedAfter(row, event, nowMs)
   if (next === 'same') return rowOf(job, row.state, row.attempt, row.dueMs)

@@ -130,6 +130,6 @@ test('a flow that is removed leaves no watch of its child in memory', () => {
   const bench = new QueueBench()
   bench.add(queueJob(1), queueJob(2, { after: [1] }))
   expect(bench.changeAll('remove', 'blocked', 'queued')).toMatchObject([{ count: 2 }])
-  const [, [child]] = hold.mock.calls[0]!
-  expect([...(hold.mock.contexts[0] as JobParents).takeWatchers(child!)]).toEqual([])
+  const [child] = hold.mock.calls[0]![1].after
+  expect([...(hold.mock.contexts[0] as JobParents).handleChanged(child!)]).toEqual([])
 })

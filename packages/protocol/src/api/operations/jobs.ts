@@ -1,3 +1,4 @@
+import { CHILD_FAILURE_RULES } from '../../flows.js'
 import { JOB_KIND_BYTES_MAX, JOB_TIMEOUT_MS_MAX, type JobTraits } from '../../job-topics.js'
 import { GROUP_ATTEMPTS_MAX, GROUP_PRIORITY_MAX, TRANSACTION_BATCHES_MAX } from '../../limits.js'
 import {
@@ -12,7 +13,16 @@ import { bodySchema, digits, flag, oneOf, parseFields, refuse, required, text, w
 import type { Fields, Operation } from '../operation.js'
 import { milliseconds } from '../parts/amount.js'
 import { GROUP_SETTINGS_FIELDS, groupName, queueName } from '../parts/group-fields.js'
-import { CHOICE_FIELDS, type JobChoice, type JobOwner, jobId, jobIds, VALUE_LENGTH } from '../parts/job-choice.js'
+import {
+  CHOICE_FIELDS,
+  type FlowChoice,
+  type JobChoice,
+  type JobOwner,
+  jobId,
+  jobIds,
+  VALUE_LENGTH,
+  WITH_CHILDREN,
+} from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { mapJobs } from '../parts/job-list.js'
 import { CONTENT_FIELDS, type MessageContent } from '../parts/message-fields.js'
@@ -31,6 +41,8 @@ export interface NewJob extends MessageContent {
   readonly keepMs?: number | undefined
   /** The ids of the jobs that must end first. */
   readonly after?: readonly string[] | undefined
+  /** What the job does if one of those is dead or cancelled; `run` by default. */
+  readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
   /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
   readonly followUpOf?: string | undefined
   readonly ttlMs?: number | undefined
@@ -103,6 +115,11 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
       "Milliseconds to keep the finished job and its result; by default the queue's setting, or an hour in a group. In a group, the payload stays in the log.",
     ),
     after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first.'),
+    onChildFailure: oneOf(
+      CHILD_FAILURE_RULES,
+      'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail`.',
+      'run',
+    ),
     followUpOf: jobId(
       'The id of the running job whose worker enqueues this one. A full broker keeps room for such jobs, and may raise their priority.',
     ),
@@ -185,16 +202,16 @@ export const getJob: Operation<
   problems: [403, 404],
 }
 
-export const cancelJob: Operation<JobChoice, { readonly isCancelled: boolean }> = {
+export const cancelJob: Operation<FlowChoice, { readonly isCancelled: boolean }> = {
   method: 'DELETE',
   path: '/v1/jobs',
   right: 'user',
   summary: 'Cancels a job that the user has enqueued, or whose topic the user may administer.',
-  input: CHOICE_FIELDS,
+  input: { ...CHOICE_FIELDS, children: flag(WITH_CHILDREN) },
   answer: {
     description: 'The job has finished.',
     shape: object<{ readonly isCancelled: boolean }>({
-      isCancelled: boolean('False if the job had already finished.'),
+      isCancelled: boolean('False if the job had already finished, and with `children` its descendants too.'),
     }),
   },
   problems: [403, 404],

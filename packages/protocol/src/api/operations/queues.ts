@@ -11,11 +11,13 @@ import { DRY_RUN } from '../parts/dry-run.js'
 import { ERROR_KIND_LENGTH_MAX } from '../parts/error-kind.js'
 import {
   CHOICE_FIELDS,
+  type FlowChoice,
   type JobChoice,
   type JobOwner,
   jobIds,
   OWNER_FIELDS,
   VALUE_LENGTH,
+  WITH_CHILDREN,
 } from '../parts/job-choice.js'
 import { JOB_SHAPE, type JobInfo } from '../parts/job-info.js'
 import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
@@ -176,6 +178,8 @@ const QUERY_FIELDS = {
 /** The jobs of a list, and how they are shown. */
 export interface JobListing extends JobQuery, JobParent {
   readonly order?: 'oldest' | 'newest' | undefined
+  /** The time that `order` goes by; `added` by default. `ended` needs `states`, which must be final. */
+  readonly sortBy?: 'added' | 'ended' | undefined
   /** How many jobs to leave out at the start. */
   readonly skip?: number | undefined
   /** Longer values and results are cut to this many characters. */
@@ -192,8 +196,13 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
     parent,
     order: oneOf(
       ['oldest', 'newest'],
-      'Sort order, by enqueue time. Children are always sorted by state, unfinished ones first.',
+      'Sort order. Children are always sorted by state, unfinished ones first.',
       'oldest',
+    ),
+    sortBy: oneOf(
+      ['added', 'ended'],
+      'The time that `order` goes by. `ended` needs `states`, which must be final.',
+      'added',
     ),
     skip: digits(
       0,
@@ -209,7 +218,7 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
         description: '`next` of the page before. Jobs that were enqueued after the first page are left out.',
       },
       parse: (text, name) =>
-        typeof text === 'string' && /^\d{1,35}$/.test(text)
+        typeof text === 'string' && /^\d{1,50}$/.test(text)
           ? text
           : refuse(`the query parameter ${name} is not the next of a page`),
     },
@@ -238,7 +247,10 @@ export const retryJob: JobChange = jobChange('/v1/jobs/retry', 'Retries a dead j
 
 export const runJob: JobChange = jobChange('/v1/jobs/run', 'Runs a delayed or retrying job now.')
 
-export const removeJob: JobChange = jobChange('/v1/jobs/remove', 'Removes a job that is not running, with its result.')
+export const removeJob: Operation<FlowChoice, { readonly isChanged: true }> = {
+  ...jobChange('/v1/jobs/remove', 'Removes a job that is not running, with its result.'),
+  input: { ...CHOICE_FIELDS, children: oneOf([true, false], WITH_CHILDREN, false) },
+}
 
 /** A change of a queue's job. What is left out stays as it is. */
 export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'encoding' | 'headers'>> {

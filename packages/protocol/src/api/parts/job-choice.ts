@@ -61,3 +61,9 @@ export const VALUE_LENGTH: Field<number> = digits(
   Number.MAX_SAFE_INTEGER,
   'Longer values and results are cut to this many characters.',
 )
+
+/** A job to cancel or to remove. */
+export type FlowChoice = JobChoice & { readonly children?: boolean | undefined }
+
+/** Describes the `children` of a {@link FlowChoice}. */
+export const WITH_CHILDREN = 'Includes all its descendants, even running ones, except those that another parent needs.'

@@ -41,7 +41,15 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     { requester, traced }: Caller,
   ) {
     const topic = topicFor(group, fields.topic, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
-    const { unique, uniqueWhile, keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT, after } = fields
+    const {
+      unique,
+      uniqueWhile,
+      keepMs = isOfQueue(group) ? 0 : JOB_KEEP_MS_DEFAULT,
+      after,
+      onChildFailure = 'run',
+    } = fields
+    if (onChildFailure !== 'run' && after === undefined)
+      refuse('onChildFailure is for a parent; name its children in after')
     if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
     const id = randomBytes(12).toString('hex')
     const headers = { ...fields.headers, [JOB_HEADER]: id }
@@ -70,6 +78,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       keepMs,
       names: unique === undefined ? null : [unique],
       after: children,
+      onChildFailure: children === null || onChildFailure === 'run' ? null : onChildFailure,
       isUniqueWhileWaiting: uniqueWhile === 'waiting',
     }
     return { batch: batchWith(topic), ids, jobs, followUpOf: fields.followUpOf, promoted }

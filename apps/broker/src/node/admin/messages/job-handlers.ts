@@ -41,13 +41,14 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
       }
       return withWaits(broker, requester, [withShortValues(whole ?? jobJson(job!), valueLength)])[0]!
     },
-    cancelJob: async (choice, caller) => {
+    cancelJob: async ({ children, ...choice }, caller) => {
       const { requester, memory } = caller
       const { answer } = await storedChange(
         broker,
         memory,
         (isCancelled: boolean) => ({ answer: { isCancelled } }),
-        ({ jobs }, _, reply) => jobs.cancel(requester, addressOf(choice), givenBy(caller, reply)),
+        ({ jobs }, _, reply) =>
+          jobs.cancel(requester, addressOf(choice), givenBy(caller, reply), children ? { refuse: reply } : undefined),
       )
       return answer
     },

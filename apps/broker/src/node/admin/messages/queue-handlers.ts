@@ -45,6 +45,9 @@ const QUEUES_AT_ONCE = 100
 /** Milliseconds between two counts of a request that waits. */
 const COUNT_AGAIN_MS = 100
 
+/** A cursor of a list by end begins with the sum of this and the time of the last job, which has 15 digits. */
+const END_MARK = 9e14
+
 /** How far a change of many jobs has come. It is stored with each step, so that a resent request goes on from there. */
 interface Progress extends ChangedJobs {
   /** Where it has begun. */
@@ -68,14 +71,14 @@ export function queueHandlers(
   | 'removeJobs'
 > {
   const change =
-    (command: BulkChange['action']): Handlers['retryJob'] =>
-    async (choice, caller) => {
+    (command: BulkChange['action']): Handlers['removeJob'] =>
+    async ({ children, ...choice }, caller) => {
       const { answer } = await storedChange(
         broker,
         caller.memory,
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
         ({ jobCommands }, _, reply) =>
-          jobCommands![command](caller.requester, addressOf(choice), givenBy(caller, reply)),
+          jobCommands![command](caller.requester, addressOf(choice), givenBy(caller, reply), children),
       )
       return answer
     }
@@ -111,17 +114,22 @@ export function queueHandlers(
       }
     },
 
-    listJobs: async ({ order, valueLength, after, limit, skip, ...query }, { requester, hold }) => {
+    listJobs: async ({ order, sortBy, valueLength, after, limit, skip, ...query }, { requester, hold }) => {
       if (skip && (query.error ?? query.errorKind) !== undefined)
         refuse('skip does not work with error or errorKind; go on with after')
       const [owner, work] = [ownerOf(query), new LongWork()]
       const wanted = Math.min(limit, LISTED_JOBS_MAX)
       const items: JobInfo[] = []
-      let [from, before] = placeIn(after)
+      const isByEnd = sortBy === 'ended'
+      if (isByEnd && 'parent' in owner) refuse('children are sorted by their states; leave sortBy out')
+      let [afterMs, place] = isByEnd && after !== undefined ? endIn(String(after)) : [undefined, after]
+      let [from, before] = placeIn(place)
       for (let steps = 1; ; steps++) {
         const filter = {
           ...filterOf(query, from, requester),
           before,
+          isByEnd,
+          afterMs,
           isNewestFirst: order === 'newest',
           limit: wanted - items.length,
           skip: from === null ? skip : 0,
@@ -139,8 +147,9 @@ export function queueHandlers(
         if (next === null) return { items }
         if (order !== 'newest') before = page.before
         if (filter.hasError === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
-          return { items, next: cursorOf(next, before) }
+          return { items, next: (isByEnd ? String(END_MARK + page.nextMs!) : '') + cursorOf(next, before) }
         from = next
+        afterMs = page.nextMs
         await work.pause()
       }
     },
@@ -283,6 +292,12 @@ function cursorOf(after: number, before: number | undefined): string {
   if (before === undefined) return String(after)
   const head = `${800 + String(after).length}${after}`
   return head + String(before - after).padStart(16 - head.length, '0')
+}
+
+/** Splits the cursor of a list by end. */
+function endIn(cursor: string): [endMs: number, rest: string] {
+  const [, head, rest] = /^(9\d{14})(\d+)$/.exec(cursor) ?? refuse('after is not the next of a page with this sortBy')
+  return [Number(head) - END_MARK, rest!]
 }
 
 /** The reverse of {@link cursorOf}. */

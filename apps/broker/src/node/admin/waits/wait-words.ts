@@ -70,7 +70,12 @@ export function waitWords(
     busy: [`a busy worker${named}`, `Start more workers, or look for jobs that hang: ${jobs('list', 'inWork')}`],
     running: [`a running handler${named}`, 'If it hangs, cancel the job or restart the worker.'],
     retry: ['a retry', `Fix the cause of the error. To retry all now: ${jobs('run', 'retrying')}`],
-    children: ['children to finish', `To see why they wait: gomqctl jobs list --parent ${id}`],
+    children: heldBy
+      ? [
+          `its child ${heldBy}, which is dead or cancelled`,
+          `To run a dead child again: gomqctl jobs retry ${heldBy}. To go on without it: gomqctl jobs remove ${heldBy}`,
+        ]
+      : ['children to finish', `To see why they wait: gomqctl jobs list --parent ${id}`],
     delay: ['the end of a delay', `To start that job now: gomqctl jobs run ${id}`],
   }
   const [text, advice] = words[reason]

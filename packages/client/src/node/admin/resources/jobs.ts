@@ -16,6 +16,7 @@ import type {
   NewQueueJob,
   QueueInfo,
 } from '@gomq/protocol/api/internal'
+import type { JobEndOptions } from '../../jobs/job.js'
 import { type AdminCalls, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 
@@ -61,7 +62,7 @@ export class JobsAdmin {
   }
 
   /** Cancels a job, unless it has ended. */
-  cancel(job: string | JobChoice, options?: CallOptions): Promise<{ readonly isCancelled: boolean }> {
+  cancel(job: string | JobChoice, options?: JobEndOptions & CallOptions): Promise<{ readonly isCancelled: boolean }> {
     return this.#calls.call('cancelJob', choiceOf(job), options)
   }
 
@@ -81,7 +82,7 @@ export class JobsAdmin {
   }
 
   /** Removes a job that is not running, with its result. */
-  async remove(job: string | JobChoice, options?: CallOptions): Promise<void> {
+  async remove(job: string | JobChoice, options?: JobEndOptions & CallOptions): Promise<void> {
     await this.#calls.call('removeJob', choiceOf(job), options)
   }
 

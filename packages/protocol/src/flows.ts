@@ -1,0 +1,5 @@
+/** What a parent may do if a child is dead or cancelled. The first is the default. */
+export const CHILD_FAILURE_RULES = ['run', 'wait', 'fail'] as const
+
+/** The rules that keep the parent from running. Only these are sent and stored. */
+export type StoppingRule = 'wait' | 'fail'
