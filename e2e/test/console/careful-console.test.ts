@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
-import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { browserMissing, expectAccessible, launchBrowser } from '../support/clients/browser.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { DemoProcess } from '../support/processes/demo-process.js'
 
@@ -146,6 +146,7 @@ describe('with an empty broker', () => {
     process.kill(broker.pid, 'SIGSTOP')
     await page.getByRole('heading', { name: 'The broker does not answer.' }).waitFor()
     await see(page, 'These numbers are out of date')
+    await expectAccessible(page)
     process.kill(broker.pid, 'SIGCONT')
     await page.getByText('These numbers are out of date').waitFor({ state: 'detached' })
 
