@@ -2,7 +2,7 @@ import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { ClusterNetwork } from '../support/faults/cluster-network.js'
 import type { BrokerProcess } from '../support/processes/broker-process.js'
-import { ClusterProcesses, inSyncCount } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses, inSyncCount, PATIENT } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { preStop } from '../support/processes/pre-stop.js'
 import { until } from '../support/until.js'
@@ -10,8 +10,6 @@ import { until } from '../support/until.js'
 skipWithoutEtcd()
 
 const WAITS = 'other brokers must be in sync'
-/** No broker leaves the in-sync set or the registry for its silence while a test runs. */
-const PATIENT = ['--replica-lag-ms', '60000', '--lease-ms', '60000']
 
 test('two brokers that are told to stop together go one after the other, and all go at an uninstall', async () => {
   await using cluster = await ClusterProcesses.start()

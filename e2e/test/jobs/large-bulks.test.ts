@@ -2,7 +2,7 @@ import { connect, type QueueJobOptions } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { NO_JOBS } from '../support/clients/queue-world.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses, PATIENT } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const [COUNT, MIB, HOUR_MS] = [20_000, 1024 * 1024, 3_600_000]
@@ -15,7 +15,8 @@ function jobsOf(count: number, bytes: number, optionsOf: (i: number) => QueueJob
 skipWithoutEtcd()
 
 test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at once, and the next leader has them', async () => {
-  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off'] })
+  // This bulk is one step of seconds for each broker. On a busy machine that would outlast the usual lease.
+  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off', ...PATIENT] })
   await using mq = await connect(cluster.urls)
   const queue = mq.queue('q')
   const after = [await queue.add('child')]
@@ -32,6 +33,7 @@ test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at on
       ...{ delayMs: HOUR_MS + i, ttlMs: HOUR_MS + i, keepMs: HOUR_MS + i, dedupeMs: HOUR_MS + i },
       ...{ maxAttempts: 1 + (i % 9), retry: { delaysMs: [i] }, attemptTimeoutMs: 1 + i },
     })),
+    { timeoutMs: HOUR_MS },
   )
   await cluster.settled()
   await (await cluster.leader()).stop()

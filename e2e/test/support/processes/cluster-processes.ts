@@ -5,6 +5,9 @@ import { until } from '../until.js'
 import { BrokerProcess } from './broker-process.js'
 import { EtcdProcess } from './etcd-process.js'
 
+/** Flags with which no broker leaves the in-sync set or the registry for its silence while a test runs. */
+export const PATIENT: readonly string[] = ['--replica-lag-ms', '60000', '--lease-ms', '60000']
+
 /** Options of a cluster that a test starts. */
 export interface ClusterOptions {
   /** Brokers, 3 by default. */
