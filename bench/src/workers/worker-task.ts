@@ -14,7 +14,7 @@ export type WorkerTask = {
 } & Role
 
 /** What a worker does. */
-export type Role = ProduceTask | ConsumeTask | ShareTask | CrowdTask | AwaitedTask | PacedTask | CallTask
+export type Role = ProduceTask | ConsumeTask | ShareTask | CrowdTask | AwaitedTask | PacedTask | CallTask | EverydayTask
 
 /** Publishes as fast as it can. */
 export interface ProduceTask {
@@ -85,6 +85,14 @@ export interface CallTask {
   readonly callers: number
   readonly variant: JobVariant
   readonly sec: number
+}
+
+/** Adds a fixed number of jobs, and handles them in the same process. */
+export interface EverydayTask {
+  readonly kind: 'everyday'
+  readonly callers: number
+  readonly concurrency: number
+  readonly awaitsResults: boolean
 }
 
 /** Publishes at a fixed rate, however fast the broker is. */

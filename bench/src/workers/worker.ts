@@ -2,6 +2,7 @@ import { LoopProfiler } from '../profile/profiler.js'
 import { call } from './call.js'
 import { consume } from './consume.js'
 import { crowd } from './crowd.js'
+import { everyday } from './everyday.js'
 import { publishPaced } from './paced.js'
 import { type Measured, produce, publishAwaited } from './produce.js'
 import { share } from './share.js'
@@ -39,6 +40,7 @@ function work(): Promise<Measured> {
   if (task.kind === 'awaited') return publishAwaited(task, orders)
   if (task.kind === 'paced') return publishPaced(task, orders)
   if (task.kind === 'call') return call(task, orders)
+  if (task.kind === 'everyday') return everyday(task, orders)
   if (task.kind === 'share') return share(task, orders)
   if (task.kind === 'crowd') return crowd(task, orders)
   return consume(task, orders)

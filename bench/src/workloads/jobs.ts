@@ -7,6 +7,7 @@ import { measure } from './measure.js'
 import type { Workload, WorkloadContext } from './workload.js'
 
 const OBJECT_BYTES = 500
+const EVERYDAY_BYTES = 450
 const CONCURRENCY = 10
 
 /** BullMQ's worker takes each job with a call of its own, so with many callers it gets the best of these. */
@@ -63,6 +64,38 @@ export const results: Workload = {
         stage.begin()
         caller.start(0)
         const done = await caller.done
+        return { figure: done, all: [done], messages: done.messages }
+      })
+      figures.push(figure)
+    }
+    return figures
+  },
+}
+
+/** The cases of {@link everyday}: how many jobs come before the measurement, and how many are measured. */
+const EVERYDAY = [
+  { name: 'new', callers: 1, awaitsResults: false, before: 0, jobs: 2000 },
+  { name: 'warm', callers: 1, awaitsResults: false, before: 8000, jobs: 4000 },
+  { name: 'results', callers: 1, awaitsResults: true, before: 8000, jobs: 2000 },
+  { name: 'ten', callers: 10, awaitsResults: false, before: 8000, jobs: 10_000 },
+]
+
+/** Jobs at the load that most services have. */
+export const everyday: Workload = {
+  name: 'everyday',
+  about: `one process adds jobs of ${EVERYDAY_BYTES} bytes, and its worker with concurrency ${CONCURRENCY} returns a result for each. \`new\` is one caller's first 2,000 jobs in new processes. The others begin after 8,000 jobs: one caller, one that awaits each result, and ten`,
+  by: 'rate',
+  systems: ['gomq', ...BULLMQ],
+  run: async (system, context) => {
+    const figures: Figure[] = []
+    for (const { name, before, jobs, ...how } of EVERYDAY) {
+      const what = caseOf(`everyday ${name}`, { ...context, messageBytes: EVERYDAY_BYTES })
+      const figure = await measure(system, context, what, async (stage) => {
+        const service = await stage.worker({ kind: 'everyday', concurrency: CONCURRENCY, ...how })
+        await service.warmUp(Math.min(before, context.messages), context.timeLimitSec)
+        stage.begin()
+        service.start(Math.min(jobs, context.messages))
+        const done = await service.done
         return { figure: done, all: [done], messages: done.messages }
       })
       figures.push(figure)

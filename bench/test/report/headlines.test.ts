@@ -6,7 +6,7 @@ import { rowsOf } from '../support/table-rows.js'
 const README = 'A\n<!-- begin: npm run bench -- --reprint -->\nstale\n<!-- end -->\nB\n'
 
 test('the best figure of a row is bold also if GoMQ loses, and a broker without a result borrows none', () => {
-  const [many, one] = [{ workload: 'add 1000' }, { workload: 'add 1' }]
+  const [many, one] = [{ workload: 'add 1000' }, { workload: 'everyday warm' }]
   const results = resultsOf([
     comparisonOf('rate', [
       figureOf('gomq', 1_234_567, many),
@@ -23,7 +23,7 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
   expect(after).not.toContain('stale')
   expect(rowsOf(after.match(/^\|.*$/gm)!.join('\n'))).toEqual([
     ['`queue.add`, 1,000 callers (jobs/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
-    ['`queue.add`, one caller (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
+    ['a small service, one caller, warm (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
   ])
 })
 
