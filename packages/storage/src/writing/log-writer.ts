@@ -304,7 +304,8 @@ export class LogWriter {
     // round of its own. If nothing is queued, `#run` only checks the file. It must still await once, so that its caller
     // sets `#rounds` before `#run` clears it.
     await (this.#queue.length > 0 ? this.#context.gather() : Promise.resolve())
-    // The file is checked before the write: if another program has truncated it, writing would leave a gap.
+    // If another program has truncated the file, writing would leave a gap. Its path is checked after the sync.
+    if (this.#queue.length > 0 && this.#file.hasAtLeast?.(this.#state.active.index!.bytes)) return
     const restored = this.#keptPlace()
     if (restored !== undefined) await restored
   }
