@@ -172,10 +172,8 @@ export class CommitQueue {
     const control = all.length === 0 ? undefined : this.#encode(all, nowMs)
     const count = batches.length + (control === undefined ? 0 : 1)
     invariant(count > 0, 'an atomic unit of nothing')
-    invariant(
-      count === 1 || this.featureLevel >= ATOMIC_UNIT_LEVEL,
-      `an atomic unit needs feature level ${ATOMIC_UNIT_LEVEL}, and the log has ${this.featureLevel}`,
-    )
+    if (count > 1 && this.featureLevel < ATOMIC_UNIT_LEVEL)
+      invariant(false, `an atomic unit needs feature level ${ATOMIC_UNIT_LEVEL}, and the log has ${this.featureLevel}`)
     // Control records and events do not count towards the size limit. The caller has already changed its state for
     // them, so they must not be refused now.
     const data = batches
@@ -290,10 +288,11 @@ export class CommitQueue {
 
   #encode(records: readonly ControlRecord[], nowMs: number): Uint8Array {
     for (const record of records)
-      invariant(
-        levelOf(record) <= this.featureLevel,
-        `a record '${record.kind}' needs feature level ${levelOf(record)}, and the log has ${this.featureLevel}`,
-      )
+      if (levelOf(record) > this.featureLevel)
+        invariant(
+          false,
+          `a record '${record.kind}' needs feature level ${levelOf(record)}, and the log has ${this.featureLevel}`,
+        )
     return encodeControlBatch(records, nowMs, this.#crc32)
   }
 

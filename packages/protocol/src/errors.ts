@@ -267,7 +267,10 @@ export class InvariantError extends Error {
   override readonly name = 'InvariantError'
 }
 
-/** Throws {@link InvariantError} unless `condition` is true. Active in production, too. */
+/**
+ * Throws {@link InvariantError} unless `condition` is true. Active in production, too. Formatting numbers costs more
+ * than most checks, so code that runs for each batch writes `if (isBroken) invariant(false, message)`.
+ */
 export function invariant(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InvariantError(`invariant broken: ${message}`)
 }

@@ -25,6 +25,8 @@ const QUEUE_LEVELS_MAX = 16
 
 /** @throws GomqError INVALID_ARGUMENT */
 export function validateQueueName(name: string): void {
+  // The broker checks the name in every request that adds jobs, and most names are one plain word.
+  if (typeof name === 'string' && name.length <= QUEUE_NAME_BYTES_MAX && /^[\w.-]+$/.test(name)) return
   if (typeof name !== 'string' || name === '') refuse(`a queue needs a name, as in 'emails'; it is ${shown(name)}`)
   if (utf8Bytes(name) > QUEUE_NAME_BYTES_MAX) refuse(`the name of a queue has at most ${QUEUE_NAME_BYTES_MAX} bytes`)
   const bad = /[+#\p{Cc}\p{Surrogate}]|(?<=^|\/)\$/u.exec(name)?.[0]

@@ -224,17 +224,20 @@ export class LogState {
 
   /** Called when everything below `offset` is in the file and its sync has begun. */
   handleWritten(offset: Offset): void {
-    invariant(offset >= this.writtenOffset, `the written offset goes back from ${this.writtenOffset} to ${offset}`)
+    if (offset < this.writtenOffset)
+      invariant(false, `the written offset goes back from ${this.writtenOffset} to ${offset}`)
     this.#set({ writtenOffset: offset })
   }
 
   handleSynced(offset: Offset): void {
-    invariant(offset >= this.syncedOffset, `the synced offset goes back from ${this.syncedOffset} to ${offset}`)
+    if (offset < this.syncedOffset)
+      invariant(false, `the synced offset goes back from ${this.syncedOffset} to ${offset}`)
     this.#set({ syncedOffset: offset })
   }
 
   handleCommitted(offset: Offset): void {
-    invariant(offset >= this.highWatermark, `the high watermark goes back from ${this.highWatermark} to ${offset}`)
+    if (offset < this.highWatermark)
+      invariant(false, `the high watermark goes back from ${this.highWatermark} to ${offset}`)
     this.#set({ highWatermark: offset })
   }
 
@@ -285,13 +288,16 @@ export class LogState {
     writtenOffset = this.#writtenOffset,
     logEndOffset = this.#logEndOffset,
   }: Partial<Offsets>): void {
-    invariant(
+    const isOrdered =
       this.logStartOffset <= highWatermark &&
-        highWatermark <= syncedOffset &&
-        syncedOffset <= writtenOffset &&
-        writtenOffset <= logEndOffset,
-      `log start ${this.logStartOffset} <= high watermark ${highWatermark} <= synced ${syncedOffset} <= written ${writtenOffset} <= log end ${logEndOffset}`,
-    )
+      highWatermark <= syncedOffset &&
+      syncedOffset <= writtenOffset &&
+      writtenOffset <= logEndOffset
+    if (!isOrdered)
+      invariant(
+        false,
+        `log start ${this.logStartOffset} <= high watermark ${highWatermark} <= synced ${syncedOffset} <= written ${writtenOffset} <= log end ${logEndOffset}`,
+      )
     this.#highWatermark = highWatermark
     this.#syncedOffset = syncedOffset
     this.#writtenOffset = writtenOffset

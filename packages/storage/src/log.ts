@@ -292,22 +292,14 @@ export class Log {
   append(batch: Uint8Array, sharesBuffer: boolean = false): void {
     this.#checkAlive()
     invariant(this.#rebuilding === undefined, 'a batch was appended while the log is being truncated')
-    invariant(
-      batchBytesOf(batch) === batch.byteLength,
-      `a batch of ${batchBytesOf(batch)} bytes has ${batch.byteLength}`,
-    )
-    invariant(
-      baseOffsetOf(batch) === this.logEndOffset,
-      `a batch at offset ${baseOffsetOf(batch)} cannot follow a log that ends at ${this.logEndOffset}`,
-    )
-    invariant(
-      appendTimeMsOf(batch) >= this.lastAppendTimeMs,
-      `append time goes back from ${this.lastAppendTimeMs} to ${appendTimeMsOf(batch)}`,
-    )
-    invariant(
-      epochOf(batch) >= this.#state.epochs.last,
-      `the epoch goes back from ${this.#state.epochs.last} to ${epochOf(batch)}`,
-    )
+    if (batchBytesOf(batch) !== batch.byteLength)
+      invariant(false, `a batch of ${batchBytesOf(batch)} bytes has ${batch.byteLength}`)
+    if (baseOffsetOf(batch) !== this.logEndOffset)
+      invariant(false, `a batch at offset ${baseOffsetOf(batch)} cannot follow a log that ends at ${this.logEndOffset}`)
+    if (appendTimeMsOf(batch) < this.lastAppendTimeMs)
+      invariant(false, `append time goes back from ${this.lastAppendTimeMs} to ${appendTimeMsOf(batch)}`)
+    if (epochOf(batch) < this.#state.epochs.last)
+      invariant(false, `the epoch goes back from ${this.#state.epochs.last} to ${epochOf(batch)}`)
     // To distinguish a torn tail from damage, recovery computes how many offsets fit into the bytes of the tail
     // (segment-scan.ts). That works only if each offset has a record.
     invariant(lastOffsetDeltaOf(batch) === recordCountOf(batch) - 1, 'a sparse batch cannot be appended')

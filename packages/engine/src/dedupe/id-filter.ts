@@ -160,7 +160,10 @@ export class IdFilter {
     if (runs.length > 0)
       batches.push({ batch: encodeIdBatch(runs, queue.featureLevel, nowMs, options.crc32), topic: '' })
     return {
-      ...{ batches, baseOffsets, duplicates, debounced },
+      batches,
+      baseOffsets,
+      duplicates,
+      debounced,
       records: [...(due.length > 0 ? [{ kind: 'delays', due } as const] : []), ...records, ...holders],
       handleCommitted: () => {
         for (const free of replaced) free()

@@ -93,6 +93,6 @@ export class NamingPublishers implements Timed {
   }
 
   #stamp(batch: Uint8Array, tag: PublisherTagFields): void {
-    stampProducer(batch, { ...NO_PRODUCER, ...tag }, this.#context.options.crc32)
+    stampProducer(batch, { producerId: NO_PRODUCER.producerId, ...tag }, this.#context.options.crc32)
   }
 }

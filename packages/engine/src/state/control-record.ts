@@ -146,10 +146,10 @@ function fromArray(value: unknown): ControlRecord | undefined {
       'UNSUPPORTED_FORMAT',
       'a control record is not an array; the log was written by another program',
     )
-  const [type, version, ...body] = value as [number, number, ...unknown[]]
+  const [type, version] = value as [number, number]
   const format = FORMATS_BY_TYPE.get(type)
   if (format !== undefined && version === CONTROL_VERSION)
-    return format.fromBody(body as readonly unknown[] as RecordBody) as ControlRecord
+    return format.fromBody(value.slice(2) as readonly unknown[] as RecordBody) as ControlRecord
   if (type >= SKIPPABLE_FROM) return undefined
   throw new GomqError(
     'UNSUPPORTED_FORMAT',

@@ -62,11 +62,9 @@ export class BatchBuilder {
    * builder is empty.
    */
   begin(topic: string, attributes: number, ttlMs: number = 0, delay: number = 0): void {
-    invariant(this.#count === 0, `a batch of ${this.#count} records has already been begun; finish it first`)
-    invariant(
-      Number.isSafeInteger(ttlMs) && ttlMs >= 0,
-      `the time to live ${ttlMs} is not a whole number of ms, 0 or more`,
-    )
+    if (this.#count !== 0) invariant(false, `a batch of ${this.#count} records has already been begun; finish it first`)
+    if (!(Number.isSafeInteger(ttlMs) && ttlMs >= 0))
+      invariant(false, `the time to live ${ttlMs} is not a whole number of ms, 0 or more`)
     this.#attributes = attributes | (ttlMs > 0 ? Attribute.EXPIRING : 0) | (delay > 0 ? Attribute.DELAYED : 0)
     this.#ttlMs = ttlMs
     this.#delay = delay
@@ -133,7 +131,8 @@ export class BatchBuilder {
     allocate: (bytes: number) => Uint8Array = allocateOwn,
   ): Uint8Array {
     invariant(this.#count > 0, 'a batch holds at least one record')
-    invariant(producer.baseTimestampMs >= 0, `the base timestamp ${producer.baseTimestampMs} is before 1970`)
+    if (!(producer.baseTimestampMs >= 0))
+      invariant(false, `the base timestamp ${producer.baseTimestampMs} is before 1970`)
     const { byteLength } = this
     const whole = this.#count === 1 ? this.#withHead : undefined
     // Text may need only a third of the bytes that were reserved for it. The batch would keep them all in memory.

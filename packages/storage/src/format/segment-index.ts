@@ -254,10 +254,11 @@ export class SegmentIndex {
 
   /** Adds a batch, for which {@link follows} and {@link fits} must be true. */
   add(batch: Uint8Array): void {
-    invariant(
-      this.follows(batch) && this.fits(batch),
-      `a batch at offset ${baseOffsetOf(batch)} does not fit into an index that ends at ${this.#nextOffset}`,
-    )
+    if (!(this.follows(batch) && this.fits(batch)))
+      invariant(
+        false,
+        `a batch at offset ${baseOffsetOf(batch)} does not fit into an index that ends at ${this.#nextOffset}`,
+      )
     if (this.#count === this.#offsets.length) this.#grow()
     const at = this.#count++
     const timeMs = appendTimeMsOf(batch)

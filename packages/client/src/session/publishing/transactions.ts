@@ -327,9 +327,19 @@ export class Transactions {
     const call = transaction.call?.send(this.#port.nowMs())
     const results = done.flatMap(({ offset, result }) => (result === undefined ? [] : { offset, ...result }))
     const marks = this.#port.hasFeature(JOB_ROWS_FEATURE) && roomWait?.marks
-    const ofJobs = { ...(jobs && { jobs }), ...marks, ...(results.length > 0 && { results }) }
-    const content = { acks: acksOf(done), batches: [...batches], ids, ...ofJobs, ...(fence !== undefined && { fence }) }
-    this.#port.send({ type: PacketType.TRANSACT, requestId, ...content, isRepeated, call })
+    this.#port.send({
+      type: PacketType.TRANSACT,
+      requestId,
+      acks: acksOf(done),
+      batches: [...batches],
+      ids,
+      jobs,
+      results: results.length > 0 ? results : undefined,
+      fence,
+      isRepeated,
+      call,
+      ...marks,
+    })
   }
 
   #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {

@@ -35,6 +35,11 @@ export class PriorityLevel {
     return !this.isTailing && this.nextOffset < this.#unreadTo
   }
 
+  /** Whether the level has nothing to hand out, and nothing to read. */
+  get isIdle(): boolean {
+    return this.count === 0 && this.isTailing && this.redeliveries.isEmpty
+  }
+
   /** Whether the buffer is less than half full, so that more should be read. */
   isLow(bytesMax: number): boolean {
     return this.#bytes < bytesMax / 2

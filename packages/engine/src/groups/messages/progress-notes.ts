@@ -126,7 +126,11 @@ export class ProgressNotes {
     this.#dead.clear()
     this.#cancelled.clear()
     return {
-      ...{ positions, opened, done, retries, dead },
+      positions,
+      opened,
+      done,
+      retries,
+      dead,
       ...(reasons.length > 0 && { reasons }),
       ...(failed.length > 0 && { failed }),
       ...(cancelled.length > 0 && { cancelled }),

@@ -196,7 +196,10 @@ export class ReadyQueue {
     if (this.#givenBackEnd > 0 && !this.hasRedeliveries) this.#givenBackEnd = 0
     /** Whether a higher level is being read. Lower levels then only read ahead. */
     let isWaiting = false
+    let takesNew: boolean | undefined
     for (const level of this.#levels) {
+      // Most queues use one of their ten levels. The first is never skipped, because its check updates the window.
+      if (takesNew !== undefined && level.isIdle) continue
       const { redeliveries } = level
       if (this.#hasUnreadGivenBack(level)) {
         if (redeliveries.isOutOfOrder) redeliveries.release()
@@ -204,7 +207,7 @@ export class ReadyQueue {
       }
       if (redeliveries.count > 0) return isWaiting ? undefined : redeliveries
       if (!redeliveries.isEmpty) this.#readAgain(level)
-      const takesNew = !this.#port.isWindowFull()
+      takesNew = !this.#port.isWindowFull()
       if (takesNew) {
         // Messages are dropped first, because the rest of the buffer decides whether more must be read.
         this.#dropGone(level)

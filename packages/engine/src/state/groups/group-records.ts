@@ -105,7 +105,12 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
     },
     fromBody: ([name, positions, opened, done, retries, dead, failed, reasons, cancelled, ...later]) => ({
       kind: 'groupProgress',
-      ...{ name, positions, opened, done, retries, dead },
+      name,
+      positions,
+      opened,
+      done,
+      retries,
+      dead,
       ...optionalListsIn(failed, reasons, cancelled),
       ...(later.length > 0 && { abandoned: later.at(0)! }),
     }),

@@ -62,7 +62,7 @@ export class GroupTopics {
 
   /** Whether a group at these positions may still have to pass over messages below their floors. */
   isBehind(positions: readonly number[]): boolean {
-    return positions.some((position) => position < this.#highestFloor)
+    return this.#highestFloor > 0 && positions.some((position) => position < this.#highestFloor)
   }
 
   /** The first offset from `offset` on at which a message of the topic can be new to the group. */
