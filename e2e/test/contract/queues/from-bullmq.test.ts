@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Job, type Queue, type QueueJob, type QueueJobOptions } from '@gomq/client'
-import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
 import { gate } from '../../support/clients/job-world.js'
 import { NO_JOBS, queueWorld, valuesOf } from '../../support/clients/queue-world.js'
@@ -130,6 +129,15 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
     row.run({ queue, processor })
     await expect.poll(() => running.length).toBe(5)
   },
+  'autorun: false, worker.run()': async (row, { queue }) => {
+    const job = await queue.add(data)
+    row.run({ queue, processor: () => 'sent' })
+    expect(await job.result()).toBe('sent')
+  },
+  'queue.getWorkers()': async (row, { queue }) => {
+    await queue.work(() => {}).ready
+    expect(await row.run({ queue })).toMatchObject([{ [row.text(1)]: 'shop' }])
+  },
   'worker.concurrency = 10': async (row, { queue }) => {
     const { processor, running, begun } = slowHandler()
     await addMany(queue, 20)
@@ -182,6 +190,11 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
     await row.run({ queue }, 1)
     expect(await job.result()).toBe('sent')
   },
+  "worker.on('active', (job) => ...)": async (row, { queue }) => {
+    const event = new Promise((listener) => row.run({ worker: queue.work(() => {}), listener }))
+    const { id } = await queue.add(data)
+    expect(await event).toMatchObject({ message: { id } })
+  },
   "worker.on('completed', (job, result) => ...)": async (row, { queue }) => {
     const worker = queue.work(() => 'sent')
     const event = new Promise((listener) => row.run({ worker, listener }))
@@ -209,6 +222,13 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
     await queue.add(data)
     await expect.poll(() => errors).toHaveLength(1)
   },
+  "new QueueEvents('emails')": async (row, { mq }) => {
+    const queue = mq.queue('emails', row.run())
+    const [events, types] = [await row.run({ queue }, 1), [] as string[]]
+    await handled(queue, fail, { maxAttempts: 2, retry: { delaysMs: [1] } })
+    for await (const { type } of events) if (types.push(type) === 2) break
+    expect(types).toEqual([row.text(3), row.text(2)])
+  },
   'Bull Board, or another dashboard': async () => {
     await using broker = await startTestBroker({ http: true })
     expect(await (await fetch(broker.httpUrl!)).text()).toContain('GoMQ')
@@ -224,6 +244,10 @@ const IN_A_HANDLER: Record<string, Check> = {
     const made: number[] = []
     await handled(queue, (job) => made.push(row.run({ job })) < 2 && fail(), { retry: { delaysMs: [1] } })
     expect(made).toEqual([0, 1])
+  },
+  'job.updateData({ step: 2 })': async (row, { queue }) => {
+    const handler = (job: QueueJob) => (job.attempt === 1 ? row.run({ job }).then(fail) : job.value)
+    expect(await (await handled(queue, handler, { retry: { delaysMs: [1] } })).result()).toEqual({ step: 2 })
   },
   'job.updateProgress(40)': async (row, { queue }) => {
     expect(await (await handled(queue, (job) => row.run({ job }))).get()).toMatchObject({ progress: 40 })
@@ -347,9 +371,10 @@ const SETTINGS_OF_A_QUEUE: Record<string, Check> = {
     broker.moveClock(61_000)
     await untilCounts(queue, { done: 20, queued: 10 })
   },
-  'queue.setGlobalConcurrency(4)': async (row, { mq }) => {
-    const [queue, { processor }] = [mq.queue('emails', row.run()), slowHandler()]
+  'queue.setGlobalConcurrency(4)': async (row, { queue }) => {
+    const { processor } = slowHandler()
     await Promise.all([3, 3].map((concurrency) => queue.work(processor, { concurrency }).ready))
+    await row.run({ queue })
     await addMany(queue, 10)
     await untilCounts(queue, { inWork: 4, queued: 6 })
   },
@@ -419,7 +444,8 @@ const ONE_JOB: Record<string, Check> = {
     await untilCounts(queue, { queued: 1 })
   },
   'job.remove()': async (row, { queue }) => {
-    for (const job of [await handled(queue, () => {}), await queue.add(data)]) await row.run({ job })
+    for (const job of [await handled(queue, () => {}), await queue.add(data, { after: await addMany(queue, 2) })])
+      await row.run({ job })
     expect(await queue.counts()).toEqual(NO_JOBS)
   },
   'worker.cancelJob(id)': async (row, { queue, broker }) => {
@@ -452,9 +478,12 @@ const MANY_JOBS: Record<string, Check> = {
   },
   "queue.getJobs(['failed'], 0, 9), queue.getFailed(0, 9)": async (row, { queue }) => {
     queue.work(fail)
+    const last = await queue.add('last', { ...ONCE, ...LATER })
     await Promise.all((await addMany(queue, 12, ONCE)).map(ended))
+    await last.runNow()
+    await ended(last)
     await queue.add(data, LATER)
-    expect(await valuesOf(row.run({ queue }))).toEqual([11, 10, 9, 8, 7, 6, 5, 4, 3, 2])
+    expect(await valuesOf(row.run({ queue }))).toEqual(['last', 11, 10, 9, 8, 7, 6, 5, 4, 3])
   },
   'queue.retryJobs()': async (row, { queue }) => {
     // More than a page of the list.
@@ -463,6 +492,17 @@ const MANY_JOBS: Record<string, Check> = {
     await worker.close()
     await row.run({ queue })
     expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 120 })
+  },
+  'queue.drain()': async (row, { mq, queue }) => {
+    const [parents, after] = [mq.queue('parents'), [await queue.add(data)]]
+    await Promise.all([
+      queue.add(data, LATER),
+      parents.add(1, { after }),
+      parents.add(2, { after, onChildFailure: 'wait' }),
+    ])
+    await row.run({ queue })
+    expect(await queue.counts()).toMatchObject({ queued: 0, delayed: 1 })
+    await untilCounts(parents, { queued: 1, blocked: 1 })
   },
   'queue.drain(true)': async (row, { queue }) => {
     await handled(queue, () => {})
@@ -480,10 +520,15 @@ const MANY_JOBS: Record<string, Check> = {
     await row.run({ queue, ageMs: -HOUR_MS })
     expect(await queue.counts()).toEqual({ ...NO_JOBS, dead: 1 })
   },
-  'queue.obliterate()': async (row, { mq, queue }) => {
+  'queue.obliterate()': async (row, { queue }) => {
+    await row.run({ queue })
+    const worker = queue.work(fail)
+    await worker.ready
+    await expect(row.run({ queue })).rejects.toThrow('worker')
+    await worker.close()
     await handled(queue, fail, ONCE)
     await Promise.all([queue.add(data), queue.add(data, LATER)])
-    await row.run({ admin, mq })
+    await row.run({ queue })
     await untilCounts(queue, {})
   },
 }
@@ -499,6 +544,10 @@ const SCHEDULES: Record<string, Check> = {
     broker.moveClock(60_000)
     await untilCounts(queue, { queued: 1 })
   },
+  'immediately: true': async (row, { queue }) => {
+    await queue.schedule('often', row.run(), data)
+    await untilCounts(queue, { queued: 1 })
+  },
   '{ startDate, endDate, limit }': async (row, { queue, broker }) => {
     const [startDate, endDate] = [5, 7].map((hours) => new Date(Date.now() + hours * HOUR_MS))
     for (const limit of [2, 9])
@@ -511,6 +560,11 @@ const SCHEDULES: Record<string, Check> = {
     expect(await row.run({ queue })).toMatchObject([{ name: 'nightly' }])
     await row.run({ queue }, 1)
     expect(await row.run({ queue })).toEqual([])
+  },
+  'the next run is a delayed job': async (row, { queue }) => {
+    await queue.schedule('hourly', { everyMs: HOUR_MS }, data)
+    expect(await queue.counts()).toEqual(NO_JOBS)
+    expect(await row.run({ queue })).toMatchObject([{ [row.text(1)]: expect.any(Date) }])
   },
   'the next job is made when the one before begins': async (row, { mq, queue, broker }) => {
     const other = mq.queue('other')
@@ -530,6 +584,11 @@ const FLOWS: Record<string, Check> = {
     const parent = row.run({ tx, queue, data, children: [tx.add(parts, 1), tx.add(parts, 2)] })
     await tx.commit()
     queue.work(async () => (await parts.counts()).done)
+    const failing = parts.work((job) => job.value === 2 && job.fail('no space'))
+    await untilCounts(parts, { done: 1, dead: 1 })
+    await failing.close()
+    expect(await stateOf(parent)).toBe('blocked')
+    await parts.retry()
     parts.work(() => {})
     expect(await parent.result()).toBe(2)
   },
@@ -540,19 +599,89 @@ const FLOWS: Record<string, Check> = {
     const ends = await parentResult(world, (job) => allOf(row.run({ job })))
     expect(ends).toMatchObject([{ result: 'a' }, {}, { result: 'c' }])
   },
-  'failParentOnFailure, ignoreDependencyOnFailure': async (row, world) => {
+  failParentOnFailure: async (row, { queue }) => {
+    const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)], ...row.run() })
+    expect(await stateOf(parent)).toBe('dead')
+  },
+  ignoreDependencyOnFailure: async (row, world) => {
     const ends = await parentResult(world, (job) => allOf(job.results()))
     expect(ends).toMatchObject(['done', 'dead', 'done'].map((state) => ({ [row.text()]: state })))
   },
 }
 
+const SMALLER_DIFFERENCES: Record<string, Check> = {
+  "a parent's delay begins when its children have finished": async (_, { queue, broker }) => {
+    const parent = await queue.add(data, { after: [await queue.add(data)], ...LATER })
+    broker.moveClock(HOUR_MS)
+    queue.work(() => {})
+    await untilState(parent, 'done')
+  },
+  'clean removes the done children of a failed parent': async (_, { queue }) => {
+    const parent = await handled(queue, fail, { ...ONCE, after: [await handled(queue, () => {})] })
+    expect(await queue.remove({ states: ['done'] })).toBe(0)
+    await parent.remove()
+    await expect.poll(() => queue.remove({ states: ['done'] })).toBe(1)
+  },
+  'a result that cannot be encoded fails the job': async (row, { queue }) => {
+    const job = await handled(queue, () => Symbol('no data'))
+    expect(await stateOf(job)).toBe('done')
+    await expect(row.run({ job })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+  },
+  'lists follow the priority': async (_, { queue }) => {
+    for (const priority of [1, 9, 5]) await queue.add(priority, { priority })
+    expect(await valuesOf(queue.jobs())).toEqual([1, 9, 5])
+  },
+  'a retry that is due waits behind other jobs': async (row, { queue, broker }) => {
+    const [worker, job] = [queue.work(fail), await queue.add('retry', SLOW_RETRY)]
+    await untilState(job, 'retrying')
+    await worker.close()
+    await queue.add('queued')
+    broker.moveClock(2 * HOUR_MS)
+    await expect.poll(async () => (await job.get()).dueAt).toBeFalsy()
+    expect(await stateOf(job)).toBe(row.text())
+    const ran: unknown[] = []
+    queue.work(({ value }) => ran.push(value))
+    await expect.poll(() => ran).toEqual(['retry', 'queued'])
+  },
+  'job.retry() clears processedOn': async (row, { queue }) => {
+    const job = await handled(queue, fail, ONCE)
+    await job.retry()
+    expect(await job.get()).toHaveProperty(row.text(), expect.any(Date))
+  },
+  'a Date arrives as text': async (_, { queue }) => {
+    queue.work(({ value }) => value instanceof Date)
+    expect(await (await queue.add(new Date())).result()).toBe(true)
+  },
+  'job.log() and job.updateProgress() work anywhere': async (row, { queue }) => {
+    const worker = queue.work(fail)
+    const logged = new Promise((resolve) =>
+      worker.on(row.text() as 'dead', ({ message }) => resolve(message.log('late'))),
+    )
+    const [job] = await Promise.all([queue.add(data, ONCE), logged])
+    await worker.close()
+    expect(await job.logs()).toEqual([])
+  },
+}
+
 const NOT_BUILT: Record<string, Check> = {
-  'QueueEvents, the events of all workers': async (row, { mq }) => {
-    const options = row.run()
-    const dead = await mq.subscribe(options.deadLetterTopic)
-    await handled(mq.queue('emails', options), fail, ONCE)
-    const { value, headers } = (await dead.next()).value!
-    expect([value, headers?.['dead-cause']]).toEqual([data, 'Error: no answer'])
+  'worker.getNextJob()': async (row) => {
+    const { broker, mq } = await queueWorld({ http: true })
+    const { id } = await mq.queue('emails').add(data)
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{"queue":"emails","waitMs":20000}',
+    }
+    expect(await (await fetch(broker.httpUrl + row.text(), request)).json()).toMatchObject({ items: [{ id }] })
+  },
+  'job.attemptsStarted, maxStartedAttempts': async (row, { mq }) => {
+    const queue = mq.queue<{ starts: number }>('emails')
+    queue.work(async (job) => {
+      if (job.value.starts === 2) return job.attempt
+      await row.run({ job })
+      return job.postpone(1)
+    })
+    expect(await (await queue.add({ starts: 0 })).result()).toBe(1)
   },
   'children for an existing parent, job.moveToWaitingChildren()': async (row, { queue }) => {
     const ran: unknown[] = []
@@ -586,6 +715,7 @@ const CHECKS: Record<string, Check> = {
   ...MANY_JOBS,
   ...SCHEDULES,
   ...FLOWS,
+  ...SMALLER_DIFFERENCES,
   ...NOT_BUILT,
 }
 
