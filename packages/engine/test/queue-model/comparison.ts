@@ -71,6 +71,14 @@ class Comparison {
     return this.#model.rows.some((row) => isWaiting(row) && this.#model.hasExpired(row))
   }
 
+  /** Whether `keep` may take a child between two pages of a removal. Only the removal would free its `dedupeId`. */
+  #racesWithKeep({ states }: Filter): boolean {
+    const { rows, now, settings } = this.#model
+    const isOverdue = (row: Row) => !isOpen(row) && now.ms >= row.ended!.ms + (row.keepMs ?? settings.keep.done.ms)
+    const chosen = rows.filter(({ state }) => states.includes(state))
+    return chosen.some((row) => row.dedupeId && isOverdue(row) && chosen.some(({ after }) => after?.includes(row.id)))
+  }
+
   /** Whether the next call has one right answer, however far the engine is with the last one. */
   #mayHurry(): boolean {
     const model = this.#model
@@ -90,6 +98,8 @@ class Comparison {
     this.#rest()
     this.#compareAll()
     this.#hearDeaths()
+    // A change of the rate would wait for a worker that has just fetched a job.
+    this.#engine.stopIdleWorker()
     for (const tenant of [...model.paused]) this.#both('pause', false, tenant)
     const { rate, tenants } = model.settings
     if (rate || (tenants !== false && tenants.rate))
@@ -158,6 +168,7 @@ class Comparison {
       case 'changeAll':
         // It takes several turns, in which a worker could get a job.
         engine.stopIdleWorker()
+        if (step.action === 'remove' && this.#racesWithKeep(step.filter)) return
         return this.#both('changeAll', step.action, this.#filterOf(step.filter))
       case 'update':
         return this.#update(
