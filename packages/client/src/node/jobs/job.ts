@@ -243,8 +243,6 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     }
   }
 
-  /** @ignore  As a callback it gets any argument. There the compiler takes `any` for `None`. */
-  cancel<None extends never = never>(ignored?: None): Promise<boolean>
   /**
    * Cancels the job. If it has not begun, it never runs. If it is running, `message.signal` aborts, and the job is not
    * tried again. Resolves when the broker has stored that: with true, or with false if the job had already ended.
@@ -252,9 +250,9 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    *
    * @throws GomqError NO_SUCH_JOB     the group has no such job, or no longer keeps it
    * @throws GomqError NOT_AUTHORIZED  your user did not add the job, and may not administer its topic
+   * @typeParam Ignored  any other argument, which the method gets as a callback
    */
-  cancel<_None extends never = never>(options?: JobEndOptions): Promise<boolean>
-  async cancel(options?: JobEndOptions): Promise<boolean> {
+  async cancel<Ignored = never>(options?: JobEndOptions | Ignored): Promise<boolean> {
     return (await this.#ask({ action: 'cancel', ...scopeOf(options) })).isCancelled
   }
 
@@ -317,8 +315,6 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     await this.#do('runNow')
   }
 
-  /** @ignore  As for `cancel`. */
-  remove<None extends never = never>(ignored?: None): Promise<void>
   /**
    * Removes the job with its result. An open job never runs, and those that wait for its result get JOB_CANCELLED.
    * A parent with `onChildFailure: 'wait'` or `'fail'` goes on without this child, even if the child has failed.
@@ -326,9 +322,9 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @throws GomqError WRONG_JOB_STATE  the job is running, or has ended and its parent still needs it
    * @throws GomqError OUTCOME_UNKNOWN  the job is removed, but a silent worker had fetched it and may have started it
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
+   * @typeParam Ignored  any other argument, which the method gets as a callback
    */
-  remove<_None extends never = never>(options?: JobEndOptions): Promise<void>
-  async remove(options?: JobEndOptions): Promise<void> {
+  async remove<Ignored = never>(options?: JobEndOptions | Ignored): Promise<void> {
     await this.#do('remove', scopeOf(options))
   }
 
@@ -415,13 +411,13 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
   return Object.assign(finding, {
     result: async (options?: JobWaitOptions) => (await finding).result(options),
     status: async () => (await finding).status(),
-    cancel: async (options?: JobEndOptions) => (await finding).cancel(options),
+    cancel: async (options?: unknown) => (await finding).cancel(options),
     get: async () => (await finding).get(),
     update: async (change: JobUpdateOptions) => (await finding).update(change),
     logs: async () => (await finding).logs(),
     retry: async () => (await finding).retry(),
     runNow: async () => (await finding).runNow(),
-    remove: async (options?: JobEndOptions) => (await finding).remove(options),
+    remove: async (options?: unknown) => (await finding).remove(options),
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
     },
@@ -461,9 +457,9 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
 }
 
 /** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
-function scopeOf(options: JobEndOptions | undefined): { withChildren?: true } {
+function scopeOf(options: unknown): { withChildren?: true } {
   if (!isRecord(options) || !Object.keys(options!).some((name) => /child/i.test(name))) return {}
-  return checkOptions(options!, END_RULES).children ? { withChildren: true } : {}
+  return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {
