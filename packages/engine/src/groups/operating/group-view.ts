@@ -147,7 +147,7 @@ export function placesOf(
 }
 
 /** All HTTP requests of one user and process count as one consumer, while they wait or hold messages. */
-export function membersOf(work: GroupWork, connections: EngineContext['connections']): MemberView[] {
+function membersOf(work: GroupWork, connections: EngineContext['connections']): MemberView[] {
   const views = new Map<object | string, MemberView>()
   for (const member of [...work.members, ...work.taken.takers]) {
     const { connection, heldCount, isRequest, process } = member

@@ -20,7 +20,7 @@ import type {
 } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
 import type { GroupCommands } from './group-commands.js'
-import { membersOf } from './group-view.js'
+import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
 import { type GroupNow, messageState } from './message-state.js'
 import { MessageWaits } from './message-waits.js'
@@ -80,7 +80,8 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   workers(): ListedWorker[] {
-    const members = this.#work ? membersOf(this.#work, this.#context.connections) : []
+    const now = this.#at(this.#nowMs)
+    const members = now ? groupView(now.group, now.work, this.#context).members : []
     return members.map(({ clientId, host = null, pid = null, inWork }) => ({ clientId, host, pid, inWork }))
   }
 
