@@ -117,7 +117,7 @@ export interface BatchJobs {
   readonly columns?: JobColumns | null | undefined
   /** The id of a parent that a later transaction adds. The jobs are kept for it. Brokers before 0.6.0 ignore this. */
   readonly laterParent?: string | null | undefined
-  /** With `after` and the feature `queue-calls`: what a dead or cancelled child means. Nil: the job runs all the same. */
+  /** With `after` and the feature `queue-calls`: what a dead or cancelled child means. Nil: the job runs anyway. */
   readonly onChildFailure?: StoppingRule | null | undefined
 }
 
