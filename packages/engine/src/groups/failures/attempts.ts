@@ -25,6 +25,8 @@ export class Attempts {
   readonly #recentReasons = new OffsetNumbers()
   /** Messages that two members got with the same attempt number: one has failed, and the other still works on it. */
   readonly #overtaken = new Set<number>()
+  /** By message, the attempt that counted as lost until its member came back with it. */
+  readonly #resumed = new Map<number, number>()
   /**
    * Failure counts that are known only from a member's claim, because the previous leader's last records were lost. A
    * count stays when its message is done, because the member that failed may return later.
@@ -134,10 +136,16 @@ export class Attempts {
       const { reason, followsCrash, interruptions } = wait!
       const earlier = reason === 'running' ? interruptions : Math.max(0, interruptions - 1)
       this.hold(offset, attempt - 1, followsCrash, earlier)
+      if (reason !== 'running') this.#resumed.set(offset, attempt)
     } else if (failures < attempt - 1) {
       this.hold(offset, attempt - 1, this.hasCrashed(offset))
       if (this.#unrecorded.size < GROUP_CLAIMED_MAX) this.#unrecorded.set(offset, attempt - 1)
     }
+  }
+
+  /** Whether this attempt has counted as failed before, while its member was away. */
+  isResumed(offset: number, attempt: number): boolean {
+    return this.#resumed.get(offset) === attempt
   }
 
   /** Called when the member that held the message has failed with it, or has given it back. */
@@ -152,6 +160,7 @@ export class Attempts {
     deleteOffsets(this.#recent, from, to)
     deleteOffsets(this.#recentReasons, from, to)
     deleteOffsets(this.#overtaken, from, to)
+    deleteOffsets(this.#resumed, from, to)
   }
 
   /** Called when a progress record has committed. @param leased  the messages to which this leader has given a lease */

@@ -892,7 +892,7 @@ export class MessageStates {
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
     this.#noteWait(offset, { ...wait, dueMs: atMs + waitMs })
-    if (!isPostponed) this.#notes.retrying.push([offset, count])
+    if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#notes.retrying.push([offset, count])
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, atMs + waitMs)
   }

@@ -87,6 +87,25 @@ test.for([
   }
 })
 
+test.for([
+  ['claims', 0],
+  ['claims', 120_000],
+  ['givenUp', 120_000],
+] as const)('an attempt fails once if its worker brings it to the next leader in %s after %i ms', ([list, awayMs]) => {
+  const bench = queueWith()
+  bench.work(1, { settings: { ackTimeoutMs: 1000 } }, QUEUE)
+  bench.add(queueJob(1))
+  const handed = bench.takeHanded(1)
+  bench.sendBegin(1, handed, 'stored')
+  bench.commitAll()
+  bench.crash()
+  bench.pass(awayMs)
+  bench.work(2, { settings: {}, member: 1, [list]: handed }, QUEUE)
+  bench.settle(2, handed, 'retry', { delayMs: 0 })
+  bench.settle(2, bench.takeHanded(2), 'retry', { delayMs: 60_000 })
+  expect(eventsOf(bench)).toEqual(['1 failed 1', '1 failed 2'])
+})
+
 test('a job whose delayed message is cancelled has its event in that unit, without the ends that wait', () => {
   const bench = queueWith()
   bench.work(1, { settings: {} }, QUEUE)
