@@ -399,6 +399,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       pauses: null,
       canWait: null,
       lacksRoom: null,
+      isUnbegun: null,
     },
   ],
   [
@@ -416,6 +417,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       pauses: null,
       canWait: null,
       lacksRoom: null,
+      isUnbegun: null,
     },
   ],
   [
@@ -433,6 +435,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       pauses: 'tenant',
       canWait: null,
       lacksRoom: null,
+      isUnbegun: null,
     },
   ],
   [
@@ -450,6 +453,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
       pauses: null,
       canWait: true,
       lacksRoom: null,
+      isUnbegun: null,
     },
   ],
   ['settled', { type: PacketType.SETTLED, requestId: 32, late: [100, 101], dying: null }],

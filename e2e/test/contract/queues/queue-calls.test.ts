@@ -64,3 +64,17 @@ test('a refusal names what is wrong with a period, a backoff and the name of a w
   await expect(queue.add(1, { retry: { firstMs: 120_000, maxMs: 60_000 } })).rejects.toThrow('at least firstMs')
   expect(() => queue.work(() => 1, { name: 'w' } as never)).toThrow('give clientId to connect')
 })
+
+test('jobs that a closing worker has fetched and not started use up no quota', async () => {
+  const { mq } = await queueWorld()
+  const queue = mq.queue('q')
+  // The start of a last attempt waits for the broker.
+  await queue.set({ maxAttempts: 1, rate: { count: 10, perMs: 86_400_000, burst: 10 } })
+  const jobs = await Promise.all(Array.from({ length: 10 }, (_, i) => queue.add(i)))
+  await new Promise((resolve) => {
+    const worker = queue.work((): void => resolve(worker.close()), { concurrency: 10 })
+  })
+  queue.work(() => {})
+  await Promise.all(jobs.map((job) => job.result()))
+  expect(await queue.counts()).toMatchObject({ done: 10 })
+})

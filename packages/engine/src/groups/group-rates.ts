@@ -1,9 +1,11 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
+import { countOf, offsetsOf } from '../flat-ranges.js'
 import type { Group } from '../state/groups/groups.js'
 import { BurstNotes } from './burst-notes.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
+import type { TenantsInWork } from './tenants/tenants-in-work.js'
 
 /** The rate limits of a group and of its tenants, with what earlier leaders may have used of them. */
 export class GroupRates {
@@ -44,6 +46,16 @@ export class GroupRates {
   take(count: number, nowMs: number): void {
     this.ofGroup.take(count, nowMs)
     if (isStored(this.#settings.rate)) this.bursts.note(null, this.ofGroup)
+  }
+
+  /** Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. */
+  refund(ranges: readonly number[], handedMs: number, tenants: TenantsInWork | undefined): void {
+    if (this.ofGroup.refund(countOf(ranges), handedMs)) this.bursts.note(null, this.ofGroup)
+    if (this.ofTenants.size === 0) return
+    for (const offset of offsetsOf(ranges)) {
+      const tenant = tenants?.nameOf(offset)
+      if (tenant !== undefined) this.ofTenants.refund(tenant, handedMs)
+    }
   }
 
   /** Counts a message that an earlier leader may have handed out without recording it. */

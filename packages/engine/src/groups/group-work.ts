@@ -256,6 +256,7 @@ export class GroupWork {
       leases: this.#leases,
       cancellations: this.#cancellations,
       recalls: this.recalls,
+      rates: this.rates,
       pauseGroup: (untilMs) => this.#pause(null, untilMs),
       flush: port.flush,
     })

@@ -113,6 +113,18 @@ export class RateLimiter {
     this.#pass(count, nowMs)
   }
 
+  /** Gives a quota back what messages took at `handedMs` that never started. @returns whether they had counted */
+  refund(count: number, handedMs: number): boolean {
+    const at = this.#isQuota ? this.#passed.findLastIndex(({ firstMs }) => firstMs <= handedMs) : -1
+    const run = this.#passed[at]
+    if (run === undefined || run.atMs < handedMs || run.count < count) return false
+    run.count -= count
+    this.#passedCount -= count
+    this.#left = Math.min(this.#burst, this.#left + count)
+    this.#changedCount = Math.max(this.#changedCount, this.#passed.length - at)
+    return true
+  }
+
   /** Counts a message that an earlier leader may have handed out without a record; at most one burst in all. */
   takeInherited(nowMs: number): void {
     if (++this.#inheritedCount > this.#burst) return

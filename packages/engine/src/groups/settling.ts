@@ -18,6 +18,7 @@ import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import type { Cancellations } from './cancellations.js'
 import { CAUSES } from './failures/causes.js'
 import { reportsNoRoom } from './failures/room-waits.js'
+import type { GroupRates } from './group-rates.js'
 import type { LeaseWatch } from './holders/lease-watch.js'
 import type { WorkerRun } from './job-port.js'
 import type { Member } from './members/member.js'
@@ -45,6 +46,7 @@ export interface SettlingPort {
   readonly memberSet: MemberSet
   readonly leases: LeaseWatch
   readonly recalls: Recalls
+  readonly rates: GroupRates
   readonly cancellations: Cancellations
   readonly counts: { done: number; failed: number; failedBeforeDone: number; workMs: number }
   settings(): GroupSettings
@@ -138,6 +140,9 @@ export class Settling {
         for (let i = 0; i < named.length; i += 2)
           for (const bound of this.#port.cancellations.within(named[i]!, named[i + 1]!)) cancelled.push(bound)
       }
+      // When an earlier leader has handed a message out is not known.
+      if (packet.isUnbegun && outcome === 'returned' && handout >= member.claimedBelow)
+        this.#port.rates.refund(ranges, handedMs, groupMessages.ready.tenantQueues?.inWork)
       if (isPostponed && packet.pauses != null) this.#pause(packet.pauses, ranges, nowMs + delayMs)
       if (outcome === 'done') {
         const count = countOf(ranges)

@@ -79,6 +79,31 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     expect(bench.restart(1).run()).toBe(1)
   })
 
+  test.for([
+    [true, false, 3],
+    [true, true, 3],
+    [false, false, 1],
+  ] as const)('gets back only what never started (unbegun: %s, restart: %s)', ([isUnbegun, restarts, left]) => {
+    const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
+    bench.run(2)
+    bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+    bench.pass(50)
+    bench.settle(1, bench.takeHanded(1), 'returned', { isUnbegun })
+    bench.leave(1)
+    expect((restarts ? bench.restart(1) : bench).run()).toBe(left)
+  })
+
+  test('gets nothing back for a job that was fetched before it was set', () => {
+    const bench = new Bench({ ...(of === 'tenant' && { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }) })
+    bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+    const handed = bench.takeHanded(1)
+    bench.pass(50)
+    bench.set(under({ count: 5, perMs, burst: 5 }))
+    expect(bench.run()).toBe(5)
+    bench.settle(1, handed, 'returned', { isUnbegun: true })
+    expect(bench.run()).toBe(0)
+  })
+
   test('waits until all brokers know quotas', () => {
     const bench = new QueueBench({ readableLevel: () => ({ level: 6, reason: 'b2 is old' }) })
     const put = (rate: Rate) => bench.command(({ groups }, nowMs) => groups.put(QUEUE, under(rate), undefined, nowMs))

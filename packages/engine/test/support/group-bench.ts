@@ -157,12 +157,14 @@ export class GroupBench extends EngineBench {
       reason = null,
       details,
       lacksRoom,
+      isUnbegun,
       pauses,
     }: {
       delayMs?: number | null
       reason?: string | null
       details?: FailureDetails
       lacksRoom?: boolean | undefined
+      isUnbegun?: boolean
       pauses?: 'tenant' | 'group' | undefined
     } = {},
   ): number {
@@ -177,6 +179,7 @@ export class GroupBench extends EngineBench {
       reason,
       details,
       lacksRoom,
+      isUnbegun,
       pauses,
     })
     return requestId

@@ -271,6 +271,8 @@ export interface SettlePacket {
    * null: the broker looks for the refusal in `reason` and `details`, but only while it refuses jobs.
    */
   readonly lacksRoom?: boolean | null | undefined
+  /** For `returned`: whether the program never got the messages. They then do not count for a quota. */
+  readonly isUnbegun?: boolean | null | undefined
 }
 
 /** The outcome of the messages is safe. */
@@ -510,6 +512,7 @@ export const SETTLE: PacketTable<SettlePacket> = {
     pauses: addedLater(oneOf('tenant', 'group')),
     canWait: addedLater(bool),
     lacksRoom: addedLater(bool),
+    isUnbegun: addedLater(bool),
   },
 }
 

@@ -387,7 +387,7 @@ export class Worker<T = unknown> {
         // Checks again after each wait: another loop's handler may have blocked the event loop and set `#turn` anew. So
         // the handler must start directly after the last check.
         while (this.#turn !== undefined) await this.#turn
-        if (this.#isClosing && !message.isSettled) message.giveUp('returned', 'its worker ends')
+        if (this.#isClosing) subscription.putBack(message)
         answer = subscription.begin(message, false)
       }
       giveThreadBack?.()

@@ -27,6 +27,7 @@ import {
   type SettleDetails,
   type Settlement,
   Settlements,
+  UNBEGUN,
 } from './settlements.js'
 import { StartLine } from './start-line.js'
 import { limitsOf, type Startable, type StartReport, Starts } from './starts.js'
@@ -801,7 +802,9 @@ export class Membership {
     if (mayBePassed && (this.canResetCredit || this.#shares.isAhead)) this.#returnComing()
     this.#waitingSinceMs = undefined
     this.#queue.drain((handout, offset) =>
-      this.#settlements.add(handout, offset, cancelled?.has(offset) ? 'done' : 'returned'),
+      cancelled?.has(offset)
+        ? this.#settlements.add(handout, offset, 'done')
+        : this.#settlements.add(handout, offset, 'returned', UNBEGUN),
     )
     this.#markDirty()
   }
@@ -815,7 +818,7 @@ export class Membership {
     this.#giveBack(undefined, taken.length > 0)
     for (const message of taken) {
       this.#held.settle(message)
-      const settlement = this.#settlements.add(message.handout, message.offset, 'returned')
+      const settlement = this.#settlements.add(message.handout, message.offset, 'returned', UNBEGUN)
       settlement.takesBackStart ||= diesOfInterruption(message.handout, limitsOf(message.handout, this.#settings!))
     }
     // A loop would start the next message at once.

@@ -19,11 +19,16 @@ export interface SettleDetails {
   readonly details?: FailureDetails | undefined
   /** See `SettlePacket.lacksRoom`. */
   readonly lacksRoom?: boolean | undefined
+  /** See `SettlePacket.isUnbegun`. */
+  readonly isUnbegun?: true
   /** Who else gets no message during the delay. */
   readonly pauses?: 'tenant' | 'group' | undefined
 }
 
 const NO_DETAILS: SettleDetails = { delayMs: null, reason: null }
+
+/** The details of messages that go back before the program has got them. */
+export const UNBEGUN: SettleDetails = { ...NO_DETAILS, isUnbegun: true }
 
 /** The encoded result of a job, or why it could not be encoded. */
 export type PackedResult = Omit<JobResult, 'offset'>
@@ -94,6 +99,7 @@ export class Settlement {
 
   says(outcome: SettleOutcome, other: SettleDetails): boolean {
     if (this.outcome !== outcome || this.details.lacksRoom !== other.lacksRoom) return false
+    if (this.details.isUnbegun !== other.isUnbegun) return false
     const { delayMs, reason, details, pauses } = this.details
     if (delayMs !== other.delayMs || reason !== other.reason || pauses !== other.pauses) return false
     return details === other.details || JSON.stringify(details) === JSON.stringify(other.details)
@@ -189,7 +195,13 @@ export class Settlements {
  * @param bytesMax  largest result that the broker accepts. It may have restarted with a lower limit since the job ended
  */
 export function settlePacket(
-  { outcome, details: { delayMs, reason, details, lacksRoom, pauses }, messages, results, isAwaited }: Settlement,
+  {
+    outcome,
+    details: { delayMs, reason, details, lacksRoom, pauses, isUnbegun },
+    messages,
+    results,
+    isAwaited,
+  }: Settlement,
   subscriptionId: number,
   requestId: number,
   bytesMax: number,
@@ -216,5 +228,6 @@ export function settlePacket(
     pauses,
     canWait: (outcome === 'done' && !isAwaited) || undefined,
     lacksRoom,
+    isUnbegun,
   }
 }

@@ -74,7 +74,7 @@ test('a member that reconnects gives back messages that the application has not 
   story.membership.advance(story.nowMs)
   story.session.handleClosed()
   expect(story.join()).toMatchObject({ claims: [1, 1, 10, 11], givenUp: [1, 1, 11, 13] })
-  expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 13] }])
+  expect(story.said()).toMatchObject([{ outcome: 'returned', messages: [1, 11, 13], isUnbegun: true }])
 })
 
 test('a message that the group has given to another member is lost, and the application learns it', () => {

@@ -140,7 +140,9 @@ test('in a group with priorities, messages that were fetched ahead go back even 
   const takeOne = () => story.membership.take(story.nowMs + 50)
   takeOne()
   story.live(GROUP_QUEUED_MS_MAX, takeOne)
-  expect(story.flushed(PacketType.SETTLE)).toMatchObject([{ outcome: 'returned', messages: [10, 14, 60] }])
+  expect(story.flushed(PacketType.SETTLE)).toMatchObject([
+    { outcome: 'returned', messages: [10, 14, 60], isUnbegun: true },
+  ])
 })
 
 test.each([true, false])(

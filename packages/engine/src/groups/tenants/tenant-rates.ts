@@ -62,6 +62,12 @@ export class TenantRates {
     this.#keep(tenant, rate, nowMs + (isStored(rate) ? rate.perMs : restMsOf(rate)))
   }
 
+  /** See {@link RateLimiter.refund}. */
+  refund(tenant: string, handedMs: number): void {
+    const limiter = this.#limiters.get(tenant)?.limiter
+    if (limiter?.refund(1, handedMs)) this.#bursts.note(tenant, limiter)
+  }
+
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs)) {
       this.#bytes -= this.#limiters.get(tenant)!.bytes

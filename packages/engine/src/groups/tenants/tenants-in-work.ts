@@ -46,9 +46,14 @@ export class TenantsInWork {
     return new Map(Array.from(this.#known, ([offset, { name }]) => [name, offset]))
   }
 
+  /** The tenant of a message in work; undefined: it is not read yet. */
+  nameOf(offset: number): string | undefined {
+    return this.#known.get(offset)?.name
+  }
+
   /** Whether a message in work is of this tenant, or its tenant is not read yet. */
   mayBeOf(name: string, offset: number): boolean {
-    return (this.#known.get(offset)?.name ?? name) === name
+    return (this.nameOf(offset) ?? name) === name
   }
 
   /** A member gets a message of the tenant. */
