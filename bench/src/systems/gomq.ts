@@ -28,6 +28,8 @@ const PORTIONS_UNDER_WAY = 8
 
 const SERVICE_DELAY_MS = 100
 
+const QUEUE_SETTINGS = { queue: { tenants: false }, mix: { tenants: true }, events: { events: true } }
+
 /** Path of the broker's built, bundled program. */
 const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
 
@@ -143,14 +145,14 @@ export async function connectGomq(address: string, { clientId, compression }: Co
 }
 
 function isJobVariant(variant: ServiceVariant): variant is JobVariant {
-  return variant === 'queue' || variant === 'mix'
+  return variant in QUEUE_SETTINGS
 }
 
 /** Makes its queue at the first call, because the client of an earlier release may have none. */
 function jobAdder(mq: GomqClient): (order: object, variant: JobVariant) => Promise<Job> {
   let queue: Queue | undefined
   return (order, variant) => {
-    queue ??= mq.queue(GROUP, { tenants: variant === 'mix' })
+    queue ??= mq.queue(GROUP, QUEUE_SETTINGS[variant])
     return variant === 'mix' ? queue.add(order, nextTraits()) : queue.add(order)
   }
 }
@@ -165,7 +167,7 @@ function workOnJobs(
     onOrder(value)
     return value.id
   }
-  return mq.queue<Order>(GROUP, { tenants: variant === 'mix' }).work(handler, { concurrency }).ready
+  return mq.queue<Order>(GROUP, QUEUE_SETTINGS[variant]).work(handler, { concurrency }).ready
 }
 
 /**

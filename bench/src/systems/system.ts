@@ -117,8 +117,8 @@ export interface JobCalls {
   call(order: object, variant: JobVariant): Promise<unknown>
 }
 
-/** Jobs that return a result and are kept: all alike, or with mixed traits. */
-export type JobVariant = 'queue' | 'mix'
+/** Jobs that return a result and are kept: all alike, with mixed traits, or in a queue that has events. */
+export type JobVariant = 'queue' | 'mix' | 'events'
 
 /**
  * The cases of the workload `service`. `ids`: each job has an id. `topics`: the jobs have many topics. `delays`: each

@@ -2,7 +2,7 @@ import { connections } from './connections.js'
 import { group, worker } from './group.js'
 import { http } from './http.js'
 import { idle } from './idle.js'
-import { add, everyday, mix, results } from './jobs.js'
+import { add, events, everyday, mix, results } from './jobs.js'
 import { awaited, latency, mixed } from './latency.js'
 import { service } from './service.js'
 import {
@@ -28,6 +28,7 @@ import type { Workload } from './workload.js'
 export const WORKLOADS: readonly Workload[] = [
   add,
   mix,
+  events,
   results,
   everyday,
   service,

@@ -48,6 +48,18 @@ export const mix: Workload = {
   run: async (system, context) => [await atItsBest(system, context, 'mix', 1000, 'mix')],
 }
 
+/** What a queue's events cost. */
+export const events: Workload = {
+  name: 'events',
+  about: 'as `add` with 1,000 callers, in a queue without and with `events: true`. No client reads the events',
+  by: 'rate',
+  systems: ['gomq'],
+  run: async (system, context) => [
+    await atItsBest(system, context, 'events off', 1000, 'queue'),
+    await atItsBest(system, context, 'events on', 1000, 'events'),
+  ],
+}
+
 /** Callers that wait for the results of their jobs. */
 export const results: Workload = {
   name: 'results',
