@@ -105,7 +105,7 @@ export class JobAdding {
   check(
     principal: Principal,
     given: readonly JobBatch[],
-    { heldMs, hasAcks, ...sender }: { heldMs: number; hasAcks: boolean } & JobSender,
+    { heldMs, hasAcks, connection, isFollowUp, isUrgent, addedBy }: { heldMs: number; hasAcks: boolean } & JobSender,
     nowMs: number,
   ): CheckedJobs | undefined {
     this.#freeIds(given)
@@ -138,7 +138,8 @@ export class JobAdding {
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
     const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
-    if (stored > 0) this.#room.book({ user: principal.user ?? null, ...sender, byGroup })
+    if (stored > 0)
+      this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
     if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.onChildFailure))
@@ -219,7 +220,7 @@ export class JobAdding {
     const jobs = checked ?? findDuplicates(given, this.#known(principal, heldMs, false, nowMs))
     const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
     const filtered = this.#filter.filter(
-      left.flatMap((each) => each ?? []),
+      left.filter((each) => each !== undefined),
       user,
       heldMs,
       nowMs,
@@ -244,7 +245,8 @@ export class JobAdding {
     }
     if (adding.due.length > 0) adding.records.push({ kind: 'delays', due: adding.due })
     return {
-      ...filtered,
+      batches: filtered.batches,
+      debounced,
       baseOffsets,
       duplicates,
       knownJobs: adding.knownJobs,
