@@ -17,7 +17,7 @@ skipWithoutEtcd()
 test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at once, and the next leader has them', async () => {
   // This bulk is one step of seconds for each broker. On a busy machine that would outlast the usual lease.
   await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off', ...PATIENT] })
-  await using mq = await connect(cluster.urls)
+  await using mq = await connect(cluster.urls, { publishTimeoutMs: 600_000, requestTimeoutMs: 600_000 })
   const queue = mq.queue('q')
   const after = [await queue.add('child')]
   const jobs = await queue.addAll(
@@ -33,7 +33,6 @@ test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at on
       ...{ delayMs: HOUR_MS + i, ttlMs: HOUR_MS + i, keepMs: HOUR_MS + i, dedupeMs: HOUR_MS + i },
       ...{ maxAttempts: 1 + (i % 9), retry: { delaysMs: [i] }, attemptTimeoutMs: 1 + i },
     })),
-    { timeoutMs: HOUR_MS },
   )
   await cluster.settled()
   await (await cluster.leader()).stop()
