@@ -110,6 +110,11 @@ export class ReadyQueue {
     return this.#tenantQueues !== undefined && this.#levels.some((level) => this.#hasUnsorted(level))
   }
 
+  /** Whether a group with tenants reads no new messages, because it cannot remember more backlogs and rates. */
+  get isFullOfTenants(): boolean {
+    return this.#tenantQueues !== undefined && this.#hasManyTenants(false)
+  }
+
   /**
    * Whether nothing is handed out, because the tenants of messages that were given back are not read yet. The lowest
    * offsets are read first, so other redeliveries that are added meanwhile prolong this.

@@ -76,6 +76,7 @@ export class MessageWaits implements WaitFacts {
     const own = known?.get(tenant ?? '')
     const hold = causeOfHold(own && known!.holdOf(own), tenant) ?? causeOfHold(work.hold)
     if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
+    if (isNew && own === undefined && work.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
     // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.
     if (isNew && work.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
     return limits?.rate ? { reason: 'rate', tenant } : { reason: rate || ratePerSec ? 'rate' : 'busy' }

@@ -236,3 +236,22 @@ test('no tenant is credited with the jobs of tenants that are not in the sample'
   expect(Object.values(named)).toEqual([1, 1, 1, 1, 1])
   expect([tenants! > 1000, totalOf(bench)]).toEqual([true, 4000])
 })
+
+test('a queue without memory for more quotas says so, and goes on when they have ended', () => {
+  const perMs = 86_400_000
+  const bench = new QueueBench({ budgetBytes: 800_000 })
+  bench.silentMs = 0
+  const tenants = { by: { topicLevel: tenantLevelOf(QUEUE) }, rate: { count: 10, perMs } }
+  bench.work(1, { settings: { tenants }, messages: 1000 }, QUEUE)
+  let number = 0
+  while (++number < 300) {
+    bench.add(queueJob(number, {}, { tenant: `t${number}` }))
+    const handed = bench.takeHanded(1)
+    if (handed.length === 0) break
+    bench.settle(1, handed)
+  }
+  expect(waitsOf(bench)).toMatchObject([{ reason: 'memory', tenant: `t${number}` }])
+  bench.nowMs += perMs
+  bench.pass(100)
+  expect(bench.takeHanded(1)).toHaveLength(1)
+})

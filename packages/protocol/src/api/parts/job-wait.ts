@@ -34,7 +34,7 @@ export interface JobWaitFacts {
   readonly since: number
   /** When the reason ends by itself. */
   readonly until?: number | undefined
-  /** Set if the pause, limit or rate is that of this tenant. */
+  /** Set if the pause, limit, rate or memory is that of this tenant. */
   readonly tenant?: string | undefined
   /** With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind. */
   readonly kind?: string | undefined
@@ -69,7 +69,7 @@ const SHAPES: Shapes<JobWaitInfo> = {
   reason: literal(JOB_WAIT_REASONS, 'With `running`, `retry`, `children` and `delay` a job is not due.'),
   since: count('When it became due, or started; otherwise when it was enqueued or last ran. In ms since 1970.'),
   until: optional(count('When the reason ends by itself, ms since 1970.')),
-  tenant: optional(string("Set if this tenant's pause, concurrency limit or rate limit is the reason.")),
+  tenant: optional(string("Set if this tenant's pause, concurrency limit, rate limit or memory is the reason.")),
   kind: optional(string('With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind.')),
   postponements: optional(count('With `delay` and `retry`: its handler has postponed the job, so many times in all.')),
   heldBy: optional(string('The id of the job that it waits for.')),

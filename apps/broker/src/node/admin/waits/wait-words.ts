@@ -39,10 +39,15 @@ export function waitWords(
       advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
     }
   const words: Record<JobWaitReason, Words> = {
-    memory: [
-      'room for follow-up jobs',
-      'The broker is full, and refuses the jobs that handlers enqueue. Drain or remove jobs, or give it more memory or a higher --jobs-max.',
-    ],
+    memory: isOfTenant
+      ? [
+          `memory for ${owner}`,
+          'The queue cannot remember more tenants with waiting jobs or a used rate limit. Give the broker more memory, or spread the tenants over several queues.',
+        ]
+      : [
+          'room for follow-up jobs',
+          'The broker is full, and refuses the jobs that handlers enqueue. Drain or remove jobs, or give it more memory or a higher --jobs-max.',
+        ],
     disk: ['room on the disk', 'Free some space. To see what uses it: gomqctl disk'],
     pause: [
       `the end of the pause of ${owner}`,
