@@ -4,7 +4,7 @@ import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { ENDED_FLOW_CHILDREN_MAX } from '../../limits.js'
 import type { FlowEndedRecord } from '../../state/jobs/ending-jobs.js'
-import { isOpen, type Job } from '../../state/jobs/job.js'
+import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import type { JobTable } from '../job-table.js'
 import { checkChangesJob } from '../operating/job-access.js'
 
@@ -26,6 +26,7 @@ export function flowEnding(
     if (chosen.length === 0) return []
     for (const kind of new Set(chosen.map((job) => job.kind))) checkChangesJob(principal, kind, `${action} a flow with`)
     needFeatureLevel(QUEUE_CALLS_LEVEL, `${action} with children`, delivery.nowMs)
+    for (const { key, wait } of chosen) if (wait) jobs.parents.soonEnding.add(key)
     return [{ kind: 'flowEnded', keys: chosen.map(({ key }) => key), isRemoval, by }]
   } catch (error) {
     if (error instanceof GomqError) return error
@@ -33,12 +34,12 @@ export function flowEnding(
   }
 }
 
-/** Those that no parent outside the flow needs. Each comes after all the parents that hold it. */
+/** Those that no parent outside the flow needs. Each comes after the parents that need it. */
 function descendantsOf(jobs: JobTable, root: Job): Job[] {
   const found = new Map([[root.key, root]])
-  const ending = new Map<number, number>()
+  const isFree = freeingBy(jobs, (parent) => found.has(parent) || isLeaving(jobs, parent))
   let count = 0
-  for (const { key, wait } of found.values()) {
+  for (const { wait } of found.values()) {
     if (wait === undefined) continue
     count += wait.after.length
     if (count > ENDED_FLOW_CHILDREN_MAX)
@@ -46,11 +47,30 @@ function descendantsOf(jobs: JobTable, root: Job): Job[] {
         'LIMIT_EXCEEDED',
         `the flow has more than ${ENDED_FLOW_CHILDREN_MAX} children, which one call cannot end; nothing is changed; cancel this job alone, and then end each of its children with theirs`,
       )
-    jobs.parents.planRelease(key, ending)
     for (const childKey of wait.after) {
-      const child = jobs.parents.isHeld(childKey, ending) ? undefined : jobs.get(childKey)
+      const child = !found.has(childKey) && isFree(childKey) ? jobs.get(childKey) : undefined
       if (child !== undefined) found.set(childKey, child)
     }
   }
   return [...found.values()].slice(1)
+}
+
+/** Whether the end of a parent is decided. It holds its children until that has committed, but does not need them. */
+function isLeaving(jobs: JobTable, key: number): boolean {
+  if (jobs.parents.soonEnding.has(key) || jobs.stored.ending.of(key)) return true
+  const job = jobs.get(key)
+  return job === undefined || !needsChildren(job)
+}
+
+/** Tells whether all parents of a child go. There may be thousands, so it continues at the one that last stayed. */
+function freeingBy(jobs: JobTable, goes: (parent: number) => boolean): (child: number) => boolean {
+  const stops = new Map<number, { readonly parent: number; readonly rest: Iterator<number, undefined> }>()
+  return (child) => {
+    const stop = stops.get(child)
+    const rest = stop?.rest ?? jobs.parents.parentsOf(child)[Symbol.iterator]()
+    let parent: number | undefined = stop?.parent ?? rest.next().value
+    while (parent !== undefined && goes(parent)) parent = rest.next().value
+    if (parent !== undefined) stops.set(child, { parent, rest })
+    return parent === undefined
+  }
 }

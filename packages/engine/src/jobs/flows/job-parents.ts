@@ -19,6 +19,8 @@ interface Parent {
  * on from the child that was last open, so the work grows with the number of children and no faster.
  */
 export class JobParents {
+  /** The parents in the records `flowEnded` that have not committed. */
+  readonly soonEnding: Set<number> = new Set()
   readonly #stored: Jobs
   readonly #hasEnded: (key: number) => boolean
   readonly #parents = new Map<number, Parent>()
@@ -44,7 +46,7 @@ export class JobParents {
 
   /** Whether the failure of this job stops a parent. */
   canStopParent(child: number): boolean {
-    return [...this.#parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
+    return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
   }
 
   /** Counts in `ending`, by child, the holds that {@link release} would end. */
@@ -109,13 +111,14 @@ export class JobParents {
 
   /** Must be called when a step of a job has committed, or its forgetting. @returns the parents to review */
   handleChanged(child: number): Iterable<number> {
-    const keys = this.#parentsOf(child)
+    const keys = this.parentsOf(child)
     for (const key of keys)
       this.#parents.get(key)!.failed?.[hasFailed(this.#stored.get(child)) ? 'add' : 'delete'](child)
     return keys
   }
 
-  #parentsOf(child: number): Iterable<number> {
+  /** The parents that hold a job. */
+  parentsOf(child: number): Iterable<number> {
     const holds = this.#holds.get(child) ?? NO_JOBS
     return typeof holds === 'number' ? [holds] : holds
   }

@@ -168,6 +168,7 @@ export class JobSweep implements Timed, TableWatcher {
         if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
         return
       case 'flowEnded':
+        for (const key of record.keys) jobs.parents.soonEnding.delete(key)
         return void this.#sweeps.set(record, record.keys.values())
       case 'jobUpdated':
         // It may have a new kind.

@@ -98,3 +98,17 @@ test('a flow with too many children is refused as a whole', () => {
   expect([cancel(7), bench.state.jobs.openCount]).toEqual(['LIMIT_EXCEEDED', 7])
   expect([bench.cancel(7), cancel(6), bench.state.jobs.openCount]).toEqual([true, '', 0])
 })
+
+test.each([0, 1, 2, 3])('two flows that end %i commits apart take their common children with them', (commits) => {
+  const bench = new QueueBench({ groupMessagesPerTurn: 2 })
+  bench.add(
+    ...numbers(1, 12).map((number) => queueJob(number)),
+    queueJob(13, { after: [1] }),
+    queueJob(14, { after: numbers(2, 12) }),
+    queueJob(15, { after: [1, 2] }),
+  )
+  bench.sendAsk(14, 'cancel', { withChildren: true })
+  for (let i = 0; i < commits; i++) bench.commit(bench.log.length)
+  bench.answerTo(bench.sendAsk(15, 'cancel', { withChildren: true }))
+  expect(bench.state.jobs.openCount).toBe(0)
+})
