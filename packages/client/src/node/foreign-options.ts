@@ -18,6 +18,7 @@ export const FOREIGN_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['priority', 'a job of mq.queue has one; or publish to a topic of its own, and give priorities to the worker'],
   ['startAfter', 'publish with delayMs or deliverAt'],
   ['repeat', 'use schedule()'],
+  ['removeChildren', 'children stay unless you call job.remove({ children: true })'],
   ['removeOnComplete', 'use mq.queue, which removes ended jobs; for a topic, set a retention policy'],
   ['removeOnFail', 'give keep: { dead: { count, ms } } to the worker'],
 ])

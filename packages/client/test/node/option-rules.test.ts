@@ -119,6 +119,7 @@ test('an option of another queue is ignored with advice, and other unknown optio
 test.each([
   ['limiter', 'give rate:'],
   ['lifo', 'priorities'],
+  ['removeChildren', 'children: true'],
   ['priority', 'mq.queue'],
   ['removeOnFail', 'keep: { dead'],
   ['opts', 'into the message itself'],
