@@ -68,7 +68,7 @@ export async function openBrokerLog(
   if (log.tornTail !== undefined)
     brokerLog.warn(
       { ...log.tornTail },
-      'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged',
+      'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged, unless another program has truncated the file',
     )
   if (cluster === undefined) log.setHighWatermark(log.syncedOffset)
   return { log, times: { segmentsMs: sealedMs - startedMs, activeMs: openedMs - sealedMs } }

@@ -27,7 +27,8 @@ test('the log names the position and size of an incomplete end that was removed'
   expect(warnings).toEqual([
     {
       fields: { path: ACTIVE, position: whole.byteLength, bytes: 77 },
-      message: 'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged',
+      message:
+        'the end of the log was torn by an incomplete write and is cut off; none of that data was acknowledged, unless another program has truncated the file',
     },
   ])
   await second.shutdown()
