@@ -145,7 +145,10 @@ export class Attempts {
 
   /** Whether this attempt has counted as failed before, while its member was away. */
   isResumed(offset: number, attempt: number): boolean {
-    return this.#resumed.get(offset) === attempt
+    if (this.#resumed.get(offset) === attempt) return true
+    // Under an earlier leader: the log has the attempt's failure, and a lease after it.
+    if (this.#group.failed.lastOf(offset, attempt) === undefined) return false
+    return storedWaitOf(this.#state, this.#group, offset, this.#loadedMs)?.reason === 'running'
   }
 
   /** Called when the member that held the message has failed with it, or has given it back. */

@@ -795,8 +795,8 @@ export class MessageStates {
         error: this.policy.worded(CAUSES.leaseEnded),
         isWithheld: false,
       })
-      if (!isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset)))
-        this.#notes.retrying.push([offset, wait.failures])
+      const isLast = isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset))
+      if (!isLast && !this.attempts.isResumed(offset, wait.failures)) this.#notes.retrying.push([offset, wait.failures])
       this.suspects.add([offset, offset + 1], 'begun')
     }
     this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)

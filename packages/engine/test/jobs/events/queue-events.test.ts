@@ -106,6 +106,25 @@ test.for([
   expect(eventsOf(bench)).toEqual(['1 failed 1', '1 failed 2'])
 })
 
+test('a resumed attempt fails once, also if its worker is lost with the second leader', () => {
+  const bench = queueWith()
+  bench.work(1, { settings: { ackTimeoutMs: 10_000 } }, QUEUE)
+  bench.add(queueJob(1))
+  const handed = bench.takeHanded(1)
+  bench.sendBegin(1, handed, 'stored')
+  bench.commitAll()
+  bench.crash()
+  bench.pass(120_000)
+  bench.work(2, { settings: {}, member: 1, claims: handed }, QUEUE)
+  bench.sendBegin(2, handed, 'stored')
+  bench.pass(3_000)
+  bench.crash()
+  bench.pass(120_000)
+  bench.work(3, { settings: {} }, QUEUE)
+  bench.settle(3, bench.takeHanded(3), 'retry', { delayMs: 60_000 })
+  expect(eventsOf(bench)).toEqual(['1 failed 1', '1 failed 2'])
+})
+
 test('a job whose delayed message is cancelled has its event in that unit, without the ends that wait', () => {
   const bench = queueWith()
   bench.work(1, { settings: {} }, QUEUE)
