@@ -15,12 +15,13 @@ export function renderPage(results: Results): Map<string, string> {
   const page = [
     '<!-- Generated from results.json by `npm run bench -- --reprint`. The words are in bench/src/report/. -->',
     '# Benchmarks',
-    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. All ran in turn on one small machine, which they shared with their clients. Your machine will give other figures: measure it with `gomqctl bench`.',
+    'One GoMQ broker with its defaults, beside other brokers with their Node.js clients. The systems of a row ran in turn on one [small machine](#method), which they shared with their clients. Your machine will give other figures: measure it with `gomqctl bench`.',
     '## Summary',
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
       "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. Both sides keep the finished jobs. With 1,000 callers BullMQ's worker has the best of three concurrencies. _As installed_ is a Redis with its defaults, which does not sync.",
+      '- **A small service** adds jobs of 450 bytes and handles them in one process. _New_ is the first 2,000 jobs after the service and the broker have started; the other rows begin after 8,000.',
       "- **1,000 callers publish** the same objects, without an id, a state or a result. BullMQ's `add` does more than that, so compare jobs by the rows of `add`.",
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A consumer** of a group has a handler that does nothing, and a producer runs beside it. So this is the cost of delivery alone, without the state of a job.',
