@@ -91,8 +91,6 @@ export interface FileHandle {
    * so that it can be called after each sync. Left out if no other program can replace a file.
    */
   sizeAt?(path: string): number | undefined
-  /** Whether the open file is known to have this size or more. Cheaper than {@link sizeAt}, which follows a path. */
-  hasAtLeast?(bytes: number): boolean
   /** Closes the file when the running calls have ended. The handle cannot be used afterwards. */
   close(): Promise<void>
 }

@@ -44,7 +44,6 @@ export class FaultyFileSystem implements FileSystem {
       truncate: (bytes) => this.#after(0, () => file.truncate(bytes)),
       sizeBytes: () => this.#after(0, () => file.sizeBytes()),
       sizeAt: (path) => file.sizeAt!(path),
-      hasAtLeast: (bytes) => file.hasAtLeast!(bytes),
       close: () => this.#after(0, () => file.close()),
     }
   }

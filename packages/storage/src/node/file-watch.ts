@@ -52,26 +52,17 @@ export class FileWatch {
     return (this.#sizeBytes = Number(stats.size))
   }
 
-  /** See `FileHandle.hasAtLeast`. */
-  hasAtLeast(bytes: number): boolean {
-    return bytes === 0 || this.#bytesFrom(bytes - 1) > 0
-  }
-
   #isUnchanged(path: string): boolean {
     const found = this.#found
     if (found?.name === undefined || found.path !== path || this.#sizeBytes === 0) return false
     if (performance.now() - found.atMs >= STAT_INTERVAL_MS) return false
     // The name changes if the file or a directory above it is renamed, or if the file is removed or replaced.
     if (!fs.existsSync(path) || this.#name() !== found.name) return false
-    return this.#bytesFrom(this.#sizeBytes - 1) === 1
-  }
-
-  /** How many bytes the file has from `position` on: 0, 1, or 2 for more. Also 0 if it cannot be read. */
-  #bytesFrom(position: number): number {
     try {
-      return fs.readSync(this.#fd, TWO_BYTES, 0, 2, position)
+      // Asks for two bytes from the last byte on. Exactly one is read if the file has the expected size.
+      return fs.readSync(this.#fd, TWO_BYTES, 0, 2, this.#sizeBytes - 1) === 1
     } catch {
-      return 0
+      return false
     }
   }
 

@@ -119,10 +119,6 @@ export class NodeFileHandle implements FileHandle {
     return this.#watch.sizeAt(path)
   }
 
-  hasAtLeast(bytes: number): boolean {
-    return this.#watch.hasAtLeast(bytes)
-  }
-
   close(): Promise<void> {
     return this.#handle.close()
   }

@@ -431,11 +431,6 @@ class SimFileHandle implements FileHandle {
     return this.#disk.sizeAt(path, this.#file)
   }
 
-  hasAtLeast(bytes: number): boolean {
-    this.#disk.checkAlive(this.#life)
-    return this.#file.bytes.byteLength >= bytes
-  }
-
   async close(): Promise<void> {
     await this.#begin()
     this.#checkAlive()

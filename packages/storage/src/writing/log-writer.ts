@@ -304,8 +304,8 @@ export class LogWriter {
     // round of its own. If nothing is queued, `#run` only checks the file. It must still await once, so that its caller
     // sets `#rounds` before `#run` clears it.
     await (this.#queue.length > 0 ? this.#context.gather() : Promise.resolve())
-    // If another program has truncated the file, writing would leave a gap. Its path is checked after the sync.
-    if (this.#queue.length > 0 && this.#file.hasAtLeast?.(this.#state.active.index!.bytes)) return
+    // The file is checked before the write: if another program has truncated it, writing would leave a gap. And a
+    // directory that was moved away must stay as it is.
     const restored = this.#keptPlace()
     if (restored !== undefined) await restored
   }

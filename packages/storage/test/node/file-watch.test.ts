@@ -38,13 +38,6 @@ test('a file that only this process writes is checked without stat, except once 
   expect([size(), size(), stat.mock.calls.length]).toEqual([13, 13, 2])
 })
 
-test('a truncation is noticed without the path', () => {
-  const { at, watch } = watched()
-  expect([0, 1, 10, 11].map((bytes) => watch.hasAtLeast(bytes))).toEqual([true, true, true, false])
-  fs.truncateSync(at('data/file'), 9)
-  expect(watch.hasAtLeast(10)).toBe(false)
-})
-
 type Change = (at: (name: string) => string) => void
 
 const replace: Change = (at) => {
