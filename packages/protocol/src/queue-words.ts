@@ -39,10 +39,21 @@ const PARTS = new RegExp(`${QUOTED.source}|${WORD}`, 'g')
 export function inQueueWords(text: string): string {
   return text.replace(PARTS, (part: string, topic?: string, quoted?: string) => {
     if (quoted === undefined) return WORDS[part]!
-    const start = quoted[1] === '$' ? quoted.indexOf(QUEUES_PREFIX) : -1
-    if (start < 0) return part
-    return `${topic === undefined ? '' : 'queue '}${quoted[0]}${queueOf(quoted.slice(start, -1))}${quoted[0]}`
+    const queue = queueBehind(quoted.slice(1, -1))
+    return queue === undefined ? part : `${topic === undefined ? '' : 'queue '}${quoted[0]}${queue}${quoted[0]}`
   })
+}
+
+/** Like {@link queueOf}, also for the topics of a queue's delayed jobs and results. */
+export function queueBehind(name: string): string | undefined {
+  const start = name.startsWith('$') ? name.indexOf(QUEUES_PREFIX) : -1
+  return start < 0 ? undefined : queueOf(name.slice(start))
+}
+
+/** A topic or a group as people read it: `queue emails` for all that are parts of that queue. */
+export function placeText(name: string): string {
+  const queue = queueBehind(name)
+  return queue === undefined ? name : `queue ${queue}`
 }
 
 /** The error {@link inQueueWords}. A program's own error stays as it is, and so does one about a topic it has named. */

@@ -1,10 +1,11 @@
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
 import { rateText, tenantHoldText } from '@gomq/protocol/api/internal'
+import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, timeText } from '../output/format.js'
 import { printPages, timeCell } from '../output/lists.js'
 import { addAdminCommand } from '../program/command.js'
-import { parseCount, parseGroupName } from '../program/options.js'
+import { parseCount, parseGroupName, parseQueueGroup } from '../program/options.js'
 import { parseLimit, parseRateOption } from './group-settings.js'
 
 /** Stands for the setting of the group. commander turns null into an empty text. */
@@ -23,20 +24,21 @@ interface TenantOptions {
   readonly resume?: boolean
 }
 
-/** Adds `groups tenants` and `groups set-tenant`. */
-export function addTenants(groups: Command): void {
-  addAdminCommand(groups, 'tenants', {
+/** Adds `tenants` and `set-tenant` to `groups` or to `queues`. */
+export function addTenants(parent: Command, noun: 'group' | 'queue'): void {
+  const [worded, parseName] = noun === 'queue' ? [inQueueWords, parseQueueGroup] : [String, parseGroupName]
+  addAdminCommand(parent, 'tenants', {
     operation: 'listTenants',
-    description: 'print the busiest tenants of a group, and what each waits for',
-    help: `
+    description: `print the busiest tenants of a ${noun}, and what each waits for`,
+    help: worded(`
 Examples:
   gomqctl groups tenants exporter
   gomqctl groups tenants exporter acme                    this one, even if it has no messages
-  gomqctl groups tenants '$queues/imports' --paused
+  gomqctl groups tenants exporter --paused
   gomqctl groups tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
 
 QUEUED counts messages that wait for their turn, excluding retries that are not due yet.
-`,
+`),
     action: async ({ call, globals, notes }, name: string, tenant: string | undefined, options: ListOptions) => {
       const { items, total } = await call({ name, tenant, ...options })
       const pages = async function* () {
@@ -45,15 +47,15 @@ QUEUED counts messages that wait for their turn, excluding retries that are not 
       await printPages(
         pages(),
         {
-          emptyHint: `no ${options.paused || options.contains ? 'such ' : ''}tenant of ${name} has messages, limits of its own or a pause`,
+          emptyHint: `no ${options.paused || options.contains ? 'such ' : ''}tenant of ${placeText(name)} has ${worded('messages')}, limits of its own or a pause`,
           columns: [
             ['TENANT', ({ name }, isTable) => (name === '' && isTable ? '(none)' : name)],
-            ['IN WORK', ({ inWork }) => inWork],
+            ['RUNNING', ({ inWork }) => inWork],
             ['QUEUED', ({ queued }) => queued],
             ['OLDEST', ({ oldestAt }) => timeCell(oldestAt)],
             ['AT MOST', ({ inWorkMax }) => inWorkMax || undefined],
             ['RATE', ({ rate }) => (rate === null ? undefined : rateText(rate))],
-            ['STATE', stateText],
+            ['STATE', (each, isTable) => stateText(each, isTable, noun === 'queue' || (isTable && isOfQueue(name)))],
           ],
         },
         globals,
@@ -62,45 +64,50 @@ QUEUED counts messages that wait for their turn, excluding retries that are not 
         notes.report(`these are ${items.length} of ${total} tenants; --paused and --contains find others`)
     },
   })
-    .argument('<name>', 'name of the group', parseGroupName)
+    .argument('<name>', `name of the ${noun}`, parseName)
     .argument('[tenant]', 'name of a tenant')
     .option('--contains <text>', 'only tenants with this text in their name')
     .option('--paused', 'only paused tenants')
     .option('--limit <n>', 'maximum number of tenants, up to 1000 (default: 100)', parseCount)
 
-  const set = addAdminCommand(groups, 'set-tenant', {
+  const set = addAdminCommand(parent, 'set-tenant', {
     operation: 'setTenant',
-    description: "override the group's limits for one tenant, or pause the tenant",
-    help: `
+    description: `override the ${noun}'s limits for one tenant, or pause the tenant`,
+    help: worded(`
 Examples:
   gomqctl groups set-tenant exporter acme --in-work-max 20 --rate 300/1h
   gomqctl groups set-tenant exporter acme --in-work-max group     the group's limit again
   gomqctl groups set-tenant exporter acme --pause
 
 The change applies to the tenant's next message, and stays when a worker changes the group.
-`,
+`),
     action: async ({ call, report }, name: string, tenant: string, options: TenantOptions) => {
       const now = await call({ name, tenant, ...changeOf(options) })
       const inWork = now.inWorkMax === 0 ? 'any number' : `at most ${now.inWorkMax}`
       const rate = now.rate === null ? 'no rate' : `a rate of ${rateText(now.rate)}`
       const paused = now.isPaused ? '; it is paused' : ''
-      await report(printable(`tenant ${now.name} of ${name} may have ${inWork} in work, and has ${rate}${paused}`), now)
+      await report(
+        printable(`tenant ${now.name} of ${placeText(name)} may have ${inWork} running, and has ${rate}${paused}`),
+        now,
+      )
     },
   })
-    .argument('<name>', 'name of the group', parseGroupName)
-    .argument('<tenant>', "name of the tenant; '' for messages without one")
+    .argument('<name>', `name of the ${noun}`, parseName)
+    .argument('<tenant>', worded("name of the tenant; '' for messages without one"))
     .option(
       '--in-work-max <n>',
-      `the tenant's concurrency across all consumers; 0: no limit; or ${AS_GROUP}`,
+      `the tenant's concurrency across all ${worded('consumers')}; 0: no limit; or ${noun}`,
       orGroup(parseLimit),
     )
-    .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${AS_GROUP}`, orGroup(parseRateOption))
-    .option('--pause', "stop delivering the tenant's messages")
-  set.addOption(set.createOption('--resume', 'resume the tenant, even if a consumer paused it').conflicts('pause'))
+    .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${noun}`, orGroup(parseRateOption))
+    .option('--pause', worded("stop delivering the tenant's messages"))
+  set.addOption(
+    set.createOption('--resume', worded('resume the tenant, even if a consumer paused it')).conflicts('pause'),
+  )
 }
 
 function orGroup<T>(parse: (text: string) => T): (text: string) => T | typeof AS_GROUP {
-  return (text) => (text === AS_GROUP ? AS_GROUP : parse(text))
+  return (text) => (text === AS_GROUP || text === 'queue' ? AS_GROUP : parse(text))
 }
 
 function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChange {
@@ -111,8 +118,7 @@ function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChan
   }
 }
 
-function stateText(tenant: TenantInfo): string | undefined {
-  return (
-    tenantHoldText(tenant, timeText, !process.stdout.isTTY) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
-  )
+function stateText(tenant: TenantInfo, isTable: boolean, isOfJobs: boolean): string | undefined {
+  const text = tenantHoldText(tenant, timeText, !isTable) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
+  return text && isOfJobs ? inQueueWords(text) : text
 }

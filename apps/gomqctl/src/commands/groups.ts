@@ -5,7 +5,7 @@ import {
   type OperationName,
   unfinishedText,
 } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
@@ -69,7 +69,7 @@ open, paused, or full: so many messages are unfinished that no new one is delive
   })
   addSettings(groups)
   addSteering(groups)
-  addTenants(groups)
+  addTenants(groups, 'group')
   addFailures(groups)
   addVerb(groups, 'delete', {
     operation: 'deleteGroup',
@@ -102,6 +102,19 @@ export async function showGroup(
   await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY, hasJobIds)}\n`)
   const hint = skippedHint(group)
   if (hint !== undefined) notes.hint(printable(hint))
+}
+
+/** Purges a group, which may be that of a queue. */
+export async function purgeGroup(
+  { call, report }: AdminRun<'purgeGroup'>,
+  name: string,
+  { dryRun }: DryRun,
+): Promise<void> {
+  const answer = await call({ name, dryRun })
+  const { purged, isExact, unfinished } = answer
+  const what = unfinishedText(unfinished, isExact ? undefined : 'up to')
+  const text = dryRun && what ? `nothing is changed; ${what} would be purged` : undefined
+  await report(text ?? countText({ name, dryRun }, purged, 'purged', isExact), answer)
 }
 
 function addSettings(groups: Command): void {
@@ -199,18 +212,11 @@ consumers for messages that they still hold are ignored.
 Examples:
   gomqctl groups purge billing --dry-run                  how many there are, and how many run
   gomqctl groups purge billing
-  gomqctl groups purge '$queues/emails'                   all unfinished jobs of a queue
 
 Dead letters stay, and so do delayed messages that are not jobs. The messages stay in their
 topics for other readers, and a seek brings back those that retention still keeps.
 `,
-    action: async ({ call, report }, name: string, { dryRun }: DryRun) => {
-      const answer = await call({ name, dryRun })
-      const { purged, isExact, unfinished } = answer
-      const what = unfinishedText(unfinished, isExact ? undefined : 'up to')
-      const text = dryRun && what ? `nothing is changed; ${what} would be purged` : undefined
-      await report(text ?? countText({ name, dryRun }, purged, 'purged', isExact), answer)
-    },
+    action: purgeGroup,
   }).option('--dry-run', 'count them, and change nothing')
 }
 
@@ -339,7 +345,8 @@ function addMessageVerb<Name extends OperationName>(groups: Command, verb: strin
 
 /** `2 messages of billing are discarded`. */
 function countText({ name, dryRun }: MessageSelection, count: number, done: string, isExact = true): string {
-  const messages = `${isExact ? '' : 'up to '}${messagesText(count)} of ${name}`
+  const counted = isOfQueue(name) ? inQueueWords(messagesText(count)) : messagesText(count)
+  const messages = `${isExact ? '' : 'up to '}${counted} of ${placeText(name)}`
   return dryRun
     ? `nothing is changed; ${messages} would be ${done}`
     : `${messages} ${count === 1 ? 'is' : 'are'} ${done}`

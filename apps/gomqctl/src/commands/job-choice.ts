@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/protocol/api/internal'
 import { parsePosition } from '@gomq/protocol/api/internal'
-import { JOB_ID_PATTERN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import { JOB_ID_PATTERN, JOB_STATES, type JobState, stateNamed, stateWord } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { usageError } from '../output/exit.js'
 import { parseGroupName, parseQueueName } from '../program/options.js'
@@ -36,7 +36,7 @@ export function addQueryOptions(command: Command): Command {
 /** Like {@link addQueryOptions}, without those that need the errors. */
 export function addFilterOptions(command: Command): Command {
   return addOwnerOptions(command)
-    .option('--state <states>', `only jobs in these states: ${JOB_STATES.join(', ')}`, parseStates)
+    .option('--state <states>', `only jobs in these states: ${JOB_STATES.map(stateWord).join(', ')}`, parseStates)
     .option('--kind <kind>', 'only jobs of this kind')
     .option('--tenant <tenant>', 'only jobs of this tenant')
     .option('--since <time>', 'only jobs that finished or were queued since: 2027-03-01T09:00:00Z, 12h', parseTime)
@@ -68,9 +68,9 @@ export async function forJob<T>(
 }
 
 function parseStates(text: string, earlier: JobState[] = []): JobState[] {
-  const states = text.split(',') as JobState[]
-  if (states.every((state) => JOB_STATES.includes(state))) return [...earlier, ...states]
-  throw new InvalidArgumentError(`Use one or more of ${JOB_STATES.join(',')}.`)
+  const states = text.split(',').map(stateNamed)
+  if (states.every((state) => state !== undefined)) return [...earlier, ...states]
+  throw new InvalidArgumentError(`Use one or more of ${JOB_STATES.map(stateWord).join(',')}.`)
 }
 
 function parseTime(text: string): number {

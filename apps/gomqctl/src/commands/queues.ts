@@ -1,13 +1,14 @@
 import { GomqError } from '@gomq/protocol'
 import type { OperationName, QueueInfo } from '@gomq/protocol/api/internal'
-import { groupOfQueue, queueOf } from '@gomq/protocol/internal'
+import { queueOf } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { print } from '../output/output.js'
 import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
-import { parseQueueName } from '../program/options.js'
+import { parseQueueGroup } from '../program/options.js'
 import { addQueueSettingOptions, groupWords, settingsIn } from './group-settings.js'
-import { showGroup } from './groups.js'
+import { addTenants } from './group-tenants.js'
+import { purgeGroup, showGroup } from './groups.js'
 import { deleteQueue } from './queue-deletion.js'
 import { ageCell, queueWaitsText, reasonCell } from './wait-text.js'
 
@@ -24,8 +25,6 @@ Examples:
   gomqctl queues
   gomqctl queues --json | jq 'select(.workers == 0 and .counts.queued > 0) | .name'
   gomqctl jobs list --queue emails --state dead
-
-In 'gomqctl groups', the queue emails is called '$queues/emails'.
 `,
     lineColumns: [
       ['NAME', ({ name }) => name],
@@ -94,6 +93,17 @@ A worker that starts with different settings changes them again.
   addQueueSettingOptions(set)
   addPausing(queues, 'pause', 'stop starting jobs; running jobs finish, and jobs can still be enqueued')
   addPausing(queues, 'resume', 'resume a queue, even if a worker paused it')
+  addTenants(queues, 'queue')
+  addVerb(queues, 'purge', {
+    topicOption: 'refused',
+    operation: 'purgeGroup',
+    description: 'cancel all unfinished jobs of a queue, including running ones; dead jobs stay',
+    help: `
+Example:
+  gomqctl queues purge emails --dry-run
+`,
+    action: purgeGroup,
+  }).option('--dry-run', 'count them, and change nothing')
   addVerb(queues, 'delete', {
     operation: 'deleteGroup',
     aliases: ['rm', 'remove'],
@@ -130,7 +140,5 @@ Example:
 
 /** Adds a command whose argument is a queue. Its action gets the name of the queue's group. */
 function addVerb<Name extends OperationName>(queues: Command, verb: string, about: AdminCommand<Name>): Command {
-  return addAdminCommand(queues, verb, about).argument('<name>', 'name of the queue', (text) =>
-    groupOfQueue(parseQueueName(text)),
-  )
+  return addAdminCommand(queues, verb, about).argument('<name>', 'name of the queue', parseQueueGroup)
 }

@@ -1,5 +1,6 @@
 import { GomqError, type Message } from '@gomq/client'
 import { CONTENT_TYPE_HEADER, jsonOf, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
+import { shellWord as quoted } from '@gomq/protocol/internal'
 
 /** How messages are printed; see {@link formatMessage}. */
 export type Format = 'text' | 'raw' | 'json' | 'screen'
@@ -123,9 +124,9 @@ export function printable(text: string): string {
   return text.replace(UNPRINTABLE, escaped)
 }
 
-/** Quotes a text for a shell if necessary. */
+/** A {@link printable} text, quoted for a shell if necessary. */
 export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${printable(text).replaceAll("'", "'\\''")}'`
+  return quoted(printable(text))
 }
 
 /** Like {@link printable}, but keeps line feeds and tabs. JSON keeps its value, and for a program also its bytes. */

@@ -324,3 +324,8 @@ export const FROM_HELP = "'new', 'earliest', an offset, a time such as 2026-01-3
 export function parseEach<T>(parse: (text: string) => T): (text: string, before?: readonly T[]) => T[] {
   return (text, before = []) => [...before, parse(text)]
 }
+
+/** Parses the name of a queue into that of its group. */
+export function parseQueueGroup(text: string): string {
+  return groupOfQueue(parseQueueName(text))
+}

@@ -29,7 +29,7 @@ const WAYS: readonly Way[] = [
   {
     text: 'the end of the pause of tenant acme',
     settings: { tenants: {} },
-    command: 'groups set-tenant $queues/q acme --pause',
+    command: 'queues set-tenant q acme --pause',
     mends: true,
   },
   { text: 'the limit on running jobs of the queue', settings: { inWorkMax: 1 }, mends: true },

@@ -1,5 +1,5 @@
 import { topicOf } from '@gomq/protocol'
-import { hasNextRun, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
+import { hasNextRun, inQueueWords, isOfQueue, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
 import type { Schedule } from '../state/delays/schedules.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group, Groups } from '../state/groups/groups.js'
@@ -44,8 +44,10 @@ function groupWarning({ settings: { skipWhileOpen }, message }: Schedule, groups
   if (skipWhileOpen === null) return null
   const group = groups.get(skipWhileOpen)
   const named = `skipWhileOpen names the group ${shown(skipWhileOpen)}`
-  if (group === undefined)
-    return `${named}, which does not exist; no run is skipped until a worker has created the group`
-  if (reads(group)) return null
-  return `${named}, which does not get the topic ${shown(topic)}; no run is skipped`
+  if (group !== undefined && reads(group)) return null
+  const warning =
+    group === undefined
+      ? `${named}, which does not exist; no run is skipped until a worker has created the group`
+      : `${named}, which does not get the topic ${shown(topic)}; no run is skipped`
+  return isOfQueue(topic) ? inQueueWords(warning) : warning
 }

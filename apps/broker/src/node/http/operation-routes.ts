@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
-import { asQueueError } from '@gomq/protocol/internal'
+import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX } from '@gomq/protocol/internal'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { DROPPING_JOBS } from '../admin/jobs-reviewed.js'
 import { parseBody } from '../admin/request-body.js'
@@ -68,17 +68,23 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
   })
 }
 
-/** A request that names only a queue is refused in the words of queues. */
+/** A request about a queue, or about one of its jobs, is refused in the words of queues. */
 function withQueueWords(handler: Handler): Handler {
-  const reworded: Handler = async (input, caller) => {
+  return async (input, caller) => {
     try {
       return await handler(input, caller)
     } catch (error) {
-      throw asQueueError(error)
+      throw isAboutQueue(input, error) ? asQueueError(error) : error
     }
   }
-  return (input, caller) =>
-    ('queue' in input && !('group' in input || 'topic' in input) ? reworded : handler)(input, caller)
+}
+
+function isAboutQueue(input: Parameters<Handler>[0], error: unknown): boolean {
+  if ('topic' in input) return false
+  if ('queue' in input) return !('group' in input)
+  // An id does not tell whose job it is.
+  if ('id' in input && errorMessage(error).includes(QUEUES_PREFIX)) return true
+  return isOfQueue(String(input['group'] ?? input['name']))
 }
 
 function ifUnanswered(response: ServerResponse, socket: Socket, run: () => void): void {

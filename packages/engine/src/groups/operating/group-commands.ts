@@ -188,7 +188,10 @@ export class GroupCommands {
     const work = this.#consumerGroups.workOf(name)
     const members = work?.members.size ?? 0
     if (members > 0)
-      throw new GomqError('SUBSCRIPTION_IN_USE', `the group has ${members} consumers; stop them first, then remove it`)
+      throw new GomqError(
+        'SUBSCRIPTION_IN_USE',
+        `the group has ${members === 1 ? '1 consumer; stop it' : `${members} consumers; stop them`} first, then remove the group`,
+      )
     if (work?.taken.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',

@@ -2,6 +2,7 @@ import { appendTimeMsOf, baseOffsetOf, GomqError, type TenantChange, type Tenant
 import {
   hasBurst,
   hasQuota,
+  isOfQueue,
   QUEUE_CALLS_LEVEL,
   QUEUES_LEVEL,
   shortTenant,
@@ -155,7 +156,7 @@ export class TenantCommands {
     if (group.settings.tenants === undefined)
       throw new GomqError(
         'INVALID_ARGUMENT',
-        `the group ${JSON.stringify(name)} has no tenants; give it the setting tenants first, such as { by: 'key' }`,
+        `the group ${JSON.stringify(name)} has no tenants; give it the setting tenants first, such as ${isOfQueue(name) ? '{ tenants: true }, or --tenants on in gomqctl' : "{ by: 'key' }"}`,
       )
   }
 }

@@ -223,7 +223,8 @@ export class TakenLeases {
         : outcome === 'lost'
           ? 'the group was moved or purged'
           : `it was settled${outcome === undefined ? ', or its lease has ended' : ` as "${outcome}"`}`
-    return new GomqError('MESSAGE_REASSIGNED', `this receipt no longer holds the message at offset ${offset}: ${why}`)
+    const text = `this receipt no longer holds the message at offset ${offset}: ${why}`
+    return new GomqError('MESSAGE_REASSIGNED', this.#port.messages().policy.worded(text))
   }
 
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */

@@ -232,6 +232,6 @@ function missingGroup(name: string): GomqError {
 function unknownReceipt(): GomqError {
   return new GomqError(
     'INVALID_ARGUMENT',
-    'this is no receipt of an existing group; send it unchanged, as POST /v1/groups/take has given it',
+    'this receipt is unknown; send it unchanged, as POST /v1/groups/take has given it',
   )
 }

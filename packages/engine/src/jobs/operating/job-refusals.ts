@@ -18,7 +18,7 @@ export const ADVICE: Readonly<Record<JobState, string>> = {
 /** Why a dead job can never run again; undefined: it can. */
 export function whyDiscarded({ groups, policies }: CommittedState, { kind, offset }: Job): string | undefined {
   const hasLetter = groups.get(kind.group)?.dead.has(offset) && offset >= policies.deletedBeforeOf(kind.topic)
-  return hasLetter ? undefined : 'the dead letter of the job was discarded; add a new job'
+  return hasLetter ? undefined : 'the dead job was discarded; add a new job'
 }
 
 /** The error for a job that was forgotten while a request waited. */

@@ -5,6 +5,7 @@ import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_KINDS_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
+import { recentFailuresOf } from '../operating/job-errors.js'
 import { JobReasons } from './job-reasons.js'
 import { KindCounts } from './kind-counts.js'
 import { type CountedWait, countWaits } from './wait-counts.js'
@@ -42,8 +43,15 @@ export class QueueWaits {
     const lookedAt = counted.reduce((sum, { keys }) => sum + keys, 0)
     const isExact = lookedAt >= (jobs.stored.ofGroup(group)?.open.size ?? 0)
     return countWaits(counted.flatMap(({ waits }) => waits))
-      .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key) }))
+      .map(({ key, ...wait }) => ({ ...wait, isExact, job: jobs.idOf(key), ...this.#errorOf(key, wait) }))
       .sort((a, b) => Number(isDueWait(b)) - Number(isDueWait(a)) || a.since - b.since)
+  }
+
+  #errorOf(key: number, { reason, postponements }: JobWaitFacts): Pick<QueueWait, 'error'> | undefined {
+    if (reason !== 'retry' || postponements !== undefined) return undefined
+    const { kind, offset } = this.#context.jobs.get(key)!
+    const last = recentFailuresOf(this.#context.state, kind.group, offset).at(-1)
+    return last && { error: last.error }
   }
 
   /** The waits of a sample, and its number of keys. */

@@ -89,7 +89,7 @@ test('a retry leaves a dead job whose letter is discarded', () => {
   const { offset } = bench.get(JOB_IN.dead).job
   bench.command(({ groups }, nowMs) => groups.discard(QUEUE, [offset], nowMs))
   expect(bench.changeAll('retry')).toEqual([{ count: 0, next: null }])
-  expect(String(bench.change('retry', JOB_IN.dead))).toContain('the dead letter of the job was discarded')
+  expect(String(bench.change('retry', JOB_IN.dead))).toContain('the dead job was discarded')
 })
 
 test('the deletion of a queue ends a job whose worker is away', () => {

@@ -2,6 +2,7 @@ import { JOB_STATES, type JobState } from '../../packets/job.js'
 import { digits, flag, oneOf, text, topicFilter, topicName, withDefault } from '../field.js'
 import type { Defaulted, Operation } from '../operation.js'
 import { queueName } from '../parts/group-fields.js'
+import { STATE } from '../parts/job-choice.js'
 import type { JobInfo } from '../parts/job-info.js'
 import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
 import { count, list, literal, nullable, object, optional, string } from '../shape.js'
@@ -123,7 +124,7 @@ export const searchMessages: Operation<SearchInput, SearchPage, Defaulted<Search
   input: {
     topic: topicFilter('Only messages of the topics that match this filter; `#` by default.'),
     queue: queueName('Only the jobs of this queue.'),
-    state: oneOf(JOB_STATES, 'Only jobs in this state.'),
+    state: STATE,
     text: text(
       TEXT_LENGTH_MAX,
       'Text in the value, the key or a header, ignoring case. A space between words also finds punctuation: `order 7` finds `order-7`. JSON may be indented. Of a value, the first MiB is searched.',

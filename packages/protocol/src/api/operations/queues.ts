@@ -1,7 +1,7 @@
 import { checkTimeUnit } from '../../batch/delay-options.js'
 import { JOB_KIND_BYTES_MAX } from '../../job-topics.js'
 import { GROUP_PRIORITY_MAX } from '../../limits.js'
-import { JOB_NAME_BYTES_MAX, JOB_STATES, JOB_WAIT_MS_MAX, type JobState } from '../../packets/job.js'
+import { JOB_NAME_BYTES_MAX, JOB_WAIT_MS_MAX, type JobState } from '../../packets/job.js'
 import { RECEIPT_LENGTH_MAX } from '../../take-limits.js'
 import { TENANT_BYTES_MAX } from '../../tenants.js'
 import { digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
@@ -16,6 +16,7 @@ import {
   type JobOwner,
   jobIds,
   OWNER_FIELDS,
+  STATE,
   VALUE_LENGTH,
   WITH_CHILDREN,
 } from '../parts/job-choice.js'
@@ -102,13 +103,8 @@ export interface JobQuery extends JobOwner {
 }
 
 const states: Field<readonly JobState[]> = {
-  schema: { type: 'array', items: { enum: JOB_STATES }, description: 'Only jobs in one of these states.' },
-  parse: (value, name) => {
-    const given = [value].flat() as JobState[]
-    return given.every((state) => JOB_STATES.includes(state))
-      ? [...new Set(given)]
-      : refuse(`${name} holds an unknown state; the states are ${JOB_STATES.join(', ')}`)
-  },
+  schema: { type: 'array', items: STATE.schema, description: 'Only jobs in one of these states.' },
+  parse: (value, name) => [...new Set([value].flat().map((each) => STATE.parse(each, name)))],
 }
 
 const errorText = text(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error or its causes, ignoring case.')

@@ -1,4 +1,5 @@
-import { JOB_ID_PATTERN, JOB_NAME_BYTES_MAX } from '../../packets/job.js'
+import { JOB_ID_PATTERN, JOB_NAME_BYTES_MAX, JOB_STATES, type JobState } from '../../packets/job.js'
+import { stateNamed } from '../../state-words.js'
 import { digits, type Field, refuse, text } from '../field.js'
 import type { Fields } from '../operation.js'
 import { groupName, queueName } from './group-fields.js'
@@ -29,6 +30,13 @@ export const CHOICE_FIELDS: Fields<JobChoice> = {
   queue: queueName('The queue of the job. `name` needs this or `group`.'),
   group: OWNER_FIELDS.group,
   name: text(JOB_NAME_BYTES_MAX, 'Instead of `id`: the newest job of the queue or group with this `unique` name.'),
+}
+
+/** The state of a job, by any word that GoMQ prints for it. */
+export const STATE: Field<JobState> = {
+  schema: { enum: [...JOB_STATES, 'running'], description: 'Only jobs in this state. `running` is `inWork`.' },
+  parse: (value, name) =>
+    stateNamed(value) ?? refuse(`${name} holds an unknown state; the states are ${JOB_STATES.join(', ')}`),
 }
 
 /** The id of a job. */

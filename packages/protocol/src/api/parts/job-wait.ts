@@ -63,6 +63,8 @@ export interface QueueWaitInfo extends JobWaitInfo {
   readonly isExact: boolean
   /** The id of that job. */
   readonly job?: string | undefined
+  /** With `retry`: the last error of that job, if the broker has it in memory. */
+  readonly error?: string | undefined
 }
 
 const SHAPES: Shapes<JobWaitInfo> = {
@@ -97,6 +99,7 @@ export const QUEUE_WAITS: Shape<readonly QueueWaitInfo[] | undefined> = optional
       ),
       isExact: boolean('False: `count` and `since` come from a sample of a long queue.'),
       job: optional(string('The id of the job that has waited longest, which the other fields describe.')),
+      error: optional(string('With `retry`: the last error of that job, if the broker has it in memory.')),
     }),
     "A queue's unfinished jobs by reason. Due jobs come first, and among them the longest wait.",
   ),

@@ -217,7 +217,7 @@ function failingText({ view, attempts }: GroupFacts): string | false {
   if (counts.done + counts.failed === 0)
     return (
       waiting >= RETRIES_MIN &&
-      `has ${counted(waiting, nounOf(view))} to retry, and has finished none since the broker became the leader`
+      `has ${counted(waiting, nounOf(view))} to retry, and has finished none since the last restart or failover`
     )
   if (waiting + inWork === 0) return false
   const [inRow, all] = [counts.failed - counts.failedBeforeDone, attempts.done + attempts.failed]

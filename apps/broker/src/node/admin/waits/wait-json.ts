@@ -38,7 +38,7 @@ export function withWaits(broker: Broker, requester: Requester, jobs: readonly J
   )
 }
 
-/** A monitor, or a user who only adds jobs, learns no tenant, no kind and no id of other jobs. */
+/** A monitor, or a user who only adds jobs, learns no tenant, no kind, no error and no id of other jobs. */
 function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string, wait: Wait, id: string | undefined) {
   const topic = jobTopicOf(group, {})
   const seesJobs = requester.maySee(topic)
@@ -46,7 +46,7 @@ function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string
     ...wait,
     since: Math.floor(wait.since),
     until: wait.until && Math.ceil(wait.until),
-    ...(!seesJobs && { heldBy: undefined, job: undefined }),
+    ...(!seesJobs && { heldBy: undefined, job: undefined, error: undefined }),
     ...(!requester.isMonitor && !requester.mayManage([topic]) && { worker: undefined }),
   }
   return {

@@ -1,5 +1,5 @@
 import type { JobWaitFacts, JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import { queueOf, shellOption, shellWord, shown } from '@gomq/protocol/internal'
 
 type Words = readonly [text: string, advice: string]
 
@@ -10,27 +10,28 @@ type Words = readonly [text: string, advice: string]
  */
 export function waitWords(
   group: string,
-  wait: JobWaitFacts & Pick<QueueWaitInfo, 'others'>,
+  wait: JobWaitFacts & Pick<QueueWaitInfo, 'others' | 'error'>,
   hidesNames: boolean,
   id = 'ID',
 ): Pick<JobWaitInfo, 'text' | 'advice'> {
-  const { reason, until, heldBy, worker, kind, others, postponements } = wait
-  const queue = quoted(queueOf(group)!)
+  const { reason, until, heldBy, worker, kind, others, postponements, error } = wait
+  const queue = queueOf(group)!
   const isOfTenant = wait.tenant !== undefined || others === 'tenants'
-  const tenant = !isOfTenant ? undefined : hidesNames || others ? 'TENANT' : quoted(wait.tenant!)
-  const owner = !isOfTenant ? 'the queue' : others ? 'other tenants' : hidesNames ? 'a tenant' : `tenant ${tenant}`
-  const set =
-    tenant === undefined ? `gomqctl queues set ${queue}` : `gomqctl groups set-tenant ${quoted(group)} ${tenant}`
-  const resume = tenant === undefined ? `gomqctl queues resume ${queue}` : `${set} --resume`
-  const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} --queue ${queue} --state ${state}`
-  const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'inWork,retrying')}`
+  const tenant = !isOfTenant ? undefined : hidesNames || others ? 'TENANT' : wait.tenant!
+  const namedTenant = tenant ? `tenant ${shellWord(tenant)}` : 'the jobs without a tenant'
+  const owner = !isOfTenant ? 'the queue' : others ? 'other tenants' : hidesNames ? 'a tenant' : namedTenant
+  const set = (option: string) =>
+    tenant === undefined ? queuesCommand('set', [queue], option) : queuesCommand('set-tenant', [queue, tenant], option)
+  const resume = tenant === undefined ? queuesCommand('resume', [queue]) : set('--resume')
+  const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} ${shellOption('--queue', queue)} --state ${state}`
+  const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'running,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
   if (kind !== undefined || others === 'kinds') {
-    const shown = kind && !hidesNames ? quoted(kind) : undefined
+    const known = kind && !hidesNames ? kind : undefined
     const unnamed = others ? 'other kinds' : kind === '' ? 'jobs without a kind' : 'this kind of job'
     return {
-      text: `a worker that handles ${shown ? `the kind ${shown}` : unnamed}`,
-      advice: `No connected worker has such a handler. Start one, or remove the jobs if they are a mistake. To see them: ${jobs('list', 'queued,retrying')}${shown ? ` --kind ${shown}` : ''}`,
+      text: `a worker that handles ${known ? `the kind ${shellWord(known)}` : unnamed}`,
+      advice: `No connected worker has such a handler. Start one, or remove the jobs if they are a mistake. To see them: ${jobs('list', 'queued,retrying')}${known ? ` ${shellOption('--kind', known)}` : ''}`,
     }
   }
   if (postponements !== undefined)
@@ -69,12 +70,15 @@ export function waitWords(
     ],
     limit: [
       `the limit on running jobs of ${owner}`,
-      `Look for jobs that hang, or raise the limit: ${set} --in-work-max N`,
+      `Look for jobs that hang, or raise the limit: ${set('--in-work-max N')}`,
     ],
-    rate: [`the rate limit of ${owner}`, `Wait, or raise the limit: ${set} --rate N/1s`],
-    busy: [`a busy worker${named}`, `Start more workers, or look for jobs that hang: ${jobs('list', 'inWork')}`],
+    rate: [`the rate limit of ${owner}`, `Wait, or raise the limit: ${set('--rate N/1s')}`],
+    busy: [`a busy worker${named}`, `Start more workers, or look for jobs that hang: ${jobs('list', 'running')}`],
     running: [`a running handler${named}`, 'If it hangs, cancel the job or restart the worker.'],
-    retry: ['a retry', `Fix the cause of the error. To retry all now: ${jobs('run', 'retrying')}`],
+    retry: [
+      'a retry',
+      `${error ? `The last attempt failed with ${shown(error)}. ` : ''}To retry all now: ${jobs('run', 'retrying')}`,
+    ],
     children: heldBy
       ? [
           `its child ${heldBy}, which is dead or cancelled`,
@@ -87,7 +91,8 @@ export function waitWords(
   return { text, advice }
 }
 
-/** Clients choose these names, and operators paste them into a shell. */
-function quoted(name: string): string {
-  return /^\w[\w./-]*$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`
+function queuesCommand(verb: string, names: readonly string[], ...options: string[]): string {
+  const words = names.map(shellWord)
+  const isLikeOption = names.some((name) => name.startsWith('-'))
+  return ['gomqctl queues', verb, ...(isLikeOption ? [...options, '--', ...words] : [...words, ...options])].join(' ')
 }
