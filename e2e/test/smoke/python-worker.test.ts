@@ -63,3 +63,33 @@ test('each process is a worker of its queue, and tells the stack and the causes 
     { details: { causes: "OSError('down')", stack: expect.stringContaining('in pay') } },
   ])
 })
+
+test('it runs several jobs at once, and on SIGTERM finishes them and starts no other', async () => {
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('deployed', { maxAttempts: 1 })
+  await queue.addAll([{ value: 1 }, { value: 2 }])
+  const program = `import time, worker
+def handle(message, stop):
+    print('begun')
+    while not worker.closing.is_set(): time.sleep(0.01)
+    print('closing')
+worker.work('deployed', handle, is_queue=True, concurrency=3)`
+  const python = startPython([broker.httpUrl], '-c', program)
+  await expect.poll(() => python.stdout.match(/begun/g)).toHaveLength(2)
+  python.terminate()
+  await expect.poll(() => python.stdout).toContain('closing')
+  await queue.add(3)
+  expect(await python.exitCode).toBe(0)
+  expect(await queue.counts()).toMatchObject({ done: 2, queued: 1, dead: 0 })
+})
+
+test('it enqueues, gets bytes as bytes, and gives the queue its settings', async () => {
+  await using mq = await connect(broker.url)
+  const program = `import worker
+print(worker.add('images', bytes([255, 0]), kind='png'))
+worker.work('images', lambda job, _: [job['kind'], *job['value']], is_queue=True, settings={'maxAttempts': 3})`
+  const python = startPython([broker.httpUrl], '-c', program)
+  await expect.poll(() => python.stdout).toContain('\n')
+  expect(await mq.queue('images').job(python.stdout.trim()).result()).toEqual(['png', 255, 0])
+  expect(await admin(mq).groups.get('$queues/images')).toMatchObject({ maxAttempts: 3 })
+})

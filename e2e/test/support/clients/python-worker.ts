@@ -17,6 +17,8 @@ export interface PythonWorker {
   stdout: string
   stderr: string
   readonly exitCode: Promise<number | null>
+  /** Sends SIGTERM. */
+  terminate(): void
 }
 
 /** Starts Python in the folder of the example, without packages that are installed. It ends with the test. */
@@ -24,7 +26,8 @@ export function startPython(urls: readonly string[], ...args: string[]): PythonW
   const env = { ...process.env, GOMQ_URLS: urls.join(','), no_proxy: '*' }
   const child = spawn(pathOf('python3')!, ['-S', '-B', '-u', ...args], { cwd: FOLDER, env })
   onTestFinished(() => void child.kill('SIGKILL'))
-  const worker = { stdout: '', stderr: '', exitCode: once(child, 'close').then(([code]) => code as number | null) }
+  const exitCode = once(child, 'close').then(([code]) => code as number | null)
+  const worker = { stdout: '', stderr: '', exitCode, terminate: () => void child.kill('SIGTERM') }
   for (const name of ['stdout', 'stderr'] as const) child[name].on('data', (chunk) => (worker[name] += chunk))
   return worker
 }
