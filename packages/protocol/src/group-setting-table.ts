@@ -1,6 +1,7 @@
 import { invariant } from './errors.js'
 import { JOB_ROWS_LEVEL, QUEUE_CALLS_LEVEL } from './feature-level.js'
 import type { KeepSettings } from './keep.js'
+import type { Labels } from './labels.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -69,6 +70,8 @@ export interface GroupSettings {
   readonly maxInterruptions?: number
   /** Whether a queue publishes the events of its jobs. Missing: it never has. */
   readonly events?: boolean
+  /** Texts by name, such as the tags and attributes of SQS. Missing: it has none. */
+  readonly labels?: Labels
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -79,7 +82,19 @@ export type GroupSettingKind =
   /** A whole number of `unit`. */
   | { readonly kind: 'duration'; readonly unit: 'ms' | 'sec'; readonly min: number; readonly max: number }
   | { readonly kind: 'choice'; readonly choices: readonly string[] }
-  | { readonly kind: 'filters' | 'priorities' | 'retry' | 'topic' | 'rate' | 'tenants' | 'keep' | 'owner' | 'switch' }
+  | {
+      readonly kind:
+        | 'filters'
+        | 'priorities'
+        | 'retry'
+        | 'topic'
+        | 'rate'
+        | 'tenants'
+        | 'keep'
+        | 'owner'
+        | 'switch'
+        | 'labels'
+    }
 
 /** The description of one setting. */
 export type GroupSetting<Value = unknown> = GroupSettingKind & {
@@ -89,7 +104,7 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
   readonly level?: number
   /** Undefined: the default depends on the name or the filters of the group, or is to have no such setting. */
   readonly default: Value
-  /** Name of the flag of `gomqctl groups set`, without dashes. Null: the setting is an argument. */
+  /** Name of the flag of `gomqctl groups set`, without dashes. Null: it has none. */
   readonly flag: string | null
   /** What the setting means, as a phrase without a unit. */
   readonly text: string
@@ -105,7 +120,7 @@ export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInter
 export type RemovableSetting = (typeof REMOVABLE_SETTINGS)[number]
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'events' | RemovableSetting
+type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'events' | 'labels' | RemovableSetting
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -255,6 +270,14 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'events',
     text: 'whether a queue publishes the outcomes and the progress of its jobs',
+  },
+  labels: {
+    slot: 21,
+    level: QUEUE_CALLS_LEVEL,
+    kind: 'labels',
+    default: undefined,
+    flag: null,
+    text: 'texts by name, such as the tags of SQS; a change keeps those that it does not name, and null removes one',
   },
 }
 

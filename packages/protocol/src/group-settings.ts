@@ -9,6 +9,7 @@ import {
   type RetryDelays,
 } from './group-setting-table.js'
 import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
+import { changedLabels, fromLabelsField, type LabelChanges, labelsField } from './labels.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -39,7 +40,7 @@ import { utf8Bytes } from './utf8.js'
 export type GroupSettingsPart = {
   readonly [K in keyof GroupSettings]?:
     | GroupSettings[K]
-    | (K extends RemovableSetting ? false : never)
+    | (K extends RemovableSetting ? false : K extends 'labels' ? LabelChanges : never)
     | null
     | undefined
 }
@@ -86,6 +87,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     ),
   ) as Partial<GroupSettings>
   if (isOfQueue(name)) Object.assign(said, queueSettings(name, part, known))
+  if (said.labels !== undefined) Object.assign(said, { labels: changedLabels(known?.labels, said.labels) })
   if (said.filters === undefined && known === undefined)
     throw new GomqError('NO_SUCH_GROUP', `there is no group ${shown(name)} yet; give topic filters to make it`)
   const filters = said.filters ?? known!.filters
@@ -99,7 +101,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
-  for (const field of REMOVABLE_SETTINGS)
+  for (const field of [...REMOVABLE_SETTINGS, 'labels'] as const)
     if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
   // Only a queue that has had events stores `false`, so that its deletion removes them.
   if (settings.events === false && known?.events === undefined) delete settings.events
@@ -218,6 +220,7 @@ function fieldOf(name: keyof GroupSettings, value: unknown): unknown {
   if (name === 'rate') return rateField(value as Rate | false)
   if (name === 'tenants') return tenantsField(value as TenantSettings | false)
   if (name === 'keep') return keepField(value as KeepSettings | false)
+  if (name === 'labels') return labelsField(value as LabelChanges)
   return name === 'retry' ? retryField(value as RetryDelays) : value
 }
 
@@ -225,7 +228,7 @@ function retryField(retry: RetryDelays): number[] {
   return 'delaysMs' in retry ? [1, ...retry.delaysMs] : [0, retry.firstMs, retry.maxMs]
 }
 
-const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromKeepField }
+const FROM_FIELD = { rate: fromRateField, tenants: fromTenantsField, keep: fromKeepField, labels: fromLabelsField }
 
 /**
  * Decodes the output of {@link toGroupFields} without checking it; {@link completeGroupSettings} does that. Additional
@@ -235,7 +238,7 @@ export function fromGroupFields(values: readonly unknown[]): GroupSettingsPart {
   const part = mapGroupSettings(({ slot, kind }) => {
     const value = values[slot] ?? null
     if (kind === 'owner' || kind === 'allowance' || kind === 'switch') return value ?? undefined
-    if (kind === 'rate' || kind === 'tenants' || kind === 'keep')
+    if (kind === 'rate' || kind === 'tenants' || kind === 'keep' || kind === 'labels')
       return Array.isArray(value) ? FROM_FIELD[kind](value) : (value ?? undefined)
     if (kind !== 'retry' || !Array.isArray(value)) return value
     return value[0] === 1 ? { delaysMs: value.slice(1) } : { firstMs: value[1], maxMs: value[2] }
@@ -277,6 +280,9 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
     case 'duration':
       if (value === undefined && setting.kind === 'allowance') return null
       return isWithin(value, setting.min, setting.max) ? null : `a whole number from ${setting.min} to ${setting.max}`
+    case 'labels':
+      // They are checked while a change is merged.
+      return null
     case 'switch':
       return value === undefined || typeof value === 'boolean' ? null : 'true or false'
     case 'choice':

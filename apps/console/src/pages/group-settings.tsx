@@ -20,7 +20,7 @@ import { Change } from '../parts.js'
 import { RequestError } from '../request-error.js'
 import { groupText } from '../words.js'
 
-type Name = keyof SomeGroupSettings
+type Name = Exclude<keyof SomeGroupSettings, 'labels'>
 
 /** How a setting is shown and read. `parse` returns undefined for invalid text. The broker checks the ranges. */
 interface Setting<Value> {

@@ -134,7 +134,8 @@ function optionOf(setting: GroupSetting): Option {
     case 'owner':
       return option('name', '; or none').argParser((text) => text !== 'none' && text)
     case 'filters':
-      throw new Error('the filters of a group are arguments')
+    case 'labels':
+      throw new Error(`the ${setting.kind} of a group have no flag`)
   }
 }
 

@@ -400,6 +400,7 @@ export class ConsumerGroups {
       work.recalls.review(Number.POSITIVE_INFINITY)
     } else {
       work.handleChanged(group, hasMoved)
+      if (records.some((record) => record.kind === 'seekGroup' && record.isReset)) work.taken.endAllRevoked()
       work.noteMemory()
       for (const filter of work.settings.filters) this.#trie.add(filter, work)
       this.#dismiss(work, nowMs)

@@ -34,6 +34,9 @@ type Receipts = readonly Pick<Item, 'receipt'>[]
 
 /** A {@link GroupBench} with the group `g` for `jobs/#`, and workers that take its messages as HTTP does. */
 export class TakingBench extends GroupBench {
+  /** Whether the workers ask that a late `done` counts. */
+  mayBeLate = false
+
   constructor(settings: GroupChange = {}, init: ConstructorParameters<typeof GroupBench>[0] = {}) {
     super(init)
     this.putGroup('g', settings)
@@ -78,7 +81,8 @@ export class TakingBench extends GroupBench {
     pauses: 'group' | null = null,
   ): Asked<string[]> {
     const asked: Asked<string[]> = {}
-    const all = items.map(({ receipt }) => ({ receipt, outcome, delayMs, pauses, reason: 'no luck', result: null }))
+    const verdict = { outcome, delayMs, pauses, mayBeLate: this.mayBeLate, reason: 'no luck', result: null }
+    const all = items.map(({ receipt }) => ({ receipt, ...verdict }))
     this.engine.commands.taking.settle(WORKER, all, this.nowMs, answerTo(asked))
     return asked
   }

@@ -122,13 +122,16 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
 }
 
 /**
- * Every setting is an option, except the filters and the owner, which only an operator sets. Only a queue passes
- * `events`. This does not compile if {@link GroupOptions} lacks one.
+ * Every setting is an option, except the filters, and the owner and labels, which an operator sets. Only a queue
+ * passes `events`. This does not compile if {@link GroupOptions} lacks one.
  */
-type SettingOptions = Pick<GroupOptions, 'group' | Exclude<keyof GroupSettings, 'filters' | 'owner' | 'events'>> &
+type SettingOptions = Pick<
+  GroupOptions,
+  'group' | Exclude<keyof GroupSettings, 'filters' | 'owner' | 'labels' | 'events'>
+> &
   Pick<GroupSettings, 'events'>
 
-const { filters: _, owner: _owner, ...SETTING_RULES } = mapGroupSettings(ruleOf)
+const { filters: _, owner: _owner, labels: _labels, ...SETTING_RULES } = mapGroupSettings(ruleOf)
 
 /**
  * Rules for {@link GroupOptions}. The broker checks the settings of the group, because only the broker knows its own
@@ -178,6 +181,7 @@ function ruleOf(setting: GroupSetting): OptionRule {
     case 'retry':
     case 'topic':
     case 'owner':
+    case 'labels':
     case 'switch':
       return unchecked
   }
@@ -206,7 +210,7 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
   return mapGroupSettings(({ kind }, name) => {
     if (name === 'filters') return filters.length === 0 ? null : filters
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)
-    if (name === 'owner' || (name === 'events' && !isOfQueue(options.group))) return undefined
+    if (name === 'owner' || name === 'labels' || (name === 'events' && !isOfQueue(options.group))) return undefined
     const value = options[name]
     if (value != null && kind === 'retry') validateRetry(value as RetryDelays)
     if (value != null && kind === 'topic') validateTopicName(value as string)

@@ -189,6 +189,11 @@ export class Places {
     return oldest
   }
 
+  /** Whether an unfinished message has a key that keeps its order, or is not read yet. */
+  mayHaveKey(offset: number): boolean {
+    return this.#keys?.unknown.unread.has(offset) || this.#keys?.order.keyOf(offset) !== undefined
+  }
+
   /** Whether it is known that the key and name of a free message are free, and that its tenant is below its limit. */
   hasPlaceFor(offset: number): boolean {
     if (this.#keys?.unknown.unread.min !== undefined || this.#keys?.order.isKeyInWork(offset)) return false

@@ -6,7 +6,7 @@ import {
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
-import { queueOf, shown } from '@gomq/protocol/internal'
+import { QUEUE_CALLS_LEVEL, queueOf, shown } from '@gomq/protocol/internal'
 import { checkCopiesJobs } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -165,14 +165,21 @@ export class GroupCommands {
 
   /**
    * Drops everything that the group has not finished, also its delayed and blocked jobs. Dead messages stay.
-   * @throws GomqError NO_SUCH_GROUP
+   * @param isReset  for a queue: also forgets its `dedupeId`s, and frees the keys of jobs that HTTP workers have
+   * @throws GomqError NO_SUCH_GROUP, INVALID_ARGUMENT, UNSUPPORTED_FEATURE
    */
-  purge(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
+  purge(name: string, nowMs: number, onCommitted?: Reply<undefined>, isReset = false): void {
     this.#of(name)
+    if (isReset && !this.#ownsMessages(name))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'only a queue can be reset, because a group shares its topics; leave out reset',
+      )
+    if (isReset) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a purge with reset', nowMs)
     const { delivery, jobPort } = this.#context
     const position = delivery.highWatermark
     const records: ControlRecord[] = [
-      { kind: 'seekGroup', name, position },
+      { kind: 'seekGroup', name, position, ...(isReset && { isReset }) },
       ...jobPort.of(name).dropping('purge', position),
     ]
     this.#cancelRunningJobs(name, position, nowMs, onCommitted?.by)

@@ -21,7 +21,10 @@ export interface TakenMessage {
 export type Verdict = Pick<
   SettlePacket,
   'outcome' | 'delayMs' | 'reason' | 'details' | 'lacksRoom' | 'results' | 'pauses'
->
+> & {
+  /** For `done`: whether it counts although later attempts have begun. */
+  readonly mayBeLate?: boolean | undefined
+}
 
 /** The worker that sends a receipt. */
 export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {
@@ -146,6 +149,18 @@ export class TakenLeases {
     return this.#claim(offset, { number: delivery, user, remote, sinceMs: end.dueMs })
   }
 
+  /**
+   * The lease that a late `done` ends: another worker's, or a new one if the message is free. The next message of a key
+   * must not start beside that worker, and a consumer with a connection ends its message itself.
+   */
+  #findLate({ offset, delivery }: Receipt, { user, remote }: Holder, nowMs: number): Lease | undefined {
+    const { places, inherited, heldBack } = this.#port.messages()
+    const lease = this.#leases.get(offset)
+    if (lease !== undefined) return places.mayHaveKey(offset) ? undefined : lease
+    if (inherited.has(offset) || heldBack.has(offset)) return undefined
+    return this.#claim(offset, { number: delivery, user, remote, sinceMs: Math.floor(nowMs) })
+  }
+
   /** The lease of a receipt whose work goes on. So one that has lapsed begins again only if its place is still free. */
   findToExtend(receipt: Receipt, holder: Holder): Lease | undefined {
     const { offset } = receipt
@@ -196,7 +211,8 @@ export class TakenLeases {
     const { offset, delivery } = receipt
     const revoked = this.#revoked.get(offset)
     if (revoked?.delivery.number === delivery) this.#endRevoked(revoked)
-    const lease = this.#find(receipt, holder)
+    const isLate = verdict.mayBeLate && verdict.outcome === 'done' && this.#endOf(delivery, offset)?.outcome !== 'lost'
+    const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { taker, handout } = lease
       // Its rights decide whether a dead letter may have the reason.
@@ -209,6 +225,7 @@ export class TakenLeases {
     }
     if (lease !== undefined) this.#drop(lease)
     onNoted()
+    if (isLate && (this.#port.messages().jobs.isDone(offset) ?? this.#isFinished(offset))) return undefined
     const outcome = this.#endOf(delivery, offset)?.outcome ?? (this.#isFinished(offset) ? 'done' : 'lost')
     return outcome === verdict.outcome ? undefined : this.refusalOf(receipt)
   }
@@ -288,6 +305,11 @@ export class TakenLeases {
     this.#leases.clear()
     this.#notes.clear()
     return this.takers.flatMap(({ held }) => held)
+  }
+
+  /** Frees the places of the leases that a purge has ended, without waiting for their workers. */
+  endAllRevoked(): void {
+    for (const lease of this.#revoked.values()) this.#endRevoked(lease)
   }
 
   /** Holds the messages for which the log has a lease. Yields after each. */

@@ -142,7 +142,7 @@ export class Taking {
     delivery.nowMs = nowMs
     const holder = holderOf(worker)
     const step: ReceiptStep = (work, receipt, index, onNoted) => {
-      const { outcome, delayMs, reason, details, lacksRoom, pauses, result: value, log } = items[index]!
+      const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, result: value, log } = items[index]!
       if (pauses === 'tenant' && work.settings.tenants === undefined) {
         onNoted()
         return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
@@ -151,7 +151,7 @@ export class Taking {
         this.#notes.addLines(work.name, receipt.offset, log)
       const result = value && { offset: receipt.offset, value, code: null, error: null }
       if (result && jobPort.notes.isFullWith([result])) this.#groups.records.flush(delivery.nowMs)
-      const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, results: result && [result] }
+      const verdict = { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, results: result && [result] }
       return work.taken.settle(receipt, verdict, holder, delivery.nowMs, onNoted)
     }
     const receipts = items.map(({ receipt }) => receipt)

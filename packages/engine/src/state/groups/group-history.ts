@@ -153,7 +153,7 @@ function changeText(before: KnownGroup, after: KnownGroup): string {
       // Priorities belong to filters, so a change in the order of the filters alone is no change.
       return differingSetting(old, { filters: now.filters, priorities: now.priorities }) === 'priorities'
     })
-    .map((name) => `${name} ${shown(old[name])} -> ${shown(now[name])}`)
+    .map((name) => (name === 'labels' ? name : `${name} ${shown(old[name])} -> ${shown(now[name])}`))
   if (before.isPaused !== after.isPaused) changes.push(after.isPaused ? 'paused' : 'resumed')
   return changes.join(', ')
 }

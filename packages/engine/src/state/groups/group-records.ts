@@ -33,7 +33,8 @@ export type GroupRecord =
    * Moves the group to `position`. Messages from there on are handed out as new. Messages below it count as done, but
    * dead ones stay dead.
    */
-  | { readonly kind: 'seekGroup'; readonly name: string; readonly position: number }
+  /** With `isReset` a queue forgets the `dedupeId`s below `position`, and HTTP leases free their places at once. */
+  | { readonly kind: 'seekGroup'; readonly name: string; readonly position: number; readonly isReset?: boolean }
   | ({ readonly kind: 'groupProgress'; readonly name: string } & GroupProgress)
   | { readonly kind: 'forgetGroup'; readonly name: string }
 
@@ -90,8 +91,13 @@ export const GROUP_RECORDS: RecordFormats<GroupRecord> = {
   seekGroup: {
     type: 15,
     level: GROUPS_LEVEL,
-    toBody: ({ name, position }) => [name, position],
-    fromBody: ([name, position]) => ({ kind: 'seekGroup', name, position }),
+    toBody: ({ name, position, isReset }) => (isReset ? [name, position, true] : [name, position]),
+    fromBody: ([name, position, isReset]) => ({
+      kind: 'seekGroup',
+      name,
+      position,
+      ...(isReset === true && { isReset }),
+    }),
   },
   groupProgress: {
     type: 16,

@@ -87,11 +87,15 @@ export function unfinished({ open, waiting }: Group): number {
   return countOf(open.toArray()) + waiting.size
 }
 
-/** The memory for the topics of a group, which its history and the leader's index repeat; 0 for no group. */
+/** The memory for the labels of a group, and its topics, which its history and the leader's index repeat. */
 export function extraBytesOfGroup(settings: GroupSettings | undefined): number {
   if (settings === undefined) return 0
-  const { filters, deadLetterTopic } = settings
-  return bytesOfFilters(filters) + 5 * bytesOfTexts(filters) + bytesOfTexts([deadLetterTopic])
+  const { filters, deadLetterTopic, labels = {} } = settings
+  return (
+    bytesOfFilters(filters) +
+    5 * bytesOfTexts(filters) +
+    bytesOfTexts([deadLetterTopic, ...Object.entries(labels).flat()])
+  )
 }
 
 /**

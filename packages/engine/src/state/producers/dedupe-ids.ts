@@ -195,6 +195,7 @@ export class DedupeIds implements Feature {
     else if (record.kind === 'retentionTick' && record.isDeletion) this.#delete(record.floors)
     // The ids of a queue's jobs are kept under the name of its group.
     else if (record.kind === 'forgetGroup' && isOfQueue(record.name)) this.#delete([[record.name, offset]])
+    else if (record.kind === 'seekGroup' && record.isReset) this.#delete([[record.name, record.position]])
   }
 
   /** Called when the log has a higher feature level than before. */

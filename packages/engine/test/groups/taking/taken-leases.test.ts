@@ -49,6 +49,7 @@ class Workers {
       },
       { groupReturnMs: seed % 4 < 2 ? 0 : 300, groupMessagesPerTurn: seed % 5 === 0 ? 3 : 5000 },
     )
+    this.bench.mayBeLate = seed % 10 >= 7
   }
 
   step(): void {
@@ -110,7 +111,7 @@ class Workers {
     held.untilMs = Math.min(untilMs, nowMs + leaseMs)
     this.#await(this.bench.sendExtend([held], leaseMs), ([answer]) => {
       // Requests that are open together may be handled in any order.
-      if (held.outcome === undefined && this.bench.nowMs < untilMs) expect(answer).toBe('ok')
+      if (held.outcome === undefined && this.#stillHolds(held, untilMs)) expect(answer).toBe('ok')
       if (answer === 'ok' && number === held.extensions) held.untilMs = nowMs + leaseMs
     })
   }
@@ -120,12 +121,17 @@ class Workers {
     const { untilMs, text, answer: earlier } = held
     if (outcome === 'done') this.#perhapsDone.add(text)
     this.#await(this.bench.sendFinish([held], outcome, outcome === 'retry' ? this.#below(300) : null), ([answer]) => {
-      if (this.bench.nowMs < untilMs || earlier === 'ok') expect(answer).toBe('ok')
+      if (this.#stillHolds(held, untilMs) || earlier === 'ok') expect(answer).toBe('ok')
       held.answer = answer!
       if (answer !== 'ok' || outcome !== 'done') return
-      expect(this.#done.get(text) ?? held, `two receipts have finished ${text}`).toBe(held)
+      if (!this.bench.mayBeLate) expect(this.#done.get(text) ?? held, `two receipts have finished ${text}`).toBe(held)
       this.#done.set(text, held)
     })
+  }
+
+  /** A late `done` ends the lease of another worker, unless the message has a key. */
+  #stillHolds({ text }: Held, untilMs: number): boolean {
+    return this.bench.nowMs < untilMs && !(this.bench.mayBeLate && !this.#isOrdered && this.#perhapsDone.has(text))
   }
 
   #crash(): void {

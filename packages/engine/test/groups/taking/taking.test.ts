@@ -475,3 +475,53 @@ test('a member gets a message only when the end of its lease is stored', () => {
   bench.commitAll()
   expect(bench.takeHanded(1)).toMatchObject([{ text: 'a', attempt: 2 }])
 })
+
+describe('a done that may be late', () => {
+  /** The lease of `first` has ended, and `second` is that of the next attempt. */
+  function takenTwice(keys?: string[]) {
+    const bench = new TakingBench({ orderBy: 'key' }, { groupReturnMs: 2_000 })
+    bench.publishFrom('jobs/a', ['a'], keys && { keys })
+    const first = bench.takeNow({ leaseMs: 1000 })
+    bench.pass(1500)
+    const second = bench.takeNow({ leaseMs: 60_000 })
+    expect(bench.finish(first)).toEqual([GONE])
+    bench.mayBeLate = true
+    return { bench, first, second }
+  }
+
+  test.each(['runs', 'has failed'])('ends a message whose next attempt %s, and can be sent again', (state) => {
+    const { bench, first, second } = takenTwice()
+    if (state === 'has failed') bench.finish(second, 'retry', 5000)
+    expect([bench.finish(first, 'dead'), bench.finish(first)]).toEqual([[GONE], [OK]])
+    bench.crash()
+    expect([bench.finish(first), bench.extend(second), bench.finish(second)]).toEqual([[OK], [GONE], [OK]])
+    expect(bench.view).toMatchObject({ inWork: 0, waiting: 0, dead: 0 })
+  })
+
+  test.each([false, true])('leaves a key to the worker that has it; with a new leader: %s', (crashes) => {
+    const { bench, first, second } = takenTwice(['k'])
+    if (crashes) bench.crash()
+    expect([bench.finish(first), bench.finish(second, 'retry', 5000), bench.finish(first)]).toEqual([
+      [GONE],
+      [OK],
+      [OK],
+    ])
+  })
+
+  test.each([false, true])('leaves a message to a consumer with a connection; with a new leader: %s', (crashes) => {
+    const { bench, first, second } = takenTwice()
+    bench.finish(second, 'returned')
+    bench.join(1, 'g', { member: 1 })
+    bench.pass(3000)
+    expect(texts(bench.takeHanded(1))).toEqual(['a'])
+    if (crashes) bench.crash()
+    expect(bench.finish(first)).toEqual([GONE])
+  })
+
+  test('does not count for a dead or purged message', () => {
+    const [dead, purged] = [takenTwice(), takenTwice()]
+    dead.bench.finish(dead.second, 'dead')
+    purged.bench.command(({ groups }, nowMs) => groups.purge('g', nowMs))
+    expect([dead.bench.finish(dead.first), purged.bench.finish(purged.second)]).toEqual([[GONE], [GONE]])
+  })
+})

@@ -1,5 +1,5 @@
 import type { FailureDetails } from '../../packets/group.js'
-import { type Field, flag, refuse, text, wholeNumber } from '../field.js'
+import { type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import { type Listing, PAGE_BY_OFFSET, page } from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
@@ -302,13 +302,23 @@ export interface PurgeResult extends MessageCount<'purged'> {
   readonly unfinished?: readonly Unfinished[]
 }
 
-export const purgeGroup: Operation<{ readonly name: string } & DryRunInput, PurgeResult> = {
+export const purgeGroup: Operation<
+  { readonly name: string; readonly reset?: boolean | undefined } & DryRunInput,
+  PurgeResult
+> = {
   method: 'PUT',
   path: '/v1/groups/purge',
   right: 'manage',
   summary:
     'Drops all unfinished messages of a consumer group: its lag, its retries, its running messages, and its delayed and blocked jobs. Its dead letters stay, and so do the messages in their topics. Answers when the change is committed.',
-  input: { name: ONE_GROUP, dryRun: flag('Only counts the messages, and changes nothing.') },
+  input: {
+    name: ONE_GROUP,
+    reset: oneOf(
+      [true, false],
+      'For a queue: also forgets its `dedupeId`s, and frees the keys of the jobs that HTTP workers have taken.',
+    ),
+    dryRun: flag('Only counts the messages, and changes nothing.'),
+  },
   example: '{"name": "billing"}',
   answer: {
     description: 'The number affected.',

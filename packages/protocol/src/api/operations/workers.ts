@@ -98,6 +98,8 @@ export interface SettleItem {
   readonly causes?: string | undefined
   /** For `retry`: whether the attempt has failed because a full broker refused a job. */
   readonly lacksRoom?: boolean | undefined
+  /** For `done`: whether it counts although later attempts have begun. It needs a broker of 0.7.0. */
+  readonly late?: boolean | undefined
   /** For `done`: the result of a job, as any JSON value. */
   readonly result?: unknown
   /** Lines for the log of a job. */
@@ -199,6 +201,10 @@ const SETTLE_FIELDS: Fields<SettleItem> = {
   lacksRoom: oneOf(
     [true, false],
     'For `retry` without `delayMs`: whether the attempt has failed because a full broker refused a job. It then does not count, unless it is the last.',
+  ),
+  late: oneOf(
+    [true, false],
+    'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
   ),
   result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
 }

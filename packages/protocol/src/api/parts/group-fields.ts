@@ -2,6 +2,7 @@ import { type GroupSetting, type GroupSettings, mapGroupSettings } from '../../g
 import type { GroupSettingsPart } from '../../group-settings.js'
 import { validateGroupName } from '../../group-settings.js'
 import { KEEP_COUNT_MAX } from '../../keep.js'
+import { LABELS_LENGTH_MAX, LABELS_MAX } from '../../labels.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -25,7 +26,9 @@ export type SomeGroupSettings = { readonly [K in keyof GroupSettings]?: Exclude<
 /** Shapes of the settings of a group. */
 export const GROUP_SETTINGS_SHAPES: Shapes<GroupSettings> = mapGroupSettings((setting) => ({
   schema: schemaOf(setting),
-  ...((isRemovable(setting) || setting.kind === 'switch') && { isOptional: true as const }),
+  ...((isRemovable(setting) || setting.kind === 'switch' || setting.kind === 'labels') && {
+    isOptional: true as const,
+  }),
 }))
 
 /** A request may give a time as a duration such as `'30s'`. */
@@ -96,6 +99,14 @@ function schemaOf(setting: GroupSetting, time: JsonSchema = { type: 'integer' })
     case 'duration': {
       const withUnit = `${description} In ${setting.unit === 'ms' ? 'milliseconds' : 'seconds'}${'pattern' in time ? ', or with a unit' : ''}.`
       return { ...time, minimum: setting.min, maximum: setting.max, description: withUnit }
+    }
+    case 'labels': {
+      const limits = `At most ${LABELS_MAX}, with ${LABELS_LENGTH_MAX} characters in all.`
+      return {
+        type: 'object',
+        additionalProperties: { type: ['string', 'null'] },
+        description: `${description} ${limits}`,
+      }
     }
     case 'switch':
       return { type: 'boolean', description }

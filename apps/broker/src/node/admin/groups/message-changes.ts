@@ -111,7 +111,7 @@ export function messageChangeHandlers(
         broker,
         caller.memory,
         (_: undefined) => ({ answer: purged }),
-        ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, givenBy(caller, reply)),
+        ({ groups }, nowMs, reply) => groups.purge(input.name, nowMs, givenBy(caller, reply), input.reset),
       )
       return purged
     },

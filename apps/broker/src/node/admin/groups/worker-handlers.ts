@@ -148,6 +148,7 @@ function settlementOf(item: SettleItem, resultBytesMax: number): Settlement | In
       reason,
       details: stack || causes ? { code: null, causes: causes || null, stack: stack || null } : undefined,
       lacksRoom: item.lacksRoom,
+      mayBeLate: item.late,
       pauses,
       log: item.log,
       result: isKept ? packed(result, 'result', resultBytesMax) : null,
