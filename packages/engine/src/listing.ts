@@ -432,6 +432,11 @@ export class Listing {
     return group && groupView(group, this.#workOf(name), this.#context)
   }
 
+  /** The settings of a group, without the cost of its view. @internal */
+  settingsOf(name: string): GroupView['settings'] | undefined {
+    return this.#context.state.groups.get(name)?.settings
+  }
+
   /** Begins to count the unfinished work that a removal would take. @internal */
   tallyOf(removal: Removal): UnfinishedTally {
     return new UnfinishedTally(this.#context, this.#groups, removal)

@@ -133,6 +133,7 @@ export {
   isQuota,
   rateField,
   shortTenant,
+  TENANT_BYTES_MAX,
   TENANTS_LISTED_MAX,
   tenantOf,
   validateRate,

@@ -15,7 +15,7 @@ export const PURE_FOLDERS: readonly RegExp[] = [
 
 /** Folders that may import `node:*` and use the globals of Node.js. */
 export const NODE_FOLDERS: readonly RegExp[] = [
-  /^packages\/postgres\/src\//,
+  /^packages\/(postgres|sqs)\/src\//,
   /^(packages|apps)\/[^/]+\/src\/node\//,
   /^(packages|apps)\/[^/]+\/test\//,
   /^apps\/gomqctl\/src\//,
@@ -31,10 +31,19 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'packages/storage': ['@gomq/protocol'],
   'packages/engine': ['@gomq/protocol'],
   'packages/mqtt': ['@gomq/protocol'],
+  'packages/sqs': ['@gomq/protocol'],
   'packages/client': ['@gomq/protocol'],
   // The cluster defines the log that it needs as an interface, which storage implements.
   'packages/cluster': ['@gomq/protocol'],
-  'apps/broker': ['@gomq/protocol', '@gomq/storage', '@gomq/engine', '@gomq/cluster', '@gomq/mqtt', '@gomq/console'],
+  'apps/broker': [
+    '@gomq/protocol',
+    '@gomq/storage',
+    '@gomq/engine',
+    '@gomq/cluster',
+    '@gomq/mqtt',
+    '@gomq/sqs',
+    '@gomq/console',
+  ],
   // Applications use this package together with the client. Its testing module starts a broker.
   'packages/nestjs': ['@gomq/client', '@gomq/broker'],
   'packages/postgres': ['@gomq/protocol', '@gomq/client'],

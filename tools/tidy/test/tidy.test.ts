@@ -25,6 +25,7 @@ describe('the repository keeps the house style', () => {
       'packages/storage',
       'packages/engine',
       'packages/mqtt',
+      'packages/sqs',
       'packages/client',
       'apps/broker',
       'apps/gomqctl',

@@ -207,6 +207,8 @@ export class BrokerProcess {
       httpHosts: advertiseHttp === undefined ? httpHosts : [...httpHosts, advertiseHttp.host.toLowerCase()],
       dryRun: broker.policyDryRun,
       clusterSecret: configuration.clusterSecret,
+      hasSqs: configuration.sqs === 'on',
+      sqsSecret: configuration.sqsSecret,
       connectionsMax: budget.httpConnectionsMax,
       // Not with the endpoints, which may open only for the first request: a stored erasure goes on without one.
       erasures: new ErasureRuns(broker),

@@ -31,16 +31,22 @@ Examples:
   addAdminCommand(tokens, 'add', {
     operation: 'addToken',
     description: 'create a token and print it; it cannot be shown again',
-    action: async ({ call, report, globals }, name: string, { user, expires }: { user?: string; expires?: number }) => {
-      const made = await call({ name, user, lifetimeMs: expires })
+    action: async (
+      { call, report, globals },
+      name: string,
+      { user, expires, sqs }: { user?: string; expires?: number; sqs?: true },
+    ) => {
+      const made = await call({ name, user, lifetimeMs: expires, sqs })
       const text = `the token ${name} is made; any program that has it can act as ${made.user}, and it is shown only this once`
       await report(text, made)
-      if (!globals.json) await print(`${made.token}\n`)
+      const shown = sqs ? `AWS_ACCESS_KEY_ID=${made.accessKeyId}\nAWS_SECRET_ACCESS_KEY=${made.token}` : made.token
+      if (!globals.json) await print(`${shown}\n`)
     },
   })
     .argument('<token>', 'a name for the token')
     .addOption(ownerOption())
     .option('--expires <time>', 'lifetime of the token: 12h, 90d', parseAgeMs)
+    .option('--sqs', 'print it as an access key for SQS clients')
   addAdminCommand(tokens, 'revoke', {
     operation: 'revokeToken',
     aliases: ['rm', 'remove', 'delete'],

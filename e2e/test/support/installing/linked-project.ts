@@ -13,6 +13,7 @@ const INSTALLED = {
   '@gomq/engine': 'packages/engine',
   '@gomq/cluster': 'packages/cluster',
   '@gomq/mqtt': 'packages/mqtt',
+  '@gomq/sqs': 'packages/sqs',
   '@gomq/console': 'apps/console',
   '@gomq/protocol': 'packages/protocol',
   '@gomq/storage': 'packages/storage',

@@ -28,6 +28,7 @@ const FOLDERS = {
   '@gomq/storage': 'packages/storage',
   '@gomq/engine': 'packages/engine',
   '@gomq/mqtt': 'packages/mqtt',
+  '@gomq/sqs': 'packages/sqs',
   '@gomq/cluster': 'packages/cluster',
   '@gomq/client': 'packages/client',
   '@gomq/nestjs': 'packages/nestjs',

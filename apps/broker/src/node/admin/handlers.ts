@@ -39,6 +39,8 @@ export interface AdminParts {
   readonly messageBytesMax: number
   /** Checks and hashes passwords; see `BrokerOptions.authentication`. */
   readonly authentication?: Authentication | undefined
+  /** Encrypts the access key ids of SQS clients. Without it none can be made. */
+  readonly sqsSecret?: string | undefined
   /** Computes what a retention policy would remove. Without it a dry run is refused. */
   readonly dryRun?: PolicyDryRun | undefined
   /** The samples of the last day. Without it the history is empty. */
@@ -54,6 +56,7 @@ export function adminHandlers({
   broker,
   messageBytesMax,
   authentication,
+  sqsSecret,
   dryRun,
   history,
   troubles,
@@ -84,7 +87,7 @@ export function adminHandlers({
     ...messageChangeHandlers(broker),
     ...workerHandlers(broker, messageBytesMax),
     ...clientHandlers(broker),
-    ...userHandlers(broker, authentication),
+    ...userHandlers(broker, authentication, sqsSecret),
     ...brokerHandlers(broker, history),
   }
 }

@@ -31,6 +31,7 @@ type UserOperation =
 export function userHandlers(
   broker: Broker,
   authentication: Authentication | undefined,
+  sqsSecret: string | undefined,
 ): Pick<Handlers, UserOperation> {
   /** The engine refuses a change of a user, role or token that does not exist. */
   const change = async (requester: Requester, wanted: UserChange): Promise<void> => {
@@ -109,14 +110,15 @@ export function userHandlers(
 
     deleteRole: ({ name }, caller) => changeRole(caller, { kind: 'removeRole', name }, usersOf(broker).role(name)!),
 
-    addToken: async ({ name, lifetimeMs, user: named }, { requester }) => {
+    addToken: async ({ name, lifetimeMs, user: named, sqs }, { requester }) => {
       const user = named ?? requester.user
       requester.managesUser(user ?? null)
       const expiresAtMs = lifetimeMs == null ? null : broker.nowMs() + lifetimeMs
       const token = TOKEN_PREFIX + randomBytes(TOKEN_BYTES).toString('base64url')
       const added: Token = { user: user ?? '', name, secret: secretOfToken(token), expiresAtMs }
+      const forSqs = sqs && { accessKeyId: await accessKeyIdOf(token, sqsSecret) }
       await change(requester, { kind: 'addToken', token: added })
-      return { ...tokenJson(added), token }
+      return { ...tokenJson(added), token, ...forSqs }
     },
 
     revokeToken: async ({ name, user: named }, { requester }) => {
@@ -127,6 +129,17 @@ export function userHandlers(
       return tokenJson(token!)
     },
   }
+}
+
+/** @throws GomqError INVALID_ARGUMENT */
+async function accessKeyIdOf(token: string, secret: string | undefined): Promise<string> {
+  if (secret === undefined)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      'the broker has no secret for access keys; start every broker with --sqs on and the same --sqs-secret',
+    )
+  const { AccessKeys } = await import('@gomq/sqs')
+  return new AccessKeys(secret).idOf(token)
 }
 
 /** @throws GomqError UNAVAILABLE  the broker has not loaded its state yet */

@@ -12,6 +12,8 @@ export interface Configuration {
   /** In lower case, like `websocketOrigins`. */
   readonly httpHosts: readonly string[]
   readonly websocketOrigins: readonly string[]
+  readonly sqs: 'on' | 'off'
+  readonly sqsSecret: string | undefined
   /** Undefined: no TLS. */
   readonly tlsCert: string | undefined
   /** Undefined: the key is in the file of the certificate. */

@@ -15,6 +15,7 @@ import {
   httpEndpointOrOff,
   identifier,
   integer,
+  longSecret,
   mqttEndpoint,
   name,
   nameOrNone,
@@ -109,6 +110,18 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description:
       'Comma-separated host names that HTTP requests may use, besides localhost and IP addresses. Other names are refused to prevent DNS rebinding.',
     schema: hostNames,
+  },
+  sqs: {
+    placeholder: 'on|off',
+    fallback: 'off',
+    description: 'Whether the HTTP port also serves the API of Amazon SQS.',
+    schema: oneOf('on', 'off'),
+  },
+  sqsSecret: {
+    placeholder: 'text|@file',
+    description:
+      'Random text of at least 16 characters that encrypts the access key ids of SQS clients. Needed with users, and the same on all brokers.',
+    schema: longSecret,
   },
   websocketOrigins: {
     placeholder: 'origins',
@@ -490,4 +503,4 @@ export function environmentName(key: keyof Configuration): string {
 }
 
 /** Options whose values are secret. They never appear in messages, process lists or reports. */
-export const SECRETS: readonly (keyof Configuration)[] = ['clusterSecret', 'etcdPassword']
+export const SECRETS: readonly (keyof Configuration)[] = ['clusterSecret', 'etcdPassword', 'sqsSecret']

@@ -216,6 +216,14 @@ export const secret: Schema<readonly string[]> = (value, given = value) => {
   return [...new Set([meantSecret(bytes) ?? asReleased, asReleased])].filter((text) => text !== '')
 }
 
+/** A {@link secret} that must withstand guessing offline; undefined if there is none. */
+export const longSecret: Schema<string | undefined> = (value, given) => {
+  const [text] = secret(value, given)
+  return text === undefined || text.length >= 16
+    ? text
+    : refuse('has fewer than 16 characters; make one with openssl rand -hex 32')
+}
+
 /** The secret in a text file; undefined for random bytes, which are used as they are. */
 function meantSecret(bytes: Uint8Array): string | undefined {
   try {

@@ -4,6 +4,7 @@ import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify }
 import { isAudited } from '../../audited-change.js'
 import type { BrokerLog } from '../../broker-log.js'
 import { HTTP_CONNECTIONS_MAX, HTTP_SILENCE_MS_MAX } from '../../limits.js'
+import type { Handlers } from '../admin/handler.js'
 import { type AdminParts, adminHandlers } from '../admin/handlers.js'
 import { jobsReviewed } from '../admin/jobs-reviewed.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
@@ -20,17 +21,18 @@ import { consoleRoute } from './console-route.js'
 import { inflateBodies } from './fields/body-encoding.js'
 import { BodyPace } from './fields/body-pace.js'
 import { HeldBytes } from './fields/held-bytes.js'
-import { takeJsonBodies } from './fields/json-body.js'
+import { takeJsonBodies, takeTextBodies } from './fields/json-body.js'
 import { leaderProxy } from './leader-proxy.js'
 import { publishBatchRoute, publishCopyRoute, publishRoute } from './messages/publish-route.js'
 import { subscribeRoute } from './messages/subscribe-route.js'
 import { openApiRoute } from './openapi.js'
 import { healthRoutes } from './operating/health-routes.js'
 import { metricsRoute } from './operating/metrics-route.js'
-import { operationRoutes } from './operation-routes.js'
+import { callerOf, operationRoutes } from './operation-routes.js'
 import { errorHandler, sendProblem } from './problem.js'
 import { describeKeys, RepeatedRequests, withChangeKey } from './repeated-requests.js'
 import type { Route } from './route.js'
+import { SqsRoutes } from './sqs/sqs-routes.js'
 import { WaitingRequests } from './waiting-requests.js'
 
 /** Largest size of a request's headers. */
@@ -51,6 +53,8 @@ export interface HttpServerOptions extends AdminParts {
   /** Host names, in lower case, that requests may use in addition to `localhost` and IP addresses. */
   readonly httpHosts: readonly string[]
   readonly log: BrokerLog
+  /** Whether the server also speaks the API of Amazon SQS. */
+  readonly hasSqs?: boolean
   /** With certificates this broker forwards requests over TLS; undefined: without TLS. */
   readonly certificates?: ServerCertificates | undefined
   /** Signs and verifies what forwarded requests say about their clients. */
@@ -65,7 +69,7 @@ export interface HttpServerOptions extends AdminParts {
   readonly heldBytesMax?: number
 }
 
-/** The HTTP server. It speaks only JSON, refuses web pages of other origins, and limits the size of every answer. */
+/** The HTTP server. It refuses web pages of other origins, and limits the size of every answer. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const { broker, messageBytesMax, httpHosts, log, heldBytesMax } = options
   const uncertified = options.uncertified ?? new UncertifiedClients()
@@ -98,6 +102,15 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const held = new HeldBytes(heldBytesMax)
   const pace = new BodyPace()
   takeJsonBodies(server, bodyBytesMax, held)
+  const waiting = new WaitingRequests(server.server.maxConnections)
+  const handlers = adminHandlers(options)
+  const sqs = options.hasSqs
+    ? new SqsRoutes(server, {
+        ...{ broker, handlers, log, secret: options.sqsSecret },
+        callerOf: (request, reply) => callerOf(request, reply, held, waiting),
+        takeBodies: (scope) => takeTextBodies(scope, bodyBytesMax, held),
+      })
+    : undefined
   const guard = browserGuard(httpHosts)
   const clients = new RequestClients(options.clusterSecret ?? [])
   server.addHook('onRequest', (request, reply, next) => {
@@ -115,12 +128,14 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists all routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
-    await admit(request, right, broker, options.authentication, clients)
+    const token = sqs?.has(request) ? await sqs.tokenOf(request) : undefined
+    await admit(request, right, broker, options.authentication, clients, token)
     if (right !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
   })
   server.addHook('preParsing', inflateBodies(bodyBytesMax))
   server.setErrorHandler(onError)
-  const routes = httpRoutes(options, held, uncertified)
+  sqs?.serve(server)
+  const routes = httpRoutes(options, held, uncertified, waiting, handlers)
   const resources = routes.flatMap(({ method, paths }) => paths.map((path) => `${method} ${path}`)).join(', ')
   server.setNotFoundHandler((request, reply) => {
     const path = request.url.split('?', 1)[0]!
@@ -191,15 +206,16 @@ export function httpRoutes(
   options: HttpServerOptions,
   held: HeldBytes = new HeldBytes(),
   uncertified: UncertifiedClients = new UncertifiedClients(),
+  waiting: WaitingRequests = new WaitingRequests(HTTP_CONNECTIONS_MAX),
+  handlers: Handlers = adminHandlers(options),
 ): Route[] {
   const { broker, messageBytesMax, certificates, troubles } = options
-  const waiting = new WaitingRequests(options.connectionsMax ?? HTTP_CONNECTIONS_MAX)
   const routes = [
     publishRoute(broker, messageBytesMax),
     publishBatchRoute(broker, messageBytesMax),
     publishCopyRoute(broker, messageBytesMax),
     subscribeRoute(broker, held, waiting),
-    ...operationRoutes(adminHandlers(options), held, waiting),
+    ...operationRoutes(handlers, held, waiting),
     ...healthRoutes(broker, uncertified, troubles),
     metricsRoute(broker, certificates, troubles),
     consoleRoute(),

@@ -49,8 +49,10 @@ const HOP_BY_HOP = new Set([
  * Whether each broker answers the request itself: the console, `/healthz`, `/readyz`, `/metrics`, `/version`, the
  * OpenAPI document, and `/v1/cluster?local=true`. The leader answers all others.
  */
-function isOwn(url: string): boolean {
-  const [path = '', query = ''] = url.split('?', 2)
+function isOwn(request: FastifyRequest): boolean {
+  // SQS clients post to the path of the console.
+  if (isOfWorker(request)) return false
+  const [path = '', query = ''] = request.url.split('?', 2)
   if (path === '/v1/cluster') return new URLSearchParams(query).get('local') === 'true'
   return [...CONSOLE_PATHS, '/healthz', '/readyz', '/metrics', '/version', '/v1/openapi.json'].includes(path)
 }
@@ -78,7 +80,7 @@ export function leaderProxy(
   const forwardedMax = Math.ceil(FORWARDED_SHARE * connectionsMax)
   return (request, reply, next) => {
     const { leader } = broker
-    if (leader === undefined || leader.addresses.http === '' || broker.state === 'serving' || isOwn(request.url))
+    if (leader === undefined || leader.addresses.http === '' || broker.state === 'serving' || isOwn(request))
       return next()
     const answersAlone = ['/v1/cluster', '/v1/troubles'].includes(request.url.split('?', 1)[0]!)
     const hops = Number(request.headers[HOPS_HEADER] ?? 0)

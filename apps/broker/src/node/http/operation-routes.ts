@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
 import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX } from '@gomq/protocol/internal'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { DROPPING_JOBS } from '../admin/jobs-reviewed.js'
 import { parseBody } from '../admin/request-body.js'
@@ -48,21 +49,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
             ...(hasQuery && parseQuery(request, query)),
             ...(hasBody && parseBody(body, request.body, example)),
           },
-          {
-            requester: requesterOf(request),
-            memory,
-            remote: clientRemoteOf(request),
-            address: clientAddressOf(request),
-            isOnThisMachine: isOnThisMachine(request),
-            hold: (bytes) => held.hold(request.raw, bytes),
-            willWait: (kind) => waiting.add(kind, requesterOf(request).user ?? null, reply.raw, request.raw.socket),
-            traced: (publish) => withTrace(publish, request.headers),
-            ifUnanswered: (run) => ifUnanswered(reply.raw, request.raw.socket, run),
-            whenGone: () =>
-              new Promise((_, reject) =>
-                reply.raw.once('close', () => reject(new GomqError('ABORTED', 'the caller has hung up'))),
-              ),
-          },
+          callerOf(request, reply, held, waiting, memory),
         ),
     }
   })
@@ -85,6 +72,31 @@ function isAboutQueue(input: Parameters<Handler>[0], error: unknown): boolean {
   // An id does not tell whose job it is.
   if ('id' in input && errorMessage(error).includes(QUEUES_PREFIX)) return true
   return isOfQueue(String(input['group'] ?? input['name']))
+}
+
+/** The sender of a request that was admitted. */
+export function callerOf(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  held: HeldBytes,
+  waiting: WaitingRequests,
+  memory?: Caller['memory'],
+): Caller {
+  return {
+    requester: requesterOf(request),
+    memory,
+    remote: clientRemoteOf(request),
+    address: clientAddressOf(request),
+    isOnThisMachine: isOnThisMachine(request),
+    hold: (bytes) => held.hold(request.raw, bytes),
+    willWait: (kind) => waiting.add(kind, requesterOf(request).user ?? null, reply.raw, request.raw.socket),
+    traced: (publish) => withTrace(publish, request.headers),
+    ifUnanswered: (run) => ifUnanswered(reply.raw, request.raw.socket, run),
+    whenGone: () =>
+      new Promise((_, reject) =>
+        reply.raw.once('close', () => reject(new GomqError('ABORTED', 'the caller has hung up'))),
+      ),
+  }
 }
 
 function ifUnanswered(response: ServerResponse, socket: Socket, run: () => void): void {

@@ -25,6 +25,13 @@ export const PROBLEM_SCHEMA: JsonSchema = objectSchema({
   retriable: { type: 'boolean', description: 'Whether the same request may succeed later.' },
 })
 
+const OTHER_FORMS = new WeakMap<FastifyRequest, (error: GomqError) => FastifyReply>()
+
+/** For a client that reads no problem documents: lets `send` answer all errors of its request. */
+export function answerProblemsWith(request: FastifyRequest, send: (error: GomqError) => FastifyReply): void {
+  OTHER_FORMS.set(request, send)
+}
+
 /** A problem document (RFC 9457) for one of our error codes. */
 export function problemJson(code: ErrorCode, detail: string, status: number = ERROR_TABLE[code].httpStatus): string {
   const { retriable } = ERROR_TABLE[code]
@@ -44,6 +51,8 @@ export function sendProblem(
   detail: string,
   status: number = ERROR_TABLE[code].httpStatus,
 ): FastifyReply {
+  const send = OTHER_FORMS.get(reply.request)
+  if (send !== undefined) return send(new GomqError(code, detail))
   if (code === 'NO_LEADER' || code === 'NOT_LEADER' || code === 'UNAVAILABLE')
     reply.header('retry-after', RETRY_AFTER_SEC)
   if (status === 503 && reply.request.headers.accept === 'text/event-stream')
@@ -77,7 +86,8 @@ export function errorHandler(log: BrokerLog, onRefused: (code: ErrorCode) => voi
       )
     if (error instanceof GomqError) {
       onRefused(error.code)
-      return sendProblem(reply, error.code, error.message, error instanceof StatusError ? error.status : undefined)
+      const status = error instanceof StatusError ? error.status : undefined
+      return OTHER_FORMS.get(request)?.(error) ?? sendProblem(reply, error.code, error.message, status)
     }
     if (!(error instanceof InvariantError) && error.statusCode !== undefined && error.statusCode < 500) {
       const code = error.statusCode === 413 ? 'MESSAGE_TOO_LARGE' : 'INVALID_ARGUMENT'

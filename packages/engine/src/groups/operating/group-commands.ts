@@ -186,6 +186,16 @@ export class GroupCommands {
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
+  /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @internal */
+  checkHasNoMembers(name: string): void {
+    const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
+    if (members > 0)
+      throw new GomqError(
+        'SUBSCRIPTION_IN_USE',
+        `the group has ${members === 1 ? '1 consumer; stop it' : `${members} consumers; stop them`} first, then remove the group`,
+      )
+  }
+
   /**
    * Deletes a group. A queue's schedules go with it, because their next run would make it again.
    * @throws GomqError NO_SUCH_GROUP; SUBSCRIPTION_IN_USE  it has consumers or leases
@@ -193,12 +203,7 @@ export class GroupCommands {
   remove(name: string, nowMs: number, onCommitted?: Reply<undefined>): void {
     this.#of(name)
     const work = this.#consumerGroups.workOf(name)
-    const members = work?.members.size ?? 0
-    if (members > 0)
-      throw new GomqError(
-        'SUBSCRIPTION_IN_USE',
-        `the group has ${members === 1 ? '1 consumer; stop it' : `${members} consumers; stop them`} first, then remove the group`,
-      )
+    this.checkHasNoMembers(name)
     if (work?.taken.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',

@@ -1,4 +1,4 @@
-import { text } from '../field.js'
+import { oneOf, text } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, NoInput, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
@@ -16,12 +16,20 @@ export interface TokenInfo {
   readonly token?: string
 }
 
-const TOKEN = object<TokenInfo>({
+/** A token that was just made. */
+export interface AddedToken extends TokenInfo {
+  /** With `sqs`: the access key id. The secret access key is `token`. */
+  readonly accessKeyId?: string
+}
+
+const TOKEN_SHAPES = {
   user: string(),
   name: string(),
   expiresAt: nullable(count('Milliseconds since 1970; null: never.')),
   token: optional(string('For the header `Authorization: Bearer`; it is shown only this once.')),
-})
+}
+
+const TOKEN = object<TokenInfo>(TOKEN_SHAPES)
 
 export const listTokens: Listing<NoInput, TokenInfo> = {
   method: 'GET',
@@ -40,9 +48,11 @@ export interface NewToken {
   readonly user?: string | undefined
   /** Milliseconds, or a duration such as `'90d'`; by default it never expires. */
   readonly lifetimeMs?: Amount | undefined
+  /** Whether to make an access key id for SQS clients too. It needs a broker with `--sqs-secret`. */
+  readonly sqs?: boolean | undefined
 }
 
-export const addToken: Operation<NewToken, TokenInfo, Converted<NewToken, 'lifetimeMs'>> = {
+export const addToken: Operation<NewToken, AddedToken, Converted<NewToken, 'lifetimeMs'>> = {
   method: 'POST',
   path: '/v1/tokens',
   right: 'login',
@@ -56,9 +66,16 @@ export const addToken: Operation<NewToken, TokenInfo, Converted<NewToken, 'lifet
       "a duration such as '90d', or milliseconds",
       'Time after which the token expires.',
     ),
+    sqs: oneOf([true, false], 'Whether to make an access key id for SQS clients too.', false),
   },
   example: '{"name": ...}',
-  answer: { description: 'The token.', shape: TOKEN },
+  answer: {
+    description: 'The token.',
+    shape: object<AddedToken>({
+      ...TOKEN_SHAPES,
+      accessKeyId: optional(string('With `sqs`. The secret access key is `token`.')),
+    }),
+  },
   problems: [404, 409, 507],
 }
 

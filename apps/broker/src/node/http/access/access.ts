@@ -23,6 +23,7 @@ const NOBODY: Identity = { user: null }
 
 /**
  * Authenticates a request, and checks whether its user may use the route.
+ * @param token  replaces the header Authorization; null: no credentials
  * @throws GomqError AUTH_FAILED, NOT_AUTHORIZED, UNAVAILABLE
  */
 export async function admit(
@@ -31,6 +32,7 @@ export async function admit(
   broker: Broker,
   authentication: Authentication | undefined,
   clients: RequestClients,
+  token?: string | null,
 ): Promise<void> {
   if (right === 'open') {
     // A health check with an outdated password is treated like one without a user. If it were refused, the broker could
@@ -49,7 +51,9 @@ export async function admit(
       'the broker still reads the log and does not yet know its users; try again in a moment',
     )
   }
-  const claim = claimOf(request, users.count > 0)
+  const claim: Claim = token
+    ? { credentials: null, token, remote: clientRemoteOf(request) }
+    : claimOf(request, users.count > 0 && token !== null)
   // Without users, the client's own address decides whether it is served, not the forwarding broker's.
   const hasAnonymous = users.count === 0 || users.admitsAnonymous
   const remote = hasAnonymous ? `${clientAddressOf(request)}:0` : claim.remote

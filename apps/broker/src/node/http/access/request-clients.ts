@@ -8,13 +8,15 @@ import { SignedHeaders } from './signed-headers.js'
 
 /** The client's address. It is not signed, so it counts only on a loopback connection. */
 const FROM_HEADER = 'gomq-from'
+/** The client's header Host, for a cluster without a secret. It too counts only on a loopback connection. */
+const HOST_HEADER = 'gomq-host'
 /** Signed: the client as JSON. Brokers before 0.7.0 do not send it. */
 const CLIENT_HEADER = 'gomq-client'
 /** Signed: the name in the client's certificate. */
 const CERTIFICATE_HEADER = 'gomq-certificate'
 
 /** The headers that each forwarding broker writes anew. */
-export const CLIENT_HEADERS: readonly string[] = [FROM_HEADER, CLIENT_HEADER, CERTIFICATE_HEADER]
+export const CLIENT_HEADERS: readonly string[] = [FROM_HEADER, HOST_HEADER, CLIENT_HEADER, CERTIFICATE_HEADER]
 
 /** The client of a request, as the first broker that got the request has seen it. */
 export interface RequestClient {
@@ -67,6 +69,7 @@ export class RequestClients {
   headersFor(request: FastifyRequest): Record<string, string> {
     return {
       [FROM_HEADER]: clientAddressOf(request),
+      [HOST_HEADER]: clientHostOf(request),
       ...this.#signed.write(request, CLIENT_HEADER, JSON.stringify(clientOf(request))),
       ...this.#signed.write(request, CERTIFICATE_HEADER, this.certificateNameOf(request)),
     }
@@ -94,6 +97,13 @@ export function clientRemoteOf(request: FastifyRequest): string {
 export function clientAddressOf(request: FastifyRequest): string {
   const { address } = clientOf(request)
   return isPassedOn(request) && isLoopback(address) ? String(request.headers[FROM_HEADER]) : address
+}
+
+/** The header Host as the client has sent it; empty if it has sent none. */
+export function clientHostOf(request: FastifyRequest): string {
+  const { address, host = '' } = clientOf(request)
+  const told = request.headers[HOST_HEADER]
+  return told !== undefined && isLoopback(address) ? String(told) : host
 }
 
 /** Whether the request was made on this machine. */

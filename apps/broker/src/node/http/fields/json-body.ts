@@ -39,6 +39,12 @@ export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: 
   })
 }
 
+/** Accepts bodies of any type as text, within the same limits. */
+export function takeTextBodies(server: FastifyInstance, bytesMax: number, held: HeldBytes): void {
+  server.removeAllContentTypeParsers()
+  server.addContentTypeParser('*', (request, payload, done) => readText(request, payload, bytesMax, held, done))
+}
+
 /** Reads the body and calls `done` once. After an error, further bytes are dropped. */
 function readText(
   request: FastifyRequest,

@@ -90,7 +90,10 @@ export class TokensAdmin {
   }
 
   /** Makes a token. Only this answer has its secret; if the answer is lost, this throws `OUTCOME_UNKNOWN`. */
-  add(name: string, options?: Omit<NewToken, 'name'> & CallOptions): Promise<Required<TokenInfo>> {
+  add(
+    name: string,
+    options?: Omit<NewToken, 'name'> & CallOptions,
+  ): Promise<Required<TokenInfo> & { readonly accessKeyId?: string }> {
     return this.#calls.call('addToken', { name }, options) as Promise<Required<TokenInfo>>
   }
 

@@ -1,0 +1,132 @@
+import { maySeeGroup, noSuchGroup } from '@gomq/engine/internal'
+import { GomqError, type GroupSettings } from '@gomq/protocol'
+import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/protocol/api/internal'
+import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
+import type { QueuePort } from '@gomq/sqs'
+import type { Broker } from '../../../broker.js'
+import type { Caller, Handlers } from '../../admin/handler.js'
+import { jobsReviewed } from '../../admin/jobs-reviewed.js'
+import { smallestAbove } from '../../admin/listing-page.js'
+import type { Poll, Polls } from './polls.js'
+
+/** Writes the audit line of a change. */
+type Audit = (change: string, queue: string, answer?: object) => void
+
+/**
+ * The queues for one SQS request, through the handlers of the HTTP API. Some methods check a right before their handler
+ * does, because the handler would tell a producer that its queue does not exist.
+ */
+export class SqsQueues implements QueuePort {
+  readonly #broker: Broker
+  readonly #handlers: Handlers
+  readonly #polls: Polls
+  readonly #caller: Caller
+  readonly #audit: Audit
+  /** A receive takes again after it has moved dead letters, and must count only once among the requests that wait. */
+  #hasTaken = false
+
+  constructor(broker: Broker, handlers: Handlers, polls: Polls, caller: Caller, audit: Audit) {
+    this.#broker = broker
+    this.#handlers = handlers
+    this.#polls = polls
+    this.#caller = caller
+    this.#audit = audit
+  }
+
+  nowMs(): number {
+    return this.#broker.nowMs()
+  }
+
+  call<Name extends OperationName>(name: Name, input: CheckedInputOf<Name>): AnswerOf<Name> | Promise<AnswerOf<Name>> {
+    return this.#handlers[name](input, this.#caller)
+  }
+
+  settingsOf(queue: string): GroupSettings | undefined {
+    const settings = this.#visibleSettings(groupOfQueue(queue))
+    if (settings !== undefined) this.#polls.checkOpen(queue)
+    return settings
+  }
+
+  list(isWanted: Parameters<QueuePort['list']>[0], after: string, countMax: number): Promise<string[]> {
+    return smallestAbove(this.#names(isWanted), after, countMax)
+  }
+
+  /** As in Node.js, a producer may make its queue. */
+  async create(queue: string, settings: SomeGroupSettings): Promise<void> {
+    const [name, { requester }] = [groupOfQueue(queue), this.#caller]
+    if (!requester.mayManage([name])) requester.publishes(jobTopicOf(name, {}))
+    await this.#broker.command(({ groups }, nowMs) =>
+      groups.makeQueue(name, settings, requester, nowMs, 'an SQS client'),
+    )
+    this.#audit('create', queue)
+  }
+
+  async change(queue: string, settings: SomeGroupSettings): Promise<void> {
+    await this.call('setGroup', { name: groupOfQueue(queue), ...settings })
+    this.#audit('change', queue)
+  }
+
+  checkCopies(queue: string, target: string): void {
+    this.#caller.requester.reads(groupOfQueue(queue))
+    this.#caller.requester.publishes(jobTopicOf(groupOfQueue(target), {}))
+  }
+
+  async take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]> {
+    if (this.settingsOf(queue) === undefined) throw noSuchGroup(queue)
+    this.#caller.requester.reads(groupOfQueue(queue))
+    const poll: Poll = { queue }
+    const ifUnanswered = (giveUp: () => void) => {
+      poll.end = giveUp
+      this.#caller.ifUnanswered?.(giveUp)
+    }
+    const caller = { ...this.#caller, ifUnanswered, ...(this.#hasTaken && { willWait: () => undefined }) }
+    this.#hasTaken = true
+    this.#polls.waiting.add(poll)
+    try {
+      return (await this.#handlers.takeMessages({ queue, max, waitMs, leaseMs }, caller)).items
+    } catch (error) {
+      if (error instanceof GomqError && error.code === 'ABORTED') return []
+      throw error
+    } finally {
+      this.#polls.waiting.delete(poll)
+    }
+  }
+
+  async purge(queue: string): Promise<void> {
+    this.#caller.requester.manages(groupOfQueue(queue))
+    const purged = await this.call('purgeGroup', { name: groupOfQueue(queue), reset: true })
+    await jobsReviewed(this.#broker)
+    this.#audit('purge', queue, purged)
+  }
+
+  delete(queue: string): Promise<void> {
+    const [name, broker] = [groupOfQueue(queue), this.#broker]
+    this.#caller.requester.manages(name)
+    return this.#polls.without(queue, async () => {
+      // A deletion that a worker prevents must not purge.
+      await broker.command(({ groups }) => groups.checkHasNoMembers(name))
+      await this.purge(queue)
+      await this.call('deleteGroup', { name })
+      await jobsReviewed(broker)
+      this.#audit('delete', queue)
+    })
+  }
+
+  /** A user who may only add jobs sees the queue too, because SDKs look for its URL before they send. */
+  #visibleSettings(group: string): GroupSettings | undefined {
+    const [settings, { requester }] = [this.#broker.listing.settingsOf(group), this.#caller]
+    if (settings === undefined) return undefined
+    return requester.mayPublish(jobTopicOf(group, {})) || maySeeGroup(requester, settings.filters)
+      ? settings
+      : undefined
+  }
+
+  /** Yields undefined for each other group, so that the caller can pause. */
+  *#names(isWanted: Parameters<QueuePort['list']>[0]): Generator<string | undefined> {
+    for (const group of this.#broker.listing.groupNames()) {
+      const queue = queueOf(group)
+      const settings = queue === undefined ? undefined : this.#visibleSettings(group)
+      yield settings && isWanted(queue!, settings) ? queue : undefined
+    }
+  }
+}

@@ -1,0 +1,113 @@
+import type { SqsAnswer, SqsRequest } from '@gomq/sqs'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { logChange } from '../../../audited-change.js'
+import type { Broker } from '../../../broker.js'
+import type { BrokerLog } from '../../../broker-log.js'
+import type { Caller, Handlers } from '../../admin/handler.js'
+import { clientHostOf, clientOf } from '../access/request-clients.js'
+import { auditOf } from '../access/requester.js'
+import { answerProblemsWith } from '../problem.js'
+import { Polls } from './polls.js'
+import { SqsQueues } from './sqs-queues.js'
+
+/** Older SDKs post to the URL of the queue, and newer ones to the root. */
+const QUEUE_PATH = '/:account(^\\d+$)/:queue'
+
+/** A follower treats the requests as a worker's: they may wait for long, and their clients repeat them. */
+const CONFIG = { right: 'subscribe', isSqs: true }
+
+/** What the routes share with those of the HTTP API. */
+interface SqsParts {
+  readonly broker: Broker
+  readonly handlers: Handlers
+  readonly log: BrokerLog
+  /** See `--sqs-secret`. */
+  readonly secret: string | undefined
+  callerOf(request: FastifyRequest, reply: FastifyReply): Caller
+  /** Makes the routes of this scope get their bodies as text. */
+  takeBodies(scope: FastifyInstance): void
+}
+
+/** The API of Amazon SQS on the HTTP server. Its translator is loaded at the first request. */
+export class SqsRoutes {
+  readonly #parts: SqsParts
+  readonly #polls = new Polls()
+  /** The signatures that wait for their bodies. */
+  readonly #proofs = new WeakMap<FastifyRequest, (body: string, nowMs: number) => void>()
+  #loaded: ReturnType<typeof load> | undefined
+
+  /** Must come before all hooks that refuse requests. */
+  constructor(server: FastifyInstance, parts: SqsParts) {
+    this.#parts = parts
+    server.addHook('onRequest', (request, reply, next) => {
+      if (this.has(request))
+        answerProblemsWith(request, (error) => {
+          this.#door().then(
+            ({ errorAnswer }) => void send(reply, errorAnswer(sqsRequestOf(request), error)),
+            () => void reply.code(500).send(),
+          )
+          return reply
+        })
+      next()
+    })
+  }
+
+  /** Adds the routes. Must come after all hooks. */
+  serve(server: FastifyInstance): void {
+    void server.register(async (scope) => {
+      this.#parts.takeBodies(scope)
+      const handler = (request: FastifyRequest, reply: FastifyReply) => this.#answer(request, reply)
+      scope.route({ method: 'POST', url: '/', config: CONFIG, handler })
+      scope.route({ method: ['GET', 'POST'], url: QUEUE_PATH, config: CONFIG, handler })
+    })
+  }
+
+  /** Whether a request is meant for SQS. A GET with an action must be refused, and not get the console. */
+  has({ routeOptions, url }: FastifyRequest): boolean {
+    return 'isSqs' in routeOptions.config || /^\/\?(.*&)?Action=/.test(url)
+  }
+
+  /**
+   * The token in the request's access key id; null: the request has no user. Its signature is checked once the body
+   * has arrived.
+   * @throws GomqError AUTH_FAILED
+   */
+  async tokenOf(request: FastifyRequest): Promise<string | null> {
+    const claim = (await this.#door()).keys.claimOf(sqsRequestOf(request), this.#parts.broker.users)
+    if (claim === undefined) return null
+    this.#proofs.set(request, claim.prove)
+    return claim.token
+  }
+
+  async #answer(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+    const { broker, handlers, log, callerOf } = this.#parts
+    const { answerRequest } = await this.#door()
+    const body = String(request.body ?? '')
+    this.#proofs.get(request)?.(body, Date.now())
+    const queues = new SqsQueues(broker, handlers, this.#polls, callerOf(request, reply), (change, queue, answer) =>
+      logChange(log, { ...auditOf(request), request: `SQS ${change}` }, { queue }, { ...answer }),
+    )
+    send(reply, await answerRequest(sqsRequestOf(request), body, queues))
+  }
+
+  #door(): ReturnType<typeof load> {
+    this.#loaded ??= load(this.#parts.secret)
+    return this.#loaded
+  }
+}
+
+async function load(secret: string | undefined) {
+  const { AccessKeys, answerRequest, errorAnswer } = await import('@gomq/sqs')
+  return { keys: new AccessKeys(secret), answerRequest, errorAnswer }
+}
+
+function sqsRequestOf(request: FastifyRequest): SqsRequest {
+  const { method, url, headers } = request
+  // Any client may claim a proxy that ends TLS, because that only changes the URLs in its own answer.
+  const scheme = headers['x-forwarded-proto'] === 'https' ? 'https' : clientOf(request).scheme
+  return { method, url, headers, scheme, host: clientHostOf(request) }
+}
+
+function send(reply: FastifyReply, { status, headers, body }: SqsAnswer): void {
+  void reply.code(status).headers(headers).send(body)
+}

@@ -1,0 +1,35 @@
+import { admin } from '@gomq/client/admin'
+import { expect, test } from 'vitest'
+import { SQS_ARGS, sqsClient } from '../support/clients/sqs.js'
+import { ClusterProcesses, PATIENT } from '../support/processes/cluster-processes.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+
+skipWithoutEtcd()
+
+test('a follower serves a signed SQS client under its own address, and a receipt outlives the leader', async () => {
+  await using cluster = await ClusterProcesses.start({ args: [...SQS_ARGS, ...PATIENT] })
+  await cluster.settled()
+  const leader = await cluster.leader()
+  const follower = cluster.others(leader)[0]!
+  const password = 'a password for tests'
+  await admin(leader.url).users.add('root', { password, publish: ['#'], subscribe: ['#'], administer: ['#'] })
+  const key = await admin(leader.url, { username: 'root', password }).tokens.add('worker', { sqs: true })
+  const sqs = sqsClient(follower, key)
+
+  const { QueueUrl } = await sqs.createQueue({ QueueName: 'mail', Attributes: { VisibilityTimeout: '600' } })
+  expect(QueueUrl).toBe(`${follower.httpUrl}/000000000000/mail`)
+  await expect(sqsClient(follower, { ...key, token: 'wrong' }).listQueues()).rejects.toThrow('does not match')
+  await sqs.sendMessage({ QueueUrl, MessageBody: 'x' })
+  const { Messages } = await sqs.receiveMessage({ QueueUrl, WaitTimeSeconds: 20 })
+
+  // Without a leader, each answer must be one that SDKs repeat.
+  await leader.kill()
+  const deletion = () =>
+    sqs.deleteMessage({ QueueUrl, ReceiptHandle: Messages![0]!.ReceiptHandle }).then(
+      () => 'deleted',
+      ({ name, $metadata }) => `${$metadata.httpStatusCode} ${name}`,
+    )
+  await expect.poll(deletion).not.toBe('503 ServiceUnavailable')
+  const { Attributes } = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })
+  expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: '0', ApproximateNumberOfMessagesNotVisible: '0' })
+})

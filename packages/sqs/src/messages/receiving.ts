@@ -1,0 +1,90 @@
+import type { TakenItem } from '@gomq/protocol/api/internal'
+import type { Call } from '../action.js'
+import { md5 } from '../digest.js'
+import { BATCH_ENTRIES_MAX, VISIBILITY_SEC_MAX, WAIT_SEC_MAX } from '../limits.js'
+import type { QueuePort } from '../queue-port.js'
+import { ACCOUNT } from '../queues/addresses.js'
+import { type Queue, queueOf } from '../queues/queue.js'
+import { leaseMsOf } from '../queues/queue-attributes.js'
+import { isAllowedText } from '../wire/characters.js'
+import { withoutDeadLetters } from './dead-letters.js'
+import { attributesIn, type Note, noteOf } from './job-headers.js'
+import { attributesJson, attributesMd5, chosenAttributes } from './message-attributes.js'
+import { messageIdOf } from './message-id.js'
+import { handleOf, releaseOf } from './receipts.js'
+
+/** For how long a receive that does not wait may move dead letters to find a message behind them. */
+const MOVING_MS_MAX = 1000
+
+/** The action `ReceiveMessage`. */
+export async function receiveMessage(call: Call): Promise<object> {
+  const [queue, { input, port }] = [queueOf(call), call]
+  const { ReceiveMessageWaitTimeSeconds, VisibilityTimeout } = queue.attributes
+  const max = input.integer('MaxNumberOfMessages', 1, BATCH_ENTRIES_MAX) ?? 1
+  const waitSec = input.integer('WaitTimeSeconds', 0, WAIT_SEC_MAX) ?? Number(ReceiveMessageWaitTimeSeconds)
+  const visibilitySec = input.integer('VisibilityTimeout', 0, VISIBILITY_SEC_MAX) ?? Number(VisibilityTimeout)
+  const systemNames = [...input.texts('AttributeNames'), ...input.texts('MessageSystemAttributeNames')]
+  const filters = input.texts('MessageAttributeNames')
+
+  const items = await take(port, queue, max, 1000 * waitSec, leaseMsOf(visibilitySec || 1))
+  if (items.length === 0) return {}
+  if (visibilitySec === 0) await port.call('settleMessages', { items: items.map(({ receipt }) => releaseOf(receipt)) })
+
+  const Messages = items.map((item) => {
+    const [note, Body] = [noteOf(item), bodyOf(item)]
+    const attributes = filters.length === 0 ? [] : chosenAttributes(attributesIn(item, note), filters)
+    return {
+      MessageId: note.MessageId ?? messageIdOf(item.id ?? String(item.offset)),
+      ReceiptHandle: handleOf(queue, item.receipt),
+      Body,
+      MD5OfBody: md5(Body),
+      Attributes:
+        systemNames.length === 0 ? undefined : only(systemNames, systemAttributesOf(queue, item, note, port.nowMs())),
+      MessageAttributes: attributesJson(attributes),
+      MD5OfMessageAttributes: attributesMd5(attributes),
+    }
+  })
+  return { Messages }
+}
+
+async function take(port: QueuePort, queue: Queue, max: number, waitMs: number, leaseMs: number) {
+  const startMs = port.nowMs()
+  for (let spentMs = 0; spentMs < Math.max(waitMs, MOVING_MS_MAX); spentMs = port.nowMs() - startMs) {
+    const taken = await port.take(queue.name, max, Math.max(0, waitMs - spentMs), leaseMs)
+    if (taken.length === 0 || queue.redrive === undefined) return taken
+    const items = await withoutDeadLetters(port, queue.name, queue.redrive, taken)
+    if (items.length > 0) return items
+  }
+  return []
+}
+
+/** A job from Node.js may have any value. What is no text for SQS arrives in base64. */
+function bodyOf({ value, encoding }: TakenItem): string {
+  const text = encoding === 'json' ? JSON.stringify(value ?? null) : String(value)
+  return isAllowedText(text) ? text : Buffer.from(text).toString('base64')
+}
+
+function systemAttributesOf({ isFifo }: Queue, item: TakenItem, note: Note, nowMs: number): object {
+  const SentTimestamp = note.SentTimestamp ?? String(item.timestamp)
+  const receives = item.attempt + (Number(note.earlierReceives) || 0)
+  return {
+    SenderId: ACCOUNT,
+    SentTimestamp,
+    ApproximateReceiveCount: String(receives),
+    // A take does not tell when the first attempt began.
+    ApproximateFirstReceiveTimestamp: receives === 1 ? String(Math.floor(nowMs)) : SentTimestamp,
+    MessageGroupId: note.MessageGroupId ?? (isFifo ? item.key : item.tenant || undefined),
+    MessageDeduplicationId: note.MessageDeduplicationId,
+    SequenceNumber: note.SequenceNumber,
+    AWSTraceHeader: note.AWSTraceHeader,
+    DeadLetterQueueSourceArn: note.DeadLetterQueueSourceArn,
+  }
+}
+
+function only(names: readonly string[], attributes: object): object | undefined {
+  const isAll = names.includes('All')
+  const chosen = Object.entries(attributes).filter(
+    ([name, value]) => value !== undefined && (isAll || names.includes(name)),
+  )
+  return chosen.length === 0 ? undefined : Object.fromEntries(chosen)
+}

@@ -1,0 +1,135 @@
+import type { CheckedInputOf } from '@gomq/protocol/api/internal'
+import { TENANT_BYTES_MAX } from '@gomq/protocol/internal'
+import type { Call } from '../action.js'
+import { md5, sha256 } from '../digest.js'
+import { DELAY_SEC_MAX, MESSAGE_BYTES_MAX } from '../limits.js'
+import { type Queue, queueOf } from '../queues/queue.js'
+import { invalid, invalidValue, missing, SqsError } from '../sqs-error.js'
+import { isAllowedText } from '../wire/characters.js'
+import type { Input } from '../wire/input.js'
+import { Batch } from './batch.js'
+import { headersOf, type Note } from './job-headers.js'
+import { attributeBytes, attributesMd5, type MessageAttribute, parseAttributes } from './message-attributes.js'
+import { messageIdOf } from './message-id.js'
+
+/** For how long a FIFO queue drops duplicates. */
+const DEDUPE_MS = 5 * 60_000
+
+/** A checked message. */
+interface Message {
+  readonly body: string
+  readonly attributes: readonly MessageAttribute[]
+  readonly systemAttributes: readonly MessageAttribute[]
+  readonly bytes: number
+  readonly delaySec: number
+  readonly group: string | undefined
+  /** Undefined in a standard queue. */
+  readonly deduplicationId: string | undefined
+}
+
+/** Sequence numbers are microseconds since 1970, so that they also rise after a restart. */
+let lastSequenceNumber = 0
+
+/** The action `SendMessage`. */
+export async function sendMessage(call: Call): Promise<object> {
+  const queue = queueOf(call)
+  if (queue.isFifo) checkFifoFields(queue, call.input)
+  const [result] = await send(call, queue, [parseMessage(queue, call.input)])
+  return result!
+}
+
+/** The action `SendMessageBatch`. Its valid entries are stored together, or not at all. */
+export function sendMessageBatch(call: Call): Promise<object> {
+  const [queue, batch] = [queueOf(call), new Batch(call.input)]
+  if (queue.isFifo) for (const entry of batch.entries) checkFifoFields(queue, entry)
+  return batch.run(
+    (entry) => parseMessage(queue, entry),
+    (messages) => {
+      const bytes = messages.reduce((sum, message) => sum + message.bytes, 0)
+      if (bytes <= MESSAGE_BYTES_MAX) return send(call, queue, messages)
+      throw new SqsError(
+        'BatchRequestTooLong',
+        `Batch requests cannot be longer than ${MESSAGE_BYTES_MAX} bytes. You have sent ${bytes} bytes.`,
+      )
+    },
+  )
+}
+
+async function send(call: Call, queue: Queue, messages: readonly Message[]): Promise<object[]> {
+  const notes = messages.map((message) => noteFor(call, message))
+  const jobs = messages.map((message, i) => jobFor(queue, message, notes[i]!))
+  const added = await call.port.call('addJobs', { queue: queue.name, jobs })
+  return messages.map(({ body, attributes, systemAttributes }, i) => ({
+    MessageId: messageIdOf(added.jobs[i]!.id),
+    MD5OfMessageBody: md5(body),
+    MD5OfMessageAttributes: attributesMd5(attributes),
+    MD5OfMessageSystemAttributes: attributesMd5(systemAttributes),
+    SequenceNumber: notes[i]!.SequenceNumber,
+  }))
+}
+
+function noteFor({ request, port }: Call, { systemAttributes, delaySec, group, deduplicationId }: Message): Note {
+  const note: Note = {}
+  const trace = systemAttributes[0]?.value ?? request.headers['x-amzn-trace-id']
+  if (trace !== undefined) note.AWSTraceHeader = String(trace)
+  if (delaySec > 0) note.SentTimestamp = String(Math.floor(port.nowMs()))
+  if (deduplicationId !== undefined) {
+    lastSequenceNumber = Math.max(lastSequenceNumber + 1, 1000 * Math.floor(port.nowMs()))
+    note.SequenceNumber = String(lastSequenceNumber)
+    note.MessageDeduplicationId = deduplicationId
+  } else if (group !== tenantOf(group)) note.MessageGroupId = group
+  return note
+}
+
+function jobFor(queue: Queue, message: Message, note: Note): CheckedInputOf<'addJobs'>['jobs'][number] {
+  const { body, attributes, delaySec, group, deduplicationId: id } = message
+  const [headers, ttlMs, delayMs] = [headersOf(attributes, note), queue.retentionMs, 1000 * delaySec || undefined]
+  if (id === undefined) return { body, headers, ttlMs, delayMs, tenant: tenantOf(group) }
+  const dedupeId = queue.attributes['DeduplicationScope'] === 'queue' ? id : sha256(`${group} ${id}`)
+  return { body, headers, ttlMs, delayMs, key: group, dedupeId, dedupeMs: DEDUPE_MS }
+}
+
+function tenantOf(group: string | undefined): string | undefined {
+  return group?.replace(/[/+#]/g, encodeURIComponent).slice(0, TENANT_BYTES_MAX)
+}
+
+/** These faults refuse a whole batch. */
+function checkFifoFields({ attributes }: Queue, input: Input): void {
+  if (input.text('MessageGroupId') === undefined) throw missing('MessageGroupId')
+  if (input.text('MessageDeduplicationId') === undefined && attributes['ContentBasedDeduplication'] !== 'true')
+    throw invalid(
+      'The queue should either have ContentBasedDeduplication enabled or MessageDeduplicationId provided explicitly',
+    )
+}
+
+function parseMessage({ isFifo, attributes: { MaximumMessageSize, DelaySeconds } }: Queue, input: Input): Message {
+  const body = input.required('MessageBody')
+  const attributes = parseAttributes(input.part('MessageAttributes'))
+  const bytes = Buffer.byteLength(body) + attributeBytes(attributes)
+  if (bytes > Number(MaximumMessageSize))
+    throw invalid(
+      `One or more parameters are invalid. Reason: Message must be shorter than ${MaximumMessageSize} bytes.`,
+    )
+  if (!isAllowedText(body))
+    throw new SqsError('InvalidMessageContents', 'The body has a character that XML does not allow. Send it in base64.')
+  const systemAttributes = parseAttributes(input.part('MessageSystemAttributes'))
+  if (systemAttributes.some(({ name, type }) => name !== 'AWSTraceHeader' || type !== 'String'))
+    throw invalid('The only message system attribute is AWSTraceHeader, of the type String.')
+  const ownDelaySec = input.integer('DelaySeconds', 0, DELAY_SEC_MAX)
+  const [group, id] = [identifier(input, 'MessageGroupId'), identifier(input, 'MessageDeduplicationId')]
+  if (isFifo && ownDelaySec) throw ofOtherType('DelaySeconds', ownDelaySec)
+  if (!isFifo && id !== undefined) throw ofOtherType('MessageDeduplicationId', id)
+  const delaySec = (isFifo ? undefined : ownDelaySec) ?? Number(DelaySeconds)
+  const deduplicationId = isFifo ? (id ?? sha256(body)) : undefined
+  return { body, attributes, systemAttributes, bytes, delaySec, group, deduplicationId }
+}
+
+function identifier(input: Input, name: string): string | undefined {
+  const text = input.text(name)
+  if (text === undefined || /^[!-~]{1,128}$/.test(text)) return text
+  throw invalidValue(name, text, `${name} can only include alphanumeric and punctuation characters. 1 to 128 in length`)
+}
+
+function ofOtherType(name: string, value: string | number): SqsError {
+  return invalidValue(name, value, 'The request include parameter that is not valid for this queue type')
+}

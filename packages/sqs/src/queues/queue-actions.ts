@@ -1,0 +1,118 @@
+import { GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
+import { groupOfQueue, tenantLevelOf } from '@gomq/protocol/internal'
+import type { Action, Call } from '../action.js'
+import { LISTED_QUEUES_MAX } from '../limits.js'
+import type { QueuePort } from '../queue-port.js'
+import { invalid, invalidValue, SqsError } from '../sqs-error.js'
+import { arnOf, isFifo, isServed, urlOf } from './addresses.js'
+import { queueNamed, queueOf, queueWith } from './queue.js'
+import { type Attributes, checkedAttributes, defaultOf, settingsFor, unknownAttribute } from './queue-attributes.js'
+import { parseRedrivePolicy } from './redrive-policy.js'
+import { labelsFor } from './tags.js'
+
+/** The actions on whole queues. */
+export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
+  async CreateQueue({ input, port, request }) {
+    const name = input.required('QueueName')
+    const given = input.pairs('Attributes')
+    checkName(name, new Map(given).get('FifoQueue')?.toLowerCase() === 'true')
+    const wanted = checkedAttributes(name, given)
+    const tags = labelsFor([...input.pairs('tags'), ...input.pairs('Tags')])
+    if (port.settingsOf(name) === undefined) await create(port, name, wanted, tags)
+    // Also after creating it, because another request may have been first.
+    const { attributes } = queueNamed(port, name)
+    const differing = Object.keys(wanted).find((each) => wanted[each] !== attributes[each])
+    if (differing === undefined) return { QueueUrl: urlOf(request, name) }
+    throw new SqsError(
+      'QueueNameExists',
+      `A queue already exists with the same name and a different value for attribute ${differing}`,
+    )
+  },
+
+  async GetQueueUrl({ input, port, request }) {
+    return { QueueUrl: urlOf(request, queueNamed(port, input.required('QueueName')).name) }
+  },
+
+  async GetQueueAttributes(call) {
+    const [queue, names] = [queueOf(call), call.input.texts('AttributeNames')]
+    const { queued, retrying, inWork, delayed, blocked } = await call.port.call('countJobs', { queue: queue.name })
+    const all = {
+      ...queue.attributes,
+      QueueArn: arnOf(queue.name),
+      ApproximateNumberOfMessages: String(queued + retrying),
+      ApproximateNumberOfMessagesNotVisible: String(inWork),
+      ApproximateNumberOfMessagesDelayed: String(delayed + blocked),
+    }
+    for (const name of names) if (name !== 'All' && !Object.hasOwn(all, name)) throw unknownAttribute(name)
+    const shown = Object.entries(all).filter(
+      ([name, value]) => value && (names.includes('All') || names.includes(name)),
+    )
+    return shown.length === 0 ? {} : { Attributes: Object.fromEntries(shown) }
+  },
+
+  async SetQueueAttributes(call) {
+    const [{ name, attributes }, { input, port }] = [queueOf(call), call]
+    const wanted = checkedAttributes(name, input.pairs('Attributes'))
+    checkRedriveTarget(port, name, wanted)
+    await port.change(name, settingsFor({ ...wanted, LastModifiedTimestamp: timestampOf(port) }, attributes))
+  },
+
+  async ListQueues(call) {
+    const prefix = call.input.text('QueueNamePrefix') ?? ''
+    const { urls, NextToken } = await pageOf(call, (name) => name.startsWith(prefix))
+    return urls.length === 0 ? {} : { QueueUrls: urls, NextToken }
+  },
+
+  async ListDeadLetterSourceQueues(call) {
+    const { name } = queueOf(call)
+    const { urls, NextToken } = await pageOf(call, (...source) => queueWith(...source).redrive?.target === name)
+    return { queueUrls: urls, NextToken }
+  },
+
+  PurgeQueue: (call) => call.port.purge(queueOf(call).name),
+  DeleteQueue: (call) => call.port.delete(queueOf(call).name),
+}
+
+function create(port: QueuePort, name: string, wanted: Attributes, tags: Record<string, string>): Promise<void> {
+  checkRedriveTarget(port, name, wanted)
+  const now = timestampOf(port)
+  const first = { VisibilityTimeout: defaultOf('VisibilityTimeout'), CreatedTimestamp: now, LastModifiedTimestamp: now }
+  const settings = settingsFor({ ...first, ...wanted }, {})
+  return port.create(name, {
+    ...settings,
+    labels: { ...settings.labels, ...tags },
+    maxAttempts: GROUP_ATTEMPTS_MAX,
+    ...(!isFifo(name) && { tenants: { by: { topicLevel: tenantLevelOf(groupOfQueue(name)) } } }),
+  })
+}
+
+function checkName(name: string, wantsFifo: boolean): void {
+  if ((wantsFifo ? /^[\w-]{1,75}\.fifo$/ : /^[\w-]{1,80}$/).test(name)) return
+  throw invalid(
+    'A queue name has 1 to 80 alphanumeric characters, hyphens or underscores. It ends with .fifo if, and only if, the attribute FifoQueue is true.',
+  )
+}
+
+function checkRedriveTarget(port: QueuePort, name: string, { RedrivePolicy: policy }: Attributes): void {
+  if (!policy) return
+  const { target } = parseRedrivePolicy(policy)!
+  if (port.settingsOf(target) === undefined)
+    throw invalidValue('RedrivePolicy', policy, 'Dead letter target does not exist')
+  if (target === name || isFifo(target) !== isFifo(name))
+    throw invalidValue('RedrivePolicy', policy, 'Dead letter target must be another queue of the same type')
+  port.checkCopies(name, target)
+}
+
+async function pageOf({ input, port, request }: Call, isWanted: (name: string, settings: GroupSettings) => boolean) {
+  const asked = input.integer('MaxResults', 1, LISTED_QUEUES_MAX)
+  const [after, count] = [input.text('NextToken') ?? '', asked ?? LISTED_QUEUES_MAX]
+  const names = await port.list((name, settings) => isServed(name) && isWanted(name, settings), after, count + 1)
+  return {
+    urls: names.slice(0, count).map((name) => urlOf(request, name)),
+    NextToken: asked !== undefined && names.length > count ? names[count - 1] : undefined,
+  }
+}
+
+function timestampOf(port: QueuePort): string {
+  return String(Math.floor(port.nowMs() / 1000))
+}

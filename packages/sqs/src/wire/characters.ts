@@ -1,0 +1,12 @@
+/** What XML 1.0 cannot hold. SQS forbids these characters in both protocols. */
+const FORBIDDEN = /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu
+
+/** Whether SQS allows each character of the text. */
+export function isAllowedText(text: string): boolean {
+  return text.search(FORBIDDEN) < 0
+}
+
+/** Text as the content of an XML element. A parser would turn a plain carriage return into a line feed. */
+export function xmlText(text: string): string {
+  return text.replace(FORBIDDEN, '\ufffd').replace(/[&<>\r]/g, (character) => `&#${character.charCodeAt(0)};`)
+}

@@ -1,0 +1,32 @@
+import type { SqsError } from '../sqs-error.js'
+
+/** Names the action in the JSON protocol. A request without this header uses the Query protocol. */
+export const TARGET_HEADER = 'x-amz-target'
+
+/** The head of an HTTP request, as its client has sent it. */
+export interface SqsRequest {
+  readonly method: string
+  readonly scheme: 'http' | 'https'
+  /** The client's header Host. That in `headers` may be of a broker that has forwarded the request. */
+  readonly host: string
+  /** The path and the query. */
+  readonly url: string
+  /** By their names in lower case. */
+  readonly headers: Readonly<Record<string, string | string[] | undefined>>
+}
+
+/** An HTTP response. */
+export interface SqsAnswer {
+  readonly status: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: string
+}
+
+/** An encoding of requests and answers. Fields and results have the shape of the JSON protocol. */
+export interface Protocol {
+  readonly contentType: string
+  /** The name of the action, and its unchecked fields. @throws SqsError */
+  read(request: SqsRequest, body: string): { readonly name: string; readonly fields: unknown }
+  result(action: string, result: object | undefined, requestId: string): string
+  error(error: SqsError, requestId: string): string
+}
