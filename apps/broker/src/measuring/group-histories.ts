@@ -1,6 +1,6 @@
 import type { GroupView } from '@gomq/engine'
 import type { CHART_SUMS } from '@gomq/engine/internal'
-import type { GroupStats } from '@gomq/protocol/api/internal'
+import type { GroupStats, QueueInfo } from '@gomq/protocol/api/internal'
 import { BoundedMap } from '@gomq/protocol/internal'
 import type { JobTotals } from './job-measures.js'
 import { rounded, SampleRing } from './sample-ring.js'
@@ -10,6 +10,9 @@ const GROUPS_MAX = 200
 
 /** For each span, how many samples it has, and the least time between them. The broker measures every ten seconds. */
 const SPANS = { '1h': { samples: 360, stepMs: 0 }, '24h': { samples: 288, stepMs: 300_000 } } as const
+
+/** How far back the rates in a list of queues go. */
+const RECENT_MS = 300_000
 
 /** The lines of a group's charts. */
 export const SERIES = ['addedPerSec', 'donePerSec', 'failedPerSec', 'lag', 'workMs', 'waitMs', 'runMs'] as const
@@ -56,6 +59,12 @@ export class GroupHistories {
     this.#byName.delete(name)
     this.#byName.set(name, history)
     return history[span].ring.after(0)
+  }
+
+  /** The last minutes of a group that has a history. A list asks for all groups, so this replaces no history. */
+  recentOf(name: string, nowMs: number): QueueInfo['recent'] {
+    const series = this.#byName.get(name)?.['1h'].ring.after(nowMs - RECENT_MS).series
+    return series && { donePerSec: series.donePerSec, failedPerSec: series.failedPerSec }
   }
 
   /** Drops the history of a group that was removed. */

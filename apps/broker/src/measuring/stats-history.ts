@@ -6,6 +6,8 @@ import { rounded, SampleRing } from './sample-ring.js'
 const SERIES: Readonly<Record<SeriesName, 'mean' | 'max' | 'min'>> = {
   publishedPerSec: 'mean',
   deliveredPerSec: 'mean',
+  donePerSec: 'mean',
+  failedPerSec: 'mean',
   receivedBytesPerSec: 'mean',
   sentBytesPerSec: 'mean',
   connections: 'max',

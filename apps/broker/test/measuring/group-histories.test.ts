@@ -51,3 +51,12 @@ test('of 10,000 groups 200 are recorded, among them those that were asked for', 
   expect(names).toHaveLength(200)
   expect(names).toEqual(expect.arrayContaining(['g0', 'g9999']))
 })
+
+test('a list gets the rates of five minutes, and starts no history', () => {
+  const histories = new GroupHistories()
+  histories.namesAmong(['g'])
+  for (let step = 1; step <= 40; step++) histories.add('g', 10_000 * step, counts(20 * step, step), 0)
+  expect(histories.recentOf('g', 400_000)).toEqual({ donePerSec: Array(30).fill(2), failedPerSec: Array(30).fill(0.1) })
+  expect(histories.recentOf('other', 400_000)).toBeUndefined()
+  expect(histories.namesAmong([])).toEqual(['g'])
+})

@@ -80,7 +80,7 @@ export function adminHandlers({
     ...delayedHandlers(broker),
     ...addingHandlers(broker, messageBytesMax),
     ...jobHandlers(broker),
-    ...queueHandlers(broker),
+    ...queueHandlers(broker, history?.groups),
     ...tenantHandlers(broker),
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),

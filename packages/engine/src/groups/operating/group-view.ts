@@ -19,6 +19,8 @@ export interface MemberView {
   readonly pid?: number
   /** Number of messages that the consumer holds. */
   readonly inWork: number
+  /** When it last got or settled a message, in ms. Missing: not yet. */
+  readonly activeAt?: number
 }
 
 /** The position of a group in some of its topics. */
@@ -154,7 +156,14 @@ function membersOf(work: GroupWork, connections: EngineContext['connections']): 
     const remote = isRequest ? connection.remote : (connections.get(connection.id)?.remote ?? '')
     const key = isRequest ? `${connection.clientId} ${remote} ${process}` : member
     const inWork = heldCount + (views.get(key)?.inWork ?? 0)
-    views.set(key, { ...partsOfSessionKey(connection.clientId), remote, ...partsOfProcess(process), inWork })
+    const activeAt = Math.floor(Math.max(member.heldSinceMs ?? 0, member.settledMs, views.get(key)?.activeAt ?? 0))
+    views.set(key, {
+      ...partsOfSessionKey(connection.clientId),
+      remote,
+      ...partsOfProcess(process),
+      inWork,
+      ...(activeAt > 0 && { activeAt }),
+    })
   }
   return [...views.values()]
 }

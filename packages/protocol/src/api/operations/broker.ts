@@ -134,6 +134,8 @@ export const resizeCluster: Operation<{ readonly replicas: number }, ClusterInfo
 export type SeriesName =
   | 'publishedPerSec'
   | 'deliveredPerSec'
+  | 'donePerSec'
+  | 'failedPerSec'
   | 'receivedBytesPerSec'
   | 'sentBytesPerSec'
   | 'connections'
@@ -186,6 +188,8 @@ export const getStats: Operation<
         {
           publishedPerSec: series('Messages that clients published.'),
           deliveredPerSec: series('Messages sent to clients.'),
+          donePerSec: series('Successful attempts of all queues and groups.'),
+          failedPerSec: series('Their failed attempts.'),
           receivedBytesPerSec: series('Bytes from clients.'),
           sentBytesPerSec: series('Bytes to clients.'),
           connections: series('Clients that were connected.'),

@@ -65,6 +65,8 @@ export interface ConsumerInfo extends WorkerProcess {
   readonly remote: string
   /** Number of messages that it has. */
   readonly inWork: number
+  /** When it last got or finished a message, in ms since 1970. Missing: not yet. */
+  readonly activeAt?: number
 }
 
 const GROUP = object<GroupInfo>({
@@ -109,6 +111,7 @@ const GROUP = object<GroupInfo>({
         remote: string('Remote address.'),
         ...PROCESS_SHAPES,
         inWork: count('Its running messages.'),
+        activeAt: optional(count('When it last got or finished a message, ms since 1970.')),
       }),
       'Present if the request names a group: its consumers, 1000 at most; without permission to administer its topics, only your own.',
     ),

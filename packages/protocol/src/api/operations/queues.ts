@@ -6,7 +6,7 @@ import { RECEIPT_LENGTH_MAX } from '../../take-limits.js'
 import { TENANT_BYTES_MAX } from '../../tenants.js'
 import { digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import { type Listing, PAGE_BY_NAME, PAGE_BY_OFFSET, page } from '../listing.js'
-import type { DryRunInput, NoInput, Operation } from '../operation.js'
+import type { DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
 import { ERROR_KIND_LENGTH_MAX } from '../parts/error-kind.js'
 import {
@@ -25,7 +25,7 @@ import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import type { MessageContent } from '../parts/message-fields.js'
 import { CONTENT_FIELDS } from '../parts/message-fields.js'
 import { TOPIC_FIELDS } from '../parts/publish-fields.js'
-import { boolean, count, literal, object, type Shape, type Shapes, string } from '../shape.js'
+import { boolean, count, literal, object, optional, type Shape, type Shapes, series, string } from '../shape.js'
 
 /** The number of jobs in each state. */
 export type JobCounts = Readonly<Record<JobState, number>>
@@ -52,16 +52,18 @@ export interface QueueInfo {
   readonly counts: JobCounts
   /** A queue's open jobs by reason. Due jobs come first, and among them the longest wait. */
   readonly waits?: readonly QueueWaitInfo[]
+  /** Its attempts of the last five minutes, in steps of ten seconds. Only on request, and if the queue has charts. */
+  readonly recent?: Readonly<Record<'donePerSec' | 'failedPerSec', readonly (number | null)[]>> | undefined
   /** Whether you may pause it, and change all its jobs. */
   readonly mayChange: boolean
 }
 
-export const listQueues: Listing<NoInput, QueueInfo> = {
+export const listQueues: Listing<{ readonly recent?: boolean | undefined }, QueueInfo> = {
   method: 'GET',
   path: '/v1/queues',
   right: 'user',
   summary: 'The queues by name, with their workers and the number of jobs in each state.',
-  input: PAGE_BY_NAME,
+  input: { ...PAGE_BY_NAME, recent: flag('Whether to add the rates of the last five minutes.') },
   answer: {
     description: 'A page of queues.',
     shape: page(
@@ -72,6 +74,12 @@ export const listQueues: Listing<NoInput, QueueInfo> = {
         workers: count('Connected workers. An HTTP worker counts while it polls or holds jobs.'),
         counts: COUNTS,
         waits: QUEUE_WAITS,
+        recent: optional(
+          object<NonNullable<QueueInfo['recent']>>(
+            { donePerSec: series('Jobs that were done.'), failedPerSec: series('Attempts that failed.') },
+            'In steps of ten seconds, oldest first. Only the 200 queues with charts have it.',
+          ),
+        ),
         mayChange: boolean('Whether you may pause it, and change all its jobs.'),
       }),
     ),

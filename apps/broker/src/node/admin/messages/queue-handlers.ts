@@ -24,6 +24,7 @@ import {
   queueOf,
 } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import type { GroupHistories } from '../../../measuring/group-histories.js'
 import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import { groupOf, visibleGroupNames } from '../groups/group-lookup.js'
@@ -57,6 +58,7 @@ interface Progress extends ChangedJobs {
 /** The lists and counts of jobs, and the changes that operators make to jobs. The engine checks the rights to jobs. */
 export function queueHandlers(
   broker: Broker,
+  histories: GroupHistories | undefined,
 ): Pick<
   Handlers,
   | 'listQueues'
@@ -83,7 +85,7 @@ export function queueHandlers(
       return answer
     }
   return {
-    listQueues: ({ after, limit }, { requester, hold }) =>
+    listQueues: ({ after, limit, recent }, { requester, hold }) =>
       answerPage(limit, hold, nameOf, async (countMax) => {
         const all = onlyIf(visibleGroupNames(broker, requester), isOfQueue)
         const names = await smallestAbove(all, after === undefined ? undefined : QUEUES_PREFIX + after, countMax)
@@ -97,7 +99,11 @@ export function queueHandlers(
         for (const queue of queues) {
           if (work.isPauseDue) await work.pause()
           if (queue)
-            items.push({ ...queue, waits: waitsJson(requester, queue.group, measureWaits(broker, queue.group)!) })
+            items.push({
+              ...queue,
+              waits: waitsJson(requester, queue.group, measureWaits(broker, queue.group)!),
+              ...(recent && { recent: histories?.recentOf(queue.group, broker.nowMs()) }),
+            })
         }
         return items
       }),

@@ -1,12 +1,14 @@
 import { monitorEventLoopDelay, performance } from 'node:perf_hooks'
-import type { Listing } from '@gomq/engine'
+import type { GroupView, Listing } from '@gomq/engine'
 import { isOfQueue } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
+import { AttemptRates } from '../../../measuring/attempt-rates.js'
 import { rounded } from '../../../measuring/sample-ring.js'
 import { SAMPLE_INTERVAL_MS, StatsHistory } from '../../../measuring/stats-history.js'
 import { groupBacklog } from '../../admin/groups/group-json.js'
 import { LagCounter } from '../../admin/lag-counter.js'
+import { LongWork } from '../../admin/long-work.js'
 import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
 import { type WorstLags, worstLags } from '../messages/worst-lags.js'
 
@@ -27,6 +29,7 @@ export class StatsRecorder {
   #measuredMs = 0
   #samples = 0
   #lags: WorstLags | undefined
+  #attempts = new AttemptRates()
   /** The listing of the last sample of groups. Each term as leader has its own. */
   #listing: WeakRef<Listing> | undefined
 
@@ -53,6 +56,7 @@ export class StatsRecorder {
     this.history.add(this.#broker.nowMs(), {
       publishedPerSec: perSec('publishedMessages'),
       deliveredPerSec: perSec('deliveredMessages'),
+      ...(counts && this.#attempts.rates),
       receivedBytesPerSec: perSec('receivedBytes'),
       sentBytesPerSec: perSec('sentBytes'),
       refusedPerSec: perSec('refusals'),
@@ -83,7 +87,10 @@ export class StatsRecorder {
     const { listing, clientMeasures } = this.#broker
     clientMeasures?.jobs.keepOnly((name) => listing.knowsGroup(name))
     const { groups } = this.history
-    if (listing !== this.#listing?.deref()) groups.clear()
+    if (listing !== this.#listing?.deref()) {
+      groups.clear()
+      this.#attempts = new AttemptRates()
+    }
     this.#listing = new WeakRef(listing)
     const lags = new LagCounter(this.#broker)
     const all = [...listing.groupNames()]
@@ -92,6 +99,13 @@ export class StatsRecorder {
       if (view === undefined) groups.forget(name)
       else groups.add(name, nowMs, view.counts, (await groupBacklog(view, lags)).lag, clientMeasures?.jobs.of(name))
     }
+    const [counts, work] = [new Map<string, GroupView['counts']>(), new LongWork()]
+    for (const name of all) {
+      if (work.isPauseDue) await work.pause()
+      const view = listing.group(name)
+      if (view !== undefined) counts.set(name, view.counts)
+    }
+    this.#attempts.add(this.#broker.nowMs(), counts)
   }
 
   /** The longest delay since the last call. */

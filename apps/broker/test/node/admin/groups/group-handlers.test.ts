@@ -113,7 +113,9 @@ describe('/v1/groups', () => {
     await consumer.settle([first!])
     const [group] = await groupsOf(broker, '?name=g')
     expect(group).toMatchObject({ members: 1, inWork: 1, lag: 0 })
-    expect(group!['memberList']).toEqual([{ clientId: 'c1', remote: expect.stringContaining('127.0.0.1'), inWork: 1 }])
+    expect(group!['memberList']).toEqual([
+      { clientId: 'c1', remote: expect.stringContaining('127.0.0.1'), inWork: 1, activeAt: expect.any(Number) },
+    ])
     const remove = () => call(broker, 'DELETE', '/v1/groups?name=g')
     expect(await remove()).toMatchObject({ status: 409, json: { code: 'SUBSCRIPTION_IN_USE' } })
     consumer.close()

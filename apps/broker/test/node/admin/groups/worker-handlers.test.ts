@@ -176,7 +176,14 @@ test('a receipt grants no right, and a user who loses the right while it waits g
   expect(codes(await extend({ receipts: [receipt] }, other))).toEqual(['NOT_AUTHORIZED'])
   expect(codes(await settle([{ receipt, outcome: 'done' }], other))).toEqual(['NOT_AUTHORIZED'])
   expect(view().members).toEqual([
-    { clientId: 'http', host: '127.0.0.1', user: 'worker', remote: '127.0.0.1', inWork: 1 },
+    {
+      clientId: 'http',
+      host: '127.0.0.1',
+      user: 'worker',
+      remote: '127.0.0.1',
+      inWork: 1,
+      activeAt: expect.any(Number),
+    },
   ])
   expect(codes(await settle([{ receipt, outcome: 'done' }], worker))).toEqual(['ok'])
 

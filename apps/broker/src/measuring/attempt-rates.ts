@@ -1,0 +1,23 @@
+import { rounded } from './sample-ring.js'
+
+type CountsByGroup = ReadonlyMap<string, { readonly done: number; readonly failed: number }>
+
+/** The attempts of all groups together. It compares each group with itself, because groups come and go. */
+export class AttemptRates {
+  /** Between the last two samples; undefined: there are fewer. */
+  rates: { readonly donePerSec: number; readonly failedPerSec: number } | undefined
+  #last: { readonly atMs: number; readonly counts: CountsByGroup } | undefined
+
+  /** @param counts  totals since the broker began to lead */
+  add(nowMs: number, counts: CountsByGroup): void {
+    const last = this.#last
+    this.#last = { atMs: nowMs, counts }
+    if (last === undefined || nowMs <= last.atMs) return
+    const perSec = (end: 'done' | 'failed') => {
+      let grown = 0
+      for (const [name, now] of counts) grown += Math.max(0, now[end] - (last.counts.get(name)?.[end] ?? 0))
+      return rounded((1000 * grown) / (nowMs - last.atMs))
+    }
+    this.rates = { donePerSec: perSec('done'), failedPerSec: perSec('failed') }
+  }
+}
