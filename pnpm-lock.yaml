@@ -172,6 +172,9 @@ importers:
         specifier: ^0.0.0
         version: link:../tools/test-support
     devDependencies:
+      '@aws-sdk/client-sqs':
+        specifier: ^3.1193.0
+        version: 3.1193.0
       '@gomq/postgres':
         specifier: ^0.3.1
         version: link:../packages/postgres

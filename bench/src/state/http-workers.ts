@@ -1,12 +1,10 @@
-import { once } from 'node:events'
-import { Agent, type IncomingMessage, request } from 'node:http'
-import { json } from 'node:stream/consumers'
 import { connect } from '@gomq/client'
 import { usageOf } from '../servers/process-usage.js'
 import { toTenths } from '../statistics.js'
 import { BrokerRun } from './broker-run.js'
 import { temporaryDirectory } from './data-directory.js'
 import { PATIENT } from './fill.js'
+import { JsonCalls } from './json-calls.js'
 import type { Row, StateContext } from './state-context.js'
 
 const VALUE = 'x'.repeat(100)
@@ -31,15 +29,8 @@ export async function httpWorkers(context: StateContext): Promise<Row[]> {
   using directory = temporaryDirectory(context)
   await using broker = await BrokerRun.start(directory.path, { logLevel: 'info' })
   await using mq = await connect(`gomq://${broker.address}`, PATIENT)
-  const agent = new Agent({ keepAlive: true })
-  const call = async <T>(method: string, path: string, body: object): Promise<T> => {
-    const headers = { 'content-type': 'application/json' }
-    const sent = request(`http://${broker.httpAddress}/v1/groups${path}`, { method, agent, headers })
-    const [answer] = (await once(sent.end(JSON.stringify(body)), 'response')) as [IncomingMessage]
-    const content = await json(answer)
-    if (answer.statusCode !== 200) throw new Error(`${method} ${path}: ${JSON.stringify(content)}`)
-    return content as T
-  }
+  using calls = new JsonCalls(broker.httpAddress)
+  const call = <T>(method: string, path: string, body: object) => calls.send<T>(method, `/v1/groups${path}`, body)
   const rows: Row[] = []
   for (const [max, workers] of RUNS) {
     const name = `bench-${max}-${workers}`
@@ -70,6 +61,5 @@ export async function httpWorkers(context: StateContext): Promise<Row[]> {
       'broker CPU us each': toTenths((1e6 * (usageOf([broker.pid]).cpuSec - before.cpuSec)) / messages),
     })
   }
-  agent.destroy()
   return rows
 }

@@ -10,6 +10,7 @@ import { queueLists } from './queue-lists.js'
 import { restart } from './restart.js'
 import { sessions } from './sessions.js'
 import { snapshotPauses } from './snapshot-pauses.js'
+import { sqs } from './sqs.js'
 import type { Row, StateContext } from './state-context.js'
 import { tenantRate, tenantWait } from './tenants.js'
 import { waitingJobs, waitingMemory } from './waiting-jobs.js'
@@ -33,6 +34,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   'waiting-memory': waitingMemory,
   sessions,
   'http-workers': httpWorkers,
+  sqs,
   'tenant-wait': tenantWait,
   'tenant-rate': tenantRate,
 }
