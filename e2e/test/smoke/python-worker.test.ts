@@ -2,6 +2,8 @@ import { connect } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { skipWithoutPython, startPython } from '../support/clients/python-worker.js'
+import { blocksOf } from '../support/installing/doc-blocks.js'
+import { readPage } from '../support/installing/doc-pages.js'
 import { sharedBroker } from '../support/processes/shared-broker.js'
 
 const broker = sharedBroker()
@@ -92,4 +94,10 @@ worker.work('images', lambda job, _: [job['kind'], *job['value']], is_queue=True
   await expect.poll(() => python.stdout).toContain('\n')
   expect(await mq.queue('images').job(python.stdout.trim()).result()).toEqual(['png', 255, 0])
   expect(await admin(mq).groups.get('$queues/images')).toMatchObject({ maxAttempts: 3 })
+})
+
+test("the guide's program runs", async () => {
+  const { text } = blocksOf(readPage('docs/guides/other-languages.md')).find(({ language }) => language === 'python')!
+  const python = startPython([broker.httpUrl], '-c', text)
+  await expect.poll(() => python.stdout).toBe('a mail to ann@example.com\n')
 })

@@ -19,7 +19,7 @@ if (process.platform === 'linux') {
 }
 
 function missingPackages(source: 'debian' | 'conda'): string[] {
-  return [...new Set(wanted.filter(missing).flatMap((name) => PROGRAMS[name][source] ?? []))]
+  return [...new Set(wanted.filter(missing).flatMap((name) => PROGRAMS[name][source]?.split(' ') ?? []))]
 }
 
 function installFromDebian(packages: readonly string[]): void {

@@ -27,6 +27,7 @@ export type ProgramName =
   | 'mosquitto_sub'
   | 'python3'
   | 'paho'
+  | 'celery'
   | 'prometheus'
   | 'promtool'
   | 'nginx'
@@ -53,6 +54,11 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   mosquitto_sub: { debian: 'mosquitto-clients' },
   python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', tier: 'quick' },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
+  celery: {
+    files: ['python3'],
+    probe: ['-c', 'import boto3, celery, pycurl'],
+    debian: 'python3-celery python3-boto3 python3-pycurl',
+  },
   prometheus: { debian: 'prometheus' },
   promtool: { debian: 'prometheus' },
   nginx: { debian: 'nginx', conda: 'nginx' },
