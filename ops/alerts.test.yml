@@ -153,7 +153,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, group: $queues/q }
             exp_annotations:
-              summary: The group $queues/q is 20m 0s behind.
+              summary: The queue q is 20m 0s behind.
               runbook: docs/operating/monitoring.md#gomqgroupbehind
 
   - name: groups that need somebody, one that is paused on purpose, and one that may have nothing to do
@@ -551,7 +551,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, group: $queues/mail }
             exp_annotations:
-              summary: The queue $queues/mail has jobs whose kind no worker handles.
+              summary: The queue mail has jobs whose kind no worker handles.
               runbook: docs/operating/monitoring.md#gomqjobsunhandled
 
   - name: jobs for a misspelt group, beside a group whose first worker comes soon

@@ -127,7 +127,7 @@ groups:
           or max by (job, group) (gomq_group_dead_messages) > min by (job, group) (min_over_time(gomq_group_dead_messages[10m]))
         labels: { severity: warning }
         annotations:
-          summary: The group {{ $labels.group }} has new dead letters.
+          summary: The {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} has new dead {{ if match "^.queues/" $labels.group }}jobs{{ else }}letters{{ end }}.
           runbook: docs/operating/monitoring.md#gomqdeadletters
 
       - alert: GomqGroupAtRisk
@@ -165,7 +165,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: At least nine of ten attempts of the group {{ $labels.group }} fail.
+          summary: At least nine of ten attempts of the {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} fail.
           runbook: docs/operating/monitoring.md#gomqgroupfailing
 
       - alert: GomqGroupBehind
@@ -175,7 +175,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The group {{ $labels.group }} is {{ $value | humanizeDuration }} behind.
+          summary: The {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} is {{ $value | humanizeDuration }} behind.
           runbook: docs/operating/monitoring.md#gomqgroupbehind
 
       - alert: GomqGroupStuck
@@ -185,7 +185,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The group {{ $labels.group }} is stuck, and its messages are not being delivered.
+          summary: The {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} is stuck, and its messages are not being delivered.
           runbook: docs/operating/monitoring.md#gomqgroupstuck
 
       - alert: GomqGroupPaused
@@ -193,7 +193,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: The group {{ $labels.group }} is paused, and its messages have waited for an hour.
+          summary: The {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} is paused, and its messages have waited for an hour.
           runbook: docs/operating/monitoring.md#gomqgrouppaused
 
       - alert: GomqJobsUnhandled
@@ -201,7 +201,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The queue {{ $labels.group }} has jobs whose kind no worker handles.
+          summary: The {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} has jobs whose kind no worker handles.
           runbook: docs/operating/monitoring.md#gomqjobsunhandled
 
       - alert: GomqJobsUnread
@@ -216,7 +216,7 @@ groups:
         expr: max by (job, group) (gomq_group_oldest_in_work_seconds) > 3600
         labels: { severity: warning }
         annotations:
-          summary: A job of the group {{ $labels.group }} has been running for {{ $value | humanizeDuration }}.
+          summary: A job of the {{ print "group " $labels.group | reReplaceAll "^group .queues/" "queue " }} has been running for {{ $value | humanizeDuration }}.
           runbook: docs/operating/monitoring.md#gomqjobrunslong
 
       - alert: GomqJobsNearLimit

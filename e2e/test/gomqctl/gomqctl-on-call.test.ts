@@ -57,11 +57,11 @@ test('a schedule with --queue adds jobs, and one with the name of a queue as its
 
 test('queues delete counts with --dry-run, and asks on a terminal', async () => {
   await run('jobs add --queue old --delay 1h x')
-  expect((await run('queues delete old --dry-run')).stderr).toMatch('with 1 open job and 0 dead would be removed')
+  expect((await run('queues delete old --dry-run')).stderr).toMatch('with 1 unfinished job and 0 dead would be removed')
   const env = { NODE_OPTIONS: '--import=data:text/javascript,process.stdin.isTTY=true' }
   const answer = (input: string) =>
     gomqctlProcess(broker, ['queues', 'delete', 'old'], { isTerminal: true, input, env })
-  expect(await answer('\n')).toMatchObject({ code: 130, stderr: expect.stringContaining('1 open job') })
+  expect(await answer('\n')).toMatchObject({ code: 130, stderr: expect.stringContaining('1 unfinished job') })
   expect((await answer('y\n')).code).toBe(0)
   expect((await run('queues delete old --dry-run')).code).toBe(65)
 })

@@ -116,7 +116,7 @@ export {
   scheduleOfQueue,
   tenantLevelOf,
 } from './queue-names.js'
-export { asQueueError, errorOfGroup, inQueueWords, placeText, queueBehind } from './queue-words.js'
+export { asQueueError, errorOfGroup, inQueueWords, placeText, queueBehind, queueChangeText } from './queue-words.js'
 export { REFUSED_TOPIC } from './refused-topic.js'
 export * from './run-outcome.js'
 export { hasNextRun, ignoredChange, isBounded } from './schedule-settings.js'

@@ -10,6 +10,7 @@ const WORDS: Readonly<Record<string, string>> = {
   'groups and queues': 'queues',
   'consumer groups': 'queues',
   'consumer group': 'queue',
+  'are dead letters': 'are dead',
   'dead letters': 'dead jobs',
   'dead letter': 'dead job',
   groups: 'queues',
@@ -54,6 +55,14 @@ export function queueBehind(name: string): string | undefined {
 export function placeText(name: string): string {
   const queue = queueBehind(name)
   return queue === undefined ? name : `queue ${queue}`
+}
+
+/** The broker's note of changed settings, without the values that only build a queue from a group. */
+export function queueChangeText(change: string): string {
+  return change
+    .replace(/"\$queues\/(?:[^"\\]|\\.)*"/g, 'none')
+    .replace(/"by":\{"topicLevel":\d+\},?/g, '')
+    .replace(/(?<=tenants |-> )\{\}/g, 'on')
 }
 
 /** The error {@link inQueueWords}. A program's own error stays as it is, and so does one about a topic it has named. */

@@ -4,6 +4,7 @@ import { BrokerProcess } from './broker-process.js'
 import type { LoadedConfiguration } from './configuration/load-configuration.js'
 import { configureProcess } from './configuration/process-configuration.js'
 import { DiagnosticOutput } from './logging/diagnostic-output.js'
+import { firstScreen } from './logging/first-screen.js'
 import { createStderrLogger, type StderrLogger } from './logging/logger.js'
 import { ExitCode, exitCodeFor } from './status/exit-code.js'
 import { ReadyFile } from './status/ready-file.js'
@@ -45,6 +46,8 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
     { droppedLogLines: () => output.droppedLines },
   ).catch((error: unknown) => {
     output.write(`gomq: ${errorMessage(error)}\n`)
+    // A person has now read all there is to say, unless it is a bug with a stack.
+    if (stderr.isCalm && error instanceof GomqError) log.level = 'silent'
     return fail(stderr, error, 'the broker cannot start')
   })
   // A SIGHUP that arrives during the start is handled when the start has finished. If there are no files to reload,
@@ -54,6 +57,8 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
   const started = await starting
   stopOnSignals(started, stderr)
   log.info({ version: GOMQ_VERSION, startMs: Math.round(performance.now() - startedMs) }, 'ready')
+  stderr.handleReady()
+  if (stderr.isCalm) output.write(firstScreen(GOMQ_VERSION, configuration.dataDir, started))
   readyFile.write(started.readyLine)
   new DiagnosticOutput(1).write(`${started.readyLine}\n`)
 }

@@ -149,12 +149,12 @@ async function warnOfTroubles(
 function columnsOf({ epoch, highWatermark, featureLevel }: ClusterInfo): Columns<BrokerInfo> {
   return [
     ['ID', ({ id }) => id],
-    ['ROLE', ({ role }) => role],
+    ['ROLE', ({ role }, isTable) => (isTable && role === 'member' ? 'follower' : role)],
     ['EPOCH', () => epoch],
     ['LOG END', ({ logEndOffset }) => logEndOffset],
     ['HIGH WATERMARK', () => highWatermark],
     ['LAG', ({ lag }) => lag],
-    ['IN SYNC', ({ isInSync }) => yesOrNo(isInSync)],
+    ['IN SYNC', ({ isInSync, role }, isTable) => yesOrNo(isInSync && !(isTable && role === 'gone'))],
     ['TCP', ({ addresses }) => addresses?.tcp, hasAddresses],
     ['HTTP', ({ addresses }) => addresses?.http, hasAddresses],
     ['REPLICATION', ({ addresses }) => addresses?.replication, hasAddresses],

@@ -1,5 +1,5 @@
 import type { DiskShare } from '@gomq/protocol/api/internal'
-import { queueOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { inQueueWords, placeText, queueBehind, queueOf, RESULTS_PREFIX, shellOption } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'
@@ -23,7 +23,7 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], string>> = {
 
 const COLUMNS: Columns<DiskShare> = [
   ['BYTES', ({ bytes }, isTable) => bytesCell(bytes, isTable)],
-  ['TOPIC', ({ topic, topics }, isTable) => (isTable && topics > 1 ? `${topic} and ${topics - 1} more` : topic)],
+  ['TOPIC', ({ topic }) => topic],
   [
     'KEPT BY',
     ({ keeper, topic }) =>
@@ -31,6 +31,13 @@ const COLUMNS: Columns<DiskShare> = [
   ],
   ['NAME', ({ name }) => name && (queueOf(name) ?? name)],
   ['TO FREE IT', remedyOf],
+]
+
+/** On a terminal the commands follow the table, because a command that is wrapped in a cell cannot be pasted. */
+const SCREEN_COLUMNS: Columns<DiskShare> = [
+  COLUMNS[0]!,
+  ['IN', ({ topic, topics }) => `${placeText(topic)}${topics > 1 ? ` and ${topics - 1} more` : ''}`],
+  ['KEPT BY', keeperText],
 ]
 
 /** Adds `disk`. */
@@ -45,14 +52,15 @@ Examples:
   gomqctl disk                                            the 20 largest topics
   gomqctl disk --sum                                      summed for each policy, group and so on
 
-A topic has one line for each reason why its messages are kept. The commands in the last column
+A topic has one line for each reason why its messages are kept. The commands that it names
 only show what would be removed, where they can; 'jobs remove' removes at once.
 `,
     action: async ({ call, globals, notes }, { top, sum }: { top?: number; sum?: boolean }) => {
       const usage = await call({ top })
       if (globals.json) return print(`${JSON.stringify(usage)}\n`)
       const shares = sum ? usage.keepers : usage.topics
-      if (shares.length > 0) await print(`${pageText(COLUMNS, shares, false)}\n`)
+      if (shares.length > 0)
+        await print(`${process.stdout.isTTY ? screenText(shares) : pageText(COLUMNS, shares, false)}\n`)
       const parts = [
         [usage.bytes, 'in topics'],
         [usage.ownBytes, "in the broker's own records"],
@@ -71,11 +79,24 @@ only show what would be removed, where they can; 'jobs remove' removes at once.
     .option('--sum', 'sum the topics that are kept for the same reason')
 }
 
-function remedyOf({ keeper, name, clientId, topic }: DiskShare): string | undefined {
+function screenText(shares: readonly DiskShare[]): string {
+  const remedies = new Set(shares.map((share) => `  ${remedyOf(share, true)}`))
+  return [pageText(SCREEN_COLUMNS, shares, false), '', 'Where to free space, the largest first:', ...remedies].join(
+    '\n',
+  )
+}
+
+function keeperText({ keeper, name, topic }: DiskShare): string {
+  const text = KEEPERS[keeper] ?? keeper
+  if (queueBehind(topic) === undefined) return name ? `${text}: ${placeText(name)}` : text
+  return keeper === 'group' ? 'jobs' : inQueueWords(text)
+}
+
+function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean): string {
   if (keeper === 'removed') return 'wait for the cleaner'
   if (keeper === 'results') return `gomqctl jobs remove ${ownerOption(topic.slice(RESULTS_PREFIX.length))} --state done`
   if (queueOf(topic) !== undefined)
-    return `gomqctl jobs list ${ownerOption(topic)}${keeper === 'delayed' ? ' --state delayed,blocked' : ''}, then remove`
+    return `gomqctl jobs list ${ownerOption(topic)}${keeper === 'delayed' ? ' --state delayed,blocked' : ''}${isTable ? '' : ', then remove'}`
   if (keeper === 'delayed') return `gomqctl delayed list ${shellWord(topic)}`
   if (keeper === 'retained') return `gomqctl topics delete ${shellWord(topic)} --dry-run`
   if (keeper === 'noPolicy') return `gomqctl policy set ${shellWord(name ?? topic)} --max-age 7d --dry-run`
@@ -88,5 +109,5 @@ function remedyOf({ keeper, name, clientId, topic }: DiskShare): string | undefi
 
 function ownerOption(group: string): string {
   const queue = queueOf(group)
-  return queue === undefined ? `--group ${shellWord(group)}` : `--queue ${shellWord(queue)}`
+  return queue === undefined ? `--group ${shellWord(group)}` : shellOption('--queue', printable(queue))
 }

@@ -13,6 +13,7 @@ import {
 import {
   GROUP_SETTINGS,
   type GroupSetting,
+  inQueueWords,
   isOfQueue,
   type KeepSettings,
   mapGroupSettings,
@@ -36,11 +37,11 @@ export function addSettingOptions(command: Command): void {
 export function addQueueSettingOptions(command: Command): void {
   const { ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events } = GROUP_SETTINGS
   for (const setting of [ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events])
-    command.addOption(optionOf(setting))
+    command.addOption(optionOf({ ...setting, text: inQueueWords(setting.text) }))
   const examples = 'on, or in-work-max=5,rate=30/1m; or none'
   // The broker replaces `key` with the tenant of each job.
   const parse = (text: string) =>
-    parseTenants(text === 'none' ? text : text === 'on' ? 'key' : `key,${text}`) ??
+    parseTenants(text === 'none' ? text : `key,${text}`.replace(/^key,(on|topic-level=\d+)(?=,|$)/, 'key')) ??
     refuse(`Use, for example, ${examples}.`)
   command
     .option(
@@ -73,6 +74,11 @@ export function settingText(setting: GroupSetting, value: unknown): string {
     : `${durationText(retry.firstMs)}..${durationText(retry.maxMs)}`
 }
 
+/** The tenants of a queue, as its option takes them. Each job names its own tenant, so only the limits are left. */
+export function queueTenantsText(tenants: TenantSettings): string {
+  return tenantsText(tenants).split(',').slice(1).join(',') || 'on'
+}
+
 /** Describes the settings of a group in a sentence, so that the user notices a wrong unit. */
 export function groupWords(group: GroupInfo): string {
   const { name, filters, ackTimeoutMs, maxAttempts, retry, deadLetterTopic, isPaused } = group
@@ -84,11 +90,11 @@ export function groupWords(group: GroupInfo): string {
     isOfQueue(name)
       ? `the queue ${queueOf(name)} keeps ${keepText(group.keep!)}`
       : `${name} shares the messages of ${filters.join(' ')}`,
-    `a consumer has ${durationWords(ackTimeoutMs)} for each${isOfQueue(name) ? ' job' : ''}`,
+    `a ${isOfQueue(name) ? 'worker' : 'consumer'} has ${durationWords(ackTimeoutMs)} for each${isOfQueue(name) ? ' job' : ''}`,
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
     ...(group.maxInterruptions === undefined ? [] : [`interruptions that do not count: ${group.maxInterruptions}`]),
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
-    ...(group.tenants ? [`its tenants are ${tenantsText(group.tenants)}`] : []),
+    ...(group.tenants ? [`its tenants are ${(isOfQueue(name) ? queueTenantsText : tenantsText)(group.tenants)}`] : []),
     ...(group.owner ? [`its owner is ${group.owner}`] : []),
     ...(group.events ? ['it publishes events'] : []),
     ...(isPaused ? ['it is paused'] : []),
@@ -101,11 +107,12 @@ function optionOf(setting: GroupSetting): Option {
     new Option(`--${setting.flag} <${value}>`, setting.text + remark + byDefault)
   switch (setting.kind) {
     case 'count':
-      return option('n').argParser(setting.min === 0 ? parseLimit : parseCount)
+      return option('n').argParser(setting.min === 0 ? parseLimitOrNone : parseCount)
     case 'allowance':
       return option('n', '; or off').argParser((text) => text !== 'off' && parseLimit(text))
     case 'duration':
       return option('time').argParser((text) => {
+        if (setting.default === 0 && text === 'never') return 0
         const timeMs = setting.min === 0 ? parseDelayMs(text) : parseAgeMs(text)
         if (setting.unit === 'ms') return timeMs
         if (timeMs % 1000 === 0) return timeMs / 1000
@@ -168,4 +175,9 @@ function refuse(advice: string): never {
 /** Parses a count, or 0 for no limit. */
 export function parseLimit(text: string): number {
   return /^0+$/.test(text) ? 0 : parseCount(text)
+}
+
+/** Also takes the words that a terminal gets for 0. */
+export function parseLimitOrNone(text: string): number {
+  return text === 'no limit' || text === 'none' ? 0 : parseLimit(text)
 }

@@ -6,7 +6,7 @@ import { printable, timeText } from '../output/format.js'
 import { printPages, timeCell } from '../output/lists.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseCount, parseGroupName, parseQueueGroup } from '../program/options.js'
-import { parseLimit, parseRateOption } from './group-settings.js'
+import { parseLimitOrNone, parseRateOption } from './group-settings.js'
 
 /** Stands for the setting of the group. commander turns null into an empty text. */
 const AS_GROUP = 'group'
@@ -97,7 +97,7 @@ The change applies to the tenant's next message, and stays when a worker changes
     .option(
       '--in-work-max <n>',
       `the tenant's concurrency across all ${worded('consumers')}; 0: no limit; or ${noun}`,
-      orGroup(parseLimit),
+      orGroup(parseLimitOrNone),
     )
     .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${noun}`, orGroup(parseRateOption))
     .option('--pause', worded("stop delivering the tenant's messages"))

@@ -5,12 +5,12 @@ import {
   type WaitingMessageInfo,
   workerText,
 } from '@gomq/protocol/api/internal'
-import { GROUP_SETTING_NAMES, GROUP_SETTINGS, isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { GROUP_SETTING_NAMES, GROUP_SETTINGS, isOfQueue, queueChangeText, queueOf } from '@gomq/protocol/internal'
 import { printable, timeText } from '../output/format.js'
-import { lagCell } from '../output/lists.js'
-import { type Cell, cellText, filled, tableOf, yesOrNo } from '../output/table.js'
+import { lagCell, timeCell } from '../output/lists.js'
+import { type Cell, cellText, rowsText, yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
-import { settingText } from './group-settings.js'
+import { queueTenantsText, settingText } from './group-settings.js'
 
 /** A group with the first of its messages, as `groups show` prints it. */
 export interface ShownGroup extends GroupInfo {
@@ -25,10 +25,14 @@ const ROW_NAMES: { readonly [Name in keyof GroupSettings]?: string } = {
   ratePerSec: 'a second at most',
 }
 
-/** What a terminal calls these rows and columns of a queue. */
-const QUEUE_WORDS: Readonly<Record<string, string>> = {
-  ...{ lag: 'queued', 'in work': 'running', 'in work at most': 'running at most', members: 'workers' },
-  ...{ GROUP: 'QUEUE', CLIENT: 'WORKER', 'IN WORK': 'RUNNING' },
+/** What a terminal calls these rows. */
+const WORDS: Readonly<Record<string, string>> = { 'in work': 'running', 'in work at most': 'running at most' }
+
+/** The same for a queue. Null: the row is only about the group behind it. */
+const QUEUE_WORDS: Readonly<Record<string, string | null>> = {
+  ...WORDS,
+  ...{ lag: 'queued', members: 'workers', 'dead-letter topic': 'dead jobs copied to' },
+  ...{ position: null, 'mqtt errors': null, 'order by': null },
 }
 
 /** The age of the oldest message that a group has not delivered. Scripts get the number of seconds. */
@@ -65,7 +69,7 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
   const lists: readonly (readonly [name: string, head: string[], rows: Cell[][]])[] = [
     [
       'member',
-      ['CLIENT', 'ADDRESS', 'IN WORK'],
+      ['CLIENT', 'ADDRESS', 'RUNNING'],
       (group.memberList ?? []).map(({ clientId, remote, inWork, ...process }) => [
         isTable ? workerText(clientId, process) : clientId,
         remote,
@@ -74,13 +78,13 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
     ],
     [
       'in work',
-      ['IN WORK', 'TOPIC', 'KEY', 'CLIENT', 'SINCE', 'ATTEMPT', ...ofJobs('JOB')],
+      ['RUNNING', 'TOPIC', 'KEY', 'CLIENT', 'SINCE', 'ATTEMPT', ...ofJobs('JOB')],
       group.inWorkList.map((it) => [
         it.offset,
         it.topic,
         it.key,
         it.clientId,
-        timeText(it.since),
+        timeCell(it.since),
         it.attempt,
         ...ofJobs(it.jobId),
       ]),
@@ -92,7 +96,7 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
         it.offset,
         it.topic,
         it.key,
-        timeText(it.dueAt),
+        timeCell(it.dueAt),
         it.attempts,
         it.error,
         ...ofJobs(it.jobId),
@@ -104,16 +108,24 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
     return lines.map((row) => row.map(cellText).join('\t')).join('\n')
   }
   const queue = queueOf(group.name)
-  const worded = (title: string) => (queue && QUEUE_WORDS[title]) ?? title
+  const words = queue === undefined ? WORDS : QUEUE_WORDS
+  const facts = rows.flatMap(([name, value]) => (words[`${name}`] === null ? [] : [[words[`${name}`] ?? name, value]]))
   return [
-    tableOf(
-      [worded('GROUP'), printable(queue ?? group.name)],
-      filled(rows).map(([name, value]) => [worded(name!), value!]),
-    ),
+    rowsText([queue === undefined ? 'GROUP' : 'QUEUE', printable(queue ?? group.name)], facts, true),
     ...lists
       .filter(([, , entries]) => entries.length > 0)
-      .map(([, head, entries]) => tableOf(head.map(worded), filled(entries))),
+      .map(([, head, entries]) => (queue === undefined ? rowsText(head, entries, true) : queueTable(head, entries))),
   ].join('\n\n')
+}
+
+/** A job has its id in place of its offset and its topic. */
+function queueTable(head: readonly string[], rows: readonly Cell[][]): string {
+  const isShown = (_: unknown, i: number) => head[i] !== 'TOPIC' && head[i] !== 'JOB'
+  return rowsText(
+    head.filter(isShown).map((title) => ({ CLIENT: 'WORKER', WAITING: 'RETRYING' })[title] ?? title),
+    rows.map((row) => [row[head.indexOf('JOB')] ?? row[0], ...row.slice(1)].filter(isShown)),
+    true,
+  )
 }
 
 function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
@@ -122,6 +134,11 @@ function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
     const value = group[name]
     // An older broker lacks newer settings.
     if (setting.flag === null || setting.kind === 'priorities' || value === undefined) return []
+    if (isTable && isOfQueue(group.name)) {
+      if (name === 'deadLetterTopic' && isOfQueue(group.deadLetterTopic)) return []
+      if ((name === 'ratePerSec' || setting.kind === 'duration') && value === 0) return []
+      if (name === 'tenants') return [[name, queueTenantsText(group.tenants!)]]
+    }
     const none = isTable ? (setting.kind === 'duration' ? 'never' : 'no limit') : ''
     return [
       [
@@ -132,8 +149,10 @@ function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
   })
 }
 
-function changeCell({ changedAt, changedBy, change }: GroupInfo, isTable: boolean): Cell {
+function changeCell({ name, changedAt, changedBy, change }: GroupInfo, isTable: boolean): Cell {
   if (typeof changedAt !== 'number') return undefined
   const time = timeText(changedAt)
-  return isTable ? `${time}: ${change} (by ${changedBy})` : `${time} by ${changedBy}: ${change}`
+  return isTable
+    ? `${time}: ${change && isOfQueue(name) ? queueChangeText(change) : change} (by ${changedBy})`
+    : `${time} by ${changedBy}: ${change}`
 }

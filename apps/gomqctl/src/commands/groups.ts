@@ -10,7 +10,7 @@ import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
 import { type JobIdsOptions, jobIdColumn, jobIdsOption, showsJobIds } from '../output/job-columns.js'
-import { lagCell, printPages, timeCell } from '../output/lists.js'
+import { type Columns, lagCell, placeCell, printPages, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
 import { noteWildcards } from '../output/wildcards.js'
@@ -26,6 +26,27 @@ interface DryRun {
   readonly dryRun?: boolean
 }
 
+const COLUMNS: Columns<GroupInfo> = [
+  ['NAME', ({ name }, isTable) => placeCell(name, isTable)],
+  ['TOPICS', ({ name, filters }) => (isOfQueue(name) ? undefined : filters)],
+  ['MEMBERS', ({ members }) => members],
+  ['LAG', lagCell],
+  ['BEHIND', behindCell],
+  ['RUNNING', ({ inWork }) => inWork],
+  ['WAITING', ({ waiting }) => waiting],
+  ['DEAD', ({ dead }) => dead],
+  [
+    'STATE',
+    ({ isPaused, pausedUntil, isWindowFull }, isTable) =>
+      isPaused || pausedUntil ? 'paused' : isWindowFull ? 'full' : isTable ? 'active' : 'open',
+  ],
+]
+
+const NARROW_COLUMNS: Columns<GroupInfo> = [
+  ...COLUMNS.filter(([title]) => ['NAME', 'TOPICS', 'MEMBERS', 'STATE'].includes(title)),
+  ['MESSAGES', backlogText],
+]
+
 /** Adds `groups`. */
 export function addGroups(program: Command): void {
   const groups = addListedNoun(program, {
@@ -40,26 +61,13 @@ Examples:
   gomqctl groups --json | jq 'select(.lagSec > 60) | .name'
   gomqctl groups show billing
 
-MEMBERS counts consumers, IN WORK running messages, WAITING retries, and DEAD dead letters.
+MEMBERS counts consumers, WAITING retries, and DEAD dead letters.
 LAG counts messages of its topics that were not delivered yet, BEHIND is the age of the oldest.
 'up to' (JSON: isLagExact is false): upper bounds, since counting would cost too much. STATE is
-open, paused, or full: so many messages are unfinished that no new one is delivered.
+active (in a pipe: open), paused, or full: too many messages are unfinished to deliver more.
 `,
-    columns: [
-      ['NAME', ({ name }) => name],
-      ['TOPICS', ({ name, filters }) => (isOfQueue(name) ? undefined : filters)],
-      ['MEMBERS', ({ members }) => members],
-      ['LAG', lagCell],
-      ['BEHIND', behindCell],
-      ['IN WORK', ({ inWork }) => inWork],
-      ['WAITING', ({ waiting }) => waiting],
-      ['DEAD', ({ dead }) => dead],
-      [
-        'STATE',
-        ({ isPaused, pausedUntil, isWindowFull }) =>
-          isPaused || pausedUntil ? 'paused' : isWindowFull ? 'full' : 'open',
-      ],
-    ],
+    columns: COLUMNS,
+    screens: [COLUMNS, NARROW_COLUMNS],
     hint: (group) => retentionHint(group) ?? skippedHint(group),
     warnings: ({ missing = [] }) =>
       missing.map(
@@ -239,7 +247,7 @@ Time, topic, key, attempts and cause are empty if the dead letter is gone.
           columns: [
             ['OFFSET', ({ offset }) => offset],
             ['DIED', ({ diedAt }) => timeCell(diedAt)],
-            ['TOPIC', ({ topic }) => topic],
+            ['TOPIC', ({ topic }, isTable) => placeCell(topic, isTable)],
             ['KEY', ({ key }) => key],
             ['ATTEMPTS', ({ attempts }) => attempts],
             ['CAUSE', ({ cause }) => cause],
@@ -352,8 +360,17 @@ function countText({ name, dryRun }: MessageSelection, count: number, done: stri
     : `${messages} ${count === 1 ? 'is' : 'are'} ${done}`
 }
 
+/** Such as `12 queued for 5s, 1 dead`. */
+function backlogText(group: GroupInfo): string {
+  const counts = Object.entries({ running: group.inWork, retrying: group.waiting, dead: group.dead })
+  return [
+    ...(group.lag > 0 ? [`${lagCell(group, true)} queued for ${behindCell(group, true)}`] : []),
+    ...counts.flatMap(([state, count]) => (count > 0 ? `${count} ${state}` : [])),
+  ].join(', ')
+}
+
 function skippedHint({ name, passedOver }: GroupInfo): string | undefined {
-  if (typeof passedOver !== 'number') return undefined
+  if (typeof passedOver !== 'number' || isOfQueue(name)) return undefined
   return `${name} started after messages that were already stored, from offset ${passedOver} on; 'gomqctl groups seek ${name} ${passedOver}' delivers them`
 }
 

@@ -1,5 +1,13 @@
 import { isDueWait, type JobCounts, type JobInfo } from '@gomq/protocol/api/internal'
-import { isJobEnd, JOB_STATES, type JobState, queueOf } from '@gomq/protocol/internal'
+import {
+  inQueueWords,
+  isJobEnd,
+  isOfQueue,
+  JOB_STATES,
+  type JobState,
+  queueOf,
+  stateWord,
+} from '@gomq/protocol/internal'
 import { timeText } from '../output/format.js'
 import { type Columns, timeCell } from '../output/lists.js'
 import { roundDurationText } from '../output/units.js'
@@ -25,12 +33,12 @@ export const JOB_COLUMNS: Columns<JobInfo> = [
 /** The columns of that list on a terminal. */
 export const JOB_LINE_COLUMNS: Columns<JobInfo> = [
   ['ID', ({ id }) => id],
-  ['STATE', ({ state }) => (state === 'inWork' ? 'running' : state)],
+  ['STATE', ({ state }) => stateWord(state)],
   [
     'FOR',
     ({ wait, state, at, begunAt, addedAt }) => ageCell(wait?.since ?? (isJobEnd(state) ? at : (begunAt ?? addedAt))),
   ],
-  ['WHY', ({ wait, error }) => (wait && isDueWait(wait) ? reasonCell(wait) : error)],
+  ['WHY', (job) => (job.wait && isDueWait(job.wait) ? reasonCell(job.wait) : errorText(job))],
   ['KIND', ({ kind }) => kind],
   ['VALUE', valueText],
   ...JOB_COLUMNS.filter(([title]) => ['NAME', 'ATTEMPT', 'TENANT', 'PROGRESS', 'DUE'].includes(title)),
@@ -42,7 +50,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
   const [queue, value] = [queueOf(group), valueText(job)]
   return [
     `job ${id} of ${queue === undefined ? `group ${group}` : `queue ${queue}`}: ${stateWords(state)}${attempt > 0 ? `, attempt ${attempt}` : ''}${time}`,
-    `  message: ${topic} ${offset}`,
+    (queue === undefined || !process.stdout.isTTY) && `  message: ${topic} ${offset}`,
     job.kind != null && `  kind: ${job.kind}`,
     job.tenant != null && `  tenant: ${job.tenant}`,
     job.name != null && `  unique name: ${job.name}`,
@@ -55,7 +63,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     job.children > 0 && `  jobs before it: ${job.children}`,
     job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
     job.result !== null && `  result: ${JSON.stringify(job.result)}`,
-    job.error !== null && `  error: ${job.error}`,
+    job.error !== null && `  error: ${errorText({ group, state, error: job.error })}`,
     job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,
     job.isStopping === true && '  its handler still runs, and keeps its key and its place in the worker',
     job.maxAttempts !== undefined && `  max attempts: ${job.maxAttempts}`,
@@ -74,6 +82,11 @@ export function childrenLines(parent: string, counts: JobCounts, first: readonly
     ...first.map((child) => `    ${child.id} ${stateWords(child.state)}: ${valueText(child) ?? ''}`),
     ...(hasMore ? [`    gomqctl jobs list --parent ${parent}   lists all`] : []),
   ]
+}
+
+/** The error of a cancelled job is the broker's text. Programs compare it, so only a terminal gets other words. */
+export function errorText({ group, state, error }: Pick<JobInfo, 'group' | 'state' | 'error'>): string | null {
+  return error && state === 'cancelled' && isOfQueue(group) && process.stdout.isTTY ? inQueueWords(error) : error
 }
 
 /** A pipe keeps the words that scripts may look for. */

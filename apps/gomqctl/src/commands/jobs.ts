@@ -1,6 +1,13 @@
 import { GomqError } from '@gomq/protocol'
 import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/protocol/api/internal'
-import { CHILD_FAILURE_RULES, groupOfQueue, isJobEnd, JOB_STATES, type JobTraits } from '@gomq/protocol/internal'
+import {
+  CHILD_FAILURE_RULES,
+  groupOfQueue,
+  isJobEnd,
+  JOB_STATES,
+  type JobTraits,
+  stateWord,
+} from '@gomq/protocol/internal'
 import { type Command, Option } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { addLines, bodyOf, readJobLines } from '../messages/job-lines.js'
@@ -35,7 +42,7 @@ import {
   type QueryOptions,
   queryOf,
 } from './job-choice.js'
-import { childrenLines, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
+import { childrenLines, errorText, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
 import { checkWords, messagesOf } from './pub.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
@@ -98,7 +105,11 @@ Then it enqueues up to 1,000 in each call.
       if (options.lines && (queue === undefined || given.length > 0))
         throw usageError('--lines reads the values from standard input; give --queue, and no words')
       if (!options.lines && words.length === 0)
-        throw usageError('name the group, the topic and the value, or use --queue')
+        throw usageError(
+          queue === undefined
+            ? 'name the group, the topic and the value, or use --queue'
+            : 'give the payload of the job, or - to read standard input',
+        )
       const target = queue === undefined ? { group: given[0], topic: given[1] } : { queue }
       const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after, onChildFailure } = options
       const shared = {
@@ -171,7 +182,10 @@ Then it enqueues up to 1,000 in each call.
       while (!isJobEnd(found.state)) found = await call({ id: found.id, waitMs: WAIT_MS })
       const { id, state, error, result } = found
       if (state !== 'done')
-        throw new GomqError(state === 'dead' ? 'JOB_DEAD' : 'JOB_CANCELLED', `job ${id} is ${state}: ${error}`)
+        throw new GomqError(
+          state === 'dead' ? 'JOB_DEAD' : 'JOB_CANCELLED',
+          `job ${id} is ${state}: ${errorText(found)}`,
+        )
       if (error !== null) throw new GomqError('INVALID_ARGUMENT', `job ${id} is done, but has no result: ${error}`)
       await print(`${JSON.stringify(globals.json ? found : result)}\n`)
     },
@@ -230,7 +244,7 @@ Examples:
       while (wait && JOB_STATES.some((state) => !isJobEnd(state) && found[state] > 0))
         found = await call({ ...queryOf(options), waitMs: WAIT_MS })
       await print(
-        `${globals.json ? JSON.stringify(found) : JOB_STATES.map((state) => `${state} ${found[state]}`).join('\n')}\n`,
+        `${globals.json ? JSON.stringify(found) : JOB_STATES.map((state) => `${process.stdout.isTTY ? stateWord(state) : state} ${found[state]}`).join('\n')}\n`,
       )
     },
   })
@@ -245,7 +259,7 @@ function addList(jobs: Command): void {
     help: `
 Examples:
   gomqctl jobs list --queue emails --state queued -n 1    the oldest that waits
-  gomqctl jobs list --queue emails --state inWork         what runs, and since when
+  gomqctl jobs list --queue emails --state running        what runs, and since when
   gomqctl jobs list --queue emails --state dead,retrying  what fails, and why
   gomqctl jobs list --group reports --error timeout --newest --json
 `,
@@ -316,5 +330,7 @@ async function contentOf(words: readonly string[], options: AddOptions, notes: N
   const never = new Promise<void>(() => {})
   let payload!: Payload
   for await (const [one] of groupsOf({ words: messagesOf(words, {}), jsonValue }, notes, never)) payload = one!
+  if (!jsonValue && /^\s*(\{.*\}|\[.*\])\s*$/s.test(words.join(' ')))
+    notes.hint('the payload is stored as text; for an object or a list, add --json-value')
   return bodyOf(payload, headers)
 }

@@ -64,6 +64,7 @@ Examples:
   journalctl -f | gomqctl -t logs -q 1 pub --lines        each line as it arrives
   gomqctl -t image -q 1 pub - < photo.jpg                 a whole file as one message
   gomqctl -t orders/eu -q 1 -k c42 -H trace=x pub '{}'    with a key and a header
+  gomqctl -t door -q 1 pub --retain open                  the last value, for later subscribers too
   gomqctl -t A -q 1 pub --ttl 12h 'gone tomorrow'
   gomqctl -t A pub -n 1000 --interval 100ms --template '{"n":{{n}},"at":"{{time}}"}'
 

@@ -19,7 +19,7 @@ export async function deleteQueue(
     const { members } = (await ask(globals, 'listGroups', { name })).items[0]!
     const counts = await ask(globals, 'countJobs', { queue })
     const open = JOB_STATES.reduce((sum, state) => sum + (isJobEnd(state) ? 0 : counts[state]), 0)
-    const what = `the queue ${printable(queue)} with ${open} open ${open === 1 ? 'job' : 'jobs'} and ${counts.dead} dead`
+    const what = `the queue ${printable(queue)} with ${open} unfinished ${open === 1 ? 'job' : 'jobs'} and ${counts.dead} dead`
     if (dryRun) {
       notes.report(
         `nothing is changed; ${what} would be removed${members > 0 ? ', once its workers have stopped' : ''}`,

@@ -1,8 +1,9 @@
 import { GomqError } from '@gomq/protocol'
 import type { OperationName, QueueInfo } from '@gomq/protocol/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import { queueOf, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
+import type { Columns } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
 import { parseQueueGroup } from '../program/options.js'
@@ -11,6 +12,20 @@ import { addTenants } from './group-tenants.js'
 import { purgeGroup, showGroup } from './groups.js'
 import { deleteQueue } from './queue-deletion.js'
 import { ageCell, queueWaitsText, reasonCell } from './wait-text.js'
+
+const STATES = ['queued', 'inWork', 'dead', 'retrying', 'delayed', 'blocked', 'done', 'cancelled'] as const
+
+const HEALTH_COLUMNS: Columns<QueueInfo> = [
+  ['NAME', ({ name }) => name],
+  ['WHY', ({ isPaused, waits }) => (isPaused ? 'paused' : reasonCell(waits?.[0]))],
+  ['FOR', ({ waits }) => ageCell(waits?.[0]?.since)],
+  ['WORKERS', ({ workers }) => workers],
+]
+
+const COUNT_COLUMNS: Columns<QueueInfo> = STATES.map((state) => [
+  stateWord(state).toUpperCase(),
+  ({ counts }) => counts[state],
+])
 
 /** Adds `queues`. */
 export function addQueues(program: Command): void {
@@ -26,15 +41,9 @@ Examples:
   gomqctl queues --json | jq 'select(.workers == 0 and .counts.queued > 0) | .name'
   gomqctl jobs list --queue emails --state dead
 `,
-    lineColumns: [
-      ['NAME', ({ name }) => name],
-      ['WHY', ({ isPaused, waits }) => (isPaused ? 'paused' : reasonCell(waits?.[0]))],
-      ['FOR', ({ waits }) => ageCell(waits?.[0]?.since)],
-      ['WORKERS', ({ workers }) => workers],
-      ...(['queued', 'inWork', 'dead', 'retrying', 'delayed', 'blocked', 'done', 'cancelled'] as const).map(
-        (state) =>
-          [state === 'inWork' ? 'RUNNING' : state.toUpperCase(), ({ counts }: QueueInfo) => counts[state]] as const,
-      ),
+    screens: [
+      [...HEALTH_COLUMNS, ...COUNT_COLUMNS],
+      [...HEALTH_COLUMNS, ['JOBS', countsText]],
     ],
     columns: [
       ['NAME', ({ name }) => name],
@@ -120,6 +129,11 @@ Exits with 75 if it has workers, and with 65 if there is no such queue.
   })
     .option('--dry-run', 'count its jobs, and change nothing')
     .option('-y, --yes', 'do not ask')
+}
+
+/** Such as `12 queued, 1 dead`. */
+function countsText({ counts }: QueueInfo): string {
+  return STATES.flatMap((state) => (counts[state] > 0 ? `${counts[state]} ${stateWord(state)}` : [])).join(', ')
 }
 
 function addPausing(queues: Command, verb: 'pause' | 'resume', description: string): void {

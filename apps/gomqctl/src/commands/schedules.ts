@@ -4,8 +4,9 @@ import { ignoredChange, scheduleOfQueue } from '@gomq/protocol/internal'
 import { type Command, Option } from 'commander'
 import { usageError } from '../output/exit.js'
 import { printable, timeText } from '../output/format.js'
-import { timeCell } from '../output/lists.js'
+import { type Columns, placeCell, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
+import { distanceText } from '../output/units.js'
 import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../program/command.js'
 import {
   parseCount,
@@ -44,6 +45,33 @@ type ScheduleChange = 'setSchedule' | 'pauseSchedule' | 'resumeSchedule' | 'runS
 
 const SCHEDULE_VERSION = '--schedule-version'
 
+const COLUMNS: Columns<ScheduleDetails> = [
+  ['NAME', ({ name }) => name],
+  ['TO', ({ topic }, isTable) => placeCell(topic, isTable)],
+  ['WHEN', ({ cron, timeZone, everyMs }) => (everyMs ? `every ${durationText(everyMs)}` : `${cron} ${timeZone}`)],
+  ['NEXT', ({ nextRunAt }) => timeCell(nextRunAt)],
+  ['LAST', ({ lastRunAt }) => timeCell(lastRunAt)],
+  [
+    'STATE',
+    ({ isPaused, nextRunAt }, isTable) =>
+      isPaused ? 'paused' : nextRunAt === null ? 'ended' : isTable ? 'active' : 'open',
+  ],
+  // Released scripts read the last field of a pipe as the state.
+  ['LAST RUNS', ({ lastRuns }) => outcomesText(lastRuns), (_, isTable) => isTable],
+]
+
+/** The name of a queue's schedule begins with that of the queue, and only an active schedule has a next run. */
+const NARROW_COLUMNS: Columns<ScheduleDetails> = [
+  ['NAME', ({ name, topic, queue }) => (queue === undefined ? `${name} to ${topic}` : name)],
+  ...COLUMNS.filter(([title]) => title === 'WHEN'),
+  ['NEXT', ({ isPaused, nextRunAt }) => (isPaused ? 'paused' : (timeCell(nextRunAt) ?? 'ended'))],
+  [
+    'LAST RUNS',
+    ({ lastRunAt, lastRuns }) =>
+      [lastRunAt !== null && distanceText(lastRunAt, Date.now()), outcomesText(lastRuns)].filter(Boolean).join(': '),
+  ],
+]
+
 /** Adds `schedules`. */
 export function addSchedules(program: Command): void {
   const schedules = addListedNoun(program, {
@@ -62,16 +90,8 @@ LAST RUNS, on a terminal: how the last ten ended, the newest first. --json has t
 Applications create schedules with mq.schedule().
 `,
     warnings: ({ items }) => items.flatMap(({ name, warning }) => (warning ? `${name}: ${warning}` : [])),
-    columns: [
-      ['NAME', ({ name }) => name],
-      ['TOPIC', ({ topic }) => topic],
-      ['WHEN', ({ cron, timeZone, everyMs }) => (everyMs ? `every ${durationText(everyMs)}` : `${cron} ${timeZone}`)],
-      ['NEXT', ({ nextRunAt }) => timeCell(nextRunAt)],
-      ['LAST', ({ lastRunAt }) => timeCell(lastRunAt)],
-      ['STATE', ({ isPaused, nextRunAt }) => (isPaused ? 'paused' : nextRunAt === null ? 'ended' : 'open')],
-      // Released scripts read the last field of a pipe as the state.
-      ['LAST RUNS', ({ lastRuns }) => outcomesText(lastRuns), (_, isTable) => isTable],
-    ],
+    columns: COLUMNS,
+    screens: [COLUMNS, NARROW_COLUMNS],
   })
   addSet(schedules)
   addVerb(schedules, 'pause', {
@@ -138,7 +158,7 @@ export function withScheduleVersion(args: readonly string[]): readonly string[] 
 /** Such as `dead, 9 done`. */
 function outcomesText(runs: ScheduleDetails['lastRuns'] = []): string | undefined {
   const rows: { readonly outcome: string; count: number }[] = []
-  for (const { outcome } of runs)
+  for (const outcome of runs.map((run) => (run.outcome === 'open' ? 'unfinished' : run.outcome)))
     if (rows.at(-1)?.outcome === outcome) rows.at(-1)!.count++
     else rows.push({ outcome, count: 1 })
   return rows.map(({ outcome, count }) => (count === 1 ? outcome : `${count} ${outcome}`)).join(', ') || undefined

@@ -1,12 +1,12 @@
 import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/protocol/api/internal'
 import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
 import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
-import { type Columns, printPages, timeCell } from '../output/lists.js'
+import { type Columns, placeCell, printPages, timeCell } from '../output/lists.js'
 import { noteWildcards } from '../output/wildcards.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
@@ -27,13 +27,13 @@ interface SearchOptions extends JobIdsOptions, Pick<MessageQuery, 'key' | 'heade
 
 const COLUMNS: Columns<FoundMessage> = [
   ['OFFSET', ({ offset }) => offset],
-  ['STORED', ({ storedAt }) => timeText(storedAt)],
+  ['STORED', ({ storedAt }) => timeCell(storedAt)],
   [
     'DELAYED UNTIL',
     ({ deliverAt }) => (deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : timeCell(deliverAt)),
     ({ deliverAt }, isTable) => isTable && deliverAt != null,
   ],
-  ['TOPIC', ({ topic }) => topic],
+  ['TOPIC', ({ topic }, isTable) => placeCell(topic, isTable)],
   ['KEY', ({ key }) => key],
   ['VALUE', ({ preview, bytes }) => preview ?? `${bytes} bytes`],
 ]
@@ -41,8 +41,27 @@ const COLUMNS: Columns<FoundMessage> = [
 const JOB_COLUMNS: Columns<FoundMessage> = [
   ...COLUMNS,
   ['JOB', ({ job, copyOf }) => job?.id ?? copyOf, isOfJob],
-  ['STATE', ({ job, copyOf }) => job?.state ?? (copyOf && 'dead letter'), isOfJob],
+  ['STATE', stateCell, isOfJob],
 ]
+
+/** A job is known by its id, and any other message by its offset. */
+const NARROW_COLUMNS: Columns<FoundMessage> = [
+  ['OFFSET OR JOB', ({ job, copyOf, offset }) => job?.id ?? copyOf ?? offset],
+  ['STORED', ({ storedAt }) => timeCell(storedAt)],
+  [
+    'IN',
+    (found) =>
+      [placeCell(found.topic, true), stateCell(found, true) ?? (found.deliverAt && 'delayed')]
+        .filter(Boolean)
+        .join(': '),
+  ],
+  ['VALUE', ({ key, preview, bytes }) => `${key == null ? '' : `key ${key}: `}${preview ?? `${bytes} bytes`}`],
+]
+
+function stateCell({ job, copyOf }: FoundMessage, isTable: boolean): string | undefined {
+  if (job !== undefined) return isTable ? stateWord(job.state) : job.state
+  return copyOf && (isTable ? 'copy of dead job' : 'dead letter')
+}
 
 function isOfJob({ job, copyOf }: FoundMessage): boolean {
   return (job ?? copyOf) !== undefined
@@ -112,6 +131,7 @@ async function search(
     pages(),
     {
       columns: JOB_COLUMNS,
+      screens: [JOB_COLUMNS, NARROW_COLUMNS],
       fieldsOf: namesAllJobs ? undefined : (item) => (ofQueues.has(item) ? JOB_COLUMNS : COLUMNS),
       emptyHint: 'no such message was found in the topics that you may read',
     },

@@ -51,7 +51,7 @@ stay in the list for a while after its messages were removed.
 `,
     columns: [
       ['TOPIC', ({ topic }) => topic],
-      ['RETAINED', ({ retainedOffset }) => retainedOffset],
+      ['RETAINED AT OFFSET', ({ retainedOffset }) => retainedOffset],
     ],
   })
   addAdminCommand(topics, 'tree', {

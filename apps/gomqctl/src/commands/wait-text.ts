@@ -1,5 +1,6 @@
 import type { JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
 import { printable, timeText } from '../output/format.js'
+import { wrapped } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
 
 const LABELS: Partial<Record<JobWaitReason, string>> = {
@@ -12,6 +13,9 @@ const LABELS: Partial<Record<JobWaitReason, string>> = {
   rate: 'rate limit',
   busy: 'busy workers',
 }
+
+/** Sentences and a command. A job's error, in double quotes, may have words that look like a command. */
+const ADVICE = /^((?:[^"]|"(?:[^"\\]|\\.)*")*?:) (gomqctl .*)$/
 
 /** A reason in a word or two, for a table. */
 export function reasonCell(wait: (JobWaitInfo & Pick<QueueWaitInfo, 'others'>) | undefined): string | undefined {
@@ -29,7 +33,7 @@ export function ageCell(atMs: number | null | undefined): string | undefined {
 
 /** Why a job waits, and what to do. */
 export function waitLines(wait: JobWaitInfo): string[] {
-  return [`  waits for ${wait.text}, ${timesText(wait)}`, `    ${wait.advice}`]
+  return [`  waits for ${wait.text}, ${timesText(wait)}`, ...adviceLines(wait, '    ')]
 }
 
 /** The same for all jobs of a queue. */
@@ -37,9 +41,21 @@ export function queueWaitsText(waits: readonly QueueWaitInfo[]): string {
   const lines = waits.flatMap(({ count, isExact, job, ...wait }) => [
     `${isExact ? '' : 'about '}${count} ${count === 1 ? 'job waits' : 'jobs wait'} for ${wait.text}`,
     `  longest: ${job === undefined ? '' : `${job}, `}${timesText(wait)}`,
-    `  ${wait.advice}`,
+    ...adviceLines(wait, '  '),
   ])
   return lines.map(printable).join('\n') || 'no job waits or runs'
+}
+
+/** On a terminal the sentences are wrapped, and each command has a line of its own, to be copied. */
+function adviceLines({ advice, reason }: JobWaitInfo, indent: string): string[] {
+  const { isTTY, columns } = process.stdout
+  if (!isTTY) return [indent + advice]
+  // Only the advice about children has two commands, and it has no text of a user.
+  return (reason === 'children' ? advice.split('. ') : [advice]).flatMap((part) => {
+    const [, text = part, command] = ADVICE.exec(part) ?? []
+    const lines = wrapped(printable(text), (columns || Number.POSITIVE_INFINITY) - indent.length).split('\n')
+    return [...lines, ...(command === undefined ? [] : [`  ${command}`])].map((line) => indent + line)
+  })
 }
 
 function timesText({ since, until }: JobWaitInfo): string {

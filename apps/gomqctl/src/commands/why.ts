@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { printable, shellWord, timeText } from '../output/format.js'
 import { print } from '../output/output.js'
-import { roundDurationText } from '../output/units.js'
+import { distanceText } from '../output/units.js'
 import { addAdminCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
 import { parseTopicName } from '../program/options.js'
@@ -190,6 +190,5 @@ function subscriptionWords(state: string): string {
 
 /** The time, and how far it is in the past or the future. */
 function momentText(timeMs: number, nowMs: number): string {
-  const distance = roundDurationText(Math.abs(nowMs - timeMs))
-  return `${timeText(timeMs)} (${timeMs > nowMs ? `in ${distance}` : `${distance} ago`})`
+  return `${timeText(timeMs)} (${distanceText(timeMs, nowMs)})`
 }

@@ -26,7 +26,7 @@ export function addWork(program: Command): void {
   addCommand(program, 'work', {
     topicOption: 'used',
     description: 'run a program for each job of a queue, or message of a group',
-    needs: 'subscribe to the topics',
+    needs: 'subscribe to the topics or the queue; for a queue also publish, or own it',
     advice: ([first]) => (first === undefined ? undefined : 'The options of gomqctl go before the program.'),
     help: `
 Examples:
@@ -63,8 +63,7 @@ messages and lets the programs finish. It passes Ctrl-C on to them. A second sig
 async function work(words: readonly string[], options: WorkOptions, globals: GlobalOptions): Promise<void> {
   const { queue, group, from, concurrency, count } = options
   if ((queue ?? group) === undefined) throw usageError('name what to work on, with --queue <name> or --group <name>')
-  if (queue !== undefined && globals.topic.length > 0)
-    throw usageError('a queue has topics of its own; leave --topic out')
+  if (queue !== undefined && globals.topic.length > 0) throw usageError('a queue needs no topic; leave --topic out')
   const notes = new Notes(process.stderr, globals.quiet)
   const unusable = checkProgram(words[0]!)
   if (unusable !== undefined) {
@@ -93,7 +92,9 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     )
     // The application may have to clean up after a job that has died without a worker. The field is internal.
     Object.assign(worker, { takesDeaths: false })
-    worker.on('dead', ({ message, error }) => tell(message, `becomes a dead letter: ${error.name}`))
+    worker.on('dead', ({ message, error }) =>
+      tell(message, `${queue === undefined ? 'becomes a dead letter' : 'is dead'}: ${error.name}`),
+    )
     worker.on('lost', ({ message, error }) => tell(message, `is lost to this worker: ${error.message}`))
     worker.on('cancelled', ({ message }) => tell(message, 'is cancelled'))
     await worker.ready

@@ -1,8 +1,10 @@
+import { placeText } from '@gomq/protocol/internal'
 import type { OutputOptions } from '../program/options.js'
 import { printable, timeText } from './format.js'
 import { Notes } from './notes.js'
 import { Output } from './output.js'
-import { type Cell, filled, linesWithin, rowsText } from './table.js'
+import { type Cell, filled, fits, linesWithin, rowsText } from './table.js'
+import { distanceText } from './units.js'
 
 /**
  * The columns of a list: the title, the cell for an entry, and for an optional column whether an entry needs it. A pipe
@@ -19,6 +21,8 @@ export interface ListLayout<Entry> {
   readonly columns: Columns<Entry>
   /** In their place on a terminal, the most important first. Each entry then takes one line, without empty columns. */
   readonly lineColumns?: Columns<Entry> | undefined
+  /** In their place on a terminal: the first of these that fits, or else the last. */
+  readonly screens?: readonly Columns<Entry>[] | undefined
   /** In their place for the line of one entry in a pipe. */
   readonly fieldsOf?: ((entry: Entry) => Columns<Entry>) | undefined
   readonly emptyHint: string
@@ -29,7 +33,7 @@ export interface ListLayout<Entry> {
 /** Prints a list page by page: tables on a terminal, tab-separated fields in a pipe, or JSON. */
 export async function printPages<Entry>(
   pages: AsyncIterable<readonly Entry[]>,
-  { columns, lineColumns, fieldsOf, emptyHint, hint }: ListLayout<Entry>,
+  { columns, lineColumns, screens, fieldsOf, emptyHint, hint }: ListLayout<Entry>,
   { json, quiet }: OutputOptions,
 ): Promise<void> {
   let hasReader = true
@@ -37,6 +41,7 @@ export async function printPages<Entry>(
   const hints: string[] = []
   const textOf = (entries: readonly Entry[]) => {
     if (lineColumns && process.stdout.isTTY && !json) return linesText(lineColumns, entries)
+    if (screens && process.stdout.isTTY) return pageText(screenFor(screens, entries), entries, json)
     if (fieldsOf && !process.stdout.isTTY)
       return entries.map((entry) => pageText(fieldsOf(entry), [entry], json)).join('\n')
     return pageText(columns, entries, json)
@@ -57,10 +62,23 @@ export async function printPages<Entry>(
 export function pageText<Entry>(columns: Columns<Entry>, entries: readonly Entry[], isJson: boolean): string {
   if (isJson) return entries.map((entry) => JSON.stringify(entry)).join('\n')
   const isTable = process.stdout.isTTY
+  const { head, rows } = cellsOf(columns, entries, isTable)
+  return rowsText(head, rows, isTable)
+}
+
+function screenFor<Entry>(screens: readonly Columns<Entry>[], entries: readonly Entry[]): Columns<Entry> {
+  const fitting = screens.find((columns) => {
+    const { head, rows } = cellsOf(columns, entries, true)
+    return fits(head, filled(rows))
+  })
+  return fitting ?? screens.at(-1)!
+}
+
+function cellsOf<Entry>(columns: Columns<Entry>, entries: readonly Entry[], isTable: boolean) {
   const shown = columns.filter(([, , isNeededBy]) => !isNeededBy || entries.some((entry) => isNeededBy(entry, isTable)))
   const head = shown.map(([title]) => title)
   const rows = entries.map((entry) => shown.map(([, cellOf]) => cellOf(entry, isTable)))
-  return rowsText(head, rows, isTable)
+  return { head, rows }
 }
 
 function linesText<Entry>(columns: Columns<Entry>, entries: readonly Entry[]): string {
@@ -86,7 +104,12 @@ export function bytesCell(bytes: number, isTable: boolean): Cell {
 
 /** The cell for a time in milliseconds since 1970. */
 export function timeCell(ms: number | null | undefined): Cell {
-  return cellOf(ms, timeText)
+  return typeof ms === 'number' ? { whole: timeText(ms), brief: distanceText(ms, Date.now()) } : undefined
+}
+
+/** The cell for a topic or a group. A terminal gets the name of the queue, if it is part of one. */
+export function placeCell(name: string | null | undefined, isTable: boolean): Cell {
+  return isTable && name ? placeText(name) : name
 }
 
 /** The cell for a lag. A terminal is told if it is an upper bound. A pipe gets the number, which scripts compare. */

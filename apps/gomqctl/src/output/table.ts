@@ -9,33 +9,109 @@ const LINES = [
 /** No number is cut, and no single cell takes most of a narrow terminal. */
 const [CUT_WIDTH_MIN, CELL_WIDTH_MAX] = [12, 41]
 
-/** Formats a table with a header row and no borders, so that it can be copied. */
-export function tableOf(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return paddedTable(head, rows).replace(/ +$/gm, '')
+/** A column is not narrowed below the first width, and no word up to the second is broken: an id, a time, a number. */
+const [WRAP_WIDTH_MIN, WORD_WIDTH_MAX] = [14, 26]
+
+const GAP = 2
+
+type Rows = readonly (readonly string[])[]
+
+/**
+ * Formats a table with a header row and no borders, so that it can be copied. It hides nothing on a narrow terminal:
+ * empty columns go, then texts are wrapped, and then the last columns follow below, with the first one again.
+ * @param width  columns of the terminal; 0 if unknown
+ */
+export function tableOf(head: readonly string[], rows: Rows, width: number = process.stdout.columns || 0): string {
+  if (fits(head, rows, width)) return paddedTable(head, rows).replace(/ +$/gm, '')
+  const [first, ...others] = head
+    .map((title, i) =>
+      columnOf(
+        title,
+        rows.map((row) => row[i] ?? ''),
+      ),
+    )
+    .filter(({ cells }, i) => i === 0 || cells.some((cell) => orDash(cell) !== '-'))
+  const parts = [[first!]]
+  for (const column of others) {
+    const last = parts.at(-1)!
+    if (last.length === 1 || spanOf([...last, column].map(({ widthMin }) => widthMin)) <= width) last.push(column)
+    else parts.push([first!, column])
+  }
+  return parts.map((columns) => wrappedTable(columns, width)).join('\n\n')
+}
+
+/** Whether each row takes one line. */
+export function fits(head: readonly string[], rows: Rows, width: number = process.stdout.columns || 0): boolean {
+  return width === 0 || spanOf(head.map((title, i) => widestOf([title, ...rows.map((row) => row[i] ?? '')]))) <= width
+}
+
+interface Column {
+  readonly title: string
+  readonly cells: readonly string[]
+  readonly widthMin: number
+  readonly widthMax: number
+}
+
+function columnOf(title: string, cells: readonly string[]): Column {
+  const widthMax = widestOf([title, ...cells])
+  // A long text in a thin column would take many lines.
+  const wanted = Math.max(widestOf([title, ...cells.flatMap((cell) => cell.split(' '))]), Math.ceil(widthMax / 3))
+  return { title, cells, widthMax, widthMin: Math.min(widthMax, WORD_WIDTH_MAX, Math.max(WRAP_WIDTH_MIN, wanted)) }
+}
+
+function wrappedTable(columns: readonly Column[], width: number): string {
+  const widths = columns.map(({ widthMin }) => widthMin)
+  const lackOf = (i: number) => columns[i]!.widthMax - widths[i]!
+  // The spare room makes as many columns whole as it can.
+  for (const i of [...widths.keys()].sort((a, b) => lackOf(a) - lackOf(b)))
+    widths[i]! += Math.min(lackOf(i), Math.max(0, width - spanOf(widths)))
+  const head = columns.map(({ title }, i) => wrapped(title, widths[i]!))
+  const rows = columns[0]!.cells.map((_, row) => columns.map(({ cells }, i) => wrapped(cells[row]!, widths[i]!)))
+  return tableOf(head, rows, 0)
+}
+
+/** Breaks a text into lines: between the counts of a list, else at spaces, else after slashes, else anywhere. */
+export function wrapped(text: string, width: number): string {
+  const isShort = (piece: string) => widthOf(piece.trimEnd()) <= width
+  let pieces = [text]
+  for (const seam of [/(?<=, )(?=\d)/, /(?<= )/, /(?<=[/,#])/, /(?!\p{M})/u])
+    pieces = pieces.flatMap((piece) => (isShort(piece) ? piece : piece.split(seam)))
+  const lines = ['']
+  for (const piece of pieces) lines.push(isShort(lines.at(-1) + piece) ? lines.pop() + piece : piece)
+  return lines.map((line) => line.trimEnd()).join('\n')
+}
+
+function spanOf(widths: readonly number[]): number {
+  return widths.reduce((sum, width) => sum + GAP + width, -GAP)
+}
+
+function widestOf(texts: readonly string[]): number {
+  return texts.reduce((widest, text) => Math.max(widest, widthOf(text)), 0)
+}
+
+/** A character may take two columns, or none. The library knows, and pads an empty title to the width of its cell. */
+function widthOf(text: string): number {
+  return /^[ -~]*$/.test(text) ? text.length : paddedTable([' '], [[text]]).indexOf('\n')
 }
 
 /**
  * Like {@link tableOf}, with one line for each row. Long cells are cut, and the last columns are left out as needed.
  * @param width  columns of the terminal; 0 if unknown
  */
-export function linesWithin(width: number, head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function linesWithin(width: number, head: readonly string[], rows: Rows): string {
   const widths: number[] = []
   let left = width || Number.POSITIVE_INFINITY
   for (const [i, title] of head.entries()) {
-    // The title is padded to the widest cell, in which a character may take two columns.
-    const whole = paddedTable(
-      [title],
-      rows.map((row) => [row[i]!]),
-    ).indexOf('\n')
+    const whole = widestOf([title, ...rows.map((row) => row[i]!)])
     if (i > 0 && left < Math.min(whole, CUT_WIDTH_MIN)) break
     widths.push(Math.min(whole, left, Math.max(CELL_WIDTH_MAX, Math.floor(width / 3))))
-    left -= widths[i]! + 2
+    left -= widths[i]! + GAP
   }
   const shown = (row: readonly string[]) => row.slice(0, widths.length)
   return paddedTable(shown(head), rows.map(shown), widths).replace(/ +$/gm, '')
 }
 
-function paddedTable(head: readonly string[], rows: readonly (readonly string[])[], colWidths: number[] = []): string {
+function paddedTable(head: readonly string[], rows: Rows, colWidths: number[] = []): string {
   const table = new Table({
     colWidths,
     head: [...head],
@@ -46,30 +122,20 @@ function paddedTable(head: readonly string[], rows: readonly (readonly string[])
   return table.toString()
 }
 
-/**
- * Like {@link tableOf}, but fits the table to a terminal. A table that is too wide is transposed, with a column for
- * each row. If that is too wide too, the rows are printed one below the other.
- * @param width  columns of the terminal; 0 if unknown
- */
-export function tableWithin(width: number, head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const fits = (text: string) => width === 0 || text.split('\n').every((line) => line.length <= width)
-  const turned = (some: typeof rows) => {
-    const [first = [], ...others] = head.map((name, i) => [name, ...some.map((row) => row[i]!)])
-    return tableOf(first, others)
-  }
-  const table = tableOf(head, rows)
-  if (fits(table)) return table
-  const whole = turned(rows)
-  return fits(whole) ? whole : rows.map((row) => turned([row])).join('\n\n')
+/** A cell that has a shorter form, for a table that is too wide. */
+interface LongCell {
+  readonly whole: string
+  readonly brief: string
 }
 
 /** A value of a cell. A list has spaces between its entries; null and undefined are an empty cell. */
-export type Cell = string | number | readonly (string | number)[] | null | undefined
+export type Cell = string | number | readonly (string | number)[] | LongCell | null | undefined
 
 /** Formats rows without a newline at the end: as a table that fits the terminal, or as tab-separated fields. */
 export function rowsText(head: readonly string[], rows: readonly (readonly Cell[])[], isTable: boolean): string {
-  if (isTable) return tableWithin(process.stdout.columns || 0, head, filled(rows))
-  return rows.map((row) => row.map(cellText).join('\t')).join('\n')
+  if (!isTable) return rows.map((row) => row.map(cellText).join('\t')).join('\n')
+  if (fits(head, filled(rows))) return tableOf(head, filled(rows))
+  return tableOf(head, filled(rows.map((row) => row.map((cell) => (isLong(cell) ? cell.brief : cell)))))
 }
 
 /** The texts of cells for a terminal. */
@@ -84,7 +150,12 @@ export function orDash(text: string): string {
 
 /** A value from the broker as the text of a cell. */
 export function cellText(cell: Cell): string {
+  if (isLong(cell)) return printable(cell.whole)
   return printable(Array.isArray(cell) ? cell.join(' ') : String(cell ?? ''))
+}
+
+function isLong(cell: Cell): cell is LongCell {
+  return typeof cell === 'object' && cell !== null && 'brief' in cell
 }
 
 /** `yes` for true, and `no` for any other value. */

@@ -28,3 +28,9 @@ export function roundDurationText(ms: number): string {
   const shown = first < 0 ? parts.slice(-1) : parts.slice(first, first + 2)
   return shown.map(([count, unit]) => `${count}${unit}`).join(' ')
 }
+
+/** How far a time is from now: `in 3h 4m`, `5s ago`. */
+export function distanceText(timeMs: number, nowMs: number): string {
+  const distance = roundDurationText(Math.abs(nowMs - timeMs))
+  return timeMs > nowMs ? `in ${distance}` : `${distance} ago`
+}

@@ -106,7 +106,7 @@ export interface ListCommand<Name extends ListName> extends AboutOperation<Name>
   readonly noun: string
   readonly columns: Columns<EntryOf<NoInfer<Name>>>
   /** See `ListLayout`. */
-  readonly lineColumns?: Columns<EntryOf<NoInfer<Name>>>
+  readonly screens?: readonly Columns<EntryOf<NoInfer<Name>>>[]
   /** Advice about an entry, which follows the list. */
   readonly hint?: (entry: EntryOf<NoInfer<Name>>) => string | undefined
   /** What a page says beside its entries. It follows the list. */
@@ -117,7 +117,7 @@ export interface ListCommand<Name extends ListName> extends AboutOperation<Name>
 export function addListCommand<Name extends ListName>(
   parent: Command,
   name: string,
-  { noun, columns, lineColumns, hint, warnings, ...about }: ListCommand<Name>,
+  { noun, columns, screens, hint, warnings, ...about }: ListCommand<Name>,
 ): Command {
   return addAdminCommand<Name>(parent, name, {
     ...about,
@@ -126,7 +126,7 @@ export function addListCommand<Name extends ListName>(
       const pages = pagesOf(globals, about.operation, {} as InputOf<Name>, (page) =>
         texts.push(...(warnings?.(page) ?? [])),
       )
-      await printPages(pages, { columns, lineColumns, hint, emptyHint: `the broker has no ${noun}` }, globals)
+      await printPages(pages, { columns, screens, hint, emptyHint: `the broker has no ${noun}` }, globals)
       for (const text of texts) notes.warn(printable(text))
     },
   })

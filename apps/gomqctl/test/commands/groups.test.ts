@@ -14,8 +14,8 @@ const GROUP = {
 test('groups are a table on a terminal, and numbers in a pipe', async () => {
   const table = await against('groups', [{ items: [{ ...GROUP, isLagExact: false, passedOver: 3 }] }], true)
   expect(table.stdout).toBe(
-    'NAME     TOPICS      MEMBERS  LAG      BEHIND  IN WORK  WAITING  DEAD  STATE\n' +
-      'billing  orders/# a  1        up to 7  1m 1s   2        1        0     open\n',
+    'NAME     TOPICS      MEMBERS  LAG      BEHIND  RUNNING  WAITING  DEAD  STATE\n' +
+      'billing  orders/# a  1        up to 7  1m 1s   2        1        0     active\n',
   )
   expect(table.stderr).toContain("'gomqctl groups seek billing 3' delivers them")
   expect((await against('groups list', [{ items: [{ ...GROUP, isPaused: true }] }])).stdout).toBe(
@@ -38,8 +38,8 @@ test('a group is shown with its consumers and its settings, also by a broker wit
   ]
   const { stdout } = await against('groups show billing', answers, true)
   expect(stdout).toMatch(/^GROUP +billing\ntopics +orders\/# a\n/)
-  expect(stdout).toMatch(/\nretry +1s\.\.10m\n.*\nin work at most +no limit\n.*\nidle expiry +never\nchanged +-\n/s)
-  expect(stdout).toMatch(/\n\nCLIENT +ADDRESS +IN WORK\nc\\u001b1 +10\.0\.0\.7:4242 +2\n$/)
+  expect(stdout).toMatch(/\nretry +1s\.\.10m\n.*\nrunning at most +no limit\n.*\nidle expiry +never\nchanged +-\n/s)
+  expect(stdout).toMatch(/\n\nCLIENT +ADDRESS +RUNNING\nc\\u001b1 +10\.0\.0\.7:4242 +2\n$/)
   expect((await against('groups show billing', answers)).stdout).toContain(
     'ack timeout\t30s\nmax attempts\t10\nretry\t1s..10m\ndead-letter topic\tdead/billing\norder by\tnone\nin work at most\t\n' +
       'a second at most\t\nidle expiry\t\nchanged\t\nmembers\t1\nmember\tc\\u001b1\t10.0.0.7:4242\t2\n',

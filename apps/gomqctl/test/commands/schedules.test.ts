@@ -27,7 +27,7 @@ test('schedules are listed with their times', async () => {
 test('a terminal shows how the last runs ended', async () => {
   const lastRuns = ['open', 'dead', 'dead', 'done', 'dead'].map((outcome) => ({ outcome }))
   const { stdout } = await against('schedules', [{ items: [{ ...NIGHTLY, lastRuns }] }], true)
-  expect(stdout).toMatch(/LAST RUNS\n.* {2}open, 2 dead, done, dead\n/)
+  expect(stdout).toMatch(/LAST RUNS\n.* {2}unfinished, 2 dead, done, dead\n/)
 })
 
 test('the result of an action is described in a sentence', async () => {

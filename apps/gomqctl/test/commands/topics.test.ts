@@ -13,7 +13,7 @@ test('a missing value is empty in a pipe, and a dash on a terminal', async () =>
     },
   ]
   expect((await against('topics', answers)).stdout).toBe('A\t\nB\t0\n')
-  expect((await against('topics list', answers, true)).stdout).toBe('TOPIC  RETAINED\nA      -\nB      0\n')
+  expect((await against('topics list', answers, true)).stdout).toBe('TOPIC  RETAINED AT OFFSET\nA      -\nB      0\n')
 })
 
 test.each(['delete', 'remove', 'rm'])('topics %s removes a topic with any characters', async (verb) => {

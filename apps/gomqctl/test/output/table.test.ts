@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { linesWithin, tableOf, tableWithin } from '../../src/output/table.js'
+import { linesWithin, tableOf } from '../../src/output/table.js'
 
 test('columns are aligned with their heads, without rules and without spaces at the end of a line', () => {
   expect(
@@ -13,21 +13,18 @@ test('columns are aligned with their heads, without rules and without spaces at 
   ).toBe('A      LONG HEAD\n1      x\n12345')
 })
 
-test('a table that is wider than the terminal is turned on its side, as a whole or row by row', () => {
+test('a table that is too wide loses its empty columns, then wraps its texts, then continues below', () => {
   const table = (width: number) =>
-    tableWithin(
-      width,
-      ['ID', 'ROLE', 'LAG', 'HOST'],
-      [
-        ['b1', 'leader', '', 'a'],
-        ['b2', 'member', '7', 'b'],
-      ],
-    )
-  const straight = 'ID  ROLE    LAG  HOST\nb1  leader       a\nb2  member  7    b'
-  expect(table(0)).toBe(straight)
-  expect(table(21)).toBe(straight)
-  expect(table(20)).toBe('ID    b1      b2\nROLE  leader  member\nLAG           7\nHOST  a       b')
-  expect(table(19)).toBe('ID    b1\nROLE  leader\nLAG\nHOST  a\n\nID    b2\nROLE  member\nLAG   7\nHOST  b')
+    tableOf(['ID', 'KEY', 'JOBS', 'LAG'], [['b1', '-', '12 queued, 345 delayed', '7']], width).split('\n')
+  expect(table(36)).toEqual(['ID  KEY  JOBS                    LAG', 'b1  -    12 queued, 345 delayed  7'])
+  expect(table(0)).toEqual(table(36))
+  expect(table(35)).toEqual(['ID  JOBS                    LAG', 'b1  12 queued, 345 delayed  7'])
+  expect(table(23)).toEqual(['ID  JOBS         LAG', 'b1  12 queued,   7', '    345 delayed'])
+  expect(table(22)).toEqual(['ID  JOBS', 'b1  12 queued,', '    345 delayed', '', 'ID  LAG', 'b1  7'])
+})
+
+test('a long word is broken by the columns that it takes', () => {
+  expect(tableOf(['A'], [['名'.repeat(20)]], 31)).toBe(`A\n${'名'.repeat(15)}\n${'名'.repeat(5)}`)
 })
 
 test('each row takes one line of a narrow terminal: text is cut, and a number is left out', () => {

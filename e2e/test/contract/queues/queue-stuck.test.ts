@@ -93,7 +93,7 @@ test('a retry is a trouble only once it is overdue', async () => {
   expect((await admin(mq).groups.get('$queues/q')).lagSec).toBeGreaterThanOrEqual(1200)
 })
 
-test('a monitor learns no tenant and no id, and a reader no worker', async () => {
+test('a monitor learns no tenant, id or error, and a reader no worker', async () => {
   const { url } = await embeddedBroker()
   await admin(url).users.add(ROOT.name, {
     password: ROOT.password,
@@ -103,18 +103,22 @@ test('a monitor learns no tenant and no id, and a reader no worker', async () =>
   })
   const mq = await connect(url, { username: ROOT.name, password: ROOT.password, clientId: 'mailer' })
   onTestFinished(() => mq.close({ timeoutMs: 100 }))
-  const queue = mq.queue('q', { tenants: { inWorkMax: 1 } })
+  const queue = mq.queue('q', { tenants: { inWorkMax: 1 }, retry: { delaysMs: [HOUR_MS] } })
+  const failing = await queue.add(0)
   const [first] = await queue.addAll([1, 2].map((value) => ({ value, tenant: 'acme' })))
-  queue.work(() => gate().opened)
+  queue.work(({ value }) => (value === 0 ? Promise.reject(new Error('no mailbox')) : gate().opened), { concurrency: 2 })
+  await reaches(failing, { state: 'retrying' })
   await reaches(first!, { state: 'inWork' })
   const seenBy = async (username: string, rights: object) => {
     const { password } = await admin(mq).users.add(username, rights)
     const { waits } = await admin(url, { username, password: password! }).groups.get('$queues/q')
-    return ['acme', first!.id, 'mailer'].map((text) => JSON.stringify(waits).includes(text))
+    return ['acme', first!.id, 'mailer', 'no mailbox'].map((text) => JSON.stringify(waits).includes(text))
   }
-  expect((await admin(mq).groups.get('$queues/q')).waits![1]!.worker).toMatch(/^mailer on .+, pid \d+$/)
-  expect(await seenBy('watcher', { roles: ['monitor'] })).toEqual([false, false, true])
-  expect(await seenBy('reader', { subscribe: ['q'] })).toEqual([true, true, false])
+  expect((await admin(mq).groups.get('$queues/q')).waits!.find(({ reason }) => reason === 'running')!.worker).toMatch(
+    /^mailer on .+, pid \d+$/,
+  )
+  expect(await seenBy('watcher', { roles: ['monitor'] })).toEqual([false, false, true, false])
+  expect(await seenBy('reader', { subscribe: ['q'] })).toEqual([true, true, false, true])
 })
 
 test('on a terminal, why speaks of the job and not of the group behind its queue', async () => {

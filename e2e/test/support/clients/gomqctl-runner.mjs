@@ -2,18 +2,17 @@
 // them. Loading gomqctl's main module runs the program, so each call loads the module again.
 import { Readable, Writable } from 'node:stream'
 
-const COLUMNS = 100
 const { env } = process
 let calls = 0
 
 /** Replaces standard output or standard error with a stream that collects what is written. */
-function collect(name, isTerminal) {
+function collect(name, isTerminal, columns) {
   const chunks = []
   const write = (chunk, _encoding, done) => {
     chunks.push(chunk)
     done()
   }
-  const value = Object.assign(new Writable({ write }), isTerminal && { isTTY: true, columns: COLUMNS })
+  const value = Object.assign(new Writable({ write }), isTerminal && { isTTY: true, columns })
   Object.defineProperty(process, name, { value, configurable: true })
   return chunks
 }
@@ -21,8 +20,8 @@ function collect(name, isTerminal) {
 const ofNode = process.listeners('warning')
 
 process.on('disconnect', () => process.exit())
-process.on('message', async ({ main, args, input, changes, cwd, isTerminal }) => {
-  const [stdout, stderr] = [collect('stdout', isTerminal), collect('stderr', isTerminal)]
+process.on('message', async ({ main, args, input, changes, cwd, isTerminal, columns }) => {
+  const [stdout, stderr] = [collect('stdout', isTerminal, columns), collect('stderr', isTerminal, columns)]
   Object.defineProperty(process, 'stdin', { value: Readable.from([input], { objectMode: false }), configurable: true })
   process.env = { ...env, ...changes }
   for (const name of Object.keys(changes)) if (changes[name] === undefined) delete process.env[name]

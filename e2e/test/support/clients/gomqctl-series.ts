@@ -17,6 +17,8 @@ export interface GomqctlOptions {
   readonly cwd?: string
   /** Whether standard output and standard error are a terminal. */
   readonly isTerminal?: boolean
+  /** The width of that terminal, in a shared process. */
+  readonly columns?: number
 }
 
 /** The outcome of a run of gomqctl. */
@@ -34,7 +36,7 @@ const idle: ChildProcess[] = []
 /** Runs a command line of gomqctl in a process that has run others before, or in a new process if all are busy. */
 export async function runInSeries(
   args: readonly string[],
-  { main = MAIN, input = '', env = {}, cwd = process.cwd(), isTerminal = false }: GomqctlOptions,
+  { main = MAIN, input = '', env = {}, cwd = process.cwd(), isTerminal = false, columns = 100 }: GomqctlOptions,
 ): Promise<GomqctlResult> {
   const child = idle.pop() ?? fork(RUNNER, { serialization: 'advanced', execArgv: [], execPath: nodeProgram() })
   const answer = new Promise<{ code: number; stdout: Uint8Array; stderr: Uint8Array }>((resolve, reject) => {
@@ -46,7 +48,7 @@ export async function runInSeries(
       resolve(outcome as never)
     })
   })
-  child.send({ main: pathToFileURL(main).href, args, input, changes: env, cwd, isTerminal })
+  child.send({ main: pathToFileURL(main).href, args, input, changes: env, cwd, isTerminal, columns })
   const { code, stdout, stderr } = await answer
   idle.push(child)
   const bytes = Buffer.from(stdout)

@@ -9,7 +9,7 @@ import {
   type SettlePacket,
   type UnsubscribePacket,
 } from '@gomq/protocol'
-import { TopicCache } from '@gomq/protocol/internal'
+import { isOfQueue, placeText, TopicCache } from '@gomq/protocol/internal'
 import { mayWorkIn } from '../access/group-access.js'
 import { Principal } from '../access/principal.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -558,7 +558,8 @@ export class ConsumerGroups {
     for (const { connection, isRequest } of [...members]) {
       if (isRequest || mayWorkIn(new Principal(authorizer, connection.identity), { name, settings })) continue
       // A retriable error: the client reconnects, and then learns that it may not join.
-      const message = `the group ${JSON.stringify(name)} has other topics or another owner now, and the client may not work in it; connect again`
+      const change = isOfQueue(name) ? `${placeText(name)} has` : `group ${JSON.stringify(name)} has other topics or`
+      const message = `the ${change} another owner now, and the client may not work in it; connect again`
       disconnect(connection, 'CONNECTION_LOST', message, nowMs)
     }
   }

@@ -205,7 +205,9 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
       ),
     )
     worker.on('dead', ({ message, error }) =>
-      this.#logger.error(`${consumer} made a dead letter of ${nameOf(message)}: ${GomqError.from(error).message}`),
+      this.#logger.error(
+        `${consumer} ${queue === undefined ? 'made a dead letter of' : 'gave up'} ${nameOf(message)}: ${GomqError.from(error).message}`,
+      ),
     )
     for (const method of this.#methods)
       for (const listener of method.listeners) {

@@ -98,7 +98,7 @@ test('a pipe ends a job at once; listeners hear of it, and the log names the que
   const mq = (await startApp([Counter, Alerts])).get<GomqClient>(getGomqToken())
   const { id } = await mq.queue('numbers').add('seven', { tenant: 'acme' })
   await expect.poll(() => heard).toEqual(['own', 'named'])
-  expect(logged).toEqual([expect.stringContaining(`queue 'numbers' made a dead letter of the job ${id}: Validation`)])
+  expect(logged).toEqual([expect.stringContaining(`queue 'numbers' gave up the job ${id}: Validation`)])
 })
 
 test('each method gets the jobs of its kinds in their order, and none during a pause', async () => {

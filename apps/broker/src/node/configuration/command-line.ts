@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { Command, CommanderError } from 'commander'
-import { environmentName, flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
+import { helpText } from './help-text.js'
+import { flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
 
 /** Result of reading the command line: run the broker, or print a text and exit. */
 export type CommandLine =
@@ -23,18 +24,15 @@ const NAMES_IN_GOMQCTL: Readonly<Record<string, string>> = {
 export function parseCommandLine(args: readonly string[], version: string): CommandLine {
   let printed = ''
   const command = new Command('gomq')
-    .description('The GoMQ message broker. Prints one line on stdout when it is ready, and logs to stderr.')
-    .version(`gomq ${version}`, '-v, --version', 'Print the version.')
-    .helpOption('-h, --help', 'Print this help.')
-    .option('--config <file>', 'TOML file with the options below as keys, without the dashes. [GOMQ_CONFIG]')
+    .version(`gomq ${version}`, '-v, --version')
+    .option('--config <file>')
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeOut: (text) => (printed += text), writeErr: () => undefined })
-    .addHelpText('after', '\nA flag overrides the environment, which overrides the file, which overrides the default.')
+    .configureHelp({ formatHelp: helpText })
   for (const key of OPTION_KEYS) {
-    const { placeholder, description, fallback = 'none' } = OPTIONS[key]
-    const help = `${description} (default: ${fallback}) [${environmentName(key)}]`
-    command.option(placeholder === undefined ? `--${flagOf(key)}` : `--${flagOf(key)} <${placeholder}>`, help)
+    const { placeholder } = OPTIONS[key]
+    command.option(placeholder === undefined ? `--${flagOf(key)}` : `--${flagOf(key)} <${placeholder}>`)
   }
   try {
     command.parse(args, { from: 'user' })

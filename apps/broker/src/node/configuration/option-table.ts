@@ -70,7 +70,7 @@ function tableOption(name: TableName, what: string, schema: Schema<number> = int
 }
 
 /**
- * Every option, in the order of `--help`. The help, the reference documentation and the parsing of all three sources
+ * Every option. The help, the reference documentation and the parsing of all three sources
  * use this table.
  */
 export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuration[K]> } = {
@@ -210,7 +210,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
   producersMax: tableOption('producers', 'Maximum number of native clients that publish within an hour.'),
   idempotencyKeysMax: tableOption('keys', 'Maximum number of idempotency keys of HTTP publishes within an hour.'),
   groupsMax: tableOption('groups', 'Maximum number of groups and queues.'),
-  schedulesMax: tableOption('schedules', 'Schedules.'),
+  schedulesMax: tableOption('schedules', 'Maximum number of schedules.'),
   subscriptionsMax: tableOption('subscriptions', 'Maximum number of open subscriptions across all clients.'),
   jobWaitsMax: tableOption('waits', 'Maximum number of callers waiting for jobs.'),
   notesBytesMax: {

@@ -126,7 +126,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const anonymous = new AnonymousRequests(log)
   server.addHook('onRequest', leaderProxy(broker, clients, server.server.maxConnections, options.certificates))
   server.addHook('onRequest', async (request) => {
-    // A URL without a route has no right of its own. The 404 answer lists all routes, so only users get it.
+    // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
     const token = sqs?.has(request) ? await sqs.tokenOf(request) : undefined
     await admit(request, right, broker, options.authentication, clients, token)
@@ -136,13 +136,17 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   server.setErrorHandler(onError)
   sqs?.serve(server)
   const routes = httpRoutes(options, held, uncertified, waiting, handlers)
-  const resources = routes.flatMap(({ method, paths }) => paths.map((path) => `${method} ${path}`)).join(', ')
   server.setNotFoundHandler((request, reply) => {
     const path = request.url.split('?', 1)[0]!
     const here = routes.filter(({ paths }) => paths.includes(path))
     const methods = here.flatMap((route) => (hasHead(route) ? [route.method, 'HEAD'] : [route.method]))
     if (methods.length === 0)
-      return sendProblem(reply, 'INVALID_ARGUMENT', `there is no such resource; there are ${resources}`, 404)
+      return sendProblem(
+        reply,
+        'INVALID_ARGUMENT',
+        `there is no such resource; there are ${resourcesNear(path, routes)}`,
+        404,
+      )
     const allowed = methods.join(', ')
     reply.header('allow', allowed)
     if (request.method === 'OPTIONS') return describeKeys(broker, here, reply)
@@ -221,4 +225,15 @@ export function httpRoutes(
     consoleRoute(),
   ].map(withChangeKey)
   return [...routes, openApiRoute(routes)]
+}
+
+/**
+ * The routes that a wrong path may have meant. Clients read this list: if it has their route, their address has a wrong
+ * prefix, and otherwise the broker is too old.
+ */
+function resourcesNear(wrong: string, routes: readonly Route[]): string {
+  const nounOf = (path: string) => path.split('/', 3).join('/')
+  const isNear = (path: string) => wrong.endsWith(path) || nounOf(path) === nounOf(wrong)
+  const near = routes.flatMap(({ method, paths }) => paths.filter(isNear).map((path) => `${method} ${path}`))
+  return [...near, `${near.length > 0 ? 'and the others' : 'only those'} that GET /v1/openapi.json lists`].join(', ')
 }

@@ -16,6 +16,10 @@ type LogOptions = Pick<Configuration, 'logLevel' | 'logFormat' | 'nodeId'>
 export interface StderrLogger {
   readonly log: Logger
   readonly output: DiagnosticOutput
+  /** Whether a person watches who has chosen no format and no level. The log then leaves out the routine of a start. */
+  readonly isCalm: boolean
+  /** Called when the start has finished. */
+  handleReady(): void
 }
 
 /** Creates the log of the program: JSON, or text for people. */
@@ -23,11 +27,18 @@ export function createStderrLogger({ logLevel, logFormat, nodeId }: LogOptions):
   const output = new DiagnosticOutput(2, (droppedLines) =>
     log.warn({ droppedLines }, 'log lines were dropped while stderr took none'),
   )
-  const isReadable = logFormat === 'text' || (logFormat === 'auto' && isatty(2))
-  const log = createLogger(
-    logLevel,
-    nodeId,
-    isReadable ? { write: (line) => output.write(readableLine(line)) } : output,
-  )
-  return { log, output }
+  const isTerminal = isatty(2)
+  const isCalm = isTerminal && logFormat === 'auto' && logLevel === 'info'
+  let skipsRoutine = isCalm
+  const write = (line: string) => {
+    if (!skipsRoutine || !isRoutine(line)) output.write(readableLine(line, isTerminal))
+  }
+  const isReadable = logFormat === 'text' || (logFormat === 'auto' && isTerminal)
+  const log = createLogger(logLevel, nodeId, isReadable ? { write } : output)
+  return { log, output, isCalm, handleReady: () => (skipsRoutine = false) }
+}
+
+function isRoutine(json: string): boolean {
+  const { level, audit } = JSON.parse(json) as { level: number; audit?: string }
+  return level < pino.levels.values['warn']! && audit === undefined
 }

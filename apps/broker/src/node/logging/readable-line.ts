@@ -1,4 +1,7 @@
+import { inQueueWords, queueBehind, queueChangeText } from '@gomq/protocol/internal'
 import { withoutControls } from '../../printable.js'
+
+type Entry = Readonly<Record<string, unknown>>
 
 const LEVELS: Readonly<Record<number, string>> = {
   10: 'trace',
@@ -15,14 +18,32 @@ const LEVELS: Readonly<Record<number, string>> = {
  *     07:42:45 WARN  the disk is nearly full: publishes are refused until there is room  freeBytes=1048576
  *
  * @param json  a line as pino writes it
+ * @param isTerminal  whether a line about a queue gets the words of queues; programs that read a pipe know the others
  */
-export function readableLine(json: string): string {
-  const { level, time, pid: _, node: __, msg, err, ...fields } = JSON.parse(json) as Record<string, unknown>
+export function readableLine(json: string, isTerminal = false): string {
+  const entry = JSON.parse(json) as Entry
+  const { level, time, pid: _, node: __, msg, err, ...fields } = isTerminal ? withQueueWords(entry) : entry
   const shown = Object.entries(fields).map(([name, value]) => ` ${name}=${valueText(value)}`)
   const { stack } = (err ?? {}) as { readonly stack?: string }
   const trace = stack === undefined ? [] : stack.split('\n').map((line) => `\n  ${withoutControls(line)}`)
   const head = `${localTime(String(time))} ${(LEVELS[Number(level)] ?? String(level)).padEnd(5)}`
   return `${head} ${withoutControls(String(msg))}${shown.length > 0 ? ' ' : ''}${shown.join('')}${trace.join('')}\n`
+}
+
+/** Names the queue once, in place of its group and its topics. */
+function withQueueWords(entry: Entry): Entry {
+  const places = ['group', 'name', 'topic', 'filter'].filter((name) => queueBehind(String(entry[name])) !== undefined)
+  if (places.length === 0) return entry
+  const others = Object.entries(entry).filter(([name]) => !places.includes(name) && name !== 'offset')
+  const { msg, change, reason, attempts } = entry
+  return {
+    queue: queueBehind(String(entry[places[0]!])),
+    ...Object.fromEntries(others.map(([name, value]) => [inQueueWords(name), value])),
+    msg: inQueueWords(String(msg)),
+    ...(typeof change === 'string' && { change: queueChangeText(change) }),
+    // The reason of failed attempts is the handler's own text.
+    ...(typeof reason === 'string' && attempts === undefined && { reason: inQueueWords(reason) }),
+  }
 }
 
 function localTime(time: string): string {

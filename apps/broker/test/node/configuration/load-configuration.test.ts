@@ -260,6 +260,7 @@ describe('configuration', () => {
   test('is described by --help, with the default and the variable of every option', () => {
     const help = parseCommandLine(['--help'], '1.2.3')
     if (help.kind !== 'print') throw new Error('--help prints nothing')
+    expect(help.text).not.toMatch(/.{81}|Other options/)
     const text = help.text.replaceAll(/\s+/g, ' ')
     for (const key of OPTION_KEYS) {
       const { fallback = 'none' } = OPTIONS[key]

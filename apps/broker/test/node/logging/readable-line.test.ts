@@ -26,3 +26,20 @@ test('a bug is logged with its stack', () => {
     /ERROR a bug\n {2}Error: it broke\n {2,}at /,
   )
 })
+
+test.each([
+  [{ reason: 'the consumer was lost' }, 'reason="the worker was lost"'],
+  [{ topic: '$queues/q/$0', offset: 7, attempts: 1, reason: 'no group' }, 'attempts=1 reason="no group"'],
+  [{ change: 'tenants none -> {"by":{"topicLevel":4}}' }, 'change="tenants none -> on"'],
+])('only a terminal reads %j in the words of queues', (fields, text) => {
+  const json = JSON.stringify({
+    level: 40,
+    time: new Date(),
+    group: '$queues/q',
+    messages: 2,
+    ...fields,
+    msg: 'a group',
+  })
+  expect(readableLine(json, true).slice(15)).toBe(`a queue  queue=q jobs=2 ${text}\n`)
+  expect(readableLine(json)).toContain('a group  group=$queues/q messages=2')
+})

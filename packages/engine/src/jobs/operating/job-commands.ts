@@ -1,5 +1,5 @@
 import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
-import { isJobEnd, type JobState } from '@gomq/protocol/internal'
+import { isJobEnd, type JobState, stateWord } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -231,7 +231,7 @@ export class JobCommands {
     }
     const rule =
       action === 'retry' ? 'only a dead job can be retried' : 'only a delayed or retrying job can be run at once'
-    if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${state}; ${ADVICE[state]}`
+    if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${stateWord(state)}; ${ADVICE[state]}`
     if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
     if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
     return state === 'dead' ? whyDiscarded(this.#context.state, job) : undefined

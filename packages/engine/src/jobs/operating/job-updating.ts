@@ -16,6 +16,7 @@ import {
   NO_PRODUCER,
   QUEUE_CALLS_LEVEL,
   RESULTS_PREFIX,
+  stateWord,
   updatedRecord,
 } from '@gomq/protocol/internal'
 import { checkWorksIn } from '../../access/group-access.js'
@@ -261,7 +262,7 @@ export class JobUpdating {
   #refusalOf(job: JobRow): string | undefined {
     const { state, delivery } = this.#context
     if (!allows(job.state, 'edit'))
-      return `only a waiting or dead job can be updated, and this one is ${job.state}; ${ADVICE[job.state]}${job.state === 'inWork' ? OWN_UPDATE : ''}`
+      return `only a waiting or dead job can be updated, and this one is ${stateWord(job.state)}; ${ADVICE[job.state]}${job.state === 'inWork' ? OWN_UPDATE : ''}`
     const refusal = this.#whyBusy(job.key)
     if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
     const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)

@@ -124,7 +124,7 @@ describe('an operator', () => {
 
   test('can remove a group without consumers, and no other', () => {
     const bench = working('a')
-    expect(() => bench.engine.commands.groups.remove('g', bench.nowMs)).toThrow(/1 consumers?; stop them first/)
+    expect(() => bench.engine.commands.groups.remove('g', bench.nowMs)).toThrow(/1 consumer; stop it first/)
     bench.sendLeave(1)
     bench.command(({ groups }, nowMs) => groups.remove('g', nowMs))
     expect(bench.engine.stats['groups']).toBe(0)

@@ -1,0 +1,51 @@
+import { Help } from 'commander'
+import { environmentName, flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
+
+const WIDTH = 80
+const INDENT = '      '
+
+/** The sections, the most used first. An option is in the first one that matches its flag. */
+const SECTIONS: readonly (readonly [heading: string, flags: RegExp])[] = [
+  ['Data and addresses', /^(data-dir|tcp|http|mqtt|sqs(-.*)?)$/],
+  ['Users and access', /^(admin-|users-|insecure|http-hosts|websocket-|proxy-|group-read)/],
+  ['TLS', /^tls-|-plain$/],
+  ['Logs and monitoring', /^(log-|ready-|count-)/],
+  ['Stopping and upgrading', /^(shutdown-|pre-stop-|feature-level-)/],
+  ['Memory and limits', /^(memory|tail-cache)-|-max$/],
+  ['Disk and archive', /^(segment-|snapshot-|clean-|scrub-|disk-|archive)/],
+  ['Cluster', /^(node-|etcd|cluster|replica|lease-|bootstrap-|recover-|advertise-|tcp-inside)/],
+  ['Other options', /^/],
+]
+
+const START = `Usage: gomq [options]
+
+The GoMQ message broker and job queue. It needs no option to start. It prints
+one line on stdout when it is ready, and logs to stderr.
+
+  --config <file>  TOML file with the options below as keys, without the dashes.
+                   [GOMQ_CONFIG]
+  -v, --version    Print the version.
+  -h, --help       Print this help.
+
+A flag overrides the environment, which overrides the file, which overrides the
+default.
+`
+
+/** What `gomq --help` prints. */
+export function helpText(): string {
+  const sections = SECTIONS.flatMap((section) => {
+    const keys = OPTION_KEYS.filter((key) => SECTIONS.find(([, flags]) => flags.test(flagOf(key))) === section)
+    return keys.length === 0 ? [] : `${section[0]}:\n${keys.map(entryOf).join('')}`
+  })
+  return [START, ...sections].join('\n')
+}
+
+function entryOf(key: keyof typeof OPTIONS): string {
+  const { placeholder, description, fallback = 'none' } = OPTIONS[key]
+  const term = `  --${flagOf(key)}${placeholder === undefined ? '' : ` <${placeholder}>`}`
+  const source = `(default: ${fallback}) [${environmentName(key)}]`
+  const lines = new Help().boxWrap(description, WIDTH - INDENT.length).split('\n')
+  const isShort = term.length + 2 + source.length <= WIDTH
+  const head = isShort ? term.padEnd(WIDTH - source.length) + source : `${term}\n${source.padStart(WIDTH)}`
+  return `${[head, ...lines].join(`\n${INDENT}`)}\n`
+}
