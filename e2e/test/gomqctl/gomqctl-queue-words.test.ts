@@ -43,7 +43,7 @@ function typed(line: string) {
 
 beforeAll(async () => {
   broker = startOnTerminal()
-  await until('the broker is ready', () => /gomq ready .*\n/.test(broker.screen))
+  await until('the broker is ready', async () => /gomq ready .*\n/.test(broker.screen))
   mq = await connect(`gomq://${addressOf('tcp')}`)
   const queue = mq.queue(QUEUE, { tenants: { inWorkMax: 1 }, retry: { delaysMs: [HOUR_MS] }, ackTimeoutMs: HOUR_MS })
   queue.work((job) => {

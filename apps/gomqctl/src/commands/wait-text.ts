@@ -48,12 +48,12 @@ export function queueWaitsText(waits: readonly QueueWaitInfo[]): string {
 
 /** On a terminal the sentences are wrapped, and each command has a line of its own, to be copied. */
 function adviceLines({ advice, reason }: JobWaitInfo, indent: string): string[] {
-  const { isTTY, columns } = process.stdout
-  if (!isTTY) return [indent + advice]
+  if (!process.stdout.isTTY) return [indent + advice]
+  const width = (process.stdout.columns || Number.POSITIVE_INFINITY) - indent.length
   // Only the advice about children has two commands, and it has no text of a user.
   return (reason === 'children' ? advice.split('. ') : [advice]).flatMap((part) => {
     const [, text = part, command] = ADVICE.exec(part) ?? []
-    const lines = wrapped(printable(text), (columns || Number.POSITIVE_INFINITY) - indent.length).split('\n')
+    const lines = wrapped(printable(text), width).split('\n')
     return [...lines, ...(command === undefined ? [] : [`  ${command}`])].map((line) => indent + line)
   })
 }

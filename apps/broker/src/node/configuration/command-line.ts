@@ -29,7 +29,7 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeOut: (text) => (printed += text), writeErr: () => undefined })
-    .configureHelp({ formatHelp: helpText })
+    .configureHelp({ formatHelp: (_, help) => helpText((text, width) => help.boxWrap(text, width)) })
   for (const key of OPTION_KEYS) {
     const { placeholder } = OPTIONS[key]
     command.option(placeholder === undefined ? `--${flagOf(key)}` : `--${flagOf(key)} <${placeholder}>`)

@@ -1,5 +1,7 @@
-import { Help } from 'commander'
 import { environmentName, flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
+
+/** Breaks a text into lines of this width. */
+type Wrap = (text: string, width: number) => string
 
 const WIDTH = 80
 const INDENT = '      '
@@ -32,19 +34,19 @@ default.
 `
 
 /** What `gomq --help` prints. */
-export function helpText(): string {
+export function helpText(wrap: Wrap): string {
   const sections = SECTIONS.flatMap((section) => {
     const keys = OPTION_KEYS.filter((key) => SECTIONS.find(([, flags]) => flags.test(flagOf(key))) === section)
-    return keys.length === 0 ? [] : `${section[0]}:\n${keys.map(entryOf).join('')}`
+    return keys.length === 0 ? [] : `${section[0]}:\n${keys.map((key) => entryOf(key, wrap)).join('')}`
   })
   return [START, ...sections].join('\n')
 }
 
-function entryOf(key: keyof typeof OPTIONS): string {
+function entryOf(key: keyof typeof OPTIONS, wrap: Wrap): string {
   const { placeholder, description, fallback = 'none' } = OPTIONS[key]
   const term = `  --${flagOf(key)}${placeholder === undefined ? '' : ` <${placeholder}>`}`
   const source = `(default: ${fallback}) [${environmentName(key)}]`
-  const lines = new Help().boxWrap(description, WIDTH - INDENT.length).split('\n')
+  const lines = wrap(description, WIDTH - INDENT.length).split('\n')
   const isShort = term.length + 2 + source.length <= WIDTH
   const head = isShort ? term.padEnd(WIDTH - source.length) + source : `${term}\n${source.padStart(WIDTH)}`
   return `${[head, ...lines].join(`\n${INDENT}`)}\n`
