@@ -165,6 +165,15 @@ describe('without users', () => {
     await expect.poll(() => seen).toEqual(['now'])
     expect(await errorOf(sqs.deleteQueue({ QueueUrl }))).toBe('UnsupportedOperation')
     expect(await countsOf('shared')).toMatchObject({ delayed: 1 })
+    expect(await api('groups?name=$queues/shared')).toMatchObject({
+      items: [
+        {
+          maxAttempts: 1000,
+          tenants: { by: { topicLevel: 4 } },
+          labels: { 'sqs:CreatedTimestamp': expect.any(String) },
+        },
+      ],
+    })
   })
 
   test('a form to the URL of a queue is answered in XML, if it is a signed POST from no foreign page', async () => {
@@ -208,6 +217,19 @@ describe('with users', () => {
     expect(await errorOf(sqsClient(broker, { ...key, token: 'wrong' }).listQueues())).toBe('SignatureDoesNotMatch')
     for (const systemClockOffset of [-20 * 60_000, 20 * 60_000])
       expect(await errorOf(sqsClient(broker, key, { systemClockOffset }).listQueues())).toBe('RequestExpired')
+  })
+
+  test('a label over HTTP cannot redrive to a queue that its user may not fill', async () => {
+    await api('users', { name: 'team', publish: ['team'], subscribe: ['team'] })
+    const headers = { 'content-type': 'application/json', authorization: `Bearer ${(await keyOf('team', 'a')).token}` }
+    const statusFor = async (target: string) => {
+      const body = JSON.stringify({
+        name: '$queues/team',
+        labels: { 'sqs:RedrivePolicy': redriveTo(target).RedrivePolicy },
+      })
+      return (await fetch(`${broker.httpUrl}/v1/groups`, { method: 'PUT', headers, body })).status
+    }
+    expect([await statusFor('team'), await statusFor('secret')]).toEqual([200, 403])
   })
 
   test('a producer makes, finds and fills its own queues, and can do nothing else', async () => {

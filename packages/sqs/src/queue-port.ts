@@ -20,8 +20,6 @@ export interface QueuePort {
   /** Makes a queue unless it exists. */
   create(queue: string, settings: SomeGroupSettings): Promise<void>
   change(queue: string, settings: SomeGroupSettings): Promise<void>
-  /** Checks that the user may have the jobs of one queue copied to another. */
-  checkCopies(queue: string, target: string): void
   /** Leases jobs. It never makes the queue, and takes nothing if the client has gone. */
   take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]>
   /** Cancels all jobs, frees their keys and forgets their `dedupeId`s. */

@@ -18,7 +18,7 @@ const policy = (queue: string, maxReceiveCount = 1) =>
 function door(jobs: TakenItem[] = [], labels: Record<string, string> = {}) {
   const change = vi.fn().mockResolvedValue({ jobs: [JOB, JOB], items: [{ ok: true }] })
   const port: QueuePort = {
-    ...{ call: change, create: change, change, purge: change, delete: change, list: vi.fn(), checkCopies: vi.fn() },
+    ...{ call: change, create: change, change, purge: change, delete: change, list: vi.fn() },
     nowMs: () => 1000,
     settingsOf: (name) =>
       name === 'missing' ? undefined : { ...completeGroupSettings(`$queues/${name}`, {}), labels },
@@ -61,7 +61,7 @@ test.each<[string, string, unknown]>([
   ['SetQueueAttributes', 'Unknown Attribute', { Attributes: { CreatedTimestamp: '1' } }],
   ['SetQueueAttributes', '1 to 999', { Attributes: { RedrivePolicy: policy('dead', 1000) } }],
   ['SetQueueAttributes', 'does not exist', { Attributes: { RedrivePolicy: policy('missing') } }],
-  ['SetQueueAttributes', 'another queue', { Attributes: { RedrivePolicy: policy('q') } }],
+  ['SetQueueAttributes', 'same type', { Attributes: { RedrivePolicy: policy('q.fifo') } }],
   ['TagQueue', 'reserved', { Tags: { 'sqs:RedrivePolicy': policy('dead') } }],
 ])('%s is refused with "%s", and changes nothing', async (action, words, fields) => {
   const { json, change } = door()

@@ -79,6 +79,14 @@ describe('a group with an owner', () => {
   })
 })
 
+test('a worker sets no labels, whether it makes its queue or finds it', () => {
+  const { bench, join } = shopBench()
+  for (const text of ['made', 'found']) {
+    expect(join(SHOP, { labels: { text } }, '$queues/shop/mail')).toBe(JOINED)
+    expect(bench.engine.listing.settingsOf('$queues/shop/mail')!.labels).toBeUndefined()
+  }
+})
+
 test('a reader neither makes a queue nor works on it, until it is the owner', () => {
   const { bench, join, put } = shopBench()
   const queue = '$queues/shop/mail'

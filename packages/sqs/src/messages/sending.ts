@@ -33,7 +33,7 @@ let lastSequenceNumber = 0
 /** The action `SendMessage`. */
 export async function sendMessage(call: Call): Promise<object> {
   const queue = queueOf(call)
-  if (queue.isFifo) checkFifoFields(queue, call.input)
+  if (queue.isFifo) checkFifoFields(queue, call.input, missing)
   const [result] = await send(call, queue, [parseMessage(queue, call.input)])
   return result!
 }
@@ -41,7 +41,8 @@ export async function sendMessage(call: Call): Promise<object> {
 /** The action `SendMessageBatch`. Its valid entries are stored together, or not at all. */
 export function sendMessageBatch(call: Call): Promise<object> {
   const [queue, batch] = [queueOf(call), new Batch(call.input)]
-  if (queue.isFifo) for (const entry of batch.entries) checkFifoFields(queue, entry)
+  if (queue.isFifo)
+    for (const entry of batch.entries) checkFifoFields(queue, entry, (name) => invalid(missing(name).message))
   return batch.run(
     (entry) => parseMessage(queue, entry),
     (messages) => {
@@ -93,9 +94,9 @@ function tenantOf(group: string | undefined): string | undefined {
   return group?.replace(/[/+#]/g, encodeURIComponent).slice(0, TENANT_BYTES_MAX)
 }
 
-/** These faults refuse a whole batch. */
-function checkFifoFields({ attributes }: Queue, input: Input): void {
-  if (input.text('MessageGroupId') === undefined) throw missing('MessageGroupId')
+/** These faults refuse a whole batch. There SQS has another error for a missing group. */
+function checkFifoFields({ attributes }: Queue, input: Input, ifMissing: typeof missing): void {
+  if (input.text('MessageGroupId') === undefined) throw ifMissing('MessageGroupId')
   if (input.text('MessageDeduplicationId') === undefined && attributes['ContentBasedDeduplication'] !== 'true')
     throw invalid(
       'The queue should either have ContentBasedDeduplication enabled or MessageDeduplicationId provided explicitly',

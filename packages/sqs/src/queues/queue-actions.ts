@@ -98,9 +98,8 @@ function checkRedriveTarget(port: QueuePort, name: string, { RedrivePolicy: poli
   const { target } = parseRedrivePolicy(policy)!
   if (port.settingsOf(target) === undefined)
     throw invalidValue('RedrivePolicy', policy, 'Dead letter target does not exist')
-  if (target === name || isFifo(target) !== isFifo(name))
-    throw invalidValue('RedrivePolicy', policy, 'Dead letter target must be another queue of the same type')
-  port.checkCopies(name, target)
+  if (isFifo(target) !== isFifo(name))
+    throw invalidValue('RedrivePolicy', policy, 'Dead letter target must be a queue of the same type')
 }
 
 async function pageOf({ input, port, request }: Call, isWanted: (name: string, settings: GroupSettings) => boolean) {

@@ -94,6 +94,11 @@ export function settingsFor(
   }
 }
 
+/** The dead-letter queue that these labels name, if any. */
+export function redriveTargetIn(labels: Readonly<Record<string, string | null>>): string | undefined {
+  return parseRedrivePolicy(labels[`${ATTRIBUTE_LABEL}RedrivePolicy`] ?? '')?.target
+}
+
 /** The value of an attribute that was never set. */
 export function defaultOf(name: string): string {
   return ATTRIBUTES.get(name)!.byDefault

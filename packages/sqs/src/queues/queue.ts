@@ -39,13 +39,15 @@ export function queueWith(name: string, settings: GroupSettings): Queue {
   if (known !== undefined) return known
   const attributes = attributesOf(name, settings)
   const { RedrivePolicy: policy, MessageRetentionPeriod: retentionSec } = attributes
+  const redrive = policy ? parseRedrivePolicy(policy) : undefined
   const queue = {
     name,
     isFifo: isFifo(name),
     labels: settings.labels ?? {},
     attributes,
     retentionMs: 1000 * Number(retentionSec),
-    redrive: policy ? parseRedrivePolicy(policy) : undefined,
+    // SQS lets a queue be its own target. Its messages then stay where they are.
+    redrive: redrive?.target === name ? undefined : redrive,
   }
   KNOWN.set(settings, queue)
   return queue

@@ -33,8 +33,10 @@ export const QUERY_PROTOCOL: Protocol = {
   },
   result: (action, result, RequestId) =>
     documentOf(action, { [`${action}Result`]: result, ResponseMetadata: { RequestId } }),
-  error: ({ fault, queryCode, message }, RequestId) =>
-    documentOf('Error', { Error: { Type: fault, Code: queryCode, Message: message, Detail: '' }, RequestId }),
+  error({ type, fault, queryCode, message }, RequestId) {
+    const Message = type === 'QueueDoesNotExist' ? 'The specified queue does not exist for this wsdl version.' : message
+    return documentOf('Error', { Error: { Type: fault, Code: queryCode, Message, Detail: '' }, RequestId })
+  },
 }
 
 function treeOf(form: string): Tree {

@@ -103,7 +103,7 @@ export class Joining {
       ? ({ kind: 'offset', offset: delivery.highWatermark } as const)
       : packet.from
     const { records } = this.#consumerGroups
-    const settings = completeGroupSettings(name, { ...packet.settings, owner: null })
+    const settings = completeGroupSettings(name, { ...packet.settings, owner: null, labels: null })
     this.#checkRights(connection, settings, deadLetterTopicOf(name))
     checkWorksIn(new Principal(this.#context.authorizer, connection.identity), { name, settings })
     if (from.kind === 'time') {
@@ -225,8 +225,8 @@ export class Joining {
     // knows no floors may take the lead, a topic that is dropped might not continue where it was.
     const keepsAll = work?.holders.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
     const others = keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])]
-    // Only an operator sets the owner.
-    return joinedSettings(group.name, group, { ...said, owner: null }, others)
+    // Only an operator sets the owner and the labels.
+    return joinedSettings(group.name, group, { ...said, owner: null, labels: null }, others)
   }
 
   /**

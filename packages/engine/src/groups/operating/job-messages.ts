@@ -129,14 +129,15 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void {
-    this.#commands.makeQueue(this.#name, settings, principal, nowMs)
+    this.#commands.makeQueue(this.#name, { ...settings, labels: null }, principal, nowMs)
   }
 
   set(settings: GroupSettingsPart, principal: Principal, reply: Reply<undefined>): void {
     const [name, { filters }] = [this.#name, queueTopics(this.#name)]
     const deadLetterTopic = settings.deadLetterTopic ?? undefined
     checkSetsGroup(principal, name, this.#groups.records.coming(name)?.settings, { deadLetterTopic }, filters)
-    const change = { ...settings, by: reply.by, isByTeam: isTeamOf(principal, filters) }
+    // Labels are set only over HTTP, where the broker checks the rights that some of them need.
+    const change = { ...settings, labels: null, by: reply.by, isByTeam: isTeamOf(principal, filters) }
     this.#commands.put(name, change, undefined, this.#nowMs, reply)
   }
 

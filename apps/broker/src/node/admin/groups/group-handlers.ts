@@ -18,6 +18,7 @@ import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
 import { groupOf, managedGroupOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
+import { checkRedriveRights } from './redrive-rights.js'
 
 /** Largest number of missing groups that a list names. */
 const MISSING_GROUPS_MAX = 100
@@ -55,6 +56,7 @@ export function groupHandlers(
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
       const checkRights = () => checkSetsGroup(requester, name, broker.listing.group(name)?.settings, change, filters)
       checkRights()
+      await checkRedriveRights(requester, name, change)
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null

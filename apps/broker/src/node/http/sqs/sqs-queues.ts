@@ -4,6 +4,7 @@ import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenI
 import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
 import type { QueuePort } from '@gomq/sqs'
 import type { Broker } from '../../../broker.js'
+import { checkRedriveRights } from '../../admin/groups/redrive-rights.js'
 import type { Caller, Handlers } from '../../admin/handler.js'
 import { jobsReviewed } from '../../admin/jobs-reviewed.js'
 import { smallestAbove } from '../../admin/listing-page.js'
@@ -55,6 +56,7 @@ export class SqsQueues implements QueuePort {
   async create(queue: string, settings: SomeGroupSettings): Promise<void> {
     const [name, { requester }] = [groupOfQueue(queue), this.#caller]
     if (!requester.mayManage([name])) requester.publishes(jobTopicOf(name, {}))
+    await checkRedriveRights(requester, name, settings)
     await this.#broker.command(({ groups }, nowMs) =>
       groups.makeQueue(name, settings, requester, nowMs, 'an SQS client'),
     )
@@ -64,11 +66,6 @@ export class SqsQueues implements QueuePort {
   async change(queue: string, settings: SomeGroupSettings): Promise<void> {
     await this.call('setGroup', { name: groupOfQueue(queue), ...settings })
     this.#audit('change', queue)
-  }
-
-  checkCopies(queue: string, target: string): void {
-    this.#caller.requester.reads(groupOfQueue(queue))
-    this.#caller.requester.publishes(jobTopicOf(groupOfQueue(target), {}))
   }
 
   async take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]> {

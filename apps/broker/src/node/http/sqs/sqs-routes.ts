@@ -109,5 +109,6 @@ function sqsRequestOf(request: FastifyRequest): SqsRequest {
 }
 
 function send(reply: FastifyReply, { status, headers, body }: SqsAnswer): void {
-  void reply.code(status).headers(headers).send(body)
+  // For a text, Fastify would add a charset to the content type.
+  void reply.code(status).headers(headers).send(Buffer.from(body))
 }

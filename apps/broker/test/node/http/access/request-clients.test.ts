@@ -41,7 +41,7 @@ test('brokers that know a second spelling of the secret understand older brokers
 })
 
 test('without a secret nothing is signed, and no signature is accepted', () => {
-  expect(headersOf([])).toEqual({ 'gomq-from': CLIENT.address })
+  expect(headersOf([])).toEqual({ 'gomq-from': CLIENT.address, 'gomq-host': 'mq.example' })
   expect(seen([], { ...headersOf(['']), 'gomq-certificate': 'YQ.' })).toMatchObject({ client: MEMBER, name: undefined })
 })
 
