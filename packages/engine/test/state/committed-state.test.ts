@@ -68,7 +68,7 @@ function groupRecords(random: SeededRandom, end: number): ControlRecord[] {
  * group that does not exist.
  */
 function withGroupsInOrder(records: readonly ControlRecord[], groups: Set<string>): ControlRecord[] {
-  return records.flatMap((record) => {
+  return records.flatMap((record): ControlRecord | ControlRecord[] => {
     if (record.kind === 'group' && !groups.has(record.name)) {
       groups.add(record.name)
       return [record, { kind: 'seekGroup', name: record.name, position: 3 }]
