@@ -125,3 +125,29 @@ test.each<[ErrorCode, string[]]>([
   expect((await json('ReceiveMessage')).Messages).toMatchObject([{ Body: 'next' }])
   expect(change.mock.calls.map(([name]) => name)).toEqual(calls)
 })
+
+test('a move that is repeated after a crash has the same dedupeId', async () => {
+  const attempts = [2, 3].map((attempt) => ({ ...JOB, attempt, receipt: `r${attempt}` }))
+  const { json, change } = door(attempts, { 'sqs:RedrivePolicy': policy('dead') })
+  await json('ReceiveMessage')
+  const ids = change.mock.calls.flatMap(([, { jobs }]) => jobs?.[0].dedupeId ?? [])
+  expect(ids).toEqual([expect.any(String), ids[0]])
+})
+
+test.each([
+  ['queue', 1],
+  ['messageGroup', 2],
+])('with the scope %s, one id in two groups makes %i dedupeIds', async (scope, count) => {
+  const { json, change } = door([], { 'sqs:DeduplicationScope': scope })
+  for (const MessageGroupId of 'ab')
+    await json('SendMessage', message({ QueueUrl: 'q.fifo', MessageGroupId, MessageDeduplicationId: 'id' }))
+  expect(new Set(change.mock.calls.map(([, { jobs }]) => jobs[0].dedupeId)).size).toBe(count)
+})
+
+test('only a FIFO queue reports a deletion whose message another worker has', async () => {
+  const { json, change } = door()
+  change.mockResolvedValue({ items: [{ ok: false, code: 'MESSAGE_REASSIGNED' }] })
+  const deleteIn = (QueueUrl: string) => json('DeleteMessage', { QueueUrl, ReceiptHandle: btoa(`${QueueUrl} r`) })
+  expect(await deleteIn('q')).toEqual({})
+  expect((await deleteIn('q.fifo')).message).toContain('has expired')
+})

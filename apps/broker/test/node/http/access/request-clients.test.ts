@@ -62,3 +62,8 @@ test('in the network of the load balancers, only a broker needs no PROXY header'
   expect(refusalOf([], headersOf([]), MEMBER.address)).toContain('PROXY protocol')
   expect(refusalOf([], {}, '::1')).toContain('PROXY protocol')
 })
+
+test('an unsigned host counts only from this machine', () => {
+  const hostFrom = (address: string) => seen([], { ...headersOf([]), host: 'leader' }, { address, port: 2 }).passedOn
+  expect(['127.0.0.1', MEMBER.address].map((each) => hostFrom(each)['gomq-host'])).toEqual([CLIENT.host, 'leader'])
+})
