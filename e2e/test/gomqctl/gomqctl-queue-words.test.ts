@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -114,6 +114,18 @@ test('a retry shows its error, which is not taken for the command', async () => 
   expect((await typed(`queues why ${QUEUE}`)).stdout).toMatch(/"try: gomqctl nothing".*:\n +gomqctl jobs run/)
 })
 
+test('jobs list names the columns that do not fit', async () => {
+  expect((await typed(`jobs list --queue ${QUEUE}`)).stderr).toMatch(/no room for .*TENANT/)
+  expect((await typed(`jobs list --queue ${QUEUE} --json`)).stderr).toBe('')
+})
+
+test('the error of a purged job speaks of its queue, and its status keeps the text that programs compare', async () => {
+  const job = await mq.queue('purged').add(1)
+  await typed('queues purge purged')
+  await expect(job.result()).rejects.toThrow('its queue was purged')
+  expect((await job.status()).error).toContain('its group was purged')
+})
+
 test('a payload that looks like JSON gets a hint', async () => {
   expect((await typed(`jobs add --queue plain '{"a":1}'`)).stderr).toContain('--json-value')
   expect((await typed(`jobs add --queue plain '{"a":1}' --json-value`)).stderr).toBe('')
@@ -147,6 +159,7 @@ test.each([
   [`it's "a" b$HOME/*;`, `o'neil & $co`],
   ['-q', '--json'],
   ['list', ''],
+  ['"padded" ', ' t '],
 ])('each command that the advice for a wait names works for the queue %j and the tenant %j', async (name, tenant) => {
   // Real jobs would need a full disk or a full broker for some of the reasons.
   const { waitWords } = await import(new URL('dist/node/admin/waits/wait-words.js', BROKER).href)
@@ -167,6 +180,19 @@ test.each([
     expect.soft(`${code} ${stderr}`, line).toMatch(/^0 (?!.*no queue has)/s)
   }
   expect(await queue.tenants()).toContainEqual(expect.objectContaining({ name: tenant, inWorkMax: 7 }))
+})
+
+test('each command works that disk advises, or the manual for an alert', async () => {
+  const { id } = await mq.queue('alerted').add(1)
+  await typed('groups set billing orders')
+  const names: Record<string, string> = { QUEUE: 'alerted', GROUP: 'billing', FILTER: 'orders', ID: id }
+  const manual = readFileSync(new URL('../../docs/operating/monitoring.md', BROKER), 'utf8')
+  const ofAlerts = manual.match(/(?<=`gomqctl )[^`]+/g)!.map((line) => line.replace(/[A-Z]+/g, (word) => names[word]!))
+  const ofDisk = (await typed('disk')).stdout.match(/(?<=gomqctl ).*/g)!
+  for (const line of new Set([...ofDisk, ...ofAlerts])) {
+    const { code, stderr } = await typed(line)
+    expect.soft(`${code} ${stderr}`, line).toMatch(/^0 (?!.*no queue has)/s)
+  }
 })
 
 test('a wrong path is answered with the routes near it', async () => {

@@ -116,12 +116,20 @@ export {
   scheduleOfQueue,
   tenantLevelOf,
 } from './queue-names.js'
-export { asQueueError, errorOfGroup, inQueueWords, placeText, queueBehind, queueChangeText } from './queue-words.js'
+export {
+  asQueueError,
+  errorOfGroup,
+  inQueueWords,
+  jobErrorText,
+  placeText,
+  queueBehind,
+  queueChangeText,
+} from './queue-words.js'
 export { REFUSED_TOPIC } from './refused-topic.js'
 export * from './run-outcome.js'
 export { hasNextRun, ignoredChange, isBounded } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
-export { shellOption, shellWord } from './shell-words.js'
+export { queueInOption, queueOption, shellOption, shellWord } from './shell-words.js'
 export { shown } from './shown-value.js'
 export { START_PERMIT_MS } from './start-permit.js'
 export { stateNamed, stateWord } from './state-words.js'

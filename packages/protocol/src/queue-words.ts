@@ -1,5 +1,5 @@
 import { GomqError } from './errors.js'
-import { QUEUES_PREFIX, queueOf } from './queue-names.js'
+import { isOfQueue, QUEUES_PREFIX, queueOf } from './queue-names.js'
 
 /** What the user of a queue calls the parts that it is made of. A phrase comes before the words in it. */
 const WORDS: Readonly<Record<string, string>> = {
@@ -43,6 +43,11 @@ export function inQueueWords(text: string): string {
     const queue = queueBehind(quoted.slice(1, -1))
     return queue === undefined ? part : `${topic === undefined ? '' : 'queue '}${quoted[0]}${queue}${quoted[0]}`
   })
+}
+
+/** A job's error for people. That of a cancelled job is the broker's text, which programs compare as it is. */
+export function jobErrorText(job: { group: string; state: string; error: string | null }): string | null {
+  return job.error && job.state === 'cancelled' && isOfQueue(job.group) ? inQueueWords(job.error) : job.error
 }
 
 /** Like {@link queueOf}, also for the topics of a queue's delayed jobs and results. */

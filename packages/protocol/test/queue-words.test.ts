@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { GomqError } from '../src/errors.js'
-import { errorOfGroup, inQueueWords } from '../src/queue-words.js'
+import { errorOfGroup, inQueueWords, jobErrorText } from '../src/queue-words.js'
 
 test.each([
   ['the group "$queues/a/group" has 2 consumers', 'the queue "a/group" has 2 workers'],
@@ -20,4 +20,12 @@ test('only our errors about a queue change, and keep their code and cause', () =
   expect(errorOfGroup('$queues/q', ours)).toMatchObject({ code: 'TIMEOUT', message: 'no queue', cause: 1 })
   expect(errorOfGroup('g', ours)).toBe(ours)
   expect(errorOfGroup('$queues/q', foreign)).toBe(foreign)
+})
+
+test.each([
+  ['$queues/q', 'cancelled', 'its queue'],
+  ['$queues/q', 'dead', 'its group'],
+  ['g', 'cancelled', 'its group'],
+])('the error of a job of %s that is %s says %j', (group, state, text) => {
+  expect(jobErrorText({ group, state, error: 'its group' })).toBe(text)
 })

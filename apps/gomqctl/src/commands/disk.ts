@@ -1,5 +1,5 @@
 import type { DiskShare } from '@gomq/protocol/api/internal'
-import { inQueueWords, placeText, queueBehind, queueOf, RESULTS_PREFIX, shellOption } from '@gomq/protocol/internal'
+import { inQueueWords, placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'
@@ -109,5 +109,5 @@ function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean
 
 function ownerOption(group: string): string {
   const queue = queueOf(group)
-  return queue === undefined ? `--group ${shellWord(group)}` : shellOption('--queue', printable(queue))
+  return queue === undefined ? `--group ${shellWord(group)}` : queueOption(printable(queue))
 }

@@ -1,13 +1,5 @@
 import { isDueWait, type JobCounts, type JobInfo } from '@gomq/protocol/api/internal'
-import {
-  inQueueWords,
-  isJobEnd,
-  isOfQueue,
-  JOB_STATES,
-  type JobState,
-  queueOf,
-  stateWord,
-} from '@gomq/protocol/internal'
+import { isJobEnd, JOB_STATES, type JobState, jobErrorText, queueOf, stateWord } from '@gomq/protocol/internal'
 import { timeText } from '../output/format.js'
 import { type Columns, timeCell } from '../output/lists.js'
 import { roundDurationText } from '../output/units.js'
@@ -84,9 +76,9 @@ export function childrenLines(parent: string, counts: JobCounts, first: readonly
   ]
 }
 
-/** The error of a cancelled job is the broker's text. Programs compare it, so only a terminal gets other words. */
-export function errorText({ group, state, error }: Pick<JobInfo, 'group' | 'state' | 'error'>): string | null {
-  return error && state === 'cancelled' && isOfQueue(group) && process.stdout.isTTY ? inQueueWords(error) : error
+/** A pipe keeps the broker's text. */
+export function errorText(job: Pick<JobInfo, 'group' | 'state' | 'error'>): string | null {
+  return process.stdout.isTTY ? jobErrorText(job) : job.error
 }
 
 /** A pipe keeps the words that scripts may look for. */

@@ -39,8 +39,13 @@ export async function printPages<Entry>(
   let hasReader = true
   const output = new Output(process.stdout, () => (hasReader = false))
   const hints: string[] = []
+  const hidden = new Set<string>()
   const textOf = (entries: readonly Entry[]) => {
-    if (lineColumns && process.stdout.isTTY && !json) return linesText(lineColumns, entries)
+    if (lineColumns && process.stdout.isTTY && !json) {
+      const { text, leftOut } = linesOf(lineColumns, entries)
+      for (const title of leftOut) hidden.add(title)
+      return text
+    }
     if (screens && process.stdout.isTTY) return pageText(screenFor(screens, entries), entries, json)
     if (fieldsOf && !process.stdout.isTTY)
       return entries.map((entry) => pageText(fieldsOf(entry), [entry], json)).join('\n')
@@ -54,6 +59,7 @@ export async function printPages<Entry>(
     if (!hasReader) return
   }
   await output.flush()
+  if (hidden.size > 0) hints.push(`no room for ${[...hidden].join(', ')}; widen the terminal, or add --json`)
   const notes = new Notes(process.stderr, quiet)
   for (const text of count === 0 ? [emptyHint] : hints) notes.hint(printable(text))
 }
@@ -81,7 +87,7 @@ function cellsOf<Entry>(columns: Columns<Entry>, entries: readonly Entry[], isTa
   return { head, rows }
 }
 
-function linesText<Entry>(columns: Columns<Entry>, entries: readonly Entry[]): string {
+function linesOf<Entry>(columns: Columns<Entry>, entries: readonly Entry[]) {
   const shown = columns.filter(([, cellOf]) => entries.some((entry) => cellOf(entry, true) != null))
   const rows = entries.map((entry) => shown.map(([, cellOf]) => cellOf(entry, true)))
   return linesWithin(

@@ -98,7 +98,7 @@ function widthOf(text: string): number {
  * Like {@link tableOf}, with one line for each row. Long cells are cut, and the last columns are left out as needed.
  * @param width  columns of the terminal; 0 if unknown
  */
-export function linesWithin(width: number, head: readonly string[], rows: Rows): string {
+export function linesWithin(width: number, head: readonly string[], rows: Rows): { text: string; leftOut: string[] } {
   const widths: number[] = []
   let left = width || Number.POSITIVE_INFINITY
   for (const [i, title] of head.entries()) {
@@ -108,7 +108,8 @@ export function linesWithin(width: number, head: readonly string[], rows: Rows):
     left -= widths[i]! + GAP
   }
   const shown = (row: readonly string[]) => row.slice(0, widths.length)
-  return paddedTable(shown(head), rows.map(shown), widths).replace(/ +$/gm, '')
+  const text = paddedTable(shown(head), rows.map(shown), widths).replace(/ +$/gm, '')
+  return { text, leftOut: head.slice(widths.length) }
 }
 
 function paddedTable(head: readonly string[], rows: Rows, colWidths: number[] = []): string {

@@ -1,7 +1,7 @@
 import { type Compression, GomqError } from '@gomq/client'
 import { meansOff, meansOn, validateGroupName, validateTopicFilter, validateTopicName } from '@gomq/protocol'
 import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/protocol/api/internal'
-import { groupOfQueue, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
+import { groupOfQueue, queueInOption, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { InvalidArgumentError } from 'commander'
 import { usageError } from '../output/exit.js'
 
@@ -146,9 +146,10 @@ export function parseGroupName(text: string): string {
 
 /** Checks the name of a queue. */
 export function parseQueueName(text: string): string {
-  const complaint = complaintOf(groupOfQueue, text)
+  const name = queueInOption(text)
+  const complaint = complaintOf(groupOfQueue, name)
   if (complaint !== undefined) throw new InvalidArgumentError(complaint)
-  return text
+  return name
 }
 
 /** Why the protocol refuses a topic or a name; undefined if it is valid. */

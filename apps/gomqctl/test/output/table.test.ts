@@ -29,6 +29,9 @@ test('a long word is broken by the columns that it takes', () => {
 
 test('each row takes one line of a narrow terminal: text is cut, and a number is left out', () => {
   const head = ['ID', 'ERROR', 'COUNT']
-  expect(linesWithin(20, head, [['a', 'x'.repeat(99), '1']])).toBe(`ID  ERROR\na   ${'x'.repeat(15)}…`)
-  expect(linesWithin(20, head, [['a', '名'.repeat(4), '1234567']])).toBe('ID  ERROR\na   名名名名')
+  expect(linesWithin(20, head, [['a', 'x'.repeat(99), '1']]).text).toBe(`ID  ERROR\na   ${'x'.repeat(15)}…`)
+  expect(linesWithin(20, head, [['a', '名'.repeat(4), '1234567']])).toEqual({
+    text: 'ID  ERROR\na   名名名名',
+    leftOut: ['COUNT'],
+  })
 })

@@ -1,5 +1,5 @@
 import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
-import { JOB_PROGRESS_BYTES_MAX, type ListedJob } from '@gomq/protocol/internal'
+import { JOB_PROGRESS_BYTES_MAX, jobErrorText, type ListedJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import { warnOfLoss, warnOnce } from '../option-rules.js'
 
@@ -53,13 +53,16 @@ export function unpacked(bytes: Uint8Array | null): unknown {
 }
 
 /** The result of a job that has ended. @throws GomqError  why there is none */
-export function resultOf({ id, state, result, error, code }: ListedJob): unknown {
+export function resultOf({ id, state, result, error, code }: ListedJob, group: string): unknown {
   if (state === 'dead') {
     const cause = Object.assign(new Error(error ?? 'the handler gave no reason'), code === null ? {} : { code })
     throw new GomqError('JOB_DEAD', `job ${id} has failed for good: ${cause.message}`, { cause })
   }
   if (state === 'cancelled')
-    throw new GomqError('JOB_CANCELLED', `job ${id} was cancelled${error === null ? '' : `: ${error}`}`)
+    throw new GomqError(
+      'JOB_CANCELLED',
+      `job ${id} was cancelled${error === null ? '' : `: ${jobErrorText({ group, state, error })}`}`,
+    )
   if (result !== null || code === null) return unpacked(result)
   const known = Object.hasOwn(ERROR_TABLE, code) ? (code as ErrorCode) : 'INVALID_ARGUMENT'
   throw new GomqError(known, `job ${id} is done, but has no result: ${error}`)

@@ -212,7 +212,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     const wait = this.#waitOf('job.result', options)
     for (;;) {
       const job = await this.#poll(wait, 'result', null)
-      if (isJobEnd(job.state)) return resultOf(job) as Result
+      if (isJobEnd(job.state)) return resultOf(job, this.group) as Result
     }
   }
 

@@ -1,5 +1,5 @@
 import type { JobWaitFacts, JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
-import { queueOf, shellOption, shellWord, shown } from '@gomq/protocol/internal'
+import { queueOf, queueOption, shellOption, shellWord, shown } from '@gomq/protocol/internal'
 
 type Words = readonly [text: string, advice: string]
 
@@ -23,7 +23,7 @@ export function waitWords(
   const set = (option: string) =>
     tenant === undefined ? queuesCommand('set', [queue], option) : queuesCommand('set-tenant', [queue, tenant], option)
   const resume = tenant === undefined ? queuesCommand('resume', [queue]) : set('--resume')
-  const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} ${shellOption('--queue', queue)} --state ${state}`
+  const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} ${queueOption(queue)} --state ${state}`
   const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'running,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
   if (kind !== undefined || others === 'kinds') {
