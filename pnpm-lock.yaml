@@ -53,7 +53,7 @@ importers:
         specifier: 0.4.2
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.6.0
+        specifier: 0.7.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.7.0
@@ -128,6 +128,9 @@ importers:
       rolldown:
         specifier: ^1.2.19
         version: 1.2.19
+      uplot:
+        specifier: ^1.6.32
+        version: 1.6.32
 
   apps/gomqctl:
     dependencies:
@@ -4005,6 +4008,9 @@ packages:
     resolution: {integrity: sha512-rBJeI5CXAlmy1pV+617WB9J63U6XcazHHF2f2dbJix4XzpUF0RS3Zbj0FGIOCAva5P/d/GBOYaACQ1w+0azUkg==}
     engines: {node: '>= 4.0.0'}
 
+  uplot@1.6.32:
+    resolution: {integrity: sha512-KIMVnG68zvu5XXUbC4LQEPnhwOxBuLyW1AHtpm6IKTXImkbLgkMy+jabjLgSLMasNuGGzQm/ep3tOkyTxpiQIw==}
+
   uri-js@4.4.1:
     resolution: {integrity: sha512-7rKUyy33Q1yc98pQ1DAmLtwX109F7TIfWlW1Ydo8Wl1ii1SeHieeh0HHfPeL2fMXK6z0s8ecKs9frCuLJvndBg==}
 
@@ -7304,6 +7310,8 @@ snapshots:
       '@noble/hashes': 2.5.1
 
   universalify@0.1.2: {}
+
+  uplot@1.6.32: {}
 
   uri-js@4.4.1:
     dependencies:

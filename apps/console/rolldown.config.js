@@ -5,6 +5,12 @@ import { licences } from '../../tools/licences.mjs'
 
 const read = (name) => readFileSync(new URL(`src/${name}`, import.meta.url), 'utf8')
 
+/** The style sheets, of which a later one overrides an earlier one. */
+const STYLES = [
+  '../node_modules/uplot/dist/uPlot.min.css',
+  ...['base', 'frame', 'forms', 'tables', 'charts', 'queues', 'messages'].map((name) => `styles/${name}.css`),
+]
+
 /** A style sheet without its comments, indentation and line breaks. */
 const compact = (css) =>
   css
@@ -21,7 +27,7 @@ function files() {
       const scripts = Object.values(bundle).filter(({ type }) => type === 'chunk')
       const all = [
         { path: '/', contentType: 'text/html; charset=utf-8', text: read('index.html').replace(/^ +/gm, '') },
-        { path: '/console.css', contentType: 'text/css; charset=utf-8', text: compact(read('console.css')) },
+        { path: '/console.css', contentType: 'text/css; charset=utf-8', text: compact(STYLES.map(read).join('')) },
         ...scripts.map(({ fileName, code, isDynamicEntry }) => ({
           path: `/${fileName}`,
           contentType: 'text/javascript; charset=utf-8',

@@ -7,6 +7,7 @@ import {
   OPERATIONS,
   type OperationName,
   type OperationRequest,
+  type Page,
   requestOf,
   SUBSCRIBE_ENDPOINT,
 } from '@gomq/protocol/api/internal'
@@ -68,6 +69,17 @@ export async function ask<Answer>({ method, url, body }: Call<Answer>, options: 
   } catch (error) {
     if (error instanceof RequestError) throw error
     throw new RequestError(method === 'GET' ? UNREACHABLE : NO_ANSWER)
+  }
+}
+
+/** Like {@link ask}, for all pages of a list. The request must have a query. */
+export async function askAllPages<Entry>(request: Call<Page<Entry>>, options?: AskOptions): Promise<Page<Entry>> {
+  const items: Entry[] = []
+  for (let { url } = request; ; ) {
+    const page = await ask({ ...request, url }, options)
+    items.push(...page.items)
+    if (page.next === undefined) return { items }
+    url = `${request.url}&after=${encodeURIComponent(page.next)}`
   }
 }
 

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { type Typed, typedOf, type Unit } from './amounts.js'
 
@@ -8,13 +8,15 @@ export function Field(
     readonly label: string
     /** Shown under the field; one short line. */
     readonly error?: string | undefined
+    /** Stands after the input. */
+    readonly unit?: ComponentChildren
     readonly onText: (text: string) => void
   } & JSX.IntrinsicElements['input'],
 ): JSX.Element {
-  const { label, error, onText, ...input } = props
+  const { label, error, unit, onText, ...input } = props
   const id = useId()
   return (
-    <div class="field">
+    <div class={unit ? 'field amount' : 'field'}>
       <label>
         {label}
         <input
@@ -24,6 +26,7 @@ export function Field(
           onInput={(event) => onText(event.currentTarget.value)}
         />
       </label>
+      {unit}
       {error && <small id={id}>{error}</small>}
     </div>
   )

@@ -1,8 +1,6 @@
 import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { JobPage } from './jobs/job-page.js'
-import { QueuePage } from './jobs/queue-page.js'
-import { QueuesPage } from './jobs/queues-page.js'
 import { ClientsPage } from './pages/clients-page.js'
 import { ClusterPage } from './pages/cluster-page.js'
 import { DiskPage } from './pages/disk-page.js'
@@ -16,6 +14,8 @@ import { SchedulesPage } from './pages/schedules-page.js'
 import { TopicPage } from './pages/topic-page.js'
 import { TopicsPage } from './pages/topics-page.js'
 import { UsersPage } from './pages/users-page.js'
+import { QueuePage } from './queues/queue-page.js'
+import { QueuesPage } from './queues/queues-page.js'
 import { partsOfUrl, queryOfUrl } from './words.js'
 
 /** The page at an address. The overview does not load this module, so that the first page stays small. */

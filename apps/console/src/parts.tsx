@@ -60,6 +60,23 @@ export function TextBlock({ text }: { readonly text: string }): JSX.Element {
   return <pre tabIndex={0}>{text}</pre>
 }
 
+/** A row of buttons, of which one is pressed. */
+export function Switch<Value extends string>(props: {
+  readonly choices: readonly (readonly [Value, label: string])[]
+  readonly current: Value
+  readonly onChange: (value: NoInfer<Value>) => void
+}): JSX.Element {
+  return (
+    <div class="switch">
+      {props.choices.map(([value, label]) => (
+        <button key={value} type="button" aria-pressed={value === props.current} onClick={() => props.onChange(value)}>
+          {label}
+        </button>
+      ))}
+    </div>
+  )
+}
+
 /** A column of a table: its heading, and a function that returns the cell for an entry. */
 export interface Column<Entry> {
   readonly head: string
@@ -70,12 +87,16 @@ export interface Column<Entry> {
   readonly isWide?: boolean
   /** In a compact table on a phone, the cell has a line of its own. */
   readonly isLong?: boolean
+  /** Makes the heading a button. */
+  readonly onSort?: () => void
+  /** Set if the entries are sorted by this column. */
+  readonly order?: 'ascending' | 'descending'
 }
 
 /** Shown in place of an empty list. There may be entries that the user is not allowed to see. */
 export function Empty({ children }: { readonly children: ComponentChildren }): JSX.Element {
   return (
-    <p class="dim">
+    <p class="empty">
       {children}
       {signedInUser() !== undefined && ' You see only what you have permission to read.'}
     </p>
@@ -92,23 +113,30 @@ export function Table<Entry>(props: {
   readonly columns: readonly Column<Entry>[]
   readonly entries: readonly Entry[]
   readonly keyOf: (entry: Entry) => string | number
+  readonly classOf?: ((entry: Entry) => string | undefined) | undefined
   /** Shown in place of an empty table; by default nothing is shown. */
   readonly empty?: ComponentChildren
   /** On a phone, short cells share a line. */
   readonly isCompact?: boolean
 }): JSX.Element | null {
-  const { label, columns, entries, keyOf, empty, isCompact } = props
+  const { label, columns, entries, keyOf, classOf, empty, isCompact } = props
   if (entries.length === 0) return empty === undefined ? null : <Empty>{empty}</Empty>
   return (
     <table class={isCompact ? 'list compact' : 'list'} aria-label={label}>
       <thead>
         <tr>
-          {columns.map(({ head, isNumber }) =>
+          {columns.map(({ head, isNumber, onSort, order }) =>
             head === '' ? (
               <td key={head} />
             ) : (
-              <th key={head} scope="col" class={isNumber ? 'n' : undefined}>
-                {head}
+              <th key={head} scope="col" class={isNumber ? 'n' : undefined} data-head={head} aria-sort={order}>
+                {onSort ? (
+                  <button type="button" onClick={onSort}>
+                    {head}
+                  </button>
+                ) : (
+                  head
+                )}
               </th>
             ),
           )}
@@ -116,7 +144,7 @@ export function Table<Entry>(props: {
       </thead>
       <tbody>
         {entries.map((entry) => (
-          <tr key={keyOf(entry)}>
+          <tr key={keyOf(entry)} class={classOf?.(entry)}>
             {columns.map(({ head, cell, isNumber, isWide, isLong }) => {
               const content = cell(entry)
               const place = [isNumber && 'n', NOTHING.has(content) && 'nil', isWide && 'wide', isLong && 'long']
@@ -279,12 +307,10 @@ export function Paged<Name extends ListName>(props: {
   readonly input: NoInfer<InputOf<Name>>
   /** Leaves out other entries. */
   readonly only?: (entry: EntryOf<Name>) => boolean
-  /** Called when the user goes to another page. */
-  readonly onTurn?: () => void
   /** Shows the entries. Call `refresh` after changing them. */
   readonly children: (entries: readonly EntryOf<Name>[], refresh: () => void) => ComponentChildren
 }): JSX.Element {
-  const { list, input, only = () => true, onTurn, children } = props
+  const { list, input, only = () => true, children } = props
   const [after, setAfter] = useState<string>()
   const [hasTurned, setHasTurned] = useState(false)
   const page = usePolled(call(list, { ...input, after }) as Call<Page<EntryOf<Name>>>)
@@ -295,7 +321,6 @@ export function Paged<Name extends ListName>(props: {
     if (skipTo !== undefined) setAfter(skipTo)
   }, [skipTo])
   const turn = (to: string | undefined) => {
-    onTurn?.()
     setAfter(to)
     setHasTurned(to !== undefined)
   }

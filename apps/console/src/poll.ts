@@ -42,8 +42,13 @@ function reportOldest(): void {
 /**
  * Repeats a GET request while the page is visible, less often if the broker keeps answering slowly.
  * @param everyMs  shortest time between an answer and the next request; 0: sends only one request
+ * @param read  gets the answer
  */
-export function usePolled<Answer>(request: Call<Answer>, everyMs: number = INTERVAL_MS): Polled<Answer> {
+export function usePolled<Answer>(
+  request: Call<Answer>,
+  everyMs: number = INTERVAL_MS,
+  read: typeof ask<Answer> = ask,
+): Polled<Answer> {
   const { url } = request
   const [kept, setState] = useState<State<Answer>>({ url })
   const [turn, setTurn] = useState(0)
@@ -64,7 +69,7 @@ export function usePolled<Answer>(request: Call<Answer>, everyMs: number = INTER
         timer = setTimeout(() => markOld(new RequestError('The broker does not answer.')), LATE_MS)
       }
       try {
-        const answer = await ask<Answer>({ method: 'GET', url }, { signal: abort.signal })
+        const answer = await read({ method: 'GET', url }, { signal: abort.signal })
         setState({ url, answer, answeredAtMs: Date.now() })
         if (everyMs === 0) return
         // One slow answer may be a stall that is over. Only two in a row show that the request is costly.

@@ -1,6 +1,6 @@
 import {
+  type DeadCause,
   type DeadLetterInfo,
-  errorKindOf,
   type FailedAttempt,
   type LostWork,
   lostWorkText,
@@ -10,11 +10,17 @@ import {
 import { queueOf } from '@gomq/protocol/internal'
 
 const NUMBERS = new Intl.NumberFormat('en')
+const SHORT_NUMBERS = new Intl.NumberFormat('en', { notation: 'compact' })
 const WITH_ZONE = { timeZoneName: 'short' } as const
 
 /** A number with separators: `48,213`. */
 export function countText(count: number): string {
   return NUMBERS.format(count)
+}
+
+/** A number for a narrow place: `0.25`, `4,821`, `48K`. */
+export function shortCountText(count: number): string {
+  return count >= 100 && count < 10_000 ? countText(Math.round(count)) : SHORT_NUMBERS.format(count)
 }
 
 /** `1 message`, `12 messages`. */
@@ -85,29 +91,20 @@ export function namesText(names: readonly string[]): string {
   return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ')
 }
 
-/** Dead messages that have the same cause. */
-export interface Cause {
-  readonly cause: string
-  readonly messages: readonly DeadLetterInfo[]
-}
-
 /** The error of a dead letter. */
 export function causeText({ cause }: DeadLetterInfo): string {
   return cause ?? 'The error is no longer known'
 }
 
-/** Groups dead messages by the kind of their error, the most frequent kind first. */
-export function causesOf(dead: readonly DeadLetterInfo[]): Cause[] {
-  const causes = new Map<string, DeadLetterInfo[]>()
-  for (const message of dead) {
-    const kind = errorKindOf(message.cause, message.details?.causes)
-    const same = causes.get(kind)
-    if (same === undefined) causes.set(kind, [message])
-    else same.push(message)
-  }
-  return [...causes.values()]
-    .map((messages) => ({ cause: causeText(messages[0]!), messages }))
-    .sort((a, b) => b.messages.length - a.messages.length)
+/** A kind of error for people: `order … is unknown`. */
+export function patternText(kind: string): string {
+  return kind.replaceAll('#', '…')
+}
+
+/** What is true of all errors of one kind: their text if it is known to be the same, or else their pattern. */
+export function commonCauseText({ kind, count, messages }: Pick<DeadCause, 'kind' | 'count' | 'messages'>): string {
+  const isSame = messages.length === count && messages.every(({ cause }) => cause === messages[0]!.cause)
+  return isSame || kind === '' ? causeText(messages[0]!) : patternText(kind)
 }
 
 /**

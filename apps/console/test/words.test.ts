@@ -4,7 +4,7 @@ import { historyText } from '../src/pages/message-history.js'
 import {
   alikeAttempts,
   bytesText,
-  causesOf,
+  commonCauseText,
   flowText,
   groupUrl,
   namesText,
@@ -41,7 +41,7 @@ test('attempts with the same error share one line', () => {
   ])
 })
 
-test('dead messages with the same error are grouped, even if numbers in the error differ', () => {
+test('grouped errors are shown as a pattern, unless all are the same', () => {
   const message = (offset: number, cause: string | null): DeadLetterInfo => ({
     offset,
     letterOffset: offset,
@@ -51,11 +51,12 @@ test('dead messages with the same error are grouped, even if numbers in the erro
     attempts: 3,
     diedAt: 0,
   })
-  const causes = causesOf([message(1, null), message(2, 'SMTP 550: user 7'), message(3, 'SMTP 550: user 8')])
-  expect(causes.map(({ cause, messages }) => [cause, messages.length])).toEqual([
-    ['SMTP 550: user 7', 2],
-    ['The error is no longer known', 1],
-  ])
+  const textOf = (kind: string, count: number, ...errors: (string | null)[]) =>
+    commonCauseText({ kind, count, messages: errors.map((error, at) => message(at, error)) })
+  expect(textOf('user #', 2, 'user 7', 'user 8')).toBe('user …')
+  expect(textOf('user #', 2, 'user 7', 'user 7')).toBe('user 7')
+  expect(textOf('user #', 30, 'user 7', 'user 7')).toBe('user …')
+  expect(textOf('', 30, null)).toBe('The error is no longer known')
 })
 
 test('a search with an offset opens the message, and any other search looks for the text', () => {

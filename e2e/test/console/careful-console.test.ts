@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
-import { browserMissing, expectAccessible, launchBrowser } from '../support/clients/browser.js'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { DemoProcess } from '../support/processes/demo-process.js'
 
@@ -19,18 +19,7 @@ afterAll(async () => {
   await demo?.stop()
 })
 
-async function open(url: string): Promise<Page> {
-  const page = await browser.newPage({ locale: 'en-GB', timezoneId: 'UTC' })
-  const errors: Error[] = []
-  page.on('pageerror', (error) => errors.push(error))
-  onTestFinished(async () => {
-    await page.close()
-    expect(errors).toEqual([])
-  })
-  await page.goto(url)
-  return page
-}
-
+const open = (url: string) => openConsole(browser, url)
 const press = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true }).click()
 const see = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor()
 const ofDemo = async <Answer>(path: string) => (await (await fetch(demo.httpUrl + path)).json()) as Answer
@@ -40,8 +29,11 @@ const stored = async (topic: string) =>
 describe('with the demo', () => {
   test('a chart shows a value with its time and zone, and a filter can be watched', async () => {
     const page = await open(demo.httpUrl)
-    await page.getByRole('slider', { name: 'Free disk space over time' }).press('ArrowRight')
+    await page.getByRole('slider', { name: 'Disk space over time' }).press('ArrowRight')
     await see(page, /iB at [\d:]+ UTC/)
+    await see(page, /Published [\d.,]+\/s/)
+    await page.getByRole('slider', { name: 'Messages over time' }).locator('.u-over').hover()
+    await see(page, /Delivered [\d.,]+\/s at [\d:]+ UTC/)
 
     await page.goto(`${demo.httpUrl}/#/topics/shop%2Finvoices`)
     await press(page, 'New messages as they arrive')

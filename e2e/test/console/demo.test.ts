@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
-import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { browserMissing, hurry, launchBrowser } from '../support/clients/browser.js'
 import { finish } from '../support/installing/packed-project.js'
 import { DEMO_MAIN, DemoProcess } from '../support/processes/demo-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
@@ -77,25 +77,38 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   if (browserMissing !== undefined) context.skip(browserMissing)
   await using demo = await DemoProcess.start()
   await using browser = await launchBrowser()
-  const page = await browser.newPage({ viewport: { width: 1280, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
+  const page = await browser.newPage({ viewport: { width: 1366, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
   // On a busy machine the demo takes long to have its first dead letters.
   page.setDefaultTimeout(120_000)
   const picture = async (name: string, height: number) => {
     if (!MAKES_PICTURES) return
-    await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1280, height } })
+    await page.mouse.move(0, 0)
+    await delay(1000)
+    await page.screenshot({ path: `${PICTURES}${name}.png`, clip: { x: 0, y: 0, width: 1366, height } })
   }
-  if (MAKES_PICTURES) await delay(BEFORE_PICTURES_MS)
+  await (MAKES_PICTURES ? delay(BEFORE_PICTURES_MS) : hurry(page))
 
   await page.goto(demo.httpUrl)
   await page.getByRole('heading', { name: /queues? and \w+ groups? need attention/ }).waitFor()
   await page.getByText(/is full|no such domain/).waitFor()
-  await page.getByText(/status \d+:|inventory/).waitFor()
-  await picture('console-overview', 830)
+  await page
+    .getByText(/status \d+:|inventory/)
+    .first()
+    .waitFor()
+  await picture('console-overview', 768)
+
+  await page.getByRole('link', { name: 'Queues', exact: true }).click()
+  await page.getByRole('button', { name: /^In trouble [1-9]/ }).waitFor()
+  await page
+    .getByRole('img', { name: /^Done .*, failed/ })
+    .first()
+    .waitFor()
+  await picture('console-queues', 330)
 
   await page.getByRole('link', { name: /dead jobs? of shop\/webhooks/ }).click()
   await page.getByRole('link', { name: /^\d+ jobs? .*status 410/ }).waitFor()
   await page.getByRole('button', { name: 'Retry all dead' }).waitFor()
-  await picture('console-queue', 760)
+  await picture('console-queue', 768)
 
   await page.getByRole('link', { name: 'Overview' }).click()
   await page.getByRole('link', { name: /blocked jobs? of shop\/exports/ }).click()
@@ -110,7 +123,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   await page.getByRole('link', { name: 'mailing' }).first().click()
   await page.getByText('no such domain').first().waitFor()
   await page.getByText('is full').first().waitFor()
-  await picture('console-group', 630)
+  await picture('console-group', 720)
 
   await page.getByLabel('Find', { exact: true }).fill('order-1007')
   await page.keyboard.press('Enter')

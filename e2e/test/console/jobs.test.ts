@@ -4,7 +4,7 @@ import { connect, type GomqClient } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
-import { browserMissing, expectAccessible, launchBrowser } from '../support/clients/browser.js'
+import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const DAY_MS = 86_400_000
@@ -25,19 +25,7 @@ afterAll(async () => {
   await broker?.stop()
 })
 
-/** Opens the console, by default at its overview. The test fails if the page throws. */
-async function open(path = '', width = 1280): Promise<Page> {
-  const page = await browser.newPage({ viewport: { width, height: 800 }, locale: 'en-GB', timezoneId: 'UTC' })
-  const errors: Error[] = []
-  page.on('pageerror', (error) => errors.push(error))
-  onTestFinished(async () => {
-    await page.close()
-    expect(errors).toEqual([])
-  })
-  await page.goto(`${broker.httpUrl}/#/${path}`)
-  return page
-}
-
+const open = (path = '', width?: number) => openConsole(browser, `${broker.httpUrl}/#/${path}`, width)
 const follow = (page: Page, name: string | RegExp) => page.getByRole('link', { name, exact: true }).first().click()
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
 const see = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor()
@@ -77,7 +65,7 @@ async function busyQueue(name: string) {
   await expect.poll(async () => (await running.status()).progress).toBe(40)
   // The worker may hold jobs ahead of its handler, unless the queue is paused.
   await queue.pause()
-  for (let order = 100; order < 130; order++) await add(order, 'welcome')
+  await Promise.all(Array.from({ length: 30 }, (_, at) => add(100 + at, 'welcome')))
   const delayed = await add(6, 'welcome', { delayMs: DAY_MS })
   return { queue, add, done, running, delayed }
 }
@@ -103,7 +91,39 @@ test('one click from the overview tells how many jobs wait, which is the oldest,
   await follow(page, '1 running job of mails')
   await expect
     .poll(() => rowsOf(page))
-    .toEqual([expect.stringMatching(new RegExp(`${running.id} report acme .* 1 Running for \\d+[ms].* 40$`))])
+    .toEqual([expect.stringMatching(new RegExp(`${running.id} report acme .* 1 Running 40 for \\d+[ms]`))])
+})
+
+// It comes before the tests that make groups.
+test('a user of queues reads no word of groups and no shell command, and the disk leads to the jobs', async () => {
+  const { queue, done, delayed } = await busyQueue('plain')
+  await admin(broker.httpUrl).groups.set('$queues/plain', { tenants: { by: 'key' } })
+  const [dead, queued] = await Promise.all([queue.find('plain-invoice-2'), queue.find('plain-welcome-100')])
+  const page = await open()
+  for (const [path, text] of Object.entries({
+    '': 'status 503',
+    queues: 'Last 5 min',
+    'queues/plain': 'plain-welcome-129',
+    'queues/plain?state=dead': 'status 503 for order …',
+    'queues/plain?view=charts': 'Wait time',
+    'queues/plain?view=tenants': 'Limits',
+    'queues/plain?view=workers': /\d[sm] ago/,
+    'queues/plain?view=settings': 'Max attempts',
+    'queues/missing': /queue.*missing/,
+    ...Object.fromEntries([done, delayed, dead!, queued!].map(({ id }) => [`jobs/${id}`, id])),
+    disk: 'Job results',
+  })) {
+    await page.goto(`${broker.httpUrl}/#/${path}`)
+    await see(page, text)
+    expect(await page.locator('main').textContent(), path).not.toMatch(
+      /\$queues|\$results|group|consumer|dead.letter|gomqctl/i,
+    )
+  }
+  await follow(page, 'Remove done jobs')
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Done')])
+  await page.goBack()
+  await follow(page, 'Run or remove them')
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Delayed')])
 })
 
 test('a grouped error leads to its own jobs only, also if another error contains it', async () => {
@@ -190,7 +210,7 @@ test('a parent shows its children by state, the open ones first', async () => {
   const parts = await pages.addAll(Array.from({ length: 40 }, (_, value) => ({ value })))
   const book = await mq.queue('books').add('the book', { after: parts })
   await Promise.all(parts.slice(0, -1).map((part) => part.cancel()))
-  const page = await open()
+  const page = await open('queues')
   await follow(page, '1 blocked job of books')
   await follow(page, book.id)
   await expect
@@ -204,7 +224,7 @@ test('a flow is cancelled from the page of its parent, and the job that ended la
   const parts = await mq.queue('scenes').addAll([{ value: 1 }, { value: 2 }])
   const film = await mq.queue('films').add('the film', { after: parts, onChildFailure: 'wait' })
   await parts[1]!.cancel()
-  const page = await open()
+  const page = await open('queues')
   await follow(page, '1 blocked job of films')
   await follow(page, film.id)
   await see(page, `its child ${parts[1]!.id}`)
@@ -271,7 +291,9 @@ test('the page of a queue asks for one page of jobs, shows their text as text, a
   await expect.poll(() => rowsOf(page)).toHaveLength(1)
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
   const lists = [...asked].filter((path) => path.startsWith('/v1/'))
-  expect(['/v1/groups', '/v1/troubles', '/v1/jobs/counts', '/v1/jobs/list']).toEqual(expect.arrayContaining(lists))
+  expect(['/v1/groups', '/v1/groups/stats', '/v1/troubles', '/v1/jobs/counts', '/v1/jobs/list']).toEqual(
+    expect.arrayContaining(lists),
+  )
 })
 
 /** Moves the focus with the Tab key to a button, and presses Enter. */
@@ -353,11 +375,12 @@ test('a time narrows the counts, the list and its changes, and a search keeps to
   await change(page, 'Remove all that match', 'Remove 1 cancelled job from')
   await see(page, 'Removed: 1 job.')
 
-  await page.getByLabel('From').fill('2020-01-01T22:00')
+  await page.getByLabel('Filter by').selectOption('From')
+  await page.getByLabel('Filter jobs').fill('2020-01-01T22:00')
   await press(page, 'Filter')
   await expect.poll(() => rowsOf(page)).toHaveLength(1)
   await queue.add({ order: 1 })
-  await page.getByLabel('Search payloads').fill('"order": 1')
+  await page.getByLabel('Filter jobs').fill('"order": 1')
   await page.keyboard.press('Enter')
   await expect.poll(() => rowsOf(page, 'Messages')).toEqual([expect.stringContaining('Cancelled')])
   await expectAccessible(page)
@@ -376,9 +399,94 @@ test('a schedule adds jobs to a queue, whose settings are only those of queues',
   await expect.poll(async () => (await mq.queue('chores').page()).jobs[0]?.kind).toBe('sweep')
   await follow(page, 'chores')
   await follow(page, 'Settings')
-  await page.getByLabel('Tenants').fill('in-work-max=2')
+  await page.getByLabel('Use tenants').selectOption('on')
+  await page.getByLabel('Tenant concurrency').fill('2')
+  await page.getByLabel('Keep dead jobs for: unit').selectOption('days')
+  await page.getByLabel('Keep dead jobs for', { exact: true }).fill('7')
   expect(await page.getByLabel(/Order by|MQTT|Topics|per second/).count()).toBe(0)
-  await change(page, 'Save settings', 'Tenants: from none to in-work-max=2.')
+  await change(
+    page,
+    'Save settings',
+    'Tenant concurrency: from no limit to 2. Keep dead jobs for: from no limit to 7d.',
+  )
   await see(page, 'The settings of chores are saved.')
-  await expect.poll(() => page.getByLabel('Tenants').inputValue()).toBe('in-work-max=2')
+  await expect.poll(() => page.getByLabel('Tenant concurrency').inputValue()).toBe('2')
+  expect(await admin(broker.httpUrl).groups.get('$queues/chores')).toMatchObject({
+    tenants: { inWorkMax: 2 },
+    keep: { dead: { ms: 7 * DAY_MS } },
+  })
+})
+
+test('eight jobs fit a laptop, and none moves under the pointer when jobs and reasons come and go', async () => {
+  const queue = mq.queue<number>('steady')
+  const jobs = await queue.addAll(Array.from({ length: 8 }, (_, value) => ({ value })))
+  const page = await open('queues/steady')
+  const last = page.getByRole('row', { name: jobs[0]!.id })
+  const place = (await last.boundingBox())!
+  expect(place.y + place.height).toBeLessThanOrEqual(768)
+  await last.hover()
+  await jobs[5]!.remove()
+  await queue.add(8)
+  const newest = await queue.add(9, { delayMs: DAY_MS })
+  await see(page, 'the end of a delay')
+  await see(page, newest.id)
+  expect(await last.boundingBox()).toEqual(place)
+  await page.mouse.move(0, 0)
+  await expect.poll(async () => (await rowsOf(page))[0]).toContain(newest.id)
+})
+
+test('the buttons of a wait resume a tenant, raise its limit and run the retries', async () => {
+  const queue = mq.queue<number>('advised', {
+    tenants: { rate: { count: 1, perMs: 3_600_000 } },
+    retry: { delaysMs: [DAY_MS] },
+  })
+  const tenant = '<i>a&b'
+  await queue.addAll([1, 2].map((value) => ({ value, tenant })))
+  await queue.setTenant(tenant, { isPaused: true })
+  const worker = queue.work(({ attempt }) => {
+    if (attempt === 1) throw new Error('<b>closed</b>')
+  })
+  onTestFinished(() => worker.close())
+  const page = await open('queues/advised')
+
+  await change(page, 'Resume the tenant', 'take these jobs again?')
+  await follow(page, 'Change the limit')
+  await page.getByLabel('Its rate limit').fill('')
+  await change(page, 'Save limits', 'from 1 to no limit')
+  await follow(page, 'Jobs')
+  await see(page, /2 jobs wait for a retry after .*<b>closed/)
+  await change(page, 'Retry now', 'Run 2 retrying jobs now?')
+  await expect.poll(() => queue.counts()).toMatchObject({ done: 2 })
+})
+
+test('of 2,000 queues the stuck one comes first, and sorting and filtering cover all without a request for each', async () => {
+  await mq.queue('zebra').add(1)
+  const { items } = (await (await fetch(`${broker.httpUrl}/v1/queues?after=z`)).json()) as { items: object[] }
+  const idle = Array.from({ length: 1999 }, (_, workers) => ({
+    ...items[0],
+    name: `q${workers}`,
+    group: `$queues/q${workers}`,
+    workers,
+    waits: [],
+  }))
+  const page = await open('cluster')
+  await page.route(/v1\/queues/, (route, request) =>
+    route.fulfill({
+      json: request.url().endsWith('after=a%26b')
+        ? { items: [...idle.slice(1000), ...items] }
+        : { items: idle.slice(0, 1000), next: 'a&b' },
+    }),
+  )
+  await follow(page, 'Queues')
+  const asked = new Set<string>()
+  page.on('request', (request) => asked.add(request.url()))
+  const first = async () => (await rowsOf(page, 'Queues'))[0]
+  await expect.poll(first).toMatch(/^zebra Stuck 1 job waits for a worker to connect \d+[sm]/)
+  await see(page, '50 of 2,000')
+  await press(page, 'Workers')
+  await expect.poll(first).toMatch(/^q1998 Idle/)
+  await page.getByLabel('Filter queues').fill('Worker to')
+  await expect.poll(() => rowsOf(page, 'Queues')).toEqual([expect.stringContaining('zebra')])
+  expect(asked.size).toBeLessThan(10)
+  await expectAccessible(page)
 })

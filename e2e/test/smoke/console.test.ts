@@ -1,7 +1,7 @@
 import { connect } from '@gomq/client'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { browserMissing, launchBrowser } from '../support/clients/browser.js'
+import { browserMissing, hurry, launchBrowser } from '../support/clients/browser.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 let browser: Browser
@@ -19,6 +19,7 @@ afterAll(async () => {
 /** Opens the console. The test fails if the page reports an error or requests something from another host. */
 async function open(path = ''): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 1180, height: 760 }, locale: 'en-GB', timezoneId: 'UTC' })
+  await hurry(page)
   const troubles: string[] = []
   page.on('pageerror', (error) => troubles.push(String(error)))
   page.on('console', (line) => line.type() === 'error' && troubles.push(line.text()))
@@ -48,6 +49,7 @@ test('a new user finds out why an order is not processed, has it tried again and
   const page = await open()
   await page.getByRole('heading', { name: 'One group needs attention.' }).waitFor()
   await page.getByText('the bank does not answer').waitFor()
+  await page.locator('.chart canvas').first().waitFor()
 
   await page.getByLabel('Find', { exact: true }).fill('order-7')
   await page.keyboard.press('Enter')

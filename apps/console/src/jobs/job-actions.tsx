@@ -2,7 +2,7 @@ import type { JobCounts, JobInfo, JobOwner } from '@gomq/protocol/api/internal'
 import { JOB_STATES } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'
-import { countText, momentText } from '../words.js'
+import { countText, momentText, patternText } from '../words.js'
 import { conditionsOf, type JobFilter } from './job-filter.js'
 import { type JobState, jobsText, RUN_STATES } from './job-words.js'
 
@@ -21,7 +21,7 @@ export function JobActions(props: {
   const matching = [
     kind && ` of kind ${kind}`,
     tenant && ` of tenant ${tenant}`,
-    errorKind && ` with the error “${errorKind}”`,
+    errorKind && ` with the error “${patternText(errorKind)}”`,
     error && ` with “${error}”`,
     since && ` from ${momentText(Date.parse(since), Date.now())}`,
     until && ` until ${momentText(Date.parse(until), Date.now())}`,

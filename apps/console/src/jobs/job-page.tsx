@@ -67,7 +67,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
       <p class="sub">
         <StateMark state={state} /> {timingText(job, Date.now())} · <a href={groupUrl(group)}>{groupText(group)}</a>
       </p>
-      <JobWait wait={job.wait} />
+      <JobWait job={job} onDone={onDone} />
       <div class="cols">
         <section>
           <h2>What happened</h2>

@@ -11,10 +11,11 @@ export function JobTable(props: {
   readonly empty: string
   /** The address of the list that has only the jobs of a kind or a tenant. Missing: these are no links. */
   readonly urlOf?: (filter: { readonly kind: string } | { readonly tenant: string }) => string
+  readonly classOf?: (job: JobInfo) => string | undefined
   /** Stands before the id. */
   readonly checkbox?: ((job: JobInfo) => ComponentChildren) | undefined
 }): JSX.Element {
-  const { label, jobs, empty, urlOf, checkbox } = props
+  const { label, jobs, empty, urlOf, classOf, checkbox } = props
   const nowMs = Date.now()
   const trait = (head: string, name: 'kind' | 'tenant'): Column<JobInfo>[] => {
     const cell = ({ [name]: text }: JobInfo) =>
@@ -28,62 +29,66 @@ export function JobTable(props: {
     return jobs.some((job) => job[name] != null) ? [{ head, cell }] : []
   }
   return (
-    <Table
-      label={label}
-      isCompact
-      entries={jobs}
-      keyOf={({ id }) => id}
-      empty={empty}
-      columns={[
-        {
-          head: 'Job',
-          cell: (job) => (
-            <div class="job">
-              {checkbox?.(job)}
-              <a href={pageUrl('jobs', job.id)}>
-                {job.name != null && <b class="short">{job.name}</b>} <span class="id">{job.id}</span>
-              </a>
-            </div>
-          ),
-        },
-        ...trait('Kind', 'kind'),
-        ...trait('Tenant', 'tenant'),
-        { head: 'Payload', isLong: true, cell: ({ value }) => <code class="short">{beginningOf(value)}</code> },
-        {
-          head: 'Age',
-          isNumber: true,
-          cell: ({ addedAt }) =>
-            addedAt === undefined ? (
-              '–'
-            ) : (
-              <time title={momentText(addedAt, nowMs)}>{spanText((nowMs - addedAt) / 1000)}</time>
+    <div class="jobs">
+      <Table
+        classOf={classOf}
+        label={label}
+        isCompact
+        entries={jobs}
+        keyOf={({ id }) => id}
+        empty={empty}
+        columns={[
+          {
+            head: 'Job',
+            cell: (job) => (
+              <div class="job">
+                {checkbox?.(job)}
+                <a href={pageUrl('jobs', job.id)} title={job.name ?? job.id}>
+                  {job.name != null && <b>{job.name}</b>} <span class="id">{job.id}</span>
+                </a>
+              </div>
             ),
-        },
-        { head: 'Attempt', isNumber: true, cell: ({ attempt }) => attempt || '–' },
-        {
-          head: 'State',
-          isLong: true,
-          cell: (job) => (
-            <>
-              <StateMark state={job.state} /> <span class="dim">{timingText(job, nowMs)}</span>
-              {job.state === 'inWork' ? (
-                <Progress value={job.progress} />
-              ) : job.state === 'queued' && job.wait ? (
-                <span class="short">waits for {job.wait.text}</span>
-              ) : job.cancelledBy ? (
-                <span class="short">by {job.cancelledBy}</span>
+          },
+          ...trait('Kind', 'kind'),
+          ...trait('Tenant', 'tenant'),
+          {
+            head: 'Payload',
+            isLong: true,
+            cell: ({ value }) => <code title={beginningOf(value)}>{beginningOf(value)}</code>,
+          },
+          {
+            head: 'Age',
+            isNumber: true,
+            cell: ({ addedAt }) =>
+              addedAt === undefined ? (
+                '–'
               ) : (
-                job.error !== null && (
-                  <q class="short" title={job.error}>
-                    {job.error}
-                  </q>
-                )
-              )}
-            </>
-          ),
-        },
-      ]}
-    />
+                <time title={momentText(addedAt, nowMs)}>{spanText((nowMs - addedAt) / 1000)}</time>
+              ),
+          },
+          { head: 'Attempt', isNumber: true, cell: ({ attempt }) => attempt || '–' },
+          {
+            head: 'State',
+            isLong: true,
+            cell: (job) => (
+              <>
+                <StateMark state={job.state} />{' '}
+                {job.state === 'inWork' ? (
+                  <Progress value={job.progress} />
+                ) : job.state === 'queued' && job.wait ? (
+                  <span title={job.wait.text}>waits for {job.wait.text}</span>
+                ) : job.cancelledBy ? (
+                  <span>by {job.cancelledBy}</span>
+                ) : (
+                  job.error !== null && <q title={job.error}>{job.error}</q>
+                )}{' '}
+                <span class="dim">{timingText(job, nowMs)}</span>
+              </>
+            ),
+          },
+        ]}
+      />
+    </div>
   )
 }
 

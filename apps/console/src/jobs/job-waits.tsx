@@ -1,54 +1,97 @@
-import { isDueWait, type JobWaitInfo, type QueueWaitInfo } from '@gomq/protocol/api/internal'
+import { isDueWait, type JobInfo, type JobWaitInfo, type QueueWaitInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
-import { momentText, pageUrl, spanText } from '../words.js'
+import { Mark } from '../mark.js'
+import { Change } from '../parts.js'
+import { levelOf } from '../queues/health.js'
+import { groupText, groupUrl, momentText, pageUrl, spanText } from '../words.js'
 import { jobsText } from './job-words.js'
 
-/** Why the open jobs of a queue wait, and what to do about those that should run by now. */
-export function QueueWaits({
-  waits = [],
-}: {
-  readonly waits: readonly QueueWaitInfo[] | undefined
-}): JSX.Element | null {
-  if (waits.length === 0) return null
-  return (
-    <section class="card waits" aria-label="Why jobs wait">
-      {waits.map((wait, at) => {
-        const { reason, count, isExact, job, text } = wait
-        const [are, waitFor, oldest] = count === 1 ? ['is', 'waits for', 'This job'] : ['are', 'wait for', 'The oldest']
-        const sentence = `${isExact ? '' : 'About '}${jobsText(count)} ${reason === 'running' ? `${are} running` : `${waitFor} ${text}`}.`
-        return (
-          <div key={job ?? at}>
-            {isDueWait(wait) ? <strong>{sentence}</strong> : sentence}{' '}
-            {job === undefined ? oldest : <a href={pageUrl('jobs', job)}>{oldest}</a>} {ageText(wait)}
-            {(at === 0 || isDueWait(wait)) && <Advice wait={wait} />}
-          </div>
-        )
-      })}
-    </section>
-  )
-}
-
-/** The same for one job. A running job waits for nothing. */
-export function JobWait({ wait }: { readonly wait: JobWaitInfo | undefined }): JSX.Element | null {
+/** Why one job waits. A running job waits for nothing. */
+export function JobWait({ job, onDone }: { readonly job: JobInfo; readonly onDone: () => void }): JSX.Element | null {
+  const { wait, group, mayChange = false } = job
   if (wait === undefined || wait.reason === 'running') return null
   return (
-    <section class="card" aria-label="Why it waits">
-      <strong>It waits for {wait.text}.</strong> It {ageText(wait)}
-      <Advice wait={wait} />
+    <section class="card line" aria-label="Why it waits">
+      <Mark level={levelOf(wait, Date.now())} />
+      <p>
+        <strong>It waits for {wait.text}.</strong> It {ageText(wait)}
+      </p>
+      {/* The job's own buttons end the other waits. */}
+      {(isDueWait(wait) || wait.heldBy) && <WaitRemedy {...{ group, wait, mayChange, onDone }} />}
     </section>
   )
 }
 
-function ageText({ reason, since, until }: JobWaitInfo): string {
+/** `has waited for 5m.` */
+export function ageText({ reason, since, until }: JobWaitInfo): string {
   const nowMs = Date.now()
   const end = until === undefined ? '' : `, and waits until ${momentText(until, nowMs)}`
   return `has ${reason === 'running' ? 'run' : 'waited'} for ${spanText((nowMs - since) / 1000)}${end}.`
 }
 
-function Advice({ wait: { advice, heldBy } }: { readonly wait: JobWaitInfo }): JSX.Element {
-  return (
-    <p class="dim">
-      {advice} {heldBy !== undefined && <a href={pageUrl('jobs', heldBy)}>Open the blocking job</a>}
-    </p>
+/** The button that ends a wait or leads to its cause. Where the console can do nothing, the advice of the broker. */
+export function WaitRemedy(props: {
+  readonly group: string
+  readonly wait: JobWaitInfo & Pick<QueueWaitInfo, 'others'>
+  readonly mayChange: boolean
+  readonly onDone: () => void
+}): JSX.Element | null {
+  const { group, wait, mayChange, onDone } = props
+  const { reason, tenant, kind, others, heldBy } = wait
+  const link = (label: string, to: string | Record<string, string | undefined>) => (
+    <a class="button" href={typeof to === 'string' ? to : groupUrl(group, to)}>
+      {label}
+    </a>
   )
+  if (heldBy !== undefined) return link('Open the blocking job', pageUrl('jobs', heldBy))
+  if (others === 'tenants') return link('See the tenants', { view: 'tenants' })
+  if (kind !== undefined || others === 'kinds') return link('See these jobs', { state: 'queued', kind })
+  switch (reason) {
+    case 'disk':
+      return link('See what fills it', pageUrl('disk'))
+    case 'pause':
+      return mayChange ? (
+        <Change
+          label={tenant === undefined ? 'Resume the queue' : 'Resume the tenant'}
+          question="Let the workers take these jobs again?"
+          operation={tenant === undefined ? 'setGroup' : 'setTenant'}
+          input={{ name: group, isPaused: false, ...(tenant !== undefined && { tenant }) }}
+          done={() => `${tenant ?? groupText(group)} is resumed.`}
+          onDone={onDone}
+        />
+      ) : null
+    case 'limit':
+    case 'rate':
+      return link(mayChange ? 'Change the limit' : 'See the limit', {
+        view: tenant === undefined ? 'settings' : 'tenants',
+        tenant,
+      })
+    case 'busy':
+    case 'key':
+    case 'name':
+      return link('See running jobs', { state: 'inWork' })
+    case 'window':
+    case 'retry':
+      return mayChange ? (
+        <Change
+          label="Retry now"
+          question={{
+            dryRun: ({ hurried }) => `Run ${jobsText(hurried, 'retrying')} now?`,
+            fixed: ({ before }) => ({ before }),
+          }}
+          operation="runJobs"
+          input={{ queue: groupText(group), states: ['retrying'] }}
+          done={({ hurried }) => `Queued: ${jobsText(hurried)}.`}
+          onDone={onDone}
+        />
+      ) : null
+    case 'memory':
+    case 'noWorker':
+    case 'lostWorker':
+      return <small class="advice">{wait.advice}</small>
+    case 'running':
+    case 'children':
+    case 'delay':
+      return null
+  }
 }

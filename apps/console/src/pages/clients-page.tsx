@@ -9,7 +9,7 @@ const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
   { head: 'User', cell: ({ user }) => user ?? '–' },
   { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
   { head: 'Connected', cell: ({ connectedAt }) => `since ${momentText(connectedAt, Date.now())}` },
-  { head: 'Consumers in groups', isNumber: true, cell: ({ consumers = 0 }) => countText(consumers) },
+  { head: 'Workers', isNumber: true, cell: ({ consumers = 0 }) => countText(consumers) },
   { head: 'Subscriptions', isNumber: true, cell: ({ subscriptions }) => countText(subscriptions) },
 ]
 const SUBSCRIPTION_COLUMNS: readonly Column<SubscriptionInfo>[] = [

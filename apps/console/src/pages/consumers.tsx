@@ -2,7 +2,7 @@ import { type GroupInfo, workerText } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { Table } from '../parts.js'
-import { countText } from '../words.js'
+import { countText, spanText } from '../words.js'
 
 /** The consumers of a group, or the workers of a queue. */
 export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element {
@@ -10,9 +10,8 @@ export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element
   const [label, one] = isOfQueue(name) ? ['Workers', 'worker'] : ['Consumers', 'consumer']
   return (
     <>
-      <h2>{label}</h2>
       {memberList.length === 0 && (
-        <p class="dim">
+        <p class="empty">
           {members === 0 ? `No ${one} is connected.` : `Connected: ${countText(members)}. None of them is yours.`}
         </p>
       )}
@@ -24,6 +23,11 @@ export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element
           { head: isOfQueue(name) ? 'Worker' : 'Client', cell: (member) => workerText(member.clientId, member) },
           { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
           { head: 'Running', isNumber: true, cell: ({ inWork }) => countText(inWork) },
+          {
+            head: 'Last activity',
+            isNumber: true,
+            cell: ({ activeAt }) => (activeAt === undefined ? '–' : `${spanText((Date.now() - activeAt) / 1000)} ago`),
+          },
         ]}
       />
     </>

@@ -6,6 +6,7 @@ import { Change, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import {
   causeText,
+  commonCauseText,
   countText,
   deadLettersText,
   messagesText,
@@ -59,7 +60,7 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
   const { group, before, onDone } = props
   const { kind, count, lastDiedAt, topics, messages } = props.cause
   const { name, mayChange } = group
-  const cause = causeText(messages[0]!)
+  const cause = commonCauseText(props.cause)
   const [chosen, setChosen] = useState<ReadonlySet<number>>(new Set())
   const offsets = messages.map(({ offset }) => offset).filter((offset) => chosen.has(offset))
   const input = offsets.length > 0 ? { name, before, offsets } : { name, before, kind }

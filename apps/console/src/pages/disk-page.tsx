@@ -1,10 +1,11 @@
 import type { DiskShare } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
+import type { JobState } from '../jobs/job-words.js'
 import { type Column, Heading, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { bytesText, countText, groupUrl, lastsText, pageUrl } from '../words.js'
+import { bytesText, countText, groupText, groupUrl, lastsText, pageUrl } from '../words.js'
 
 /** For each keeper: its words, which the name follows; the action that frees the space; the page of that action. */
 const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, string?]>> = {
@@ -15,27 +16,45 @@ const KEEPERS: Readonly<Record<DiskShare['keeper'], readonly [string, string, st
   retries: ['Retries of', 'Retry or purge', 'groups'],
   deadLetters: ['Dead letters of', 'Redrive or discard', 'groups'],
   delayed: ['Delayed messages', 'Deliver or cancel', 'schedules'],
-  results: ['Job results', 'Remove done jobs with gomqctl jobs remove'],
+  results: ['Job results', 'Remove done jobs'],
   retained: ['Retained messages', 'Delete the topic', 'topics'],
   removed: ['Removed, not cleaned yet', 'Wait for the cleaner'],
+}
+
+/** The same for the jobs of a queue, with the state of the list that has the action. */
+const JOB_KEEPERS: Readonly<Partial<Record<DiskShare['keeper'], readonly [string, string, JobState?]>>> = {
+  group: ['Jobs', 'Remove jobs, or keep fewer'],
+  retries: ['Retrying jobs', 'Run or remove them', 'retrying'],
+  deadLetters: ['Dead jobs', 'Retry or remove them', 'dead'],
+  delayed: ['Delayed and blocked jobs', 'Run or remove them', 'delayed'],
+  results: ['Job results', 'Remove done jobs', 'done'],
+}
+
+/** The queue or group whose jobs a topic stores; undefined: it is a topic of users. */
+function ownerOf(topic: string): string | undefined {
+  if (topic.startsWith(RESULTS_PREFIX)) return topic.slice(RESULTS_PREFIX.length)
+  return isOfQueue(topic) ? topic : undefined
 }
 
 const SIZE: Column<DiskShare> = { head: 'Size', isNumber: true, cell: ({ bytes }) => bytesText(bytes) }
 const KEEPER: Column<DiskShare> = {
   head: 'Kept by',
-  cell: ({ keeper, name, clientId }) => (
-    <>
-      {isOfQueue(name ?? '') ? 'The jobs of' : KEEPERS[keeper][0]}{' '}
-      {name !== null ? <code>{name}</code> : !/^(delayed|retained|removed)/.test(keeper) && '…'}
-      {clientId && ` of ${clientId}`}
-    </>
-  ),
+  cell: ({ keeper, name, clientId, topic }) =>
+    (ownerOf(topic) && JOB_KEEPERS[keeper]?.[0]) ?? (
+      <>
+        {isOfQueue(name ?? '') ? 'The jobs of' : KEEPERS[keeper][0]}{' '}
+        {name !== null ? <code>{groupText(name)}</code> : !/^(delayed|retained|removed)/.test(keeper) && '…'}
+        {clientId && ` of ${clientId}`}
+      </>
+    ),
 }
 const TOPIC: Column<DiskShare> = {
-  head: 'Topic',
+  head: 'Queue or topic',
   cell: ({ topic, topics }) => (
     <>
-      <a href={pageUrl('topics', topic)}>{topic}</a>
+      <a href={ownerOf(topic) ? groupUrl(ownerOf(topic)!) : pageUrl('topics', topic)}>
+        {groupText(ownerOf(topic) ?? topic)}
+      </a>
       {topics > 1 && <span class="dim"> and {countText(topics - 1)} more</span>}
     </>
   ),
@@ -52,7 +71,7 @@ export function DiskPage(): JSX.Element {
         {({ bytes, ownBytes, freeBytes, lastsSec, countedAt, isComplete, keepers, topics }) => (
           <>
             <p class="sub">
-              Topics take {bytesText(bytes)}
+              Queues and topics take {bytesText(bytes)}
               {ownBytes !== null && `, and the broker's own records ${bytesText(ownBytes)}`}.{' '}
               {freeBytes !== null && `${bytesText(freeBytes)} are free. `}
               {lastsSec !== null && `${lastsText(lastsSec)} `}
@@ -66,7 +85,7 @@ export function DiskPage(): JSX.Element {
               empty="Nothing is stored."
               columns={[KEEPER, TOPIC, SIZE, { head: 'To free it', cell: remedyOf }]}
             />
-            {topics.length > 0 && <h2>The largest topics</h2>}
+            {topics.length > 0 && <h2>The largest queues and topics</h2>}
             <Table label="The largest topics" entries={topics} keyOf={keyOf} columns={[TOPIC, KEEPER, SIZE]} />
           </>
         )}
@@ -76,7 +95,8 @@ export function DiskPage(): JSX.Element {
 }
 
 function remedyOf({ keeper, name, topic }: DiskShare): JSX.Element | string {
-  if (keeper === 'group' && isOfQueue(topic)) return <a href={groupUrl(topic)}>Remove jobs, or lower keep</a>
+  const [owner, ofJobs] = [ownerOf(topic), JOB_KEEPERS[keeper]]
+  if (owner && ofJobs) return <a href={groupUrl(owner, { state: ofJobs[2] })}>{ofJobs[1]}</a>
   const [, action, page] = KEEPERS[keeper]
   if (page === undefined) return action
   const part = page === 'groups' ? name : page === 'topics' ? topic : null

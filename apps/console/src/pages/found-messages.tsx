@@ -91,7 +91,7 @@ function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly
       </a>
       {copyOf !== undefined && (
         <p class="dim">
-          The dead letter of <a href={pageUrl('jobs', copyOf)}>a job</a>
+          A copy of <a href={pageUrl('jobs', copyOf)}>a dead job</a>
         </p>
       )}
       {deliverAt !== null && (

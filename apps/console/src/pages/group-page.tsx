@@ -1,17 +1,17 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { call } from '../broker.js'
+import { GroupHistory } from '../charts/group-history.js'
 import { filterIn } from '../jobs/job-filter.js'
 import { JobList } from '../jobs/job-list.js'
 import { totalOf } from '../jobs/job-words.js'
 import { Change, Heading, Loaded, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { GroupSettings } from '../settings/group-settings.js'
 import { countText, messagesText, spanText } from '../words.js'
 import { Consumers } from './consumers.js'
 import { DeadMessages } from './dead-messages.js'
 import { PauseButton, RemovalButtons } from './group-buttons.js'
-import { GroupHistory } from './group-history.js'
-import { GroupSettings } from './group-settings.js'
 import { GroupTenants } from './group-tenants.js'
 import { GroupTroubles } from './group-troubles.js'
 import { MessageLink } from './message-link.js'
@@ -34,12 +34,19 @@ export function GroupPage({ name, query }: GroupProps): JSX.Element {
             <>
               <About group={group} onDone={groups.refresh} />
               <GroupHistory name={name} />
-              {group.tenants && <GroupTenants group={group} />}
+              {group.tenants && (
+                <>
+                  <h2>Tenants</h2>
+                  <GroupTenants group={group} />
+                </>
+              )}
               {group.dead > 0 && <DeadMessages group={group} onDone={groups.refresh} />}
               {group.waiting > 0 && <Waiting group={group} onDone={groups.refresh} />}
               {group.inWork > 0 && <InWork name={name} />}
               <Jobs name={name} query={query} />
+              <h2>Consumers</h2>
               <Consumers group={group} />
+              <h2>Settings</h2>
               <GroupSettings group={group} onDone={groups.refresh} />
             </>
           )

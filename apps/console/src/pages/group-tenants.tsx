@@ -1,30 +1,47 @@
 import { type GroupInfo, rateText, tenantHoldText } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { TenantLimits } from '../settings/tenant-limits.js'
 import { countText, groupUrl, momentText, spanText } from '../words.js'
 
 /** Number of paused tenants, and of the busiest ones, that are listed. */
 const LISTED_MAX = 20
 
 /** The paused and the busiest tenants of a group, what each waits for, and a field that finds any other. */
-export function GroupTenants({ group: { name, mayChange } }: { readonly group: GroupInfo }): JSX.Element {
-  const [text, setText] = useState('')
+export function GroupTenants(props: {
+  readonly group: GroupInfo
+  /** The tenant whose limits are open at first. */
+  readonly tenant?: string | undefined
+}): JSX.Element {
+  const { name, mayChange } = props.group
+  const [worker, jobs] = isOfQueue(name) ? ['worker', 'jobs'] : ['consumer', 'messages']
+  const [text, setText] = useState(props.tenant ?? '')
+  const [opened, setOpened] = useState(props.tenant)
   const input = { name, contains: text || undefined, limit: LISTED_MAX }
   const busiest = usePolled(call('listTenants', input))
   const paused = usePolled(call('listTenants', { ...input, paused: true }))
   const both = [paused, busiest].flatMap(({ answer }) => answer?.items ?? [])
   const tenants = [...new Map(both.map((tenant) => [tenant.name, tenant])).values()]
   const total = busiest.answer?.total ?? 0
+  // A tenant leaves the list when its work is done, which must not close its form.
+  const lastEdited = useRef<(typeof tenants)[number] | undefined>(undefined)
+  const edited = [...tenants, lastEdited.current].find((tenant) => tenant?.name === opened)
+  lastEdited.current = edited
+  const refresh = () => {
+    busiest.refresh()
+    paused.refresh()
+  }
   return (
     <>
-      <h2>Tenants</h2>
+      {edited && mayChange && <TenantLimits key={opened} group={name} tenant={edited} onDone={refresh} />}
       <p class="buttons">
         <input
           type="search"
+          defaultValue={props.tenant ?? ''}
           aria-label="Find a tenant"
           placeholder="Find a tenant"
           onInput={(event) => setText(event.currentTarget.value.trim())}
@@ -71,7 +88,7 @@ export function GroupTenants({ group: { name, mayChange } }: { readonly group: G
                 head: 'State',
                 cell: (tenant) =>
                   tenantHoldText(tenant, (at) => momentText(at, Date.now())) ??
-                  (tenant.queued > 0 && 'waits for a consumer'),
+                  (tenant.queued > 0 && `waits for a ${worker}`),
               },
               {
                 head: '',
@@ -79,18 +96,25 @@ export function GroupTenants({ group: { name, mayChange } }: { readonly group: G
                   const pauses = !isPaused && pausedUntil === null
                   return (
                     mayChange && (
-                      <Change
-                        label={pauses ? 'Pause' : 'Resume'}
-                        about={tenant}
-                        question={`${pauses ? 'Stop' : 'Continue'} delivering the messages of this tenant?`}
-                        operation="setTenant"
-                        input={{ name, tenant, isPaused: pauses }}
-                        done={() => `The tenant is ${pauses ? 'paused' : 'resumed'}.`}
-                        onDone={() => {
-                          busiest.refresh()
-                          paused.refresh()
-                        }}
-                      />
+                      <div class="buttons">
+                        <button
+                          type="button"
+                          aria-label={`Limits: ${tenant}`}
+                          aria-expanded={tenant === opened}
+                          onClick={() => setOpened(tenant === opened ? undefined : tenant)}
+                        >
+                          Limits
+                        </button>
+                        <Change
+                          label={pauses ? 'Pause' : 'Resume'}
+                          about={tenant}
+                          question={`${pauses ? 'Stop' : 'Continue'} delivering the ${jobs} of this tenant?`}
+                          operation="setTenant"
+                          input={{ name, tenant, isPaused: pauses }}
+                          done={() => `The tenant is ${pauses ? 'paused' : 'resumed'}.`}
+                          onDone={refresh}
+                        />
+                      </div>
                     )
                   )
                 },

@@ -1,22 +1,22 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
+import { Mark } from '../mark.js'
 import { usePolled } from '../poll.js'
 import { messagesText, momentText } from '../words.js'
 
-/** What is wrong with a group or a queue, by the rules of the broker. */
+/** What is wrong with a group, by the rules of the broker. */
 export function GroupTroubles({ group }: { readonly group: GroupInfo }): JSX.Element {
   const { name, pausedUntil, missed, missedAt } = group
   const troubles = usePolled(call('getTroubles', { group: name })).answer?.troubles ?? []
   return (
     <>
-      {troubles.length > 0 && <p class="bad">{troubles.map(({ text }) => text).join(' ')}</p>}
-      {pausedUntil !== undefined && (
-        <p>
-          A {isOfQueue(name) ? 'worker' : 'consumer'} has paused it until {momentText(pausedUntil, Date.now())}.
+      {troubles.length > 0 && (
+        <p class="bad">
+          <Mark level="bad" /> {troubles.map(({ text }) => text).join(' ')}
         </p>
       )}
+      {pausedUntil !== undefined && <p>A consumer has paused it until {momentText(pausedUntil, Date.now())}.</p>}
       {missed !== undefined && !troubles.some(({ kind }) => kind === 'missed') && (
         <p class="bad">
           The group has missed {messagesText(missed)} that a policy removed before delivery, most recently at{' '}

@@ -1,16 +1,18 @@
-import { type GroupInfo, PUBLISH_ENDPOINT, type QueueInfo, type Trouble } from '@gomq/protocol/api/internal'
+import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call, HEALTH } from '../broker.js'
+import { RecentLines, useRecent } from '../charts/recent-lines.js'
 import { headlineOf } from '../headline.js'
-import { QueueTable } from '../jobs/queue-table.js'
-import { Failure, Heading, Loaded } from '../parts.js'
+import { Failure, Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { withHeldQueues } from '../queues/health.js'
+import { useQueueRows } from '../queues/queue-rows.js'
+import { QueueTable } from '../queues/queue-table.js'
 import { signedInUser } from '../session.js'
 import { countText, flowText, lastsText, pageUrl } from '../words.js'
 import { ArchiveLine } from './archive-line.js'
 import { GroupTable } from './group-table.js'
-import { RecentLines, useRecent } from './recent-lines.js'
 import { TroubleCards } from './trouble-cards.js'
 
 /** Largest number of rows in the tables of queues and of groups, which list the worst ones first. */
@@ -22,16 +24,16 @@ const REFUSED_TOPIC = 'dead/mqtt/refused'
 export function OverviewPage(): JSX.Element {
   const health = usePolled(HEALTH)
   const known = usePolled(call('getTroubles', {}))
-  const queues = usePolled(call('listQueues', {}))
+  const queues = useQueueRows(known.answer?.troubles).answer ?? []
   const groups = usePolled(call('listGroups', { limit: 1000 }))
   const recent = useRecent('15m')
   const { publishes, diskLastsSec } = health.answer ?? {}
-  const troubles = known.answer?.troubles ?? []
+  const needs = known.answer && withHeldQueues(known.answer, queues)
   const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
   return (
     <>
-      <Heading title="Overview">{headlineOf(health, known)}</Heading>
-      <Failure error={health.error ?? known.error} />
+      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs })}</Heading>
+      <Failure error={health.error ?? known.error ?? groups.error} />
       {health.answer !== undefined && !health.isOld && publishes === undefined && (
         <p class="sub">
           {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
@@ -45,54 +47,34 @@ export function OverviewPage(): JSX.Element {
         </p>
       )}
       <ArchiveLine />
-      <TroubleCards troubles={troubles.filter(({ group }) => group === null)} />
-      {queues.answer !== undefined && queues.answer.items.length > 0 && (
-        <>
-          <h2>Queues</h2>
-          <QueueTable queues={neediestQueues(queues.answer.items, troubles)} />
-          <All page="queues" count={queues.answer.items.length} next={queues.answer.next} />
-        </>
-      )}
-      <TroubleCards troubles={troubles.filter(({ group }) => group !== null)} />
+      <TroubleCards troubles={needs?.troubles ?? []} />
       <RefusedMessages />
       {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}
-      {recent !== undefined && <RecentLines recent={recent} />}
-      <h2>Consumer groups</h2>
-      <Loaded from={groups}>
-        {({ next }) => (
+      <RecentLines recent={recent}>
+        {known.answer !== undefined && queues.length > 0 && (
           <>
-            <GroupTable groups={others.slice(0, LISTED_MAX)} />
-            <All page="groups" count={others.length} next={next} />
+            <div class="title">
+              <h2>Queues</h2>
+              {queues.length > LISTED_MAX && <a href={pageUrl('queues')}>All {countText(queues.length)} queues</a>}
+            </div>
+            <QueueTable queues={queues} rowsMax={LISTED_MAX} />
           </>
         )}
-      </Loaded>
+        {others.length > 0 && (
+          <>
+            <div class="title">
+              <h2>Consumer groups</h2>
+              {(others.length > LISTED_MAX || groups.answer?.next) && <a href={pageUrl('groups')}>All groups</a>}
+            </div>
+            <GroupTable groups={others.slice(0, LISTED_MAX)} />
+            {groups.answer?.next && (
+              <p class="dim">This table covers only the first {countText(others.length)} by name.</p>
+            )}
+          </>
+        )}
+      </RecentLines>
     </>
   )
-}
-
-/** Leads to the whole list, if the table lacks some of it. */
-function All(props: {
-  readonly page: 'queues' | 'groups'
-  readonly count: number
-  readonly next: string | undefined
-}): JSX.Element | null {
-  const { page, count, next } = props
-  if (count <= LISTED_MAX && next === undefined) return null
-  return (
-    <p>
-      <a href={pageUrl(page)}>All {page}</a>
-      {next !== undefined && `. This table covers only the first ${countText(count)} by name.`}
-    </p>
-  )
-}
-
-/** The queues with a trouble, then those with the most queued jobs. They stay sorted by name, so that no row jumps. */
-function neediestQueues(queues: readonly QueueInfo[], troubles: readonly Trouble[]): QueueInfo[] {
-  const troubled = new Set(troubles.map(({ group }) => group))
-  const listed = [...queues]
-    .sort((a, b) => Number(troubled.has(b.group)) - Number(troubled.has(a.group)) || b.counts.queued - a.counts.queued)
-    .slice(0, LISTED_MAX)
-  return queues.filter((queue) => listed.includes(queue))
 }
 
 /** Sorts groups by their number of dead messages, then by the age of their oldest waiting message. */

@@ -133,7 +133,7 @@ function PolicyForm(props: {
         onChange={(isCompacted) => set({ isCompacted })}
       />
       <CheckField
-        label="Only until all have acknowledged it"
+        label="Remove messages once all readers are done"
         isChecked={limits.isAckedRemoved}
         onChange={(isAckedRemoved) => set({ isAckedRemoved })}
       />

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { Change, Heading } from '../parts.js'
+import { Change, Heading, Switch } from '../parts.js'
 import { bytesText, lossText, pageUrl } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LiveMessages } from './live-messages.js'
@@ -25,12 +25,14 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
     <>
       <Heading title={topic} />
       <div class="buttons">
-        <button type="button" aria-pressed={!isLive} onClick={() => setLive(false)}>
-          Stored messages
-        </button>
-        <button type="button" aria-pressed={isLive} onClick={() => setLive(true)}>
-          New messages as they arrive
-        </button>
+        <Switch
+          choices={[
+            ['stored', 'Stored messages'],
+            ['live', 'New messages as they arrive'],
+          ]}
+          current={isLive ? 'live' : 'stored'}
+          onChange={(view) => setLive(view === 'live')}
+        />
         <form key={hint} onSubmit={search}>
           <input name="text" type="search" placeholder={hint} aria-label={hint} defaultValue={isLive ? '' : text} />
         </form>

@@ -31,7 +31,7 @@ export function TopicsPage(): JSX.Element {
       <Heading title="Topics" />
       <p class="fields">
         <label>
-          From this name on
+          Jump to a topic
           <input
             value={typed}
             placeholder="orders/"
@@ -39,17 +39,27 @@ export function TopicsPage(): JSX.Element {
           />
         </label>
       </p>
-      <Levels
-        key={from}
-        under={under}
-        after={placeBefore(from.slice(under.length)) || undefined}
-        openMax={FEW_LEVELS}
-        empty={
-          from === ''
-            ? 'Nothing is stored yet. Publish with mq.publish() or gomqctl pub.'
-            : 'No topic comes after this name.'
-        }
-      />
+      <div class="panel topics">
+        <div class="heads" aria-hidden="true">
+          Topic
+          <p class="numbers">
+            {['Stored', 'Size', 'Rate', 'Last message', 'Policy', 'Read by'].map((head) => (
+              <span key={head}>{head}</span>
+            ))}
+          </p>
+        </div>
+        <Levels
+          key={from}
+          under={under}
+          after={placeBefore(from.slice(under.length)) || undefined}
+          openMax={FEW_LEVELS}
+          empty={
+            from === ''
+              ? 'Nothing is stored yet. Publish with mq.publish() or gomqctl pub.'
+              : 'No topic comes after this name.'
+          }
+        />
+      </div>
     </>
   )
 }
@@ -119,7 +129,7 @@ function Branch({ level, isFirstOpen }: { readonly level: TopicLevel; readonly i
   )
 }
 
-/** The numbers of a topic or a branch. Each names its unit, so the tree needs no column headings. */
+/** The numbers of a topic or a branch. Each names its unit, because phones and screen readers get no headings. */
 function Numbers({ numbers }: { readonly numbers: TopicNumbers }): JSX.Element {
   const { messages, isExact, bytes, perMinute, lastAt, policies, unlimitedTopics, consumers, groups } = numbers
   const kept = [...policies, ...(unlimitedTopics > 0 ? ['no policy'] : [])].join(', ')

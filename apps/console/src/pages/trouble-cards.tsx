@@ -1,12 +1,13 @@
-import type { Trouble } from '@gomq/protocol/api/internal'
+import { errorKindOf, type Trouble } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { bySubject } from '../headline.js'
 import type { JobState } from '../jobs/job-words.js'
+import { Mark } from '../mark.js'
 import { usePolled } from '../poll.js'
-import { causesOf, countText, groupText, groupUrl, pageUrl } from '../words.js'
+import { commonCauseText, countText, groupText, groupUrl, pageUrl } from '../words.js'
 
 /** Number of cards that are shown at first, and with their most frequent error. */
 const CARDS_MAX = 5
@@ -25,10 +26,10 @@ const STATES: Readonly<Record<Trouble['kind'], JobState>> = {
 /** A card for each queue, group or part of the broker that needs an operator. */
 export function TroubleCards({ troubles }: { readonly troubles: readonly Trouble[] }): JSX.Element {
   const [showsAll, setShowsAll] = useState(false)
-  const subjects = bySubject(troubles)
+  const subjects = bySubject(troubles).sort((a, b) => Number(isMild(a)) - Number(isMild(b)))
   const more = subjects.length - CARDS_MAX
   return (
-    <>
+    <div class="alerts">
       {subjects.slice(0, showsAll ? undefined : CARDS_MAX).map((ofOne, at) => (
         <Card key={`${ofOne[0]!.subject} ${ofOne[0]!.group}`} troubles={ofOne} showsCause={at < CARDS_MAX} />
       ))}
@@ -39,8 +40,13 @@ export function TroubleCards({ troubles }: { readonly troubles: readonly Trouble
           </button>
         </p>
       )}
-    </>
+    </div>
   )
+}
+
+/** Dead jobs stop no other job, a pause is somebody's choice, and a wait may end by itself. */
+function isMild(troubles: readonly Trouble[]): boolean {
+  return troubles.every(({ kind }) => ['dead', 'paused', 'waiting'].includes(kind))
 }
 
 function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCause: boolean }): JSX.Element {
@@ -48,12 +54,18 @@ function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCaus
   const { subject, group, kind } = troubles[0]!
   const ofBroker = subject === 'cluster' || subject === 'disk' ? pageUrl(subject) : undefined
   const url = group === null ? ofBroker : groupUrl(group, { state: isOfQueue(group) ? STATES[kind] : undefined })
+  // Then it goes without saying that the work is behind.
+  const lacksWorker = troubles.some((one) => one.kind === 'noWorker' || one.kind === 'unhandled')
+  const level = isMild(troubles) ? 'warn' : 'bad'
   return (
-    <div class="need" role={group === null ? 'alert' : undefined}>
+    <div class={`line is-${level}`} role={group === null ? 'alert' : undefined}>
+      <Mark level={level} />
       <div>
-        {troubles.map((trouble) => (
-          <Sentence key={trouble.text} trouble={trouble} />
-        ))}
+        {troubles
+          .filter((one) => one.kind !== 'behind' || !lacksWorker)
+          .map((trouble) => (
+            <Sentence key={trouble.text} trouble={trouble} />
+          ))}
         {showsCause && troubles.some((one) => one.kind === 'dead') && <MainCause name={group!} />}
       </div>
       {url !== undefined && (
@@ -79,13 +91,16 @@ function Sentence({ trouble: { text, group } }: { readonly trouble: Trouble }): 
   )
 }
 
-/** The most frequent error of the dead messages of a group. */
+/** The most frequent error among 100 dead messages of a group. Counting them all would cost too much here. */
 function MainCause({ name }: { readonly name: string }): JSX.Element | null {
-  const dead = usePolled(call('listDeadLetters', { name, limit: 100 }), 10_000)
-  const [main] = causesOf(dead.answer?.items ?? [])
+  const dead = usePolled(call('listDeadLetters', { name, limit: 100 }), 10_000).answer?.items ?? []
+  const kinds = dead.map(({ cause, details }) => errorKindOf(cause, details?.causes))
+  const [main] = [...new Set(kinds)]
+    .map((kind) => ({ kind, messages: dead.filter((_, at) => kinds[at] === kind) }))
+    .sort((a, b) => b.messages.length - a.messages.length)
   return main === undefined ? null : (
     <p class="dim">
-      <q>{main.cause}</q>
+      <q>{commonCauseText({ ...main, count: main.messages.length })}</q>
     </p>
   )
 }

@@ -94,7 +94,10 @@ test('the steps of the tutorial find the dead job in the console, and run it aga
   const page = await browser.newPage()
   await page.goto(broker.httpUrl!)
   await page.getByRole('heading', { name: 'One queue needs attention.' }).waitFor()
-  await page.getByText(/no such file/).waitFor()
+  await page
+    .getByText(/no such file/)
+    .first()
+    .waitFor()
   await page.getByLabel('Find', { exact: true }).fill('user-7')
   await page.keyboard.press('Enter')
   await page.getByRole('link', { name: 'Job welcome-7' }).click()

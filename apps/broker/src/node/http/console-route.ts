@@ -3,7 +3,7 @@ import { lateModule } from './late-module.js'
 import type { Route } from './route.js'
 
 /** Paths of the console, which each broker of a cluster answers itself. */
-export const CONSOLE_PATHS: readonly string[] = ['/', '/console.css', '/console.js', '/pages.js']
+export const CONSOLE_PATHS: readonly string[] = ['/', '/console.css', '/console.js', '/pages.js', '/plot.js']
 
 /** `GET /`: the web console. Its files are static; it gets its data from the other routes. */
 export function consoleRoute(): Route {

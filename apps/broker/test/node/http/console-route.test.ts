@@ -10,7 +10,7 @@ test('the console loads nothing from other sites, and only files that the broker
   expect(page.headers.get('content-security-policy')).toContain("default-src 'none'")
   const files = [...(await page.text()).matchAll(/(?:src|href)="(?!data:)([^"]*)"/g)].map(([, path]) => `/${path}`)
   expect(files.sort()).toEqual(['/console.css', '/console.js'])
-  for (const path of [...files, '/pages.js']) {
+  for (const path of new Set([...files, ...CONSOLE_FILES.slice(1).map((file) => file.path)])) {
     const file = await get(path)
     expect(file.status, path).toBe(200)
     const text = await file.text()

@@ -114,6 +114,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /console.css': {},
   'GET /console.js': {},
   'GET /pages.js': {},
+  'GET /plot.js': {},
   'GET /healthz': {},
   'GET /readyz': {},
   'GET /metrics': {},

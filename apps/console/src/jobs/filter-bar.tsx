@@ -1,0 +1,99 @@
+import { isOfQueue } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
+import { groupUrl, momentText, patternText } from '../words.js'
+import { isFiltered, type JobFilter, orderOf, sortOf, timeIn } from './job-filter.js'
+
+const LABELS = {
+  text: 'Payload',
+  kind: 'Kind',
+  tenant: 'Tenant',
+  error: 'Error',
+  errorKind: 'Error',
+  since: 'From',
+  until: 'Until',
+}
+type Condition = keyof typeof LABELS
+
+const LAST_MINUTES = { 'Last 15 minutes': 15, 'Last hour': 60, 'Last 24 hours': 1440, 'Last 7 days': 10_080 }
+
+/** Adds a condition to the filter of a list, and shows each condition as a link that removes it. */
+export function FilterBar({ group, filter }: { readonly group: string; readonly filter: JobFilter }): JSX.Element {
+  const offered = (['text', 'kind', 'tenant', 'error', 'since', 'until'] as const).slice(isOfQueue(group) ? 0 : 3)
+  const [name, setName] = useState(offered[0]!)
+  const { state, text } = filter
+  const narrow = (more: JobFilter) =>
+    location.assign(groupUrl(group, { ...(more.text ? { state } : { ...filter, text: undefined }), ...more }))
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault()
+    const typed = new FormData(event.currentTarget as HTMLFormElement).get('value') as string
+    narrow({ [name]: isTime(name) ? timeIn(typed) : typed })
+  }
+  return (
+    <form class="buttons filters" onSubmit={submit}>
+      <div class="joined">
+        <select aria-label="Filter by" onChange={({ currentTarget }) => setName(offered[currentTarget.selectedIndex]!)}>
+          {offered.map((one) => (
+            <option key={one}>{LABELS[one]}</option>
+          ))}
+        </select>
+        {isTime(name) ? (
+          <input key="time" name="value" type="datetime-local" aria-label="Filter jobs" />
+        ) : (
+          <input
+            name="value"
+            aria-label="Filter jobs"
+            placeholder={name === 'kind' || name === 'tenant' ? 'is…' : 'contains…'}
+          />
+        )}
+        <button type="submit">Filter</button>
+      </div>
+      {(Object.keys(LABELS) as Condition[])
+        .filter((one) => filter[one] !== undefined)
+        .map((one) => (
+          <a key={one} class="chip" title="Remove this filter" href={groupUrl(group, { ...filter, [one]: undefined })}>
+            <span>
+              {LABELS[one]}: {conditionText(one, filter[one]!)}
+            </span>
+          </a>
+        ))}
+      {isFiltered(filter) && <a href={groupUrl(group, { state })}>Clear</a>}
+      {text === undefined && (
+        <>
+          <select
+            class="end"
+            aria-label="Time"
+            onChange={({ currentTarget }) =>
+              narrow({ since: new Date(Date.now() - 60_000 * Number(currentTarget.value)).toJSON(), until: undefined })
+            }
+          >
+            <option>{filter.since || filter.until ? 'Chosen time' : 'Any time'}</option>
+            {Object.entries(LAST_MINUTES).map(([label, minutes]) => (
+              <option key={label} value={minutes}>
+                {label}
+              </option>
+            ))}
+          </select>
+          <select
+            aria-label="Order"
+            title={`By ${sortOf(filter) === 'ended' ? 'finish' : 'enqueue'} time`}
+            value={orderOf(filter)}
+            onChange={({ currentTarget }) => narrow({ order: currentTarget.value as JobFilter['order'] })}
+          >
+            <option value="newest">Newest first</option>
+            <option value="oldest">Oldest first</option>
+          </select>
+        </>
+      )}
+    </form>
+  )
+}
+
+function isTime(name: Condition): boolean {
+  return name === 'since' || name === 'until'
+}
+
+function conditionText(name: Condition, value: string): string {
+  if (isTime(name)) return momentText(Date.parse(value), Date.now())
+  return name === 'errorKind' ? patternText(value) : value
+}

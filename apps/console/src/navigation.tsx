@@ -1,0 +1,79 @@
+import type { JSX } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { signedInUser } from './session.js'
+import { signOut } from './sign-in.js'
+import { pageUrl, partsOfUrl, placeOf } from './words.js'
+
+/** The address of a page begins with its name in lower case. */
+const SECTIONS = {
+  Jobs: ['Queues', 'Schedules'],
+  Messaging: ['Topics', 'Messages', 'Groups', 'Policies'],
+  Broker: ['Clients', 'Disk', 'Users', 'Cluster'],
+}
+
+/** The search and the links to all pages. On a phone the links are behind a button. */
+export function Navigation({ hash }: { readonly hash: string }): JSX.Element {
+  const [isOpen, setOpen] = useState(false)
+  useEffect(() => setOpen(false), [hash])
+  const [first = ''] = partsOfUrl(hash)
+  const current = first === 'jobs' ? 'queues' : first
+  const user = signedInUser()
+  const link = (label: string, page = label.toLowerCase()) => (
+    <a key={page} href={pageUrl(page)} aria-current={page === current ? 'page' : undefined}>
+      {label}
+    </a>
+  )
+  return (
+    <nav aria-label="Console">
+      <b>GoMQ</b>
+      <Search />
+      <button type="button" class="menu" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        Menu
+      </button>
+      <div class="links">
+        {link('Overview', '')}
+        {Object.entries(SECTIONS).map(([section, labels]) => (
+          <div key={section}>
+            <small>{section}</small>
+            {labels.map((label) => link(label))}
+          </div>
+        ))}
+        {user !== undefined && (
+          <p>
+            {user}{' '}
+            <button type="button" class="plain" onClick={() => void signOut()}>
+              Sign out
+            </button>
+          </p>
+        )}
+      </div>
+    </nav>
+  )
+}
+
+function Search(): JSX.Element {
+  const field = useRef<HTMLInputElement>(null)
+  useEffect(() => {
+    const handleKey = (event: KeyboardEvent) => {
+      const isTyping = event.target instanceof HTMLElement && event.target.matches('input, select, textarea')
+      if (event.key !== '/' || isTyping || event.ctrlKey || event.metaKey || event.altKey) return
+      event.preventDefault()
+      field.current?.focus()
+    }
+    addEventListener('keydown', handleKey)
+    return () => removeEventListener('keydown', handleKey)
+  }, [])
+  const find = (event: Event) => {
+    event.preventDefault()
+    const place = placeOf(field.current?.value ?? '')
+    if (place !== undefined) location.hash = place
+  }
+  return (
+    <search>
+      <form onSubmit={find}>
+        <input ref={field} placeholder="Find anything" title="A job, order, key, queue or topic" aria-label="Find" />
+        <kbd>/</kbd>
+      </form>
+    </search>
+  )
+}

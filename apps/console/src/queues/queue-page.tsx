@@ -1,0 +1,131 @@
+import type { GroupInfo, GroupStats } from '@gomq/protocol/api/internal'
+import { QUEUES_PREFIX } from '@gomq/protocol/internal'
+import type { JSX } from 'preact'
+import { call } from '../broker.js'
+import { Throughput } from '../charts/chart.js'
+import { GroupHistory } from '../charts/group-history.js'
+import { filterIn } from '../jobs/job-filter.js'
+import { AddForm, useFormButton } from '../jobs/job-forms.js'
+import { JobList } from '../jobs/job-list.js'
+import { Mark } from '../mark.js'
+import { Consumers } from '../pages/consumers.js'
+import { PauseButton, RemovalButtons } from '../pages/group-buttons.js'
+import { GroupTenants } from '../pages/group-tenants.js'
+import { Heading, Loaded } from '../parts.js'
+import { usePolled } from '../poll.js'
+import { GroupSettings } from '../settings/group-settings.js'
+import { countText, groupUrl, momentText } from '../words.js'
+import { healthOf, type QueueFacts } from './health.js'
+import { JobErrors } from './job-errors.js'
+import { QueueStatus } from './queue-status.js'
+
+/** A queue that has finished no job for this long is idle, as in the list of queues. */
+const RECENT_MS = 300_000
+
+const VIEWS = [
+  [undefined, 'Jobs'],
+  ['charts', 'Charts'],
+  ['tenants', 'Tenants'],
+  ['workers', 'Workers'],
+  ['settings', 'Settings'],
+] as const
+
+/** One queue. All that is above its jobs has a fixed height, so that new data moves no row. */
+export function QueuePage(props: {
+  readonly name: string
+  readonly query: Readonly<Record<string, string>>
+}): JSX.Element {
+  const { name, query } = props
+  const groupName = QUEUES_PREFIX + name
+  const groups = usePolled(call('listGroups', { name: groupName }))
+  const filter = filterIn(query)
+  const counts = usePolled(call('countJobs', { queue: name, since: filter.since, until: filter.until }))
+  const [button, close] = useFormButton('Enqueue a job')
+  const group = groups.answer?.items[0]
+  const view = VIEWS.find(([known]) => known === query['view'])?.[0]
+  const known = usePolled(call('getTroubles', { group: groupName }))
+  const troubles = known.answer?.troubles
+  const stats = usePolled(call('getGroupStats', { name: groupName }), 5000).answer
+  // The errors are those of all dead jobs, so their numbers would not fit the counts of a time.
+  const showsErrors = filter.state === 'dead' && !(filter.since || filter.until || filter.text)
+  const refresh = () => {
+    for (const polled of [groups, counts, known]) polled.refresh()
+  }
+  return (
+    <>
+      <header>
+        <Heading title={name} />
+        <p class="about">
+          {group && troubles && (
+            <>
+              <Mark {...healthOf(factsOf(group, stats), troubles, Date.now())} /> {aboutText(group)}
+            </>
+          )}
+        </p>
+        {group?.mayChange && (
+          <div class="buttons">
+            {button}
+            <PauseButton group={group} onDone={groups.refresh} />
+          </div>
+        )}
+      </header>
+      {close && <AddForm queue={name} onClose={close} />}
+      <Loaded from={groups}>
+        {() =>
+          group !== undefined && (
+            <>
+              <div class="tabs">
+                {VIEWS.filter(([one]) => one !== 'tenants' || group.tenants).map(([one, label]) => (
+                  <a key={label} href={groupUrl(groupName, { view: one })} aria-current={one === view || undefined}>
+                    {label}
+                  </a>
+                ))}
+              </div>
+              {view === undefined && (
+                <>
+                  <div class="summary">
+                    {showsErrors && group.dead > 0 ? (
+                      <JobErrors group={groupName} filter={filter} />
+                    ) : (
+                      <QueueStatus queue={group} troubles={troubles ?? []} onDone={refresh} />
+                    )}
+                    <Throughput stats={stats} />
+                  </div>
+                  <Loaded from={counts}>
+                    {(answer) => <JobList group={groupName} counts={answer} filter={filter} onDone={refresh} />}
+                  </Loaded>
+                </>
+              )}
+              {view === 'charts' && <GroupHistory name={groupName} />}
+              {view === 'tenants' && <GroupTenants group={group} tenant={filter.tenant} />}
+              {view === 'workers' && <Consumers group={group} />}
+              {view === 'settings' && (
+                <>
+                  <GroupSettings group={group} onDone={groups.refresh} />
+                  {group.mayChange && (
+                    <>
+                      <h2>Purge or delete</h2>
+                      <div class="buttons">
+                        <RemovalButtons group={group} onDone={groups.refresh} />
+                      </div>
+                    </>
+                  )}
+                </>
+              )}
+            </>
+          )
+        }
+      </Loaded>
+    </>
+  )
+}
+
+function factsOf({ isPaused, pausedUntil, waits = [], dead }: GroupInfo, stats: GroupStats | undefined): QueueFacts {
+  const donePerSec = stats?.series.donePerSec.filter((_, at) => stats.times[at]! > Date.now() - RECENT_MS) ?? []
+  return { isPaused: isPaused || pausedUntil !== undefined, waits, counts: { dead }, recent: { donePerSec } }
+}
+
+function aboutText({ members, pausedUntil }: GroupInfo): string {
+  if (pausedUntil !== undefined) return `A worker has paused it until ${momentText(pausedUntil, Date.now())}`
+  return members === 0 ? 'No worker' : members === 1 ? 'One worker' : `${countText(members)} workers`
+}

@@ -1,0 +1,49 @@
+import type { GroupInfo } from '@gomq/protocol/api/internal'
+import type { JSX } from 'preact'
+import { ask, call } from '../broker.js'
+import { Facts } from '../pages/message-value.js'
+import { Change } from '../parts.js'
+import { groupText } from '../words.js'
+import { settingsOf } from './setting-table.js'
+import { useSettingsForm } from './settings-form.js'
+
+/** The settings of a group or a queue as a form. */
+export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
+  const { group, onDone } = props
+  const { name, mayChange } = group
+  const form = useSettingsForm(settingsOf(group), group, !mayChange)
+  const labels = Object.entries(group.labels ?? {})
+  return (
+    <div class="panel settings">
+      {form.rows}
+      {labels.length > 0 && (
+        <div class="setting">
+          <p>
+            <b>Labels</b> <small>Programs set them.</small>
+          </p>
+          <Facts facts={labels} />
+        </div>
+      )}
+      {mayChange && (
+        <div class="buttons">
+          <Change
+            key={form.question}
+            isMain
+            label="Save settings"
+            isDisabled={!form.isReady}
+            question={form.question}
+            // Also fails if the group is gone, which the change would make again.
+            check={async () => form.check((await ask(call('listGroups', { name }))).items[0]!)}
+            operation="setGroup"
+            input={{ name, ...form.input }}
+            done={() => `The settings of ${groupText(name)} are saved.`}
+            onDone={() => {
+              form.reset()
+              onDone()
+            }}
+          />
+        </div>
+      )}
+    </div>
+  )
+}
