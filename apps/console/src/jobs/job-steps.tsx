@@ -1,5 +1,5 @@
 import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/protocol/api/internal'
-import { isJobEnd } from '@gomq/protocol/internal'
+import { isJobEnd, jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { waitReasonText } from '../pages/group-step.js'
 import { publisherText } from '../pages/message-history.js'
@@ -54,7 +54,7 @@ export function JobSteps(props: {
         {state !== 'done' && <Progress value={job.lastProgress} />}
         {error !== null && error !== failures.at(-1)?.error && (
           <p class="attempt">
-            <q>{error}</q>
+            <q>{jobErrorText(job)}</q>
           </p>
         )}
       </li>

@@ -1,4 +1,5 @@
 import type { JobInfo } from '@gomq/protocol/api/internal'
+import { jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { type Column, Table } from '../parts.js'
 import { momentText, pageUrl, spanText } from '../words.js'
@@ -80,7 +81,7 @@ export function JobTable(props: {
                 ) : job.cancelledBy ? (
                   <span>by {job.cancelledBy}</span>
                 ) : (
-                  job.error !== null && <q title={job.error}>{job.error}</q>
+                  job.error !== null && <q title={jobErrorText(job)!}>{jobErrorText(job)}</q>
                 )}{' '}
                 <span class="dim">{timingText(job, nowMs)}</span>
               </>
