@@ -1,7 +1,7 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/protocol/api/internal'
 
-type Called = 'addJobs' | 'extendLeases' | 'settleMessages' | 'countJobs'
+type Called = 'addJobs' | 'extendLeases' | 'settleMessages' | 'countJobs' | 'getJob'
 
 /** The broker's queues, with the rights of one request's user. Each method may throw a `GomqError`. */
 export interface QueuePort {

@@ -151,3 +151,34 @@ test('only a FIFO queue reports a deletion whose message another worker has', as
   expect(await deleteIn('q')).toEqual({})
   expect((await deleteIn('q.fifo')).message).toContain('has expired')
 })
+
+test('an object with characters that XML forbids arrives as JSON', async () => {
+  const value = { a: '\0\ud800\ufffe\uffff😀' }
+  const { Messages } = await door([{ ...JOB, value, encoding: 'json' }]).json('ReceiveMessage')
+  expect(JSON.parse(Messages[0].Body)).toEqual(value)
+})
+
+test.each([
+  ['a retried dead job is copied again', 2, [true, false]],
+  ['a repeated move makes no second copy', 3, [true]],
+])('%s', async (_, attempt, deduplicated) => {
+  const { json, change } = door([{ ...JOB, attempt }], { 'sqs:RedrivePolicy': policy('dead') })
+  change.mockResolvedValueOnce({ jobs: [{ isDuplicate: true }] })
+  await json('ReceiveMessage')
+  expect(change.mock.calls.flatMap(([, { jobs }]) => (jobs ? 'dedupeId' in jobs[0] : []))).toEqual(deduplicated)
+})
+
+test('a redrive policy lifts the limits that would end a job without a copy', async () => {
+  const { json, change } = door()
+  await json('SetQueueAttributes', { Attributes: { RedrivePolicy: policy('dead') } })
+  expect(change.mock.lastCall![1]).toMatchObject({ maxAttempts: 1000, maxInterruptions: false })
+})
+
+test('the first receive is the start of the first attempt, or else the time of sending', async () => {
+  const { json, change } = door([1, 2, 2].map((attempt) => ({ ...JOB, attempt })))
+  change.mockResolvedValueOnce({ failures: [{ attempt: 1, startedAt: 70 }] })
+  change.mockRejectedValueOnce(new GomqError('LIMIT_EXCEEDED', 'why'))
+  expect((await json('ReceiveMessage', { MaxNumberOfMessages: 3, AttributeNames: ['All'] })).Messages).toMatchObject(
+    ['1000', '70', '5'].map((ms) => ({ Attributes: { ApproximateFirstReceiveTimestamp: ms } })),
+  )
+})

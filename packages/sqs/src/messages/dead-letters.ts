@@ -15,19 +15,27 @@ const DEDUPE_MS = 24 * 3_600_000
 export async function withoutDeadLetters(
   port: QueuePort,
   source: string,
-  { target, maxReceiveCount }: RedrivePolicy,
+  policy: RedrivePolicy,
   items: readonly TakenItem[],
 ): Promise<TakenItem[]> {
-  const isDead = ({ attempt }: TakenItem) => attempt > maxReceiveCount
-  await Promise.all(items.filter(isDead).map((item) => move(port, source, target, item)))
+  const isDead = ({ attempt }: TakenItem) => attempt > policy.maxReceiveCount
+  await Promise.all(items.filter(isDead).map((item) => move(port, source, policy, item)))
   return items.filter((item) => !isDead(item))
 }
 
 /** Stores the copy before the original ends, so that a crash between the two steps loses nothing. */
-async function move(port: QueuePort, source: string, target: string, item: TakenItem): Promise<void> {
+async function move(port: QueuePort, source: string, policy: RedrivePolicy, item: TakenItem): Promise<void> {
+  const { target, maxReceiveCount } = policy
   let fate = `copied to the queue ${target}`
   try {
-    await port.call('addJobs', { queue: target, jobs: [copyOf(item, source, queueNamed(port, target))] })
+    const copy = copyOf(item, source, queueNamed(port, target))
+    const once = { ...copy, dedupeId: `dead ${item.id ?? item.offset}`, dedupeMs: DEDUPE_MS }
+    const { jobs } = await port.call('addJobs', { queue: target, jobs: [once] })
+    if (jobs[0]!.isDuplicate) {
+      // The first attempt over the limit repeats no move. So the dead job was retried, and has failed again.
+      if (item.attempt === maxReceiveCount + 1) await port.call('addJobs', { queue: target, jobs: [copy] })
+      else fate = `${fate} earlier`
+    }
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     // A full broker must still deliver the other messages. This one comes back when its lease ends.
@@ -58,7 +66,5 @@ function copyOf(item: TakenItem, source: string, target: Queue): CheckedInputOf<
     kind: item.kind,
     tenant: item.tenant || undefined,
     ttlMs: target.retentionMs,
-    dedupeId: `dead ${id}`,
-    dedupeMs: DEDUPE_MS,
   }
 }

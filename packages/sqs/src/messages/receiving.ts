@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import type { TakenItem } from '@gomq/protocol/api/internal'
 import type { Call } from '../action.js'
 import { md5 } from '../digest.js'
@@ -6,7 +7,7 @@ import type { QueuePort } from '../queue-port.js'
 import { ACCOUNT } from '../queues/addresses.js'
 import { type Queue, queueOf } from '../queues/queue.js'
 import { leaseMsOf } from '../queues/queue-attributes.js'
-import { isAllowedText } from '../wire/characters.js'
+import { isAllowedText, jsonText } from '../wire/characters.js'
 import { withoutDeadLetters } from './dead-letters.js'
 import { attributesIn, type Note, noteOf } from './job-headers.js'
 import { attributesJson, attributesMd5, chosenAttributes } from './message-attributes.js'
@@ -30,7 +31,9 @@ export async function receiveMessage(call: Call): Promise<object> {
   if (items.length === 0) return {}
   if (visibilitySec === 0) await port.call('settleMessages', { items: items.map(({ receipt }) => releaseOf(receipt)) })
 
-  const Messages = items.map((item) => {
+  const wantsFirst = systemNames.includes('All') || systemNames.includes('ApproximateFirstReceiveTimestamp')
+  const firstMs = wantsFirst ? await Promise.all(items.map((item) => firstReceiveMsOf(port, item))) : []
+  const Messages = items.map((item, i) => {
     const [note, Body] = [noteOf(item), bodyOf(item)]
     const attributes = filters.length === 0 ? [] : chosenAttributes(attributesIn(item, note), filters)
     return {
@@ -39,7 +42,7 @@ export async function receiveMessage(call: Call): Promise<object> {
       Body,
       MD5OfBody: md5(Body),
       Attributes:
-        systemNames.length === 0 ? undefined : only(systemNames, systemAttributesOf(queue, item, note, port.nowMs())),
+        systemNames.length === 0 ? undefined : only(systemNames, systemAttributesOf(queue, item, note, firstMs[i])),
       MessageAttributes: attributesJson(attributes),
       MD5OfMessageAttributes: attributesMd5(attributes),
     }
@@ -60,19 +63,31 @@ async function take(port: QueuePort, queue: Queue, max: number, waitMs: number, 
 
 /** A job from Node.js may have any value. What is no text for SQS arrives in base64. */
 function bodyOf({ value, encoding }: TakenItem): string {
-  const text = encoding === 'json' ? JSON.stringify(value ?? null) : String(value)
+  if (encoding === 'json') return jsonText(value ?? null)
+  const text = String(value)
   return isAllowedText(text) ? text : Buffer.from(text).toString('base64')
 }
 
-function systemAttributesOf({ isFifo }: Queue, item: TakenItem, note: Note, nowMs: number): object {
+/** Undefined if the broker cannot tell. The job is leased by now, so a refusal must not fail the receive. */
+async function firstReceiveMsOf(port: QueuePort, { id, attempt }: TakenItem): Promise<number | undefined> {
+  if (attempt === 1) return port.nowMs()
+  try {
+    const { failures } = await port.call('getJob', { id, valueLength: 1 })
+    return failures?.find((failure) => failure.attempt === 1)?.startedAt
+  } catch (error) {
+    if (error instanceof GomqError) return undefined
+    throw error
+  }
+}
+
+function systemAttributesOf({ isFifo }: Queue, item: TakenItem, note: Note, firstMs: number | undefined): object {
   const SentTimestamp = note.SentTimestamp ?? String(item.timestamp)
   const receives = item.attempt + (Number(note.earlierReceives) || 0)
   return {
     SenderId: ACCOUNT,
     SentTimestamp,
     ApproximateReceiveCount: String(receives),
-    // A take does not tell when the first attempt began.
-    ApproximateFirstReceiveTimestamp: receives === 1 ? String(Math.floor(nowMs)) : SentTimestamp,
+    ApproximateFirstReceiveTimestamp: firstMs === undefined ? SentTimestamp : String(Math.floor(firstMs)),
     MessageGroupId: note.MessageGroupId ?? (isFifo ? item.key : item.tenant || undefined),
     MessageDeduplicationId: note.MessageDeduplicationId,
     SequenceNumber: note.SequenceNumber,

@@ -90,7 +90,11 @@ export function settingsFor(
   return {
     labels: Object.fromEntries(Object.entries(changed).map(([name, value]) => [ATTRIBUTE_LABEL + name, value || null])),
     ...(visibility && { ackTimeoutMs: leaseMsOf(Number(visibility)) }),
-    ...(policy && { maxAttempts: GROUP_ATTEMPTS_MAX, keep: { dead: { ms: 1000 * Number(retention) } } }),
+    ...(policy && {
+      maxAttempts: GROUP_ATTEMPTS_MAX,
+      maxInterruptions: false,
+      keep: { dead: { ms: 1000 * Number(retention) } },
+    }),
   }
 }
 

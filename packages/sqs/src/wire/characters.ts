@@ -10,3 +10,8 @@ export function isAllowedText(text: string): boolean {
 export function xmlText(text: string): string {
   return text.replace(FORBIDDEN, '\ufffd').replace(/[&<>\r]/g, (character) => `&#${character.charCodeAt(0)};`)
 }
+
+/** A value as JSON, with escapes for the characters that SQS forbids. */
+export function jsonText(value: unknown): string {
+  return JSON.stringify(value).replace(FORBIDDEN, (character) => `\\u${character.charCodeAt(0).toString(16)}`)
+}

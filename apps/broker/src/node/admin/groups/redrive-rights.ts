@@ -13,7 +13,7 @@ export async function checkRedriveRights(
   { labels }: SomeGroupSettings,
 ): Promise<void> {
   if (labels === undefined || requester.isAdministrator) return
-  const target = (await import('@gomq/sqs')).redriveTargetIn(labels)
+  const target = (await import('@gomq/sqs/internal')).redriveTargetIn(labels)
   if (target === undefined) return
   requester.reads(group)
   requester.publishes(jobTopicOf(groupOfQueue(target), {}))

@@ -1,4 +1,4 @@
-import type { SqsAnswer, SqsRequest } from '@gomq/sqs'
+import type { SqsAnswer, SqsRequest } from '@gomq/sqs/internal'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { logChange } from '../../../audited-change.js'
 import type { Broker } from '../../../broker.js'
@@ -97,7 +97,8 @@ export class SqsRoutes {
 }
 
 async function load(secret: string | undefined) {
-  const { AccessKeys, answerRequest, errorAnswer } = await import('@gomq/sqs')
+  const { AccessKeys } = await import('@gomq/sqs')
+  const { answerRequest, errorAnswer } = await import('@gomq/sqs/internal')
   return { keys: new AccessKeys(secret), answerRequest, errorAnswer }
 }
 
