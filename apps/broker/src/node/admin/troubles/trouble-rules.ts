@@ -183,6 +183,8 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
     ...{ kind: 'noWorker', alert: 'GomqGroupStuck' },
     textOf: (group) =>
       group.view.members.length === 0 &&
+      // An HTTP or SQS worker is no member between two polls.
+      !group.waits?.some(({ reason }) => reason === 'busy') &&
       !group.view.isPaused &&
       andWaiting(`has no ${isOfQueue(group.view.name) || group.jobs ? 'worker' : 'consumer'}`, group),
   },

@@ -114,3 +114,12 @@ test('the metrics of a queue have the reason and the age of its jobs', async () 
   expect(text).toContain('gomq_group_open_jobs{group="$queues/q",reason="noWorker"} 1\n')
   expect(text.match(/^gomq_group_lag_seconds\S+ \d{4}$/gm)).toHaveLength(2)
 })
+
+test('a queue has a worker between two polls, until the polls stop', async () => {
+  const { scheduler, send, texts, add } = await scene()
+  await send('POST', '/v1/groups/take', { queue: 'q' })
+  await add()
+  expect(await texts()).toEqual([])
+  scheduler.move(HOUR_MS)
+  expect(await texts()).toContain('The queue q has no worker, and 1 job waits.')
+})
