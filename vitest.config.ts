@@ -44,10 +44,13 @@ const withoutExtraCertificates = {
   TEST_REGISTRY_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
 }
 
-/** Sorts as Vitest does, but the tests of clusters come first. They take longest, and would run alone at the end. */
-class ClustersFirst extends BaseSequencer {
+/** The folders with the longest test files, which would run alone at the end. */
+const LONG = /\/(e2e\/test\/(cluster|released|smoke)|tools\/api|sim\/test)\//
+
+/** Sorts as Vitest does, but the {@link LONG} files come first. */
+class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rankOf = ({ moduleId }: TestSpecification) => Number(!moduleId.includes('/e2e/test/cluster/'))
+    const rankOf = ({ moduleId }: TestSpecification) => Number(!LONG.test(moduleId))
     return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b))
   }
 }
@@ -101,7 +104,7 @@ export default defineConfig(({ mode }) => {
     test: {
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       maxWorkers: 4,
-      sequence: { sequencer: ClustersFirst },
+      sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [
         {

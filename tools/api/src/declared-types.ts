@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { API, type Symbol as Declared, type Project } from 'typescript/unstable/sync'
+import { API, type Checker, type Symbol as Declared, type Project } from 'typescript/unstable/sync'
 import { type Break, Comparison } from './comparison.js'
 import { entryPointsOf, packagesOfCheckout, packagesOfRelease } from './entry-points.js'
 
@@ -32,6 +32,7 @@ export class DeclaredTypes {
   readonly #released = new Map<string, Map<string, string>>()
   readonly #api: API
   readonly #project: Project
+  readonly #checker: Checker
 
   /** @param edit  changes a file as the compiler reads it, to plant a fault */
   constructor(edit?: (path: string, text: string) => string) {
@@ -51,6 +52,7 @@ export class DeclaredTypes {
     const readFile = (path: string) => (existsSync(path) ? edit?.(path, readFileSync(path, 'utf8')) : undefined)
     this.#api = new API({ cwd: this.#directory, ...(edit && { fs: { readFile } }) })
     this.#project = this.#api.updateSnapshot({ openProjects: [config] }).getProjects()[0]!
+    this.#checker = remembering(this.#project.checker)
   }
 
   /**
@@ -58,7 +60,7 @@ export class DeclaredTypes {
    * @param only  an entry point; without it, all
    */
   breaksSince(release: string, isLeftOut: (name: string) => boolean, only?: string): Break[] {
-    const comparison = new Comparison(this.#project.checker, isLeftOut)
+    const comparison = new Comparison(this.#checker, isLeftOut)
     for (const [entry, file] of this.#released.get(release)!)
       if (only === undefined || entry === only)
         comparison.compareModules(entry, this.#moduleOf(file)!, this.#moduleOf(this.#today.get(entry)))
@@ -107,4 +109,20 @@ export class DeclaredTypes {
       }
     }
   }
+}
+
+/** Asks each question about types, symbols and signatures once, because each is a call to another process. */
+function remembering(checker: Checker): Checker {
+  const answers = new Map<string, unknown>()
+  const keyOf = (value: unknown): unknown =>
+    Array.isArray(value) ? value.map(keyOf) : ((value as { id?: number }).id ?? value)
+  return new Proxy(checker, {
+    get:
+      (_, name: keyof Checker) =>
+      (...args: unknown[]) => {
+        const key = name + JSON.stringify(keyOf(args))
+        if (!answers.has(key)) answers.set(key, Reflect.apply(checker[name] as () => unknown, checker, args))
+        return answers.get(key)
+      },
+  })
 }
