@@ -53,7 +53,7 @@ importers:
         specifier: 0.4.2
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.7.0
+        specifier: 0.6.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.7.0
