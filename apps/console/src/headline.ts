@@ -9,7 +9,7 @@ export interface Evidence<Answer> {
 }
 
 /** The first sentence of the overview. It says that all is well only if fresh answers of the broker say so. */
-export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>): string {
+export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>, queues: Evidence<unknown>): string {
   if (health.error !== undefined) return 'The broker does not answer.'
   if (health.answer === undefined || health.isOld) return 'Overview'
   if (health.answer.publishes === 'refused') return 'Publishes are refused.'
@@ -17,7 +17,12 @@ export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>):
   if (known.error !== undefined) return 'The state of the broker is not known.'
   if (known.answer === undefined || known.isOld) return 'Overview'
   const { troubles, count, isLimited } = known.answer
-  if (count === 0) return isLimited ? 'No alerts for your queues and groups.' : 'All is well.'
+  if (count === 0) {
+    // A queue is stuck for a while before it has an alert.
+    if (queues.error !== undefined) return 'The state of the queues is not known.'
+    if (queues.answer === undefined || queues.isOld) return 'Overview'
+    return isLimited ? 'No alerts for what you have access to.' : 'All is well.'
+  }
   const needy = bySubject(troubles).map(([first]) => first!)
   const counted = (noun: string, subjects: readonly Trouble['subject'][]) => {
     const { length } = needy.filter(({ subject }) => subjects.includes(subject))

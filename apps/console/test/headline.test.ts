@@ -15,7 +15,7 @@ const FAILED = { error: new Error('no answer'), isOld: true }
 
 test.each([
   ['All is well.', HEALTH, NONE],
-  ['No alerts for your queues and groups.', HEALTH, { answer: { ...NONE.answer, isLimited: true } }],
+  ['No alerts for what you have access to.', HEALTH, { answer: { ...NONE.answer, isLimited: true } }],
   ['The broker does not answer.', { ...HEALTH, ...FAILED }, NONE],
   ['The state of the broker is not known.', HEALTH, { ...NONE, ...FAILED }],
   ['Overview', HEALTH, { ...NONE, isOld: true }],
@@ -27,5 +27,14 @@ test.each([
   ['The cluster and one queue need attention.', HEALTH, troublesOf(['queue', '$queues/a'], ['cluster'])],
   ['At least one group needs attention.', HEALTH, { answer: { ...troublesOf(['group', 'a']).answer, count: 2 } }],
 ] as const)('the headline says %j', (headline, health, troubles) => {
-  expect(headlineOf(health, troubles)).toBe(headline)
+  expect(headlineOf(health, troubles, { answer: [] })).toBe(headline)
+})
+
+test.each([
+  ['Overview', NONE, {}],
+  ['Overview', NONE, { answer: [], isOld: true }],
+  ['The state of the queues is not known.', NONE, FAILED],
+  ['The archive needs attention.', troublesOf(['archive']), FAILED],
+])('without a fresh list of queues the headline says %j', (headline, troubles, queues) => {
+  expect(headlineOf(HEALTH, troubles, queues)).toBe(headline)
 })

@@ -435,6 +435,29 @@ test('eight jobs fit a laptop, and none moves under the pointer when jobs and re
   await expect.poll(async () => (await rowsOf(page))[0]).toContain(newest.id)
 })
 
+test('no queue of a narrow overview moves under the pointer when one gets into trouble', async () => {
+  await mq.queue('yak').add(1)
+  const { items } = (await (await fetch(`${broker.httpUrl}/v1/queues?after=y`)).json()) as { items: object[] }
+  const stuck = (name: string) => ({ ...items[0], name, group: `$queues/${name}` })
+  const queues: object[] = ['a', 'b', 'c'].map((name) => ({ ...stuck(name), waits: [] }))
+  const page = await open('cluster')
+  await page.route(/v1\/queues/, (route) => route.fulfill({ json: { items: queues } }))
+  await page.route(/v1\/troubles/, (route) => route.fulfill({ json: { troubles: [], count: 0, isLimited: true } }))
+  // In a page that is scrolled, the browser itself would keep the place.
+  await page.setViewportSize({ width: 1199, height: 1200 })
+  await follow(page, 'Overview')
+  await see(page, 'Throughput')
+  const last = page.getByRole('link', { name: 'c', exact: true })
+  await see(page, 'No alerts')
+  await last.hover()
+  const place = await last.boundingBox()
+  queues.splice(1, 2, stuck('b'), stuck('c'))
+  await see(page, '2 queues need attention.')
+  expect(await last.boundingBox()).toEqual(place)
+  await page.mouse.move(0, 0)
+  await expect.poll(async () => (await page.locator('.held').boundingBox())!.height).toBeGreaterThan(50)
+})
+
 test('the buttons of a wait resume a tenant, raise its limit and run the retries', async () => {
   const queue = mq.queue<number>('advised', {
     tenants: { rate: { count: 1, perMs: 3_600_000 } },

@@ -1,6 +1,7 @@
 import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
 import { RecentLines, useRecent } from '../charts/recent-lines.js'
 import { headlineOf } from '../headline.js'
@@ -24,16 +25,20 @@ const REFUSED_TOPIC = 'dead/mqtt/refused'
 export function OverviewPage(): JSX.Element {
   const health = usePolled(HEALTH)
   const known = usePolled(call('getTroubles', {}))
-  const queues = useQueueRows(known.answer?.troubles).answer ?? []
+  const rows = useQueueRows(known.answer?.troubles)
+  const queues = rows.answer ?? []
   const groups = usePolled(call('listGroups', { limit: 1000 }))
   const recent = useRecent('15m')
   const { publishes, diskLastsSec } = health.answer ?? {}
   const needs = known.answer && withHeldQueues(known.answer, queues)
   const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
+  // Alerts that come and go must not move the queues below them while the mouse points at one.
+  const cards = useRef<HTMLDivElement>(null)
+  const [heldPx, setHeldPx] = useState<number>()
   return (
     <>
-      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs })}</Heading>
-      <Failure error={health.error ?? known.error ?? groups.error} />
+      <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows)}</Heading>
+      <Failure error={health.error ?? known.error ?? rows.error ?? groups.error} />
       {health.answer !== undefined && !health.isOld && publishes === undefined && (
         <p class="sub">
           {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
@@ -47,7 +52,13 @@ export function OverviewPage(): JSX.Element {
         </p>
       )}
       <ArchiveLine />
-      <TroubleCards troubles={needs?.troubles ?? []} />
+      <div
+        ref={cards}
+        class="held"
+        style={{ height: heldPx === undefined || queues.length === 0 ? 'auto' : `${heldPx}px` }}
+      >
+        <TroubleCards troubles={needs?.troubles ?? []} />
+      </div>
       <RefusedMessages />
       {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}
       <RecentLines recent={recent}>
@@ -57,7 +68,12 @@ export function OverviewPage(): JSX.Element {
               <h2>Queues</h2>
               {queues.length > LISTED_MAX && <a href={pageUrl('queues')}>All {countText(queues.length)} queues</a>}
             </div>
-            <QueueTable queues={queues} rowsMax={LISTED_MAX} />
+            <div
+              onPointerEnter={() => setHeldPx(cards.current?.getBoundingClientRect().height)}
+              onPointerLeave={() => setHeldPx(undefined)}
+            >
+              <QueueTable queues={queues} rowsMax={LISTED_MAX} />
+            </div>
           </>
         )}
         {others.length > 0 && (
