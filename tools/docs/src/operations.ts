@@ -1,7 +1,7 @@
 import type { JsonSchema } from '../../../packages/protocol/src/api/json-schema.js'
 import { isInQuery } from '../../../packages/protocol/src/api/operation.js'
 import { OPERATIONS, type OperationName } from '../../../packages/protocol/src/api/operation-table.js'
-import { RIGHT_WORDS } from '../../../packages/protocol/src/api/required-right.js'
+import { type RequiredRight, RIGHT_WORDS } from '../../../packages/protocol/src/api/required-right.js'
 import { markdownTable } from './printed-block.js'
 
 type AnyOperation = (typeof OPERATIONS)[OperationName]
@@ -16,7 +16,7 @@ export function printOperations(): string {
   const places = new Map<string, string>()
   return operations
     .flatMap((operation) => {
-      const { method, path, summary, right, answer } = operation
+      const { method, path, summary, answer } = operation
       const title = `${method} ${path}`
       const entry = entryOf(answer.shape.schema)
       const answers = (answer.shape.schema['oneOf'] as JsonSchema[] | undefined) ?? [entry ?? answer.shape.schema]
@@ -29,7 +29,7 @@ export function printOperations(): string {
       })
       return [
         `### ${title}`,
-        `${summary} Permission: ${RIGHT_WORDS[right]}.`,
+        `${summary} Permission: ${permissionOf(operation)}.`,
         ...inputOf(operation, entry !== undefined),
         entry ? 'The answer is a [list](#lists) of these entries.' : answer.description,
         ...tables,
@@ -38,16 +38,33 @@ export function printOperations(): string {
     .join('\n\n')
 }
 
+/** The permission of a route, in words. A POST that needs `subscribe` is a worker's, which a queue or an owner restricts. */
+export function permissionOf({ method, right }: { readonly method: string; readonly right: RequiredRight }): string {
+  return method === 'POST' && right === 'subscribe'
+    ? 'subscribe to the topics or the queue; for a queue also publish, administer or own it; for a group with an owner also administer or own it'
+    : RIGHT_WORDS[right]
+}
+
 function inputOf(operation: AnyOperation, isList: boolean): string[] {
   const rows = Object.entries(operation.input)
     .filter(([name]) => !isList || !PAGING.includes(name))
-    .map(([name, { schema, isRequired }]) => [
-      `\`${name}\``,
-      isInQuery(operation, name) ? 'query' : 'body',
-      `${typeOf(schema)}${boundsOf(schema)}${isRequired ? '; required' : ''}${defaultOf(schema)}`,
-      String(schema['description'] ?? ''),
-    ])
+    .flatMap(([name, { schema, isRequired }]) =>
+      inputRowsOf(name, isInQuery(operation, name) ? 'query' : 'body', schema, Boolean(isRequired)),
+    )
   return rows.length === 0 ? [] : [markdownTable(['input', 'in', 'type', 'meaning'], rows)]
+}
+
+/** The row of an input, and the rows of its fields or of its items' fields. */
+function inputRowsOf(name: string, place: string, schema: JsonSchema, isRequired: boolean): string[][] {
+  const items = schema['items'] as JsonSchema | undefined
+  const required = ((items ?? schema)['required'] ?? []) as string[]
+  const type = `${typeOf(schema)}${boundsOf(schema)}${isRequired ? '; required' : ''}${defaultOf(schema)}`
+  return [
+    [`\`${name}\``, place, type, String(schema['description'] ?? '')],
+    ...Object.entries(propertiesOf(items ?? schema)).flatMap(([field, property]) =>
+      inputRowsOf(`${name}${items ? '[]' : ''}.${field}`, place, property, required.includes(field)),
+    ),
+  ]
 }
 
 /** The schema of the entries, if the answer is a page of a list. */

@@ -3,7 +3,7 @@ import { silentLog } from '../../../apps/broker/src/broker-log.js'
 import { httpRoutes } from '../../../apps/broker/src/node/http/http-server.js'
 import { commandRights } from '../../../apps/gomqctl/src/program/reference.js'
 import { PACKET_RIGHTS } from '../../../packages/engine/src/users/packet-rights.js'
-import { RIGHT_WORDS } from '../../../packages/protocol/src/api/required-right.js'
+import { permissionOf } from './operations.js'
 import { markdownTable } from './printed-block.js'
 
 const PACKET_WORDS: Readonly<Record<(typeof PACKET_RIGHTS)[keyof typeof PACKET_RIGHTS], string>> = {
@@ -20,7 +20,10 @@ export function printRouteRights(): string {
   const placeOf = ({ paths, method }: (typeof routes)[number]) => `${paths[0]} ${method}`
   const rows = routes
     .toSorted((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1))
-    .map(({ method, paths, right }) => [paths.map((path) => `\`${method} ${path}\``).join(', '), RIGHT_WORDS[right]])
+    .map(({ method, paths, right }) => [
+      paths.map((path) => `\`${method} ${path}\``).join(', '),
+      permissionOf({ method, right }),
+    ])
   return markdownTable(['route', 'permission'], rows)
 }
 

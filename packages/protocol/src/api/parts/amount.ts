@@ -32,12 +32,17 @@ export const DURATION_PATTERN = '^ *[0-9].*[A-Za-z] *$'
 
 /** The field for a time that cannot be null: milliseconds, or a duration such as `'12h'`. */
 export function milliseconds(min: number, max: number, description: string): Field<number> {
-  const whole = wholeNumber(min, max, `${description} Or a duration such as \`12h\`.`)
+  const isInRange = (ms: number) => ms >= min && ms <= max
+  const example = ['12h', '10s'].find((text) => isInRange(parseDuration(text)!)) ?? `${max}ms`
+  const whole = wholeNumber(min, max, `${description} Or a duration such as \`${example}\`.`)
   return {
     schema: { ...whole.schema, type: ['integer', 'string'], pattern: DURATION_PATTERN },
     parse: (value, name) =>
       typeof value === 'string'
-        ? whole.parse(parseDuration(value) ?? refuse(`${name} is not an integer, or a duration such as '12h'`), name)
+        ? whole.parse(
+            parseDuration(value) ?? refuse(`${name} is not an integer, or a duration such as '${example}'`),
+            name,
+          )
         : whole.parse(value, name),
   }
 }
