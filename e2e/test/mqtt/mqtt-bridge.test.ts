@@ -53,7 +53,7 @@ test("the bridge of the guide passes messages between Mosquitto's devices and Go
 }) => {
   skip(mosquittoMissing !== undefined, mosquittoMissing)
   const gomq = await embeddedBroker({ mqtt: '127.0.0.1:0' })
-  const guide = await readFile(new URL('../../../docs/guides/from-mosquitto.md', import.meta.url), 'utf8')
+  const guide = await readFile(new URL('../../../docs/reference/moving.md', import.meta.url), 'utf8')
   const bridge = blocksOf(guide).find(({ text }) => text.startsWith('connection '))!.text
   for (const notifications of ['', 'notifications false\n']) {
     const address = gomq.mqttUrl!.replace('mqtt://', '')
