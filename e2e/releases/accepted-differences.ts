@@ -117,23 +117,9 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'wrong',
-    reason: 'A restore that had succeeded was reported as a mistake when its Job ran again.',
-    line: 'Repeating a finished restore from an archive succeeds and changes nothing',
-    releases: ['0.4.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
     reason: 'An erasure reported success while a broker or the archive still had the bytes.',
     line: 'An erasure reports it while a broker or the archive is unavailable',
     releases: ['0.4.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'unsafe',
-    reason: 'A user read messages and results that were denied to it.',
-    line: '`--deny` also hides dead letters and child jobs',
-    releases: ['0.3.0', '0.4.0'],
     shownBy: [],
   },
   {
@@ -152,13 +138,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'wrong',
-    reason: 'The message was still delivered, and the count said that it had begun or was done.',
-    line: 'While the feature level is held at 3, `group.cancel()` throws',
-    releases: ['0.4.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
     reason: 'A setting was dropped in silence, and a correct request was called a mistake.',
     line: 'Brokers before 0.4.0 refuse a consumer with `mqttErrors`',
     releases: ['0.4.0'],
@@ -168,42 +147,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     ground: 'kept',
     reason: 'Programs of 0.4.0 mean the option by such a value.',
     line: '`batch`, `rate`, `tenants`, `mqttErrors`, `parseJson`, and `request` in',
-    releases: ['0.2.0', '0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason:
-      'A message ran after its cancellation if it had not failed before. No client could publish below `$results/`.',
-    line: '`group.cancel()` cancels any message that has not started',
-    releases: ['0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'The first MQTT worker took a whole backlog, and those that joined after it stayed idle.',
-    line: 'Slow MQTT 5 workers get fewer messages at once, unless they set Receive',
-    releases: ['0.2.0', '0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'A broker that had been off dropped subscriptions with their backlog.',
-    line: 'Native sessions can outlast 7 days, and broker downtime does not count',
-    releases: ['0.1.0', '0.2.0', '0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'Deleted messages came back, and groups ran them.',
-    line: 'Changing policies no longer brings removed messages back',
-    releases: ['0.1.0', '0.2.0', '0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'Jobs that nobody had done were removed in silence, and shown as done.',
-    line: 'Groups also emit `missed`',
     releases: ['0.2.0', '0.3.0'],
     shownBy: [],
   },
@@ -302,13 +245,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     shownBy: [],
   },
   {
-    ground: 'words',
-    reason: 'The old program knows the folder only as one that it did not make.',
-    line: 'The old `gomqctl log verify` reports `staging',
-    releases: ['0.1.0'],
-    shownBy: [],
-  },
-  {
     ground: 'wrong',
     reason: 'Release 0.1.0 stored something else than what was published, in part the memory of the process.',
     line: 'The client refuses payloads that would arrive damaged',
@@ -397,27 +333,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'kept',
-    reason: 'Programs that were written for Mosquitto know this code.',
-    line: 'A wrong MQTT 3.1.1 password gets return code 5',
-    releases: ['0.2.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'The device sent the message for ever, or the broker acknowledged it and did not store it.',
-    line: 'Oversized MQTT 3.1.1 messages become dead letters',
-    releases: ['0.2.0', '0.3.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'wrong',
-    reason: 'A will is a message, and has the limit of one.',
-    line: 'Oversized wills are refused',
-    releases: ['0.2.0'],
-    shownBy: [],
-  },
-  {
-    ground: 'kept',
     reason: 'People look for the console at the address of the broker.',
     line: '`GET /` serves the console',
     releases: ['0.1.0', '0.2.0'],
@@ -454,7 +369,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   ...withoutCalls(
     ['0.1.0', '0.2.0'],
     [
-      ['wrong', 'Operators saw a client where there was none.', '`/healthz` counts only client connections'],
       ['unsafe', "Messages are nobody else's business.", 'New data files are private, unless you pass `--group-read`'],
       [
         'unsafe',
@@ -467,11 +381,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         '`/readyz` fails on a follower that is behind',
       ],
       ['wrong', 'Probes and scripts should learn that no message can be stored.', 'everywhere while publishes wait'],
-      [
-        'unsafe',
-        'A consumer could write among the messages of others.',
-        'A dead letter omits the error if its topic is denied to the consumer or',
-      ],
       [
         'unsafe',
         'A client chooses its id, and could choose its rights.',
@@ -492,11 +401,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'A job that must run at most once ran twice.',
         'With `maxAttempts: 1`, an interrupted message becomes a dead letter',
       ],
-      [
-        'unsafe',
-        'A restart skipped jobs, and gave retries to the wrong handler.',
-        'A topic that returns to a group continues',
-      ],
     ],
   ),
   ...withoutCalls(
@@ -504,15 +408,9 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [
       [
         'unsafe',
-        'A user read errors of topics that it may not read, and answers after it had lost the right.',
-        'Lists and repeated requests hide what the user may not read',
-      ],
-      [
-        'unsafe',
         'A client without a user made a responder write where that client may not.',
         'Anonymous clients need a permission for their `reply-to` topic',
       ],
-      ['wrong', 'Jobs were lost, and their history said that they were done.', 'A seek is refused if it would lose'],
       [
         'unsafe',
         'A user read topics that were denied to it.',
@@ -520,23 +418,9 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ],
       [
         'wrong',
-        'A cluster with a dead broker looked whole, and the alert missed the dead letters of a new leader.',
-        '`GET /v1/cluster` and `gomqctl cluster` list a dead broker',
-      ],
-      ['words', "People search for the field's usual words.", 'Help texts are reworded'],
-      [
-        'wrong',
-        'A reminder was sent twice, and a debounce swallowed later messages.',
-        'The id of a delayed message holds while',
-      ],
-      ['wrong', 'A message that `deliverNow` had counted never came.', 'Once due, it cannot be cancelled or replaced'],
-      ['wrong', 'A delayed message is never early.', 'A message with `replace` and no `maxWaitMs` is never early.'],
-      [
-        'wrong',
         "An import with ids exhausted the client's memory.",
         "Messages with a `dedupeId` use the client's buffer",
       ],
-      ['wrong', '`cancel` returned 0 for a message that it had cancelled.', 'A resent call gets its original answer'],
       [
         'wrong',
         'A device lost its topics when a user could read them.',
@@ -548,12 +432,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'Dead letters include the errors of subscribe-only consumers, unless you',
       ],
       ['wrong', 'A repeated request ran a schedule twice.', 'A repeated request takes effect once'],
-      ['wrong', 'An acknowledged message was dropped.', 'The `ttlMs` of a delayed message counts from its delivery.'],
-      ['wrong', 'A disk that was full of delayed jobs never drained.', 'Delayed messages that are due may use half'],
       ['wrong', 'Schedules ran at the time of another country.', 'New schedules refuse abbreviations such as `BST`'],
-      ['wrong', 'A run began while an earlier one was open.', '`skipWhileOpen` considers all unfinished runs'],
-      ['wrong', 'Runs of the time that had passed never came.', '`moveClock` triggers every run that it passes'],
-      ['wrong', 'Tests with fake timers hung.', 'Client and broker ignore fake timers'],
     ],
   ),
   ...withoutCalls(
@@ -569,11 +448,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'Handlers used up their attempts before the database was open.',
         '`GomqServer` waits for it, and obeys `startWorkers: false`',
       ],
-      [
-        'wrong',
-        'Events were lost, and guards were left out.',
-        'Filters cannot suppress retries, and scoped guards run for workers',
-      ],
       ['wrong', 'The values before the last one were dropped.', '`GomqClientProxy.send` emits every streamed value'],
       ['wrong', 'A method ran at the times of another.', 'Each `@GomqSchedule` needs its own name'],
     ],
@@ -583,23 +457,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [
       ['unsafe', 'A deployment broke off programs in the middle of a job.', '`gomqctl work` no longer passes SIGTERM'],
       ['unsafe', 'The messages of other topics were dropped, too.', '`groups discard` refuse `--topic`'],
-      ['wrong', 'A job ran after its caller was told that it would not.', 'A cancelled job is never delivered again'],
       ['wrong', 'Purged jobs ran later, and others stayed queued for ever.', 'A purge also cancels the delayed and'],
-      [
-        'wrong',
-        'A message ran twice at once, or beside the next of its key.',
-        'After a seek or purge, a running message holds its key and concurrency',
-      ],
-      ['wrong', 'A redriven job had lost its state and its children.', 'A dead job is kept as long as its dead letter'],
-      ['wrong', 'A job ran although its caller had cancelled it.', '`outbox.cancel` with the id of a duplicate'],
       [
         'wrong',
         'A late relay delivered messages that had expired.',
         '`ttlMs` counts from the commit, so a message can expire in the outbox',
       ],
       ['unsafe', 'Clients could fill a small heap and end the broker.', 'With less than 4 GiB of memory'],
-      ['wrong', 'A copy was taken for the first job.', '`POST /v1/publish/copy` drops the header `gomq-job`'],
-      ['wrong', 'A cancelled message was shown as done.', 'The state of a message in its history may be `unknown`'],
     ],
   ),
   ...withoutCalls(
@@ -702,7 +566,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'A schema checks a payload as it will arrive',
       ],
       ['wrong', 'It was another text, such as A for 65.', '`message.text` of a number or an object is its JSON'],
-      ['unsafe', 'It removed or replayed everything.', 'A time of our years in seconds is refused'],
+      ['unsafe', 'It removed or replayed everything.', 'A Unix time in seconds is refused'],
       [
         'unsafe',
         'The job failed on every attempt, and repeated its work.',
@@ -714,6 +578,10 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'The rules of time zones come with the broker',
       ],
       ['unsafe', 'An erasure succeeded, and the data was still readable.', 'if the archive is on SeaweedFS'],
+      ['words', 'They named the group behind a queue.', 'Errors and advice now name a queue'],
+      ['added', 'No alert told of jobs that no worker handles.', 'Load the new `ops/alerts.yml`'],
+      ['wrong', 'It showed a normal delay for ever.', 'A job whose kind no worker has stays `queued`'],
+      ['wrong', 'Jobs were counted under the reason of another tenant.', 'The `waits` of a queue can list a reason'],
       ['words', 'Only standard error differs.', 'A worker without a listener or hook for failures prints'],
     ],
   ),

@@ -46,7 +46,7 @@ export const ACCEPTED_TYPE_CHANGES: readonly AcceptedTypeChange[] = [
   {
     ground: 'inner',
     reason: 'Only the client read it, to give each message its tenant.',
-    line: 'The unexported `Handout` behind `ClientSession`',
+    line: 'Each message of `ClientSession` has its `tenant`',
     releases: ['0.5.0'],
     declarations: ['Handout.tenants'],
   },
