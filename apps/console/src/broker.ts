@@ -11,6 +11,7 @@ import {
   requestOf,
   SUBSCRIBE_ENDPOINT,
 } from '@gomq/protocol/api/internal'
+import { handleBrokerDate } from './clock.js'
 import { RequestError } from './request-error.js'
 import { handleUnknownUser, sessionHeaders, tokenName } from './session.js'
 import { sentenceOf } from './words.js'
@@ -148,9 +149,10 @@ function handleEvent(text: string, follower: Follower): void {
 
 /** @throws RequestError  the broker refuses */
 async function send(url: string, request: RequestInit & { headers: Record<string, string> }): Promise<Response> {
-  const token = tokenName()
+  const [token, sentMs] = [tokenName(), Date.now()]
   // The address is relative, so that a proxy can serve the console under any path.
   const response = await fetch(`.${url}`, { ...request, headers: { ...sessionHeaders(), ...request.headers } })
+  handleBrokerDate(response.headers.get('date'), sentMs, Date.now())
   const { ok, status } = response
   if (ok) return response
   // A wrong password in a form does not end the session.

@@ -2,6 +2,7 @@ import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, type Call, call, onceHeader } from './broker.js'
+import { brokerNowMs } from './clock.js'
 import { tell } from './notice.js'
 import { type Polled, usePolled } from './poll.js'
 import type { RequestError } from './request-error.js'
@@ -51,7 +52,7 @@ export function Loaded<Answer>(props: {
 
 /** A time that stays on one line, or a dash if there is none. */
 export function Moment({ at }: { readonly at: number | null | undefined }): JSX.Element {
-  return at == null ? <>–</> : <time>{momentText(at, Date.now())}</time>
+  return at == null ? <>–</> : <time>{momentText(at, brokerNowMs())}</time>
 }
 
 /** Text of many lines. */

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { brokerNowMs } from '../clock.js'
 import { momentText } from '../words.js'
 import type { Plot, Tone } from './plot.js'
 import { PER_MINUTE, type Scale } from './scales.js'
@@ -48,7 +49,7 @@ export function Chart(props: {
     point(to)
   }
   const texts = series.map(({ [at]: value }) => (value == null ? '–' : scale.textOf(value)))
-  const when = times.length === 0 ? '' : `at ${momentText(times[at]!, Date.now())}`
+  const when = times.length === 0 ? '' : `at ${momentText(times[at]!, brokerNowMs())}`
   return (
     <div class="chart panel">
       <div class="legend">

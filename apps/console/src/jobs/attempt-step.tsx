@@ -1,5 +1,6 @@
 import type { JobAttempt } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Moment, TextBlock } from '../parts.js'
 import { countText, momentText } from '../words.js'
 import { millisText } from './job-words.js'
@@ -17,7 +18,7 @@ export function AttemptStep(props: { readonly attempt: JobAttempt; readonly isLa
         <details class="attempt" open={props.isLast}>
           <summary>Log</summary>
           <TextBlock
-            text={logs.map(({ at, text }) => `${momentText(at, startedAt ?? Date.now())}  ${text}`).join('\n')}
+            text={logs.map(({ at, text }) => `${momentText(at, startedAt ?? brokerNowMs())}  ${text}`).join('\n')}
           />
         </details>
       )}

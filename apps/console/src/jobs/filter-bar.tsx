@@ -1,6 +1,7 @@
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { brokerNowMs } from '../clock.js'
 import { groupUrl, momentText, patternText } from '../words.js'
 import { isFiltered, type JobFilter, orderOf, sortOf, timeIn } from './job-filter.js'
 
@@ -64,7 +65,10 @@ export function FilterBar({ group, filter }: { readonly group: string; readonly 
             class="end"
             aria-label="Time"
             onChange={({ currentTarget }) =>
-              narrow({ since: new Date(Date.now() - 60_000 * Number(currentTarget.value)).toJSON(), until: undefined })
+              narrow({
+                since: new Date(brokerNowMs() - 60_000 * Number(currentTarget.value)).toJSON(),
+                until: undefined,
+              })
             }
           >
             <option>{filter.since || filter.until ? 'Chosen time' : 'Any time'}</option>
@@ -94,6 +98,6 @@ function isTime(name: Condition): boolean {
 }
 
 function conditionText(name: Condition, value: string): string {
-  if (isTime(name)) return momentText(Date.parse(value), Date.now())
+  if (isTime(name)) return momentText(Date.parse(value), brokerNowMs())
   return name === 'errorKind' ? patternText(value) : value
 }

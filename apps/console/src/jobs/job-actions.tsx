@@ -1,6 +1,7 @@
 import type { JobCounts, JobInfo, JobOwner } from '@gomq/protocol/api/internal'
 import { JOB_STATES } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts.js'
 import { countText, momentText, patternText } from '../words.js'
 import { conditionsOf, type JobFilter } from './job-filter.js'
@@ -23,8 +24,8 @@ export function JobActions(props: {
     tenant && ` of tenant ${tenant}`,
     errorKind && ` with the error “${patternText(errorKind)}”`,
     error && ` with “${error}”`,
-    since && ` from ${momentText(Date.parse(since), Date.now())}`,
-    until && ` until ${momentText(Date.parse(until), Date.now())}`,
+    since && ` from ${momentText(Date.parse(since), brokerNowMs())}`,
+    until && ` until ${momentText(Date.parse(until), brokerNowMs())}`,
   ]
     .filter(Boolean)
     .join('')

@@ -2,6 +2,7 @@ import type { JobInfo } from '@gomq/protocol/api/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { ask, call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { type Fact, Facts, headerFacts, LongValue } from '../pages/message-value.js'
 import { PublishForm } from '../pages/publish-form.js'
 import { Heading, Loaded } from '../parts.js'
@@ -65,7 +66,7 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
   return (
     <>
       <p class="sub">
-        <StateMark state={state} /> {timingText(job, Date.now())} · <a href={groupUrl(group)}>{groupText(group)}</a>
+        <StateMark state={state} /> {timingText(job, brokerNowMs())} · <a href={groupUrl(group)}>{groupText(group)}</a>
       </p>
       <JobWait job={job} onDone={onDone} />
       <div class="cols">

@@ -1,6 +1,7 @@
 import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/protocol/api/internal'
 import { isJobEnd, jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { waitReasonText } from '../pages/group-step.js'
 import { publisherText } from '../pages/message-history.js'
 import { ReaderSteps } from '../pages/reader-steps.js'
@@ -22,7 +23,7 @@ export function JobSteps(props: {
   const { job, history, onDone } = props
   const { state, addedAt, at, attempt, error, failures = [], durationMs, cancelledBy } = job
   const own = history?.groups.find(({ group }) => group === job.group)
-  const due = at === null ? '' : momentText(at, Date.now())
+  const due = at === null ? '' : momentText(at, brokerNowMs())
   const took = durationMs == null ? '' : millisText(durationMs)
   const now: Readonly<Record<JobInfo['state'], ComponentChildren>> = {
     delayed: `${attempt > 0 ? 'Postponed' : 'Delayed'} until ${due}.`,

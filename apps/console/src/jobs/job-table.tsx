@@ -1,6 +1,7 @@
 import type { JobInfo } from '@gomq/protocol/api/internal'
 import { jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { type Column, Table } from '../parts.js'
 import { momentText, pageUrl, spanText } from '../words.js'
 import { beginningOf, STATE_LABELS, timingText } from './job-words.js'
@@ -17,7 +18,7 @@ export function JobTable(props: {
   readonly checkbox?: ((job: JobInfo) => ComponentChildren) | undefined
 }): JSX.Element {
   const { label, jobs, empty, urlOf, classOf, checkbox } = props
-  const nowMs = Date.now()
+  const nowMs = brokerNowMs()
   const trait = (head: string, name: 'kind' | 'tenant'): Column<JobInfo>[] => {
     const cell = ({ [name]: text }: JobInfo) =>
       text == null ? (

@@ -1,5 +1,6 @@
 import { isDueWait, type JobInfo, type JobWaitInfo, type QueueWaitInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Mark } from '../mark.js'
 import { Change } from '../parts.js'
 import { levelOf } from '../queues/health.js'
@@ -12,7 +13,7 @@ export function JobWait({ job, onDone }: { readonly job: JobInfo; readonly onDon
   if (wait === undefined || wait.reason === 'running') return null
   return (
     <section class="card line" aria-label="Why it waits">
-      <Mark level={levelOf(wait, Date.now())} />
+      <Mark level={levelOf(wait, brokerNowMs())} />
       <p>
         <strong>It waits for {wait.text}.</strong> It {ageText(wait)}
       </p>
@@ -24,7 +25,7 @@ export function JobWait({ job, onDone }: { readonly job: JobInfo; readonly onDon
 
 /** `has waited for 5m.` */
 export function ageText({ reason, since, until }: JobWaitInfo): string {
-  const nowMs = Date.now()
+  const nowMs = brokerNowMs()
   const end = until === undefined ? '' : `, and waits until ${momentText(until, nowMs)}`
   return `has ${reason === 'running' ? 'run' : 'waited'} for ${spanText((nowMs - since) / 1000)}${end}.`
 }

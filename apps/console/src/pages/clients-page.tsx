@@ -1,5 +1,6 @@
 import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { type Column, Heading, Paged, Table } from '../parts.js'
 import { countText, momentText } from '../words.js'
 import { CLIENT, LAG, TOPICS } from './columns.js'
@@ -8,7 +9,7 @@ const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
   CLIENT,
   { head: 'User', cell: ({ user }) => user ?? '–' },
   { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
-  { head: 'Connected', cell: ({ connectedAt }) => `since ${momentText(connectedAt, Date.now())}` },
+  { head: 'Connected', cell: ({ connectedAt }) => `since ${momentText(connectedAt, brokerNowMs())}` },
   { head: 'Workers', isNumber: true, cell: ({ consumers = 0 }) => countText(consumers) },
   { head: 'Subscriptions', isNumber: true, cell: ({ subscriptions }) => countText(subscriptions) },
 ]
@@ -26,7 +27,7 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
   {
     head: 'Connected',
     cell: ({ connected, closedAt }) =>
-      connected ? 'yes' : closedAt === null ? 'no' : `until ${momentText(closedAt, Date.now())}`,
+      connected ? 'yes' : closedAt === null ? 'no' : `until ${momentText(closedAt, brokerNowMs())}`,
   },
   {
     head: 'Kept',
@@ -35,7 +36,7 @@ const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [
         ? 'until it is deleted'
         : closedAt === null
           ? '–'
-          : `until ${momentText(closedAt + 1000 * expirySec, Date.now())}`,
+          : `until ${momentText(closedAt + 1000 * expirySec, brokerNowMs())}`,
   },
 ]
 

@@ -1,6 +1,7 @@
 import { type GroupInfo, workerText } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Table } from '../parts.js'
 import { countText, spanText } from '../words.js'
 
@@ -22,11 +23,12 @@ export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element
         columns={[
           { head: isOfQueue(name) ? 'Worker' : 'Client', cell: (member) => workerText(member.clientId, member) },
           { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
-          { head: 'Running', isNumber: true, cell: ({ inWork }) => countText(inWork) },
+          { head: 'Running or prefetched', isNumber: true, cell: ({ inWork }) => countText(inWork) },
           {
             head: 'Last activity',
             isNumber: true,
-            cell: ({ activeAt }) => (activeAt === undefined ? '–' : `${spanText((Date.now() - activeAt) / 1000)} ago`),
+            cell: ({ activeAt }) =>
+              activeAt === undefined ? '–' : `${spanText((brokerNowMs() - activeAt) / 1000)} ago`,
           },
         ]}
       />

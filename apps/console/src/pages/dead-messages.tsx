@@ -2,6 +2,7 @@ import type { DeadCause, DeadSelection, GroupInfo } from '@gomq/protocol/api/int
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { Change, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import {
@@ -73,7 +74,7 @@ function OfOneKind(props: DeadProps & { readonly cause: DeadCause; readonly befo
         <strong>{messagesText(count)}</strong>: <q>{cause}</q>
         <p class="dim">
           {topics.length > 3 ? `${topics[0]}, ${topics[1]} and others` : namesText(topics)}
-          {lastDiedAt !== null && `, last ${momentText(lastDiedAt, Date.now())}`}
+          {lastDiedAt !== null && `, last ${momentText(lastDiedAt, brokerNowMs())}`}
         </p>
       </div>
       {mayChange && (

@@ -4,6 +4,7 @@ import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { StateMark } from '../jobs/job-table.js'
 import { Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -59,7 +60,7 @@ export function FoundMessages(props: {
           ) : (
             next !== undefined && (
               <p class="buttons">
-                <span class="dim">Searched back to {momentText(since!, Date.now())}.</span>
+                <span class="dim">Searched back to {momentText(since!, brokerNowMs())}.</span>
                 <button type="button" onClick={() => setBefore(next)}>
                   Search further back
                 </button>
@@ -97,7 +98,7 @@ function Place({ message, hasTopic }: { readonly message: FoundMessage; readonly
       {deliverAt !== null && (
         <span class="dim">
           {' '}
-          {deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : `delayed until ${momentText(deliverAt, Date.now())}`}
+          {deliverAt === BLOCKED_DUE_MS ? 'waits for jobs' : `delayed until ${momentText(deliverAt, brokerNowMs())}`}
         </span>
       )}
     </>

@@ -2,6 +2,7 @@ import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { call } from '../broker.js'
 import { GroupHistory } from '../charts/group-history.js'
+import { brokerNowMs } from '../clock.js'
 import { filterIn } from '../jobs/job-filter.js'
 import { JobList } from '../jobs/job-list.js'
 import { totalOf } from '../jobs/job-words.js'
@@ -157,7 +158,7 @@ function InWork({ name }: { readonly name: string }): JSX.Element {
             columns={[
               { head: 'Message', cell: (message) => <MessageLink message={message} /> },
               { head: 'Consumer', cell: ({ clientId }) => clientId ?? '–' },
-              { head: 'For', isNumber: true, cell: ({ since }) => spanText((Date.now() - since) / 1000) },
+              { head: 'For', isNumber: true, cell: ({ since }) => spanText((brokerNowMs() - since) / 1000) },
               { head: 'Attempt', isNumber: true, cell: ({ attempt }) => attempt },
             ]}
           />

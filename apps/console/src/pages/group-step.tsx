@@ -1,6 +1,7 @@
 import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts.js'
 import { alikeAttempts, countText, momentText, pageUrl, redrivenText, redriveQuestion, spanText } from '../words.js'
 
@@ -15,7 +16,7 @@ export function GroupStep(props: {
   const { offset, isGone, onDone } = props
   const { group, state, attempts, since, dueAt, clientId, mayChange, failures = [] } = props.group
   const input = { name: group, offsets: [offset] }
-  const nowMs = Date.now()
+  const nowMs = brokerNowMs()
   const link = <a href={pageUrl('groups', group)}>{group}</a>
   switch (state) {
     case 'done':
@@ -145,7 +146,7 @@ export function GroupStep(props: {
 export function waitReasonText(group: MessageInGroup): string {
   const { tenant, isPaused, pausedUntil, members, waitsFor, waitsForJob } = group
   const [owner, consumer] = isOfQueue(group.group) ? ['queue', 'worker'] : ['group', 'consumer']
-  const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, Date.now()))
+  const hold = tenant && tenantHoldText(tenant, (at) => momentText(at, brokerNowMs()))
   const reasons = [
     (isPaused || pausedUntil) && `: the ${owner} is paused`,
     hold && `: tenant ${tenant.name} ${hold}`,
@@ -176,7 +177,7 @@ function Attempts(props: {
     <>
       {alikeAttempts(failures).map(({ first, last: to, at, clientId, error: each, details }) => (
         <div key={`${first} ${at}`} class="attempt">
-          <time>{momentText(at, Date.now())}</time>
+          <time>{momentText(at, brokerNowMs())}</time>
           {first === to ? `Attempt ${first}` : `Attempts ${first} to ${to}`} failed
           {clientId !== null && ` at ${clientId}`}: <q>{each}</q>
           {(details?.stack || details?.causes) && (

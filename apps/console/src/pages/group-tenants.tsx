@@ -3,6 +3,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { Change, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { TenantLimits } from '../settings/tenant-limits.js'
@@ -81,13 +82,13 @@ export function GroupTenants(props: {
               {
                 head: 'Oldest',
                 isNumber: true,
-                cell: ({ oldestAt }) => (oldestAt === null ? '–' : spanText((Date.now() - oldestAt) / 1000)),
+                cell: ({ oldestAt }) => (oldestAt === null ? '–' : spanText((brokerNowMs() - oldestAt) / 1000)),
               },
               { head: 'Rate limit', cell: ({ rate }) => (rate ? rateText(rate) : '–') },
               {
                 head: 'State',
                 cell: (tenant) =>
-                  tenantHoldText(tenant, (at) => momentText(at, Date.now())) ??
+                  tenantHoldText(tenant, (at) => momentText(at, brokerNowMs())) ??
                   (tenant.queued > 0 && `waits for a ${worker}`),
               },
               {

@@ -1,6 +1,7 @@
 import type { GroupInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { Mark } from '../mark.js'
 import { usePolled } from '../poll.js'
 import { messagesText, momentText } from '../words.js'
@@ -16,11 +17,11 @@ export function GroupTroubles({ group }: { readonly group: GroupInfo }): JSX.Ele
           <Mark level="bad" /> {troubles.map(({ text }) => text).join(' ')}
         </p>
       )}
-      {pausedUntil !== undefined && <p>A consumer has paused it until {momentText(pausedUntil, Date.now())}.</p>}
+      {pausedUntil !== undefined && <p>A consumer has paused it until {momentText(pausedUntil, brokerNowMs())}.</p>}
       {missed !== undefined && !troubles.some(({ kind }) => kind === 'missed') && (
         <p class="bad">
           The group has missed {messagesText(missed)} that a policy removed before delivery, most recently at{' '}
-          {momentText(missedAt!, Date.now())}.
+          {momentText(missedAt!, brokerNowMs())}.
         </p>
       )}
     </>

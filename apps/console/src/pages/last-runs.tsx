@@ -1,5 +1,6 @@
 import type { ScheduleDetails, ScheduleRunInfo } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { Moment } from '../parts.js'
 import { momentText, pageUrl } from '../words.js'
 
@@ -22,7 +23,7 @@ export function LastRuns({ schedule }: { readonly schedule: ScheduleDetails }): 
       <Moment at={last.dueAt} /> <span class={last.outcome === 'dead' ? 'bad' : 'dim'}>{last.outcome}</span>
       <div class="runs">
         {lastRuns.map(({ dueAt, outcome, jobId, offset }, at) => {
-          const text = `${momentText(dueAt, Date.now())}: ${outcome}`
+          const text = `${momentText(dueAt, brokerNowMs())}: ${outcome}`
           const message = outcome === 'published' ? pageUrl('messages', topic, offset!) : undefined
           const url = jobId === null ? message : pageUrl('jobs', jobId)
           const mark = { class: outcome, title: text, 'aria-label': text, children: MARKS[outcome] }

@@ -2,6 +2,7 @@ import type { MessageHistory } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { Change, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { countText, momentText, pageUrl } from '../words.js'
@@ -114,7 +115,7 @@ function Published(props: {
   const { storedAt, gone, deliverAt, deliveredOffset, expiresAt, mayChange } = props.history
   return (
     <li class={gone === null || deliveredOffset !== null ? undefined : 'w'}>
-      {storedAt !== null && <time>{momentText(storedAt, Date.now())}</time>}
+      {storedAt !== null && <time>{momentText(storedAt, brokerNowMs())}</time>}
       Published{publisherText(props.history)}.
       {deliveredOffset !== null ? (
         <p>
@@ -126,7 +127,7 @@ function Published(props: {
       )}
       {deliverAt !== null && (
         <>
-          <p>It is delayed: consumers get it at {momentText(deliverAt, Date.now())}.</p>
+          <p>It is delayed: consumers get it at {momentText(deliverAt, brokerNowMs())}.</p>
           {mayChange && (
             <div class="buttons">
               <Change
@@ -149,7 +150,7 @@ function Published(props: {
           )}
         </>
       )}
-      {gone === null && expiresAt !== null && <p class="dim">It expires {momentText(expiresAt, Date.now())}.</p>}
+      {gone === null && expiresAt !== null && <p class="dim">It expires {momentText(expiresAt, brokerNowMs())}.</p>}
     </li>
   )
 }

@@ -2,6 +2,7 @@ import type { MessageJson } from '@gomq/protocol/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { bytesIn } from '../jobs/typed-json.js'
 import { Failure, Loaded, TextBlock } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -80,7 +81,7 @@ function factsOf({ encoding, headers = {}, retain, timestamp }: MessageJson): Fa
   const [topic, offset] = [headers['dead-topic'], Number(headers['dead-offset'])]
   return [
     ['Type', encoding === 'base64' ? 'bytes, in base64' : encoding === 'json' ? 'a JSON value' : 'text'],
-    ['Published', momentText(timestamp, Date.now())],
+    ['Published', momentText(timestamp, brokerNowMs())],
     ['Retained', retain ? 'yes' : 'no'],
     ...(topic !== undefined && offset >= 0
       ? [['Dead letter of', <MessageLink message={{ topic, offset }} />] as const]

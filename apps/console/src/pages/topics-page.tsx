@@ -2,6 +2,7 @@ import type { TopicLevel, TopicNumbers } from '@gomq/protocol/api/internal'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { Empty, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { bytesText, countText, messagesText, namesText, pageUrl, placeBefore, spanText } from '../words.js'
@@ -143,7 +144,7 @@ function Numbers({ numbers }: { readonly numbers: TopicNumbers }): JSX.Element {
       </span>
       <span>{bytesText(bytes)}</span>
       <span>{perMinute > 0 && `${countText(perMinute)}/min`}</span>
-      <span>{lastAt !== null && `${spanText((Date.now() - lastAt) / 1000)} ago`}</span>
+      <span>{lastAt !== null && `${spanText((brokerNowMs() - lastAt) / 1000)} ago`}</span>
       <span title={kept}>{policies.length > 0 ? <a href={pageUrl('policies')}>{kept}</a> : kept}</span>
       <span title={readers}>{readers || 'no consumer'}</span>
     </p>

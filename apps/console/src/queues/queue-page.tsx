@@ -4,6 +4,7 @@ import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { Throughput } from '../charts/chart.js'
 import { GroupHistory } from '../charts/group-history.js'
+import { brokerNowMs } from '../clock.js'
 import { filterIn } from '../jobs/job-filter.js'
 import { AddForm, useFormButton } from '../jobs/job-forms.js'
 import { JobList } from '../jobs/job-list.js'
@@ -58,7 +59,7 @@ export function QueuePage(props: {
         <p class="about">
           {group && troubles && (
             <>
-              <Mark {...healthOf(factsOf(group, stats), troubles, Date.now())} /> {aboutText(group)}
+              <Mark {...healthOf(factsOf(group, stats), troubles, brokerNowMs())} /> {aboutText(group)}
             </>
           )}
         </p>
@@ -121,11 +122,11 @@ export function QueuePage(props: {
 }
 
 function factsOf({ isPaused, pausedUntil, waits = [], dead }: GroupInfo, stats: GroupStats | undefined): QueueFacts {
-  const donePerSec = stats?.series.donePerSec.filter((_, at) => stats.times[at]! > Date.now() - RECENT_MS) ?? []
+  const donePerSec = stats?.series.donePerSec.filter((_, at) => stats.times[at]! > brokerNowMs() - RECENT_MS) ?? []
   return { isPaused: isPaused || pausedUntil !== undefined, waits, counts: { dead }, recent: { donePerSec } }
 }
 
 function aboutText({ members, pausedUntil }: GroupInfo): string {
-  if (pausedUntil !== undefined) return `A worker has paused it until ${momentText(pausedUntil, Date.now())}`
+  if (pausedUntil !== undefined) return `A worker has paused it until ${momentText(pausedUntil, brokerNowMs())}`
   return members === 0 ? 'No worker' : members === 1 ? 'One worker' : `${countText(members)} workers`
 }

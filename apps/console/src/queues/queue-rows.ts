@@ -1,6 +1,7 @@
 import { isDueWait, type QueueInfo, type Trouble } from '@gomq/protocol/api/internal'
 import { useMemo } from 'preact/hooks'
 import { askAllPages, call } from '../broker.js'
+import { brokerNowMs } from '../clock.js'
 import { bySubject } from '../headline.js'
 import { byLevel } from '../level.js'
 import { type Polled, usePolled } from '../poll.js'
@@ -16,7 +17,7 @@ export interface QueueRow extends QueueInfo, Health {
 export function useQueueRows(troubles: readonly Trouble[] | undefined): Polled<readonly QueueRow[]> {
   const queues = usePolled(call('listQueues', { limit: 1000, recent: true }), undefined, askAllPages)
   const answer = useMemo(() => {
-    const nowMs = Date.now()
+    const nowMs = brokerNowMs()
     const byGroup = new Map(bySubject(troubles ?? []).map((ofOne) => [ofOne[0]!.group, ofOne]))
     return queues.answer?.items
       .map((queue) => {

@@ -1,5 +1,6 @@
 import type { GroupInfo, Trouble } from '@gomq/protocol/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
+import { brokerNowMs } from '../clock.js'
 import { ageText, WaitRemedy } from '../jobs/job-waits.js'
 import { jobsText } from '../jobs/job-words.js'
 import { byLevel, type Level } from '../level.js'
@@ -33,7 +34,7 @@ export function QueueStatus(props: {
     const oldest = wait.count === 1 ? 'This job' : 'The oldest'
     lines.push({
       key: JSON.stringify([wait.reason, wait.tenant, wait.kind, wait.others, !wait.postponements, !wait.heldBy]),
-      level: levelOf(wait, Date.now()),
+      level: levelOf(wait, brokerNowMs()),
       text: (
         <>
           {waitText(wait)}.{' '}
