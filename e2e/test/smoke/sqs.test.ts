@@ -113,7 +113,8 @@ describe('without users', () => {
       MessageGroupId: body[0],
     }))
     const bodies = async () => (await receive(QueueUrl)).map(({ Body }) => Body)
-    const { Failed } = await sqs.sendMessageBatch({ QueueUrl, Entries })
+    const { Failed, Successful } = await sqs.sendMessageBatch({ QueueUrl, Entries })
+    expect((await sqs.sendMessageBatch({ QueueUrl, Entries })).Successful).toEqual(Successful)
     expect(Failed).toMatchObject([{ Id: '2', Code: 'InvalidMessageContents', SenderFault: true }])
     const heads = (await receive(QueueUrl)).map(({ Body, ReceiptHandle }) => ({ Id: Body, ReceiptHandle }))
     expect((await sqs.deleteMessageBatch({ QueueUrl, Entries: heads })).Successful).toEqual([

@@ -36,7 +36,7 @@ export function headersOf(attributes: readonly MessageAttribute[], note: Note): 
 }
 
 /** Any producer can write the header, so a damaged note is ignored. */
-export function noteOf({ headers }: TakenItem): Note {
+export function noteOf({ headers }: Pick<TakenItem, 'headers'>): Note {
   const text = headers?.[NOTE_HEADER]
   if (text === undefined) return {}
   try {

@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import type { CheckedInputOf } from '@gomq/protocol/api/internal'
 import { TENANT_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Call } from '../action.js'
@@ -8,7 +9,7 @@ import { invalid, invalidValue, missing, SqsError } from '../sqs-error.js'
 import { isAllowedText } from '../wire/characters.js'
 import type { Input } from '../wire/input.js'
 import { Batch } from './batch.js'
-import { headersOf, type Note } from './job-headers.js'
+import { headersOf, type Note, noteOf } from './job-headers.js'
 import { attributeBytes, attributesMd5, type MessageAttribute, parseAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 
@@ -60,6 +61,8 @@ async function send(call: Call, queue: Queue, messages: readonly Message[]): Pro
   const notes = messages.map((message) => noteFor(call, message))
   const jobs = messages.map((message, i) => jobFor(queue, message, notes[i]!))
   const added = await call.port.call('addJobs', { queue: queue.name, jobs })
+  for (const [i, { id, isDuplicate }] of added.jobs.entries())
+    if (isDuplicate) Object.assign(notes[i]!, await storedNote(call, id))
   return messages.map(({ body, attributes, systemAttributes }, i) => ({
     MessageId: messageIdOf(added.jobs[i]!.id),
     MD5OfMessageBody: md5(body),
@@ -67,6 +70,16 @@ async function send(call: Call, queue: Queue, messages: readonly Message[]): Pro
     MD5OfMessageSystemAttributes: attributesMd5(systemAttributes),
     SequenceNumber: notes[i]!.SequenceNumber,
   }))
+}
+
+/** The note of the job that a duplicate repeats; empty if that job is gone, or hidden from the user. */
+async function storedNote({ port }: Call, id: string): Promise<Note> {
+  try {
+    return noteOf(await port.call('getJob', { id, valueLength: 1 }))
+  } catch (error) {
+    if (error instanceof GomqError) return {}
+    throw error
+  }
 }
 
 function noteFor({ request, port }: Call, { systemAttributes, delaySec, group, deduplicationId }: Message): Note {
