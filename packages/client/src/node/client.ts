@@ -438,7 +438,7 @@ export class GomqClient {
    * `undefined` if there is no need to wait, and `await` accepts that too.
    *
    *     for (const order of orders) {
-   *       results.push(mq.publish('orders', order))
+   *       mq.publish('orders', order).catch(console.error)
    *       await mq.writable()
    *     }
    */
