@@ -32,6 +32,15 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'wrong',
+    reason: 'It showed a normal delay for ever. The old test waits for that delay.',
+    line: 'A job whose kind no worker has stays `queued`',
+    releases: ['0.6.0'],
+    shownBy: ['invoice', 'toString'].map(
+      (kind) => `an old worker leaves a job of the kind ${kind} to a new one, with all attempts`,
+    ),
+  },
+  {
     ground: 'added',
     reason: 'Scripts of 0.5.0 read these fields, and those of 0.6.0 find theirs in the same places.',
     line: "In a pipe, `search`, `groups dead` and `delayed list` print the id of a queue's job",
@@ -580,7 +589,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['unsafe', 'An erasure succeeded, and the data was still readable.', 'if the archive is on SeaweedFS'],
       ['words', 'They named the group behind a queue.', 'Errors and advice now name a queue'],
       ['added', 'No alert told of jobs that no worker handles.', 'Load the new `ops/alerts.yml`'],
-      ['wrong', 'It showed a normal delay for ever.', 'A job whose kind no worker has stays `queued`'],
       ['wrong', 'Jobs were counted under the reason of another tenant.', 'The `waits` of a queue can list a reason'],
       ['words', 'Only standard error differs.', 'A worker without a listener or hook for failures prints'],
     ],

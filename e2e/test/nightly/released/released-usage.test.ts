@@ -60,6 +60,10 @@ const CONFIGURATION = `export default {
   },
 }`
 
+/** Old examples must leave standard error empty. This hides one accepted difference there, so that they still run. */
+const HIDE_HANDLER_ERRORS = `const { error } = console
+console.error = (...args) => String(args[0]).startsWith('gomq: a handler of') || error(...args)`
+
 /** Creates a folder that combines the tests and pages of a release with the current build. */
 function layOut(version: string): string {
   const folder = temporaryDirectory()
@@ -103,8 +107,9 @@ test.each(RELEASED)(
     const files = readdirSync(join(folder, 'e2e/test'), { recursive: true, encoding: 'utf8' })
       .filter((path) => path.endsWith('.test.ts') && prefixes.some((prefix) => basename(path).startsWith(prefix)))
       .map((path) => `e2e/test/${path}`)
+    const NODE_OPTIONS = version === '0.2.0' ? `--import=data:text/javascript;base64,${btoa(HIDE_HANDLER_ERRORS)}` : ''
     // Tests of release 0.1.0 expect a ready line that ends before the address for MQTT.
-    const env = { ...process.env, GOMQ_MQTT: 'off', TEST_PORTS: '10000-12000' }
+    const env = { ...process.env, NODE_OPTIONS, GOMQ_MQTT: 'off', TEST_PORTS: '10000-12000' }
     const child = spawn(process.execPath, [vitest, ...args, ...files], { cwd: folder, stdio: 'ignore', env })
     onTestFinished(() => void child.kill())
     await once(child, 'exit')
