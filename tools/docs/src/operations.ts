@@ -38,7 +38,7 @@ export function printOperations(): string {
     .join('\n\n')
 }
 
-/** The permission of a route, in words. A POST that needs `subscribe` is a worker's, which a queue or an owner restricts. */
+/** A route's permission in words. A POST that needs `subscribe` is a worker's, which a queue or an owner restricts. */
 export function permissionOf({ method, right }: { readonly method: string; readonly right: RequiredRight }): string {
   return method === 'POST' && right === 'subscribe'
     ? 'subscribe to the topics or the queue; for a queue also publish, administer or own it; for a group with an owner also administer or own it'
