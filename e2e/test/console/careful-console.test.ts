@@ -2,6 +2,7 @@ import { connect } from '@gomq/client'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
+import { gate } from '../support/clients/job-world.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { DemoProcess } from '../support/processes/demo-process.js'
 
@@ -29,11 +30,23 @@ const stored = async (topic: string) =>
 describe('with the demo', () => {
   test('a chart shows a value with its time and zone, and a filter can be watched', async () => {
     const page = await open(demo.httpUrl)
-    await page.getByRole('slider', { name: 'Disk space over time' }).press('ArrowRight')
+    const disk = page.getByRole('slider', { name: 'Disk space over time' })
+    await disk.locator('canvas').waitFor()
+    // A key may come before the library of charts.
+    const library = gate()
+    await page.route('**/plot.js*', (route) => library.opened.then(() => route.continue()), { times: 1 })
+    await page.reload({ waitUntil: 'commit' })
+    await disk.press('ArrowRight')
+    library.open()
+    await disk.locator('canvas').waitFor()
     await see(page, /iB at [\d:]+ UTC/)
     await see(page, /Published [\d.,]+\/s/)
-    await page.getByRole('slider', { name: 'Messages over time' }).locator('.u-over').hover()
-    await see(page, /Delivered [\d.,]+\/s at [\d:]+ UTC/)
+    // The demo's first alerts appear above the chart.
+    const hovered = async () => {
+      await page.getByRole('slider', { name: 'Messages over time' }).locator('.u-over').hover()
+      return page.getByText(/Delivered [\d.,]+\/s at [\d:]+ UTC/).count()
+    }
+    await expect.poll(hovered).toBeGreaterThan(0)
 
     await page.goto(`${demo.httpUrl}/#/topics/shop%2Finvoices`)
     await press(page, 'New messages as they arrive')

@@ -22,7 +22,10 @@ export function Chart(props: {
   }, [props.times])
   const element = useRef<HTMLDivElement>(null)
   const [plot, setPlot] = useState<Plot>()
-  const [pointed, onPoint] = useState<number>()
+  // A new plot reports that nothing is hovered, which must not undo a key.
+  const [hovered, onPoint] = useState<number>()
+  const [keyed, setKeyed] = useState<number>()
+  const pointed = hovered ?? keyed
   useEffect(() => {
     const tones = lines.map(([, tone]) => tone)
     // The library is loaded late, so that alerts do not wait for it. The legend also works without it.
@@ -39,7 +42,8 @@ export function Chart(props: {
   const last = Math.max(0, times.length - 1)
   const at = Math.min(pointed ?? last, last)
   const point = (to?: number) => {
-    onPoint(to)
+    onPoint(undefined)
+    setKeyed(to)
     plot?.point(times[to ?? -1])
   }
   const step = (event: KeyboardEvent) => {
