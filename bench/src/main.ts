@@ -5,8 +5,7 @@ import { type Comparison, compare, isMeant, profile } from './compare.js'
 import { describeMachine } from './machine.js'
 import { type Options, parseOptions, repeatable } from './options.js'
 import { BESIDE_ABOUT, besideTable } from './report/beside.js'
-import { REPORTED_WORKLOADS } from './report/cases.js'
-import { mergeResults } from './report/merge.js'
+import { REPORTED_PEERS, REPORTED_WORKLOADS } from './report/cases.js'
 import { PROFILE_ABOUT, profileTable } from './report/profile-table.js'
 import { clearProgress, showProgress } from './report/progress.js'
 import { readReported, writeReport } from './report/report-files.js'
@@ -14,7 +13,7 @@ import { type Results, toResults } from './report/results.js'
 import { comparisonTable, grouped } from './report/table.js'
 import type { Row } from './state/state-context.js'
 import { STATE_WORKLOADS } from './state/state-workloads.js'
-import { PEER_NAMES, SYSTEM_NAMES, systemsFor } from './systems/all.js'
+import { PEER_NAMES, systemsFor } from './systems/all.js'
 import { OTHER_BUILD } from './systems/gomq-build.js'
 import type { System } from './systems/system.js'
 import { COMPRESSIBLE, WORKLOADS } from './workloads/all.js'
@@ -33,7 +32,7 @@ Measures GoMQ with its defaults (fdatasync before every ack) beside the floor, a
   --compression how    none or deflate, of JSON messages and of GoMQ alone: publish, end-to-end, catch-up
   --time-limit sec     for one measurement                          (default: 60)
   --json file          write the results there as well
-  --report             measure the workloads of docs/benchmarks, and write it and the README's table; those that do not run now stay
+  --report             measure all workloads of docs/benchmarks, and write it and the README's table
   --reprint            write both again from docs/benchmarks/results.json, and measure nothing
   --profile            show where the time goes: another run of GoMQ and the floor, profiled
   --no-install         leave out peers that are not installed; otherwise root gets them from Debian
@@ -83,11 +82,9 @@ if (options.against !== undefined) {
   process.exit(0)
 }
 
-const tables: Record<string, readonly Row[]> = {}
-for (const name of names.filter((each) => each in STATE_WORKLOADS)) tables[name] = await runOnState(name, options)
-
 const chosen = WORKLOADS.filter(({ name }) => names.includes(name))
-const systems = chosen.length === 0 ? [] : await systemsFor(options.peers ?? PEER_NAMES).catch(failUsage)
+const peers = options.peers ?? (options.report ? REPORTED_PEERS : PEER_NAMES)
+const systems = chosen.length === 0 ? [] : await systemsFor(peers).catch(failUsage)
 const ofBuild = systems.filter(({ name }) => OTHER_BUILD === undefined || name.startsWith('gomq'))
 const measured = options.compression ? ofBuild.filter(({ name }) => name === 'gomq') : ofBuild
 const missing = new Map<string, string>()
@@ -96,9 +93,15 @@ for (const system of measured) {
   const reason = system.missing(options.mayInstall)
   if (reason !== undefined) missing.set(system.name, reason)
 }
+
+const tables: Record<string, readonly Row[]> = {}
+for (const name of names.filter((each) => each in STATE_WORKLOADS)) tables[name] = await runOnState(name, options)
+
 const comparisons: Comparison[] = []
 for (const workload of chosen) {
-  for (const messageBytes of workload.hasAllSizes ? options.messageBytes : options.messageBytes.slice(0, 1)) {
+  for (const messageBytes of workload.hasAllSizes && !options.report
+    ? options.messageBytes
+    : options.messageBytes.slice(0, 1)) {
     const isFirst = messageBytes === options.messageBytes[0]
     const compared = measured.filter((system) => isMeant(workload, system) && (isFirst || system.role !== 'peer'))
     if (compared.length === 0) continue
@@ -130,10 +133,7 @@ const beside = besideTable(comparisons)
 if (beside !== '') process.stdout.write(`${BESIDE_ABOUT}\n\n${beside}\n`)
 
 const results = saveResults()
-if (options.report) {
-  const order = { systems: SYSTEM_NAMES, workloads: WORKLOADS.map(({ name }) => name) }
-  writeReport(mergeResults(readReported(), results, order))
-}
+if (options.report) writeReport(results)
 const failed = comparisons.flatMap(({ gaps }) => gaps).filter(({ reason }) => reason.startsWith('failed:'))
 process.exit(failed.length > 0 ? 1 : 0)
 

@@ -60,6 +60,8 @@ export function parseOptions(args: readonly string[]): Options {
   const { compression } = values
   if (compression !== undefined && compression !== 'none' && compression !== 'deflate')
     throw new Error(`there is no compression '${compression}'; none or deflate`)
+  if (values.report && values.workloads !== undefined)
+    throw new Error('all figures of a --report come from one run; leave out --workloads')
   return {
     help: values.help,
     workloads: values.workloads?.split(','),

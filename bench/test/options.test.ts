@@ -54,3 +54,7 @@ test('the arguments on the page of results contain no path of this machine', () 
     '3',
   ])
 })
+
+test('a report of only some workloads is refused', () => {
+  expect(() => parseOptions(['--report', '--workloads', 'add'])).toThrow('one run')
+})

@@ -19,8 +19,6 @@ export interface Case {
   /** What a program does in this case, for readers who do not know the harness. */
   readonly title: string
   readonly metric: Metric
-  /** The case whose other brokers it is compared with, if only GoMQ has this one. */
-  readonly beside?: string
   /** Whether the README shows it too. */
   readonly isHeadline?: boolean
   /** File name of its chart, if it has one. */
@@ -49,15 +47,11 @@ function metricOf(unit: string, isMoreBetter: boolean, runsOf: Metric['runsOf'])
 const CASES: readonly Case[] = [
   { name: 'mix', title: 'the real mix, 1,000 callers', metric: JOBS, isHeadline: true },
   { name: 'add 1000', title: '`queue.add`, 1,000 callers', metric: JOBS, isHeadline: true },
-  { name: 'add 10', title: '`queue.add`, 10 callers', metric: JOBS },
-  { name: 'add 1', title: '`queue.add`, one caller', metric: JOBS },
   { name: 'everyday ten', title: 'a small service, 10 callers', metric: JOBS, isHeadline: true },
   { name: 'everyday warm', title: 'a small service, one caller, warm', metric: JOBS, isHeadline: true },
   { name: 'everyday new', title: 'a small service, one caller, new', metric: JOBS, isHeadline: true },
   { name: 'everyday results', title: 'a small service that awaits each result', metric: JOBS },
   { name: 'results 100', title: '`queue.add` and its result, 100 callers', metric: JOBS },
-  { name: 'results 1', title: '`queue.add` and its result, one caller', metric: JOBS },
-  { name: 'add 1000 publish', title: '`publish` in place of `add`, 1,000 callers', metric: RATE, beside: 'add 1000' },
   { name: 'service', title: '1,000 callers publish, a consumer handles', metric: RATE },
   { name: 'service ids', title: 'these messages, each with a dedupeId', metric: RATE },
   { name: 'service topics', title: 'these messages, over 10,000 topics', metric: RATE },
@@ -77,8 +71,27 @@ const CASES: readonly Case[] = [
   { name: 'idle', title: 'memory when idle', metric: MEMORY },
 ]
 
-/** The workloads that have the published cases. */
-export const REPORTED_WORKLOADS: readonly string[] = [...new Set(CASES.map(({ name }) => name.split(' ')[0]!))]
+/** The published workloads that have tables of their own. */
+export const REPORTED_TABLES: readonly string[] = ['waiting-memory', 'sqs']
+
+/** All published workloads. */
+export const REPORTED_WORKLOADS: readonly string[] = [
+  ...new Set(CASES.map(({ name }) => name.split(' ')[0]!)),
+  ...REPORTED_TABLES,
+]
+
+/** The systems that are published beside GoMQ and the relay. */
+export const REPORTED_PEERS: readonly string[] = [
+  'gomq-3',
+  'gomq-mqtt',
+  'nats-default',
+  'redis-always',
+  'bullmq-default',
+  'bullmq-always',
+  'pg-boss',
+  'rabbitmq',
+  'mosquitto',
+]
 
 /** The names of systems for readers. */
 const LABELS: Readonly<Record<string, string>> = {
@@ -101,9 +114,7 @@ export function measuredCases({ comparisons }: Results): MeasuredCase[] {
   const bySize = comparisons.toSorted((a, b) => a.messageBytes - b.messageBytes)
   return CASES.flatMap((each) => {
     for (const comparison of bySize) {
-      const figures = comparison.figures.filter(
-        ({ workload, system }) => workload === (labelOf(system) === 'GoMQ' ? each.name : (each.beside ?? each.name)),
-      )
+      const figures = comparison.figures.filter(({ workload }) => workload === each.name)
       const own = figures.find(({ system }) => labelOf(system) === 'GoMQ')
       if (own !== undefined) return { ...each, comparison, figures, own }
     }

@@ -36,11 +36,8 @@ export function withHeadlines(readme: string, results: Results): string {
   })
   const memory = results.tables['waiting-memory']
   if (memory !== undefined) rows.push(memoryRow(memory, ['gomq', ...peers.map(({ name }) => name)], heads))
-  const methods = cases.map(({ comparison: { run } }) => {
-    const { cores, cpu, node } = run.machine
-    return `the median of ${run.runs} short runs, on ${cores} cores (${cpu}, Node.js ${node})`
-  })
-  const method = `Each figure is ${[...new Set(methods)].join(', or ')}, which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
+  const { runs, machine } = cases[0]!.comparison.run
+  const method = `Each rate is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
 }
 
@@ -49,7 +46,7 @@ function memoryRow(measured: Results['tables'][string], systems: readonly string
   const least = Math.min(...all.filter(Number.isFinite))
   const textOf = (bytes: number) => (bytes === least ? `**${roughly(bytes)}**` : bytes ? roughly(bytes) : '-')
   const cells = all.map((bytes, i) => [heads[i], textOf(bytes)])
-  const runs = ['range', `one run, ${measured[0]!['Node.js']}`]
+  const runs = ['range', 'one run']
   return { case: 'memory of a waiting job (bytes)', ...Object.fromEntries(cells.toSpliced(1, 0, runs)) }
 }
 

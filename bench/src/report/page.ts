@@ -1,5 +1,5 @@
 import type { Comparison } from '../compare.js'
-import { labelOf, measuredCases } from './cases.js'
+import { labelOf, measuredCases, roughly } from './cases.js'
 import { chartOf } from './chart.js'
 import type { Results } from './results.js'
 import { clusterTable, summaryTable } from './summary.js'
@@ -7,7 +7,7 @@ import { grouped, markdownTable } from './table.js'
 
 /** Renders the page of benchmarks and its charts. Returns the content of each file, by name. */
 export function renderPage(results: Results): Map<string, string> {
-  const { comparisons, systems } = results
+  const { comparisons, systems, tables } = results
   const charts = measuredCases(results).flatMap((each) =>
     each.chart === undefined ? [] : { file: each.chart, ...chartOf(each, results) },
   )
@@ -20,9 +20,9 @@ export function renderPage(results: Results): Map<string, string> {
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
-      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. Both sides keep the finished jobs. With 1,000 callers BullMQ's worker has the best of three concurrencies. _As installed_ is a Redis with its defaults, which does not sync.",
+      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. All keep the finished jobs. BullMQ's worker has the best of three concurrencies, and pg-boss handles batches without results. _As installed_ is a Redis with its defaults, which does not sync.",
       '- **A small service** adds jobs of 450 bytes and handles them in one process. _New_ is the first 2,000 jobs after the service and the broker have started; the other rows begin after 8,000.',
-      "- **1,000 callers publish** the same objects, without an id, a state or a result. BullMQ's `add` does more than that, so compare jobs by the rows of `add`.",
+      '- **1,000 callers publish** the same objects, without an id, a state or a result. Job queues do more than that, so only brokers are in the rows of messages.',
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A consumer** of a group has a handler that does nothing, and a producer runs beside it. So this is the cost of delivery alone, without the state of a job.',
       '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',
@@ -40,8 +40,18 @@ export function renderPage(results: Results): Map<string, string> {
           'A [cluster](../operating/cluster.md) acknowledges when a message is on the disks of all brokers in sync. Here three brokers and etcd share the cores and the disk of one machine, and the memory is that of all four. Separate machines share neither, but add a round trip on the network.',
           cluster,
         ]),
+    ...sectionOf(
+      'SQS',
+      'Callers send, receive and delete messages of 500 bytes in batches of ten, on a broker without users. The SDK shares the cores with the broker, so its rows include what the SDK itself costs.',
+      tables['sqs'],
+    ),
+    ...sectionOf(
+      'Memory of waiting jobs',
+      'How much the server grows with jobs of 500 bytes, measured once. This includes garbage and caches, so it is more than [the limits count](../operating/sizing.md#memory).',
+      tables['waiting-memory'],
+    ),
     '## Method',
-    ...runsOf(comparisons),
+    ...methodOf(comparisons[0]!.run),
     markdownTable(
       systems.map(({ name, version, durability, setup }) => ({
         system: `${labelOf(name)} (\`${name}\`)`,
@@ -65,20 +75,18 @@ function gapsOf(comparisons: readonly Comparison[]): string[] {
   return [...workloads].map(([key, names]) => `- **No result** in ${names.join(', ')}: ${key}.`)
 }
 
-/** A paragraph for each command that measured, with its conditions. */
-function runsOf(comparisons: readonly Comparison[]): string[] {
-  const byRun = new Map<string, Comparison[]>()
-  for (const comparison of comparisons) {
-    const key = JSON.stringify(comparison.run)
-    byRun.set(key, [...(byRun.get(key) ?? []), comparison])
-  }
-  return [...byRun.values()].map((same) => {
-    const { machine, args, runs } = same[0]!.run
-    const workloads = [...new Set(same.map(({ workload }) => `\`${workload}\``))].join(', ')
-    const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
-    return [
-      `${workloads}: the median of ${runs} runs at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}`,
-      `    npm run bench -- ${args}`,
-    ].join('\n\n')
-  })
+function methodOf({ machine, args, runs }: Comparison['run']): string[] {
+  const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
+  return [
+    `All figures come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}`,
+    `    npm run bench -- ${args}`,
+  ]
+}
+
+/** A section with a table; nothing if the table was not measured. */
+function sectionOf(title: string, about: string, rows: Results['tables'][string] | undefined): string[] {
+  if (rows === undefined) return []
+  const textOf = (cell: string | number) => (typeof cell === 'number' ? roughly(cell) : labelOf(cell))
+  const shown = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, cell]) => [name, textOf(cell)])))
+  return [`## ${title}`, about, markdownTable(shown)]
 }

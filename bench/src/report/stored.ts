@@ -1,4 +1,4 @@
-import { measuredCases } from './cases.js'
+import { measuredCases, REPORTED_TABLES } from './cases.js'
 import type { Results } from './results.js'
 
 /** Fewest runs of a published figure. One run says little on a shared machine, and two have no middle. */
@@ -14,7 +14,7 @@ export function storedText(results: Results): string {
   const comparisons = repeated.filter((each) => shown.has(each)).map((each) => ({ ...each, profiles: [] }))
   const measured = new Set(comparisons.flatMap(({ figures }) => figures.map(({ system }) => system)))
   const systems = results.systems.filter(({ name }) => measured.has(name))
-  const tables = JSON.stringify({ 'waiting-memory': results.tables['waiting-memory'] })
+  const tables = JSON.stringify(Object.fromEntries(REPORTED_TABLES.map((name) => [name, results.tables[name]])))
   const lines = (items: readonly object[]) => items.map((item) => JSON.stringify(item, shortened)).join(',\n')
   return [
     `{"generatedBy":"npm run bench -- --report","tables":${tables},"systems":[`,

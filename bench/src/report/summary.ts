@@ -3,24 +3,29 @@ import { bestBy, labelOf, type MeasuredCase, measuredCases, rangeOf, roughly, sy
 import type { Results } from './results.js'
 import { markdownTable } from './table.js'
 
-/** A row for each case: GoMQ beside the best other broker that syncs, and beside the best that does not. */
+/** A row for each case: GoMQ beside the best other broker that syncs, the best that does not, and the rest. */
 export function summaryTable(results: Results): string {
   const peers = new Map(results.systems.filter(({ role }) => role === 'peer').map((peer) => [peer.name, peer]))
   return markdownTable(
     measuredCases(results).map((each) => {
       const { title, metric, figures, own } = each
-      const besideBest = (isSynced: boolean) => {
-        const others = figures.filter(({ system }) => peers.has(system) && syncs(peers.get(system)!) === isSynced)
-        const best = bestBy(metric, others)
-        if (best === undefined) return '-'
-        return `${labelOf(best.system)} ${roughly(metric.of(best))}: GoMQ is ${verdictOf(metric, own, best)}`
-      }
+      const others = figures.filter(({ system }) => peers.has(system))
+      const [synced, unsynced] = [true, false].map((isSynced) =>
+        bestBy(
+          metric,
+          others.filter(({ system }) => syncs(peers.get(system)!) === isSynced),
+        ),
+      )
+      const named = (other: Figure) => `${labelOf(other.system)} ${roughly(metric.of(other))}`
+      const beside = (best?: Figure) => (best ? `${named(best)}: GoMQ is ${verdictOf(metric, own, best)}` : '-')
+      const rest = others.filter((other) => other !== synced && other !== unsynced)
       return {
         case: title,
         GoMQ: withUnit(each, own),
         range: rangeOf(metric, own),
-        'best other that syncs': besideBest(true),
-        'best other that does not': besideBest(false),
+        'best other that syncs': beside(synced),
+        'best other that does not': beside(unsynced),
+        'the rest': rest.map(named).join('; ') || '-',
       }
     }),
   )

@@ -55,7 +55,6 @@ export async function waitingMemory(context: StateContext): Promise<Row[]> {
     await add()
     return {
       system,
-      'Node.js': process.version,
       jobs: entries,
       'resident bytes each': Math.round((usage().rssBytes - empty) / entries),
     }

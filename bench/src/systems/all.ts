@@ -28,11 +28,8 @@ const LOADERS: Readonly<Record<string, () => Promise<System>>> = {
 /** Systems that every run measures, because the others are compared with them. */
 const ALWAYS = ['floor', 'gomq']
 
-/** Names of all systems, in the order of the tables. */
-export const SYSTEM_NAMES: readonly string[] = Object.keys(LOADERS)
-
 /** Names that `--peers` accepts. */
-export const PEER_NAMES: readonly string[] = SYSTEM_NAMES.filter((name) => !ALWAYS.includes(name))
+export const PEER_NAMES: readonly string[] = Object.keys(LOADERS).filter((name) => !ALWAYS.includes(name))
 
 /** @throws Error  there is no system with this name */
 export async function systemNamed(name: string): Promise<System> {

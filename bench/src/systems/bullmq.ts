@@ -35,7 +35,7 @@ function bullmq(name: string, appendfsync: string | undefined, durability: strin
     name,
     role: 'peer',
     durability,
-    only: ['group', 'worker', 'awaited', 'promises', 'tasks', 'objects', 'results', 'service'],
+    only: ['group', 'promises', 'tasks', 'objects', 'results'],
     backlogMax: 60_000,
     setup: `${appendfsync === undefined ? 'the defaults of Redis' : `append-only file, appendfsync ${appendfsync}`}; ioredis; addBulk of ${BULK.toLocaleString('en-US')} jobs, ${BULKS} calls under way; workers with concurrency ${CONCURRENCY} in \`group\`, done jobs removed, except in \`add\` and \`results\`; values as base64, since jobs are JSON`,
     ...redisServer(appendfsync),

@@ -14,7 +14,7 @@ export const pgBoss: System = {
   name: 'pg-boss',
   role: 'peer',
   durability: 'fdatasync before ack',
-  only: ['service'],
+  only: ['add'],
   setup: `PostgreSQL with its defaults; a pool of 10 connections; 10 workers that each fetch up to ${BATCH.toLocaleString('en-US')} jobs twice a second`,
   missing(mayInstall) {
     if (Number(process.versions.node.split('.')[0]) < 22) return 'pg-boss needs Node.js 22 or newer'
@@ -34,7 +34,7 @@ export const pgBoss: System = {
   },
   async connect(address): Promise<Client> {
     const boss = await open(address)
-    const refuse = () => Promise.reject(new Error('pg-boss runs only the workload service'))
+    const refuse = () => Promise.reject(new Error('pg-boss runs only the workload add'))
     return {
       ...{ publishAll: refuse, publish: refuse, consume: refuse },
       service: {

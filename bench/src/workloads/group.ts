@@ -24,6 +24,7 @@ export const worker: Workload = {
   about:
     'one producer publishes, and one worker calls its handler, which does nothing, for each message: for 1 or for 10 messages at a time. Counted are handled messages a second',
   by: 'rate',
+  systems: ['floor', 'gomq', 'nats-always', 'nats-default', 'redis-always', 'redis-everysec', 'rabbitmq'],
   run: async (system, context) => {
     const figures: Figure[] = []
     const messages = Math.min(context.messages, system.backlogMax ?? context.messages)

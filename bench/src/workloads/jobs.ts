@@ -22,20 +22,23 @@ const BULLMQ = ['bullmq-default', 'bullmq-always']
 /** Jobs with an id, a state and a result. */
 export const add: Workload = {
   name: 'add',
-  about: `1, 10 or 1,000 callers each add a job of ${OBJECT_BYTES} bytes and await that, one after the other, and a worker with concurrency ${CONCURRENCY} returns a small result for each. GoMQ uses queue.add; \`publish\` is a message that is no job. With 1,000 callers BullMQ has the best of the concurrencies ${BULLMQ_CONCURRENCIES.join(', ')}. Counted are handled jobs a second`,
+  about: `1,000 callers each add a job of ${OBJECT_BYTES} bytes and await that, one after the other, and a worker with concurrency ${CONCURRENCY} returns a small result for each. BullMQ has the best of the concurrencies ${BULLMQ_CONCURRENCIES.join(', ')}. Counted are handled jobs a second`,
+  by: 'rate',
+  systems: ['gomq', ...BULLMQ, 'pg-boss'],
+  run: async (system, context) => [await atItsBest(system, context, 'add 1000', 1000, 'queue')],
+}
+
+/** Few callers, whose worker has a process of its own. */
+export const few: Workload = {
+  name: 'few',
+  about: 'as `add` with 10 callers and one, and as `results` with one',
   by: 'rate',
   systems: ['floor', 'gomq', ...BULLMQ],
-  run: async (system, context) => {
-    const figures: Figure[] = []
-    for (const callers of system.role === 'floor' ? [10, 1] : [1000, 10, 1]) {
-      figures.push(await atItsBest(system, context, `add ${callers}`, callers, 'queue'))
-      if (system.role === 'gomq' && callers === 1000)
-        figures.push(
-          await adding(system, context, 'add 1000 publish', { callers, concurrency: CONCURRENCY, variant: 'plain' }),
-        )
-    }
-    return figures
-  },
+  run: async (system, context) => [
+    await atItsBest(system, context, 'add 10', 10, 'queue'),
+    await atItsBest(system, context, 'add 1', 1, 'queue'),
+    ...(system.role === 'floor' ? [] : [await awaitingResults(system, context, 1)]),
+  ],
 }
 
 /** Jobs as a service has them. */
@@ -63,25 +66,10 @@ export const events: Workload = {
 /** Callers that wait for the results of their jobs. */
 export const results: Workload = {
   name: 'results',
-  about: `100 callers or one each add a job of ${OBJECT_BYTES} bytes and await its result, one after the other. Counted are jobs a second`,
+  about: `100 callers each add a job of ${OBJECT_BYTES} bytes and await its result, one after the other. Counted are jobs a second`,
   by: 'rate',
   systems: ['gomq', ...BULLMQ],
-  run: async (system, context) => {
-    const figures: Figure[] = []
-    for (const callers of [100, 1]) {
-      const what = caseOf(`results ${callers}`, { ...context, messageBytes: OBJECT_BYTES })
-      const figure = await measure(system, context, what, async (stage) => {
-        const caller = await stage.worker({ kind: 'call', callers, variant: 'queue', sec: context.seconds })
-        await caller.warmUp(WARM_UP_ROUNDS * callers, warmUpSecFor(callers) * Math.min(1, context.seconds))
-        stage.begin()
-        caller.start(0)
-        const done = await caller.done
-        return { figure: done, all: [done], messages: done.messages }
-      })
-      figures.push(figure)
-    }
-    return figures
-  },
+  run: async (system, context) => [await awaitingResults(system, context, 100)],
 }
 
 /** The cases of {@link everyday}: how many jobs come before the measurement, and how many are measured. */
@@ -116,6 +104,18 @@ export const everyday: Workload = {
   },
 }
 
+function awaitingResults(system: System, context: WorkloadContext, callers: number): Promise<Figure> {
+  const what = caseOf(`results ${callers}`, { ...context, messageBytes: OBJECT_BYTES })
+  return measure(system, context, what, async (stage) => {
+    const caller = await stage.worker({ kind: 'call', callers, variant: 'queue', sec: context.seconds })
+    await caller.warmUp(WARM_UP_ROUNDS * callers, warmUpSecFor(callers) * Math.min(1, context.seconds))
+    stage.begin()
+    caller.start(0)
+    const done = await caller.done
+    return { figure: done, all: [done], messages: done.messages }
+  })
+}
+
 async function atItsBest(
   system: System,
   context: WorkloadContext,
@@ -124,7 +124,7 @@ async function atItsBest(
   variant: ServiceVariant,
 ): Promise<Figure> {
   const tried: Figure[] = []
-  for (const concurrency of system.role === 'peer' && callers === 1000 ? BULLMQ_CONCURRENCIES : [CONCURRENCY])
+  for (const concurrency of BULLMQ.includes(system.name) && callers === 1000 ? BULLMQ_CONCURRENCIES : [CONCURRENCY])
     tried.push(await adding(system, context, name, { callers, concurrency, variant }))
   return bestOf(tried, 'rate')!
 }

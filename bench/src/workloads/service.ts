@@ -8,12 +8,12 @@ const OBJECT_BYTES = 500
 const CONCURRENCY = 10
 const TOPICS = 10_000
 
-/** The work that most teams have: many requests of a service each add a job, and a worker handles them. */
+/** Many requests of a service each publish a message, and a consumer handles them. */
 export const service: Workload = {
   name: 'service',
-  about: `1,000 callers each send an object of ${OBJECT_BYTES} bytes and await that, one after the other: GoMQ with publish, which makes no job with a state or result, and BullMQ with add; a worker with concurrency ${CONCURRENCY} decodes each. For GoMQ also with an id for each job, over 10,000 topics, with a delay of 100 ms, and with 5 % of the jobs failing once. Counted are handled jobs a second`,
+  about: `1,000 callers each publish an object of ${OBJECT_BYTES} bytes and await that, one after the other, and a consumer with concurrency ${CONCURRENCY} decodes each. For GoMQ also with an id for each message, over 10,000 topics, with a delay of 100 ms, and with 5 % of the messages failing once. Counted are handled messages a second`,
   by: 'rate',
-  systems: ['gomq', 'gomq-3', 'bullmq-always', 'pg-boss', 'rabbitmq'],
+  systems: ['gomq', 'gomq-3', 'rabbitmq'],
   run: async (system, context) => {
     const figures: Figure[] = []
     const messages = Math.min(context.messages, system.backlogMax ?? context.messages)

@@ -15,8 +15,15 @@ test('a rate stands beside the best peer that syncs and the best that does not, 
       '1,800 to 2,500',
       'slow 100: GoMQ is 20 × better',
       'fast 5,000: GoMQ is 2.5 × worse',
+      '-',
     ],
   ])
+})
+
+test('a peer that is not the best has its figure too', () => {
+  const results = resultsOf([comparisonOf('rate', [figureOf('gomq', 3), figureOf('slow', 1), figureOf('fast', 2)])])
+  const systems = results.systems.map((system) => ({ ...system, durability: 'none' }))
+  expect(rowsOf(summaryTable({ ...results, systems }))[0]!.at(-1)).toBe('slow 1')
 })
 
 test('a higher latency is worse, and each percentile is the median of its own runs', () => {
@@ -31,6 +38,7 @@ test('a higher latency is worse, and each percentile is the median of its own ru
     '0.5 to 0.9',
     '-',
     'fast 0.2: GoMQ is 3 × worse',
+    '-',
   ])
 })
 
