@@ -1,4 +1,3 @@
-import { GomqError } from '@gomq/protocol'
 import type { TakenItem } from '@gomq/protocol/api/internal'
 import type { Call } from '../action.js'
 import { md5 } from '../digest.js'
@@ -13,6 +12,7 @@ import { attributesIn, type Note, noteOf } from './job-headers.js'
 import { attributesJson, attributesMd5, chosenAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 import { handleOf, releaseOf } from './receipts.js'
+import { storedJob } from './stored-job.js'
 
 /** For how long a receive that does not wait may move dead letters to find a message behind them. */
 const MOVING_MS_MAX = 1000
@@ -68,16 +68,10 @@ function bodyOf({ value, encoding }: TakenItem): string {
   return isAllowedText(text) ? text : Buffer.from(text).toString('base64')
 }
 
-/** Undefined if the broker cannot tell. The job is leased by now, so a refusal must not fail the receive. */
+/** Undefined if the broker cannot tell. */
 async function firstReceiveMsOf(port: QueuePort, { id, attempt }: TakenItem): Promise<number | undefined> {
   if (attempt === 1) return port.nowMs()
-  try {
-    const { failures } = await port.call('getJob', { id, valueLength: 1 })
-    return failures?.find((failure) => failure.attempt === 1)?.startedAt
-  } catch (error) {
-    if (error instanceof GomqError) return undefined
-    throw error
-  }
+  return (await storedJob(port, id))?.failures?.find((failure) => failure.attempt === 1)?.startedAt
 }
 
 function systemAttributesOf({ isFifo }: Queue, item: TakenItem, note: Note, firstMs: number | undefined): object {

@@ -1,4 +1,3 @@
-import { GomqError } from '@gomq/protocol'
 import type { CheckedInputOf } from '@gomq/protocol/api/internal'
 import { TENANT_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Call } from '../action.js'
@@ -12,6 +11,7 @@ import { Batch } from './batch.js'
 import { headersOf, type Note, noteOf } from './job-headers.js'
 import { attributeBytes, attributesMd5, type MessageAttribute, parseAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
+import { storedJob } from './stored-job.js'
 
 /** For how long a FIFO queue drops duplicates. */
 const DEDUPE_MS = 5 * 60_000
@@ -62,7 +62,7 @@ async function send(call: Call, queue: Queue, messages: readonly Message[]): Pro
   const jobs = messages.map((message, i) => jobFor(queue, message, notes[i]!))
   const added = await call.port.call('addJobs', { queue: queue.name, jobs })
   for (const [i, { id, isDuplicate }] of added.jobs.entries())
-    if (isDuplicate) Object.assign(notes[i]!, await storedNote(call, id))
+    if (isDuplicate) Object.assign(notes[i]!, noteOf((await storedJob(call.port, id)) ?? {}))
   return messages.map(({ body, attributes, systemAttributes }, i) => ({
     MessageId: messageIdOf(added.jobs[i]!.id),
     MD5OfMessageBody: md5(body),
@@ -70,16 +70,6 @@ async function send(call: Call, queue: Queue, messages: readonly Message[]): Pro
     MD5OfMessageSystemAttributes: attributesMd5(systemAttributes),
     SequenceNumber: notes[i]!.SequenceNumber,
   }))
-}
-
-/** The note of the job that a duplicate repeats; empty if that job is gone, or hidden from the user. */
-async function storedNote({ port }: Call, id: string): Promise<Note> {
-  try {
-    return noteOf(await port.call('getJob', { id, valueLength: 1 }))
-  } catch (error) {
-    if (error instanceof GomqError) return {}
-    throw error
-  }
 }
 
 function noteFor({ request, port }: Call, { systemAttributes, delaySec, group, deduplicationId }: Message): Note {
