@@ -1,12 +1,20 @@
-import { GomqError } from '@gomq/protocol'
-import { groupOfQueue, type JobState, type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { GomqError, type Packet, PacketType } from '@gomq/protocol'
+import {
+  columnOf,
+  groupOfQueue,
+  type JobColumns,
+  type JobState,
+  type JobTraits,
+  jobTopicOf,
+} from '@gomq/protocol/internal'
 import { Principal } from '../../src/access/principal.js'
 import { allowAll } from '../../src/authorizer.js'
 import type { Commands } from '../../src/commands.js'
 import type { BulkChange } from '../../src/jobs/operating/job-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobDetails } from '../../src/jobs/operating/job-reports.js'
-import { idOf, JobBench, type NewJob } from './job-bench.js'
+import { batchOf } from './client-batch.js'
+import { CALLER, idOf, JobBench, type NewJob } from './job-bench.js'
 
 /** The group of the queue `q`. */
 export const QUEUE: string = groupOfQueue('q')
@@ -31,6 +39,21 @@ export function queueJob(number: number, more: Partial<NewJob> = {}, traits: Job
 
 /** A {@link JobBench} with the commands behind HTTP. */
 export class QueueBench extends JobBench {
+  /** Adds the jobs `first`, `first + 1`, ... in one batch, as today's client does. Everything commits. */
+  addMixed(first: number, traits: readonly JobTraits[], more: Partial<JobColumns> = {}): Packet | undefined {
+    const requestId = this.requestId()
+    const numbers = traits.map((_, i) => first + i)
+    const texts = numbers.map((number) => `job ${number}`)
+    const topics = columnOf(traits.map((each) => jobTopicOf(QUEUE, each)))
+    const columns = { topics, keepMs: columnOf([0]), delays: columnOf([0]), ...more }
+    this.packet(CALLER, {
+      ...{ type: PacketType.TRANSACT, requestId, acks: [] },
+      batches: [batchOf(jobTopicOf(QUEUE, {}), texts)],
+      jobs: [{ group: QUEUE, keepMs: 0, ids: numbers.map(idOf), names: null, after: null, columns }],
+    })
+    return this.answerTo(requestId)
+  }
+
   /** Runs a command. Everything commits. @returns a list that has its answer or its refusal, as soon as there is one */
   ask<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): (Result | GomqError)[] {
     const answers: (Result | GomqError)[] = []

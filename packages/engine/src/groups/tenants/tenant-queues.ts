@@ -249,6 +249,8 @@ export class TenantQueues {
 
   get #hasAside(): boolean {
     for (const { ranking } of this.#asideLanes.awake) if (ranking.count > 0) return true
+    // A queue leaves its ranking while its first message is read.
+    for (const { lane } of this.reads.waiting) if (lane instanceof AsideLane) return true
     return false
   }
 

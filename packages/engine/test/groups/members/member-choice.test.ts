@@ -5,6 +5,7 @@ import { MemberChoice } from '../../../src/groups/members/member-choice.js'
 import { Window } from '../../../src/groups/window.js'
 import { WORKER_FROZEN_MS } from '../../../src/limits.js'
 import { Ranking } from '../../../src/ranking.js'
+import type { Handed } from '../../support/group-bench.js'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -123,6 +124,41 @@ describe.for([
     bench.credit(1, 1)
     expect(update).toHaveBeenLastCalledWith(0, 0, 0)
   })
+})
+
+test('each worker gets the jobs of a tenant in their order, whatever happens during a read', () => {
+  const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
+  const kindsOf = [['a'], ['b', 'c']]
+  const job = fc.record({ kind: fc.constantFrom('a', 'a', 'b', 'c'), tenant: fc.constantFrom('x', 'y') })
+  const step = fc.tuple(fc.constantFrom('credit', 'finish', 'read'), fc.nat(1), fc.integer({ min: 1, max: 4 }))
+  const property = fc.property(fc.array(job, { minLength: 30 }), fc.array(step, { minLength: 30 }), (jobs, steps) => {
+    const bench = new QueueBench()
+    bench.features = ['jobs', 'job-rows']
+    for (const [i, kinds] of kindsOf.entries()) bench.work(i + 1, { settings, kinds, messages: 0 }, QUEUE)
+    bench.addMixed(0, jobs)
+    const queued = new Map(jobs.entries())
+    const held: Handed[][] = [[], []]
+    const last = [
+      ['credit', 0, jobs.length],
+      ['credit', 1, jobs.length],
+      ['read', 0, 0],
+    ] as const
+    for (const [action, worker, count] of [...steps, ...last]) {
+      if (action === 'credit') bench.credit(worker + 1, count)
+      else if (action === 'read') bench.commitAll()
+      else if (held[worker]!.length > 0) bench.sendSettle(worker + 1, held[worker]!.splice(0, count))
+      for (const [i, kinds] of kindsOf.entries())
+        for (const handed of bench.takeHanded(i + 1)) {
+          const { tenant } = jobs[numberOf(handed)]!
+          const [first] = [...queued].find(([, each]) => each.tenant === tenant && kinds.includes(each.kind))!
+          expect(numberOf(handed)).toBe(first)
+          queued.delete(first)
+          held[i]!.push(handed)
+        }
+    }
+    expect(queued.size).toBe(0)
+  })
+  fc.assert(property, { numRuns: 150 })
 })
 
 test('a handout looks only at the kinds of the free workers, however many are set aside', () => {

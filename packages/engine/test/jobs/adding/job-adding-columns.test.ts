@@ -1,29 +1,9 @@
-import { PacketType } from '@gomq/protocol'
-import { columnOf, type JobColumns, type JobTraits, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
+import { columnOf, type JobColumns, jobTopicOf, tenantLevelOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
-import { batchOf } from '../../support/client-batch.js'
-import { CALLER, idOf, numberOf, textOf } from '../../support/job-bench.js'
+import { numberOf, textOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const settings = { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }
-
-/** Adds the jobs 0, 1, ... in one batch. */
-function addMixed(bench: QueueBench, traits: readonly JobTraits[], more: Partial<JobColumns> = {}) {
-  const requestId = bench.requestId()
-  const topics = columnOf(traits.map((each) => jobTopicOf(QUEUE, each)))
-  const columns = { topics, keepMs: columnOf([0]), delays: columnOf([0]), ...more }
-  bench.packet(CALLER, {
-    ...{ type: PacketType.TRANSACT, requestId, acks: [] },
-    batches: [
-      batchOf(
-        jobTopicOf(QUEUE, {}),
-        traits.map((_, i) => `job ${i}`),
-      ),
-    ],
-    jobs: [{ group: QUEUE, keepMs: 0, ids: traits.map((_, i) => idOf(i)), names: null, after: null, columns }],
-  })
-  return bench.answerTo(requestId)
-}
 
 test.each([
   ['in one handout', ['jobs', 'job-rows'], 1],
@@ -33,7 +13,7 @@ test.each([
   bench.features = features
   bench.work(1, { settings: {} }, QUEUE)
   const traits = [{ kind: 'a' }, { kind: 'a' }, {}, { kind: 'a' }]
-  addMixed(bench, traits)
+  bench.addMixed(0, traits)
   const handed = bench.takeHanded(1)
   expect(handed.map(({ topic }) => topic)).toEqual(traits.map((each) => jobTopicOf(QUEUE, each)))
   expect(new Set(handed.map(({ handout }) => handout)).size).toBe(handouts)
@@ -49,14 +29,14 @@ test.each<Partial<JobColumns>>([
   { delays: columnOf([1, 9e11]) },
 ])('the column %j is refused, and the feature level stays', (columns) => {
   const bench = new QueueBench()
-  expect(textOf(addMixed(bench, [{}, {}], columns))).toBe('INVALID_ARGUMENT')
+  expect(textOf(bench.addMixed(0, [{}, {}], columns))).toBe('INVALID_ARGUMENT')
   expect(bench.state.featureLevel).toBeLessThan(6)
 })
 
 test('rows share their kind, however many kinds there are', () => {
   const bench = new QueueBench()
-  addMixed(
-    bench,
+  bench.addMixed(
+    0,
     Array.from({ length: 1100 }, (_, i) => ({ tenant: `t${i}` })),
   )
   bench.add(queueJob(5000, {}, { tenant: 't0' }))
@@ -72,7 +52,7 @@ test.each(['b', undefined])(
       bench.command(({ groups }, nowMs) => groups.tenants.set(QUEUE, tenant ?? '', { isPaused }, nowMs, () => {}))
     const backlogs = () => Array.from(bench.state.backlogs.of(QUEUE)!.table.values(), ({ count }) => count)
     pause(true)
-    addMixed(bench, [{ tenant }, { tenant: 'a' }, { tenant }, { tenant }])
+    bench.addMixed(0, [{ tenant }, { tenant: 'a' }, { tenant }, { tenant }])
     const claims = bench.takeHanded(1)
     expect(claims.map(numberOf)).toEqual([1])
     bench.settle(1, claims)
