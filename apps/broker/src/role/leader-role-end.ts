@@ -2,14 +2,14 @@ import type { Replication } from '@gomq/cluster'
 import { GomqError } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import { HANDOVER_TIMEOUT_MS } from '../limits.js'
-import { atMost, type Scheduler } from '../scheduler.js'
+import { atMost, monotonicMsOf, type Scheduler } from '../scheduler.js'
 import type { LeaderRole } from './leader-role.js'
 
 /**
  * Ends the leader role of a broker that stops. The broker stops reading from clients, and waits until everything that
  * they sent has committed and is acknowledged. Then it disconnects them, hands leadership over, and waits until the
- * wires have closed. In a cluster each wait has a time limit, since the cluster may have no majority, or already have
- * another leader.
+ * wires have closed. In a cluster the waits for commits share one time limit, since the cluster may have no majority,
+ * or already have another leader.
  *
  * @throws GomqError  without a cluster: the data that clients have sent cannot be stored
  */
@@ -21,9 +21,13 @@ export async function endLeaderRole(
   isAlone: boolean,
 ): Promise<void> {
   const { driver } = leader
-  const committed = (): Promise<void> => {
+  let leftMs = HANDOVER_TIMEOUT_MS
+  const committed = async (): Promise<void> => {
     const all = leader.committed(log.logEndOffset)
-    return isAlone ? all : atMost(scheduler, HANDOVER_TIMEOUT_MS, all)
+    if (isAlone) return all
+    const endMs = monotonicMsOf(scheduler) + leftMs
+    await atMost(scheduler, leftMs, all)
+    leftMs = Math.max(0, endMs - monotonicMsOf(scheduler))
   }
   driver.stopReading()
   leader.stopTaking()

@@ -1,6 +1,8 @@
 import { type Offset, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
+import { HANDOVER_TIMEOUT_MS } from '../../src/limits.js'
+import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { MemoryClient } from '../harness/memory-client.js'
 import { lead, openMember, openPair } from '../harness/memory-replication.js'
 import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
@@ -223,6 +225,26 @@ describe('a broker in a cluster', () => {
     expect((await producer.queue.take(PacketType.DISCONNECT)).code).toBe('SHUTTING_DOWN')
     expect(a.replication.said).toEqual(['start', 'resign at the end', 'stop'])
     expect(a.broker.state).toBe('stopped')
+  })
+
+  test('that stops without a majority waits only once for a commit, and acknowledges nothing', async () => {
+    const scheduler = new ManualScheduler()
+    const { broker, replication } = await openMember('a', { scheduler })
+    const stateAfter = (ms: number) => () => {
+      scheduler.advance(ms)
+      return broker.state
+    }
+    replication.lead(1)
+    await expect.poll(stateAfter(0)).toBe('serving')
+    const producer = await MemoryClient.connect(broker)
+    replication.commitsAtOnce = false
+    producer.send(publishPacket(1, batchOf('t', ['x'])))
+    const startMs = scheduler.nowMs()
+    const stopping = broker.shutdown()
+    await expect.poll(stateAfter(100), { interval: 1 }).toBe('stopped')
+    await stopping
+    expect(Math.floor((scheduler.nowMs() - startMs) / HANDOVER_TIMEOUT_MS)).toBe(1)
+    expect(await received(producer)).toEqual(['DISCONNECT'])
   })
 
   test('starts as a member with the state of its snapshot and high watermark, and applies later records', async () => {
