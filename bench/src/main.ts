@@ -5,7 +5,7 @@ import { type Comparison, compare, isMeant, profile } from './compare.js'
 import { describeMachine } from './machine.js'
 import { type Options, parseOptions, repeatable } from './options.js'
 import { BESIDE_ABOUT, besideTable } from './report/beside.js'
-import { REPORTED_PEERS, REPORTED_WORKLOADS } from './report/cases.js'
+import { REPORTED_PEERS, REPORTED_TABLES, REPORTED_WORKLOADS } from './report/cases.js'
 import { PROFILE_ABOUT, profileTable } from './report/profile-table.js'
 import { clearProgress, showProgress } from './report/progress.js'
 import { readReported, writeReport } from './report/report-files.js'
@@ -95,7 +95,9 @@ for (const system of measured) {
 }
 
 const tables: Record<string, readonly Row[]> = {}
-for (const name of names.filter((each) => each in STATE_WORKLOADS)) tables[name] = await runOnState(name, options)
+for (const name of names.filter((each) => each in STATE_WORKLOADS))
+  for (const entries of options.report ? REPORTED_TABLES[name]! : [options.entries])
+    tables[name] = [...(tables[name] ?? []), ...(await runOnState(name, { ...options, entries }))]
 
 const comparisons: Comparison[] = []
 for (const workload of chosen) {

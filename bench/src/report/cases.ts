@@ -71,13 +71,19 @@ const CASES: readonly Case[] = [
   { name: 'idle', title: 'memory when idle', metric: MEMORY },
 ]
 
-/** The published workloads that have tables of their own. */
-export const REPORTED_TABLES: readonly string[] = ['waiting-memory', 'sqs']
+/** The published workloads that have tables of their own. A report runs each with these numbers as `--entries`. */
+export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
+  outbox: [10_000],
+  sqs: [100_000],
+  'waiting-memory': [100_000, 1_000_000],
+  'waiting-jobs': [1_000_000, 10_000_000],
+  'waiting-tenants': [1_000_000],
+}
 
 /** All published workloads. */
 export const REPORTED_WORKLOADS: readonly string[] = [
   ...new Set(CASES.map(({ name }) => name.split(' ')[0]!)),
-  ...REPORTED_TABLES,
+  ...Object.keys(REPORTED_TABLES),
 ]
 
 /** The systems that are published beside GoMQ and the relay. */

@@ -50,6 +50,16 @@ export function renderPage(results: Results): Map<string, string> {
       'How much the server grows with jobs of 500 bytes, measured once. This includes garbage and caches, so it is more than [the limits count](../operating/sizing.md#memory).',
       tables['waiting-memory'],
     ),
+    ...sectionOf(
+      'A large backlog',
+      'Small jobs fill a broker that has the heap and limits of a container with this memory. _Pause_ is the longest of its event loop meanwhile. Then it is killed and starts again. Producers and workers wait until it is _ready_, and counts and lists until the _first counts_. Each row is measured once.',
+      [...(tables['waiting-jobs'] ?? []), ...(tables['waiting-tenants'] ?? [])],
+    ),
+    ...sectionOf(
+      'The outbox',
+      '20 writers add jobs to a new PostgreSQL, each in a transaction of its own. GoMQ gets them through [its outbox](../guides/postgres.md), as messages for a group. Writers, database and workers share the cores. Each row is measured once.',
+      tables['outbox'],
+    ),
     '## Method',
     ...methodOf(comparisons[0]!.run),
     markdownTable(
@@ -78,14 +88,14 @@ function gapsOf(comparisons: readonly Comparison[]): string[] {
 function methodOf({ machine, args, runs }: Comparison['run']): string[] {
   const load = machine.loadBefore === undefined ? '' : ` The load average before the start was ${machine.loadBefore}.`
   return [
-    `All figures come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}`,
+    `All figures come from this command, at commit ${machine.commit}, on ${machine.cores} x ${machine.cpu} with ${machine.memoryGiB} GiB and Node.js ${machine.node}. Unless a section says otherwise, each is the median of ${runs} short runs. One small append with \`fdatasync\` took ${grouped(machine.fdatasyncUs)} µs.${load}`,
     `    npm run bench -- ${args}`,
   ]
 }
 
 /** A section with a table; nothing if the table was not measured. */
-function sectionOf(title: string, about: string, rows: Results['tables'][string] | undefined): string[] {
-  if (rows === undefined) return []
+function sectionOf(title: string, about: string, rows: Results['tables'][string] = []): string[] {
+  if (rows.length === 0) return []
   const textOf = (cell: string | number) => (typeof cell === 'number' ? roughly(cell) : labelOf(cell))
   const shown = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, cell]) => [name, textOf(cell)])))
   return [`## ${title}`, about, markdownTable(shown)]

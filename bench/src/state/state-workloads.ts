@@ -35,6 +35,8 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   sessions,
   'http-workers': httpWorkers,
   sqs,
+  // Loaded late, because its peers need Node.js 22.18 or newer.
+  outbox: async (context) => (await import('./outbox.js')).outboxRates(context),
   'tenant-wait': tenantWait,
   'tenant-rate': tenantRate,
 }

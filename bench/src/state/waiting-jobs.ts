@@ -34,7 +34,13 @@ export async function waitingJobs(context: StateContext, tenants: number): Promi
   // The first answer comes when the new leader has looked at every job.
   const { queued } = await queue.counts()
   const row = {
-    ...{ jobs: queued, MiB: options.memoryMib, ...filling, 'ready ms': Math.round(broker.readyMs) },
+    ...{
+      jobs: queued,
+      tenants,
+      memory: `${options.memoryMib} MiB`,
+      ...filling,
+      'ready ms': Math.round(broker.readyMs),
+    },
     'first counts ms': Math.round(performance.now() - startMs),
     'start CPU s': toTenths(usageOf([broker.pid]).cpuSec),
     'counts ms': toTenths(median(await timesOf(() => queue.counts()))),
@@ -68,7 +74,7 @@ export async function waitingMemory(context: StateContext): Promise<Row[]> {
   )
   await broker.kill()
   const missing = bullmqDefault.missing(false)
-  if (missing !== undefined) return [own, { system: bullmqDefault.name, missing }]
+  if (missing !== undefined) return [own, { system: bullmqDefault.name, jobs: entries, missing }]
   const redis = await bullmqDefault.start(workDirectory)
   const client = await bullmqDefault.connect(redis.address, {
     clientId: 'bench',

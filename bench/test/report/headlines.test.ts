@@ -27,6 +27,18 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
   ])
 })
 
+test('each size of a backlog has its own row of memory', () => {
+  const figures = ['gomq', 'fast'].map((system) => figureOf(system, 1, { workload: 'add 1000' }))
+  const row = (system: string, jobs: number, bytes: number) => ({ system, jobs, 'resident bytes each': bytes })
+  const memory = [row('gomq', 10, 900), row('fast', 10, 500), row('gomq', 1000, 300), row('fast', 1000, 400)]
+  const results = { ...resultsOf([comparisonOf('rate', figures)]), tables: { 'waiting-memory': memory } }
+  const table = withHeadlines(README, results).match(/^\|.*$/gm)!
+  expect(rowsOf(table.join('\n')).slice(1)).toEqual([
+    ['memory of 10 waiting jobs (bytes each)', '900', 'one run', '**500**'],
+    ['memory of 1,000 waiting jobs (bytes each)', '**300**', 'one run', '400'],
+  ])
+})
+
 test('a README without the markers is refused', () => {
   expect(() => withHeadlines('A', resultsOf([]))).toThrow('the README has no line')
 })

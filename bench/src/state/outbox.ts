@@ -1,24 +1,17 @@
-// Compares the outbox with pg-boss and graphile-worker on one PostgreSQL. The peers need Node.js 22.18 or newer.
-//
-//     node bench/dist/outbox-main.js [jobs]
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import { createOutbox } from '@gomq/postgres'
-import { freePort } from '@gomq/test-support'
 import { PostgresServer } from '@gomq/test-support/postgres'
 import { Logger, run } from 'graphile-worker'
 import pg from 'pg'
 import { PgBoss } from 'pg-boss'
+import { median, toTenths } from '../statistics.js'
+import { BrokerRun } from './broker-run.js'
+import { temporaryDirectory } from './data-directory.js'
+import type { Row, StateContext } from './state-context.js'
 
-const JOBS = Number(process.argv[2] ?? 10_000)
 const WRITERS = 20
-const SAMPLES = Math.min(25, JOBS)
+const SAMPLES = 25
 
 /** A queue whose workers are running. */
 interface Queue {
@@ -26,17 +19,25 @@ interface Queue {
   close(): Promise<unknown>
 }
 
-type Start = (url: string, handle: (id: number) => void) => Promise<Queue>
+type Start = (url: string, handle: (id: number) => void, directory: string) => Promise<Queue>
+
+/** Compares the outbox with pg-boss and graphile-worker, with `--entries` jobs each. */
+export async function outboxRates(context: StateContext): Promise<Row[]> {
+  const rows: Row[] = []
+  for (const [system, start] of Object.entries(QUEUES)) {
+    // On a shared database, an outbox would send the rows of the last run to its new broker.
+    const server = await PostgresServer.start()
+    const figures = await measure(server.url, start, context).finally(() => server.close())
+    rows.push({ system, jobs: context.entries, ...figures })
+  }
+  return rows
+}
 
 const gomq =
   (notify: boolean): Start =>
-  async (connectionString, handle) => {
-    const folder = mkdtempSync(join(tmpdir(), 'gomq-bench-'))
-    const address = `127.0.0.1:${await freePort()}`
-    const main = fileURLToPath(new URL('../../apps/broker/bin/gomq.js', import.meta.url))
-    const args = [main, '--data-dir', folder, '--tcp', address, '--http', '127.0.0.1:0', '--mqtt', 'off']
-    const broker = spawn(process.execPath, args, { stdio: 'ignore' })
-    const mq = await connect(`gomq://${address}`, { waitForBrokerMs: 30_000 })
+  async (connectionString, handle, directory) => {
+    const broker = await BrokerRun.start(directory, { logLevel: 'info' })
+    const mq = await connect(`gomq://${broker.address}`)
     const pool = new pg.Pool({ connectionString })
     const outbox = createOutbox({ notify })
     await outbox.migrate(pool)
@@ -47,16 +48,14 @@ const gomq =
       async close() {
         await relay.close()
         await Promise.all([mq.close(), pool.end()])
-        broker.kill()
-        await once(broker, 'exit')
-        rmSync(folder, { recursive: true })
+        await broker.kill()
       },
     }
   }
 
 const QUEUES: Record<string, Start> = {
   GoMQ: gomq(true),
-  'GoMQ, polling every 10 ms': gomq(false),
+  'GoMQ with `notify: false` and `pollMs: 10`': gomq(false),
   async 'pg-boss'(url, handle) {
     const boss = await new PgBoss(url).start()
     await boss.createQueue('jobs')
@@ -88,10 +87,11 @@ const QUEUES: Record<string, Start> = {
 }
 
 /** Each job is added in a transaction of its own. The time ends when the handlers have had all jobs. */
-async function measure(url: string, start: Start): Promise<Record<string, number>> {
+async function measure(url: string, start: Start, context: StateContext): Promise<Row> {
+  using directory = temporaryDirectory(context)
   const pool = new pg.Pool({ connectionString: url, max: WRITERS })
   const handledMs = new Map<number, number>()
-  const queue = await start(url, (id) => void handledMs.set(id, performance.now()))
+  const queue = await start(url, (id) => void handledMs.set(id, performance.now()), directory.path)
   let next = 0
   /** @returns when the commit was sent */
   const add = async () => {
@@ -111,11 +111,11 @@ async function measure(url: string, start: Start): Promise<Record<string, number
   await handled()
   const startMs = performance.now()
   const write = async () => {
-    while (next <= JOBS) await add()
+    while (next <= context.entries) await add()
   }
   await Promise.all(Array.from({ length: WRITERS }, write))
   await handled()
-  const rate = (JOBS * 1000) / (performance.now() - startMs)
+  const rate = (context.entries * 1000) / (performance.now() - startMs)
   const times: number[] = []
   for (let i = 0; i < SAMPLES; i++) {
     await sleep(20 + Math.random() * 50)
@@ -125,13 +125,5 @@ async function measure(url: string, start: Start): Promise<Record<string, number
   }
   await queue.close()
   await pool.end()
-  const medianMs = times.sort((a, b) => a - b)[SAMPLES >> 1]!
-  return { 'jobs a second': Math.round(rate), 'median from commit to handler, ms': Number(medianMs.toFixed(1)) }
-}
-
-const server = await PostgresServer.start()
-try {
-  for (const [name, start] of Object.entries(QUEUES)) console.log(name, await measure(server.url, start))
-} finally {
-  await server.close()
+  return { 'jobs/s': Math.round(rate), 'median ms from commit to handler': toTenths(median(times)) }
 }
