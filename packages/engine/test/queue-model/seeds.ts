@@ -3,10 +3,10 @@ import { test } from 'vitest'
 import { compare } from './comparison.js'
 import { programs } from './steps.js'
 
-/** Declares a test of 15 random programs for each seed. `GOMQ_SEED` is the first seed, and has a failure shrunk. */
+/** Declares a test of 15 random programs for each seed. `GOMQ_SEED` lists other seeds, and has a failure shrunk. */
 export function testSeeds(first: number, count: number): void {
   const { GOMQ_SEED } = process.env
-  const seeds = Array.from({ length: count }, (_, i) => Number(GOMQ_SEED ?? first) + i)
+  const seeds = GOMQ_SEED?.split(',').map(Number) ?? Array.from({ length: count }, (_, i) => first + i)
   test.for(seeds)('a queue does what its model does: GOMQ_SEED=%i', (seed) => {
     const { errorInstance } = fc.check(
       fc.property(programs, (program) => compare(program)),
