@@ -73,15 +73,16 @@ export class JobTable {
   #isUrgent = false
 
   constructor(
-    { jobs: stored, delays, earlyDrops }: CommittedState,
+    state: CommittedState,
     crc32: Crc32,
     nowMs: () => number,
     outbox: Pick<Outbox, 'jobsMeasured'>,
     events: QueueEvents,
   ) {
+    const { jobs: stored, delays, earlyDrops } = state
     this.events = events
     this.stored = stored
-    this.parents = new JobParents(stored, (key) => this.hasEnded(key))
+    this.parents = new JobParents(state, (key) => this.hasEnded(key))
     this.states = new JobStates(stored.rows, delays)
     this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
     this.#earlyDrops = earlyDrops

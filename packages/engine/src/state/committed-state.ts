@@ -21,6 +21,7 @@ import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
 import { decodeControlBatch } from './control-record.js'
 import type { ArraysPart, Feature, SnapshotPart } from './feature.js'
 import { Features, featuresOf } from './features.js'
+import type { Job } from './jobs/job.js'
 import { elementsOf, packedRows, type Row, StateRows } from './state-rows.js'
 
 /**
@@ -154,6 +155,11 @@ export class CommittedState extends Features {
    */
   isDead(topic: string, batch: Uint8Array): boolean {
     return nextOffsetOf(batch) <= this.policies.floorMax && this.#endsAt(this.policies.floorOf(topic), topic, batch)
+  }
+
+  /** Whether the message of a job was erased, as it was added or as it was published later. */
+  isErased({ key, offset }: Job): boolean {
+    return this.erasures.has(offset) || this.erasures.has(key)
   }
 
   /** Whether the topic was deleted after this batch was stored. If so, not even groups get the batch again. */

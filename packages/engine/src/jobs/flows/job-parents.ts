@@ -1,5 +1,5 @@
+import type { CommittedState } from '../../state/committed-state.js'
 import { hasFailed, type JobWait } from '../../state/jobs/job.js'
-import type { Jobs } from '../../state/jobs/jobs.js'
 
 const NO_JOBS: readonly number[] = []
 
@@ -21,15 +21,15 @@ interface Parent {
 export class JobParents {
   /** The parents in the records `flowEnded` that have not committed. */
   readonly soonEnding: Set<number> = new Set()
-  readonly #stored: Jobs
+  readonly #state: CommittedState
   readonly #hasEnded: (key: number) => boolean
   readonly #parents = new Map<number, Parent>()
   /** By child, the parents that hold it. Most have one, which needs no set. */
   readonly #holds = new Map<number, number | Set<number>>()
 
   /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
-  constructor(stored: Jobs, hasEnded: (key: number) => boolean) {
-    this.#stored = stored
+  constructor(state: CommittedState, hasEnded: (key: number) => boolean) {
+    this.#state = state
     this.#hasEnded = hasEnded
   }
 
@@ -58,7 +58,7 @@ export class JobParents {
   /** Does nothing if the parent holds its children already. */
   hold(parent: number, wait: JobWait): void {
     if (this.#parents.has(parent)) return
-    const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#stored.get(child))))
+    const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#state.jobs.get(child))))
     this.#parents.set(parent, { wait, failed, place: 0, free: undefined })
     for (const child of wait.after) {
       const holds = this.#holds.get(child)
@@ -79,9 +79,12 @@ export class JobParents {
     })
   }
 
-  /** A dead or cancelled child that stops the parent. */
+  /** A dead or cancelled child that stops the parent. An erased one is about to be forgotten, and does not. */
   failedChildOf(parent: number): number | undefined {
-    for (const child of this.#parents.get(parent)?.failed ?? NO_JOBS) if (this.#hasEnded(child)) return child
+    for (const child of this.#parents.get(parent)?.failed ?? NO_JOBS) {
+      const job = this.#state.jobs.get(child)
+      if (job !== undefined && this.#hasEnded(child) && !this.#state.isErased(job)) return child
+    }
     return undefined
   }
 
@@ -113,7 +116,7 @@ export class JobParents {
   handleChanged(child: number): Iterable<number> {
     const keys = this.parentsOf(child)
     for (const key of keys)
-      this.#parents.get(key)!.failed?.[hasFailed(this.#stored.get(child)) ? 'add' : 'delete'](child)
+      this.#parents.get(key)!.failed?.[hasFailed(this.#state.jobs.get(child)) ? 'add' : 'delete'](child)
     return keys
   }
 

@@ -20,7 +20,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
   const { key, offset, stage, atMs } = job
   const { group: name, topic, ttlMs } = job.kind
   const { skippedBefore, purgedBefore, deletedBefore } = state.jobs.ofGroup(name)!
-  if (state.erasures.has(offset) || state.erasures.has(key)) return 'erased'
+  if (state.isErased(job)) return 'erased'
   if (key < deletedBefore) return 'groupDeleted'
   if (state.jobs.ending.of(key)) return 'withParent'
   const isPurged = key < purgedBefore && (state.jobs.updates.byKey.get(key)?.placedAt ?? key) < purgedBefore

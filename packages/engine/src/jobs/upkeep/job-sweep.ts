@@ -381,7 +381,7 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   #handleEnded(job: JobRow, nowMs: number): void {
-    const { key, offset } = job
+    const { key } = job
     const { state, jobs } = this.#context
     const { parents } = this.#parts
     const row = state.jobs.rows.rowOfKey(key)
@@ -390,7 +390,7 @@ export class JobSweep implements Timed, TableWatcher {
     this.#drop(key)
     if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
     // The name and the result may quote the message.
-    if (state.erasures.has(offset) || state.erasures.has(key)) return jobs.hasEnded(key) ? this.forget(job) : undefined
+    if (state.isErased(job)) return jobs.hasEnded(key) ? this.forget(job) : undefined
     if (parents.isHeld(key)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
     if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.lookAt(key, nowMs + JOB_LOOK_MS)
@@ -413,6 +413,8 @@ export class JobSweep implements Timed, TableWatcher {
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
+    // The child may be a retry that the erasure has cancelled before its own record.
+    if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
     jobs.step(job, { type: 'unblock' })
     records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
