@@ -111,3 +111,19 @@ test('a job that has expired behind its key is not the reason why the next one w
 
 test('a job that has expired behind its key does not hold up one of a higher priority', () =>
   run({}, add({ key: 'a' }, expiring), start, start, wait, settle, add({ priority: 3 }, { key: 'a', priority: 9 })))
+
+const giveBack: Deed = { does: 'settle', job: 0, outcome: { is: 'returned', delayMs: null } }
+
+test.for<Deed>([purge, { does: 'cancel', job: 0 }])(
+  'a job that comes back after a $does frees its key at once',
+  (end) =>
+    run({}, add({ key: 'a' }), start, end, add({ key: 'a', priority: 9 }, {}), start, add({ priority: 3 }), giveBack),
+)
+
+test.for<[string, Deed[]]>([
+  ['queued', []],
+  ['retrying', [fail]],
+])('the erasure of a %s child does not fail its parent', ([, before]) => {
+  const flow = add({}, { delayMs: 3 * ROUND_MS }, { after: [0, 1], onChildFailure: 'fail', delayMs: 1_000 })
+  run({}, flow, ...before, { does: 'erase', job: 0 })
+})

@@ -524,7 +524,7 @@ export class MessageStates {
 
   /** In work -> ready. The attempt does not count. */
   giveBack(ranges: readonly number[], nowMs: number): void {
-    this.#release(ranges)
+    this.#release(ranges, nowMs)
     for (const [from, to] of pairsOf(ranges)) this.leases.end(from, to, nowMs)
   }
 
@@ -533,7 +533,7 @@ export class MessageStates {
    * have held a million, so their leases end over several turns. No answer waits for these records.
    */
   takeBack(ranges: readonly number[], nowMs: number): void {
-    this.#release(ranges)
+    this.#release(ranges, nowMs)
     this.leases.endSome(nowMs)
   }
 
@@ -818,12 +818,16 @@ export class MessageStates {
     return true
   }
 
-  #release(ranges: readonly number[]): void {
+  #release(ranges: readonly number[], nowMs: number): void {
     for (const [from, to] of pairsOf(this.endRevoked(ranges))) {
       this.places.leave(from, to)
       this.ready.addGivenBack(from, to)
       this.leases.release(from, to)
       this.#reportReady([from, to])
+      // A cancelled message would keep its key until its turn. It must, while an absent member may still work on it.
+      if (!this.#port.hasCancelled(from, to) || this.#port.absent.areAwaited(nowMs)) continue
+      for (let offset = from; offset < to; offset++)
+        if (this.isCancelled(offset) && this.#takeOut(offset)) this.finish([offset, offset + 1])
     }
   }
 
