@@ -1,4 +1,5 @@
 import type { EngineContext } from '../../engine-context.js'
+import { countOf } from '../../flat-ranges.js'
 import type { BacklogPlaces, BacklogRecord } from '../../state/groups/group-backlogs.js'
 import type { GroupProgress } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
@@ -38,6 +39,8 @@ export class MessageProgress {
   obsoleteCount = 0
   /** The positions in the last progress record that has committed. */
   #written: readonly number[]
+  /** Number of messages that the pending records list as opened. */
+  #pendingOpened = 0
   readonly #port: MessageProgressPort
 
   constructor(port: MessageProgressPort) {
@@ -50,8 +53,9 @@ export class MessageProgress {
     return this.#port.notes.openRanges
   }
 
+  /** Number of messages that were handed out, and that the committed group does not list yet. */
   get openMessages(): number {
-    return this.#port.notes.openMessages
+    return this.#port.notes.openMessages + this.#pendingOpened
   }
 
   /** Whether the next record has so many entries that it should be written before more are added. */
@@ -91,6 +95,7 @@ export class MessageProgress {
     this.#port.places.handleRecordTaken()
     this.obsoleteCount = 0
     for (const [offset, attempt] of this.#port.notes.retrying.splice(0)) this.#port.jobs.handleRetrying(offset, attempt)
+    this.#pendingOpened += this.#port.notes.openMessages
     return this.#port.notes.take(this.#port.ready.positions)
   }
 
@@ -115,6 +120,7 @@ export class MessageProgress {
 
   /** Must be called when a progress record has committed. */
   handleWritten(record: GroupProgress): void {
+    this.#pendingOpened -= countOf(record.opened)
     this.#port.places.handleWritten()
     this.#port.attempts.handleCommitted(record, this.#port.leases)
     const before = this.#written

@@ -57,6 +57,17 @@ test('messages that a consumer had and did not begin are included in the lag', (
   expect(listing.group('g')).toMatchObject({ inWork: 1, waiting: 1, returned: 1, lag: 1 })
 })
 
+test('they stay in the lag while the record that lists them is written', () => {
+  const { bench, listing, handed } = working('a', 'b', 'c')
+  bench.sendSettle(1, handed, 'returned')
+  bench.engine.handleTick((bench.nowMs += 500))
+  expect(bench.highWatermark).toBeLessThan(bench.logEnd)
+  expect(listing.group('g')).toMatchObject({ inWork: 0, returned: 3 })
+  bench.commitAll()
+  const { inWork, returned } = listing.group('g')!
+  expect(inWork + returned).toBe(3)
+})
+
 test('a waiting message can be retried at once, or cancelled', () => {
   const { bench, handed, listing, groups, fail } = working('a', 'b', 'c', 'd')
   fail(handed[0]!, handed[1]!, handed[2]!)
