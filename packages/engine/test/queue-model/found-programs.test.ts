@@ -82,6 +82,10 @@ test('an interruption uses up no attempt and no delay', () =>
 test('no worker is told of a job that was retried and has then died in a worker', () =>
   run({ maxAttempts: 1 }, add({}), start, kill, retry, giveUp))
 
+test.for([giveUp, kill])('only the last death of a job counts if an update has requeued it ($does)', (end) =>
+  run({ maxAttempts: 1 }, add({}), start, kill, { does: 'update', job: 0, update: { delayMs: 0 } }, start, end),
+)
+
 test('the engine comes to rest when its last job is removed', () =>
   run({}, add({}), { does: 'change', action: 'remove', job: 0 }))
 

@@ -95,7 +95,9 @@ export class DeathNotices implements Timed {
     if (member === undefined) return listeners.length > 0
     const [dead, gone]: [JobRow[], number[]] = [[], []]
     for (const offset of unheard!) {
-      const job = jobs.committed(state.jobs.keyAt(offset))
+      const row = jobs.committed(state.jobs.keyAt(offset))
+      // A job that an update has requeued has another message, and this death is over.
+      const job = row?.offset === offset ? row : undefined
       if (job?.stage === 'dead' && dead.push(job) === PAGE_JOBS) break
       if (job?.stage !== 'dead' && job?.stage !== 'queued') gone.push(offset)
     }
