@@ -292,7 +292,9 @@ export class MessageStates {
   #handleReleased(offset: number): void {
     this.#port.roster.handleTaken(1)
     this.#notes.open(offset, offset + 1)
-    if (!this.jobs.isObsolete(offset, offset < this.#port.inheritedEnd)) return this.ready.addAgain(offset, offset + 1)
+    const { inheritedEnd, absent, context } = this.#port
+    const mayBeHeld = offset < inheritedEnd && absent.areAwaited(context.delivery.nowMs)
+    if (!this.jobs.isObsolete(offset, mayBeHeld)) return this.ready.addAgain(offset, offset + 1)
     if (++this.progress.obsoleteCount >= this.#port.perTurn) {
       this.places.holdKeysUntilStored([offset, offset + 1])
       this.#port.wake()

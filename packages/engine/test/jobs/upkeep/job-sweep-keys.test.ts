@@ -25,6 +25,21 @@ test.each(['expired', 'cancelled'])('%s jobs in the backlog of a key hold up no 
   expect(bench.takeHanded(1).map(numberOf)).toEqual([11])
 })
 
+test('nor do they under a new leader that misses no worker', () => {
+  const bench = new QueueBench({ backlogLimits: { groupCrowdedRanges: 0 } })
+  bench.add(queueJob(1, { keys }), queueJob(2, { keys }), queueJob(3))
+  bench.crash()
+  bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+  bench.cancel(2)
+  bench.pass(2_000)
+  expect(bench.state.backlogs.of(QUEUE)?.table.size).toBe(1)
+  bench.settle(1, bench.takeHanded(1), 'done')
+  bench.add(queueJob(4, {}, { priority: 3 }), queueJob(5, { keys }, { priority: 9 }))
+  bench.credit(1, 1)
+  bench.commitAll()
+  expect(bench.takeHanded(1).map(numberOf)).toEqual([5])
+})
+
 test('a new leader keeps the key of a cancelled job for a missing worker, but not that of an expired job', () => {
   const bench = new QueueBench({ groupReturnMs: 1_000 })
   bench.work(1, { settings: {}, messages: 1 }, QUEUE)
