@@ -131,3 +131,8 @@ test.for<[string, Deed[]]>([
   const flow = add({}, { delayMs: 3 * ROUND_MS }, { after: [0, 1], onChildFailure: 'fail', delayMs: 1_000 })
   run({}, flow, ...before, { does: 'erase', job: 0 })
 })
+
+const whileWaiting = add({ unique: 'a', uniqueWhile: 'waiting' })
+
+test('a retried job holds its name while it waits, although a newer one with that name runs', () =>
+  run({}, whileWaiting, giveUp, whileWaiting, start, retry, whileWaiting))

@@ -198,9 +198,9 @@ export class JobAdding {
     const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
     const mayRun = ({ stage, offset, kind }: Job) =>
       stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork)
-    const holderOf = (group: string, name: string, topic: string) =>
-      this.#holderOf(principal, group, name, topic, nowMs)
-    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holderOf, isEnding }
+    const holdersOf = (group: string, name: string, topic: string) =>
+      this.#holdersOf(principal, group, name, topic, nowMs).filter(({ kind }) => mayNameJob(principal, kind))
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holdersOf, isEnding }
   }
 
   /**
@@ -364,11 +364,11 @@ export class JobAdding {
   }
 
   /**
-   * The open job that holds a name against a new job of `topic`. A job whose topic the group does not read cannot run.
+   * The open jobs that hold a name against a new job of `topic`. A job whose topic the group does not read cannot run.
    * It holds its name only while the group may still get that topic, and not against another team.
    */
-  #holderOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job | undefined {
-    return this.#context.jobs.withName(group, name).find(({ stage, kind }) => {
+  #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job[] {
+    return this.#context.jobs.withName(group, name).filter(({ stage, kind }) => {
       if (isJobEnd(stage)) return false
       if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
       const topics = this.#groups.of(group).topics
@@ -379,7 +379,7 @@ export class JobAdding {
 
   /** A job must not count as the duplicate of one with which its user has nothing to do. */
   #checkName(principal: Principal, group: string, name: string, topic: string, nowMs: number): void {
-    const holder = this.#holderOf(principal, group, name, topic, nowMs)
+    const [holder] = this.#holdersOf(principal, group, name, topic, nowMs)
     if (holder === undefined || mayNameJob(principal, holder.kind)) return
     throw new GomqError(
       'NOT_AUTHORIZED',

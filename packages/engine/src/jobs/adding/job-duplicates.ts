@@ -31,8 +31,8 @@ export interface KnownJobs {
   readonly ids: IdFilter
   /** When the client first sent the transaction. */
   readonly sentMs: number
-  /** The open job that holds a name against a new job of this topic. */
-  holderOf(group: string, name: string, topic: string): Job | undefined
+  /** The open jobs that hold a name against a new job of this topic, the newest first. */
+  holdersOf(group: string, name: string, topic: string): Job[]
   /** Whether the transaction itself may end this job, which frees its name. */
   isEnding(job: Job): boolean
   /** Whether a worker may have begun this open job. */
@@ -100,10 +100,10 @@ function withOwnDuplicates(given: readonly JobBatch[], known: KnownJobs): Map<st
       }
       const name = names?.[i] ?? undefined
       if (job.earlier === undefined && name !== undefined) {
-        const named = known.holderOf(group, name, topic)
-        const isOpen = named !== undefined && !known.isEnding(named)
-        const isTaken = isOpen && !(isUniqueWhileWaiting && known.mayRun(named))
-        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? (isTaken ? named.key : undefined)
+        const named = known
+          .holdersOf(group, name, topic)
+          .find((each) => !known.isEnding(each) && !(isUniqueWhileWaiting && known.mayRun(each)))
+        if (!sharesName) job.earlier = byName.get(nameIn(group, name)) ?? named?.key
         if (job.earlier === undefined) byName.set(nameIn(group, name), job)
       }
       job.isLeftOut = job.earlier !== undefined
