@@ -202,11 +202,14 @@ export class HostedLog {
   async close(): Promise<void> {
     const { scheduler, cluster } = this.#options
     this.#log.hurry()
-    await this.#cleaning?.stop()
+    const cleaned = this.#cleaning?.stop()
+    // The cleaning may be waiting for a commit. Without a majority, only the end of the leader role ends that wait.
+    if (cluster === undefined) await cleaned
     this.#roles.stop()
     const { leaderRole } = this.#roles
     if (leaderRole !== undefined)
       await endLeaderRole(leaderRole, this.#replication, this.#log, scheduler, cluster === undefined)
+    await cleaned
     if (this.#hasFailed) throw new GomqError('STORAGE_FAILED', 'the broker has failed')
     await this.#replication.stop(LEAVE_IN_SYNC_MS)
     if (this.#archiver !== undefined) await atMost(scheduler, ARCHIVE_FINISH_MS, this.#archiver.finish())

@@ -1,8 +1,11 @@
 import { type Offset, PacketType } from '@gomq/protocol'
+import { crc32, deflate, inflate } from '@gomq/protocol/node'
+import { createCleaner } from '@gomq/storage'
 import { describe, expect, test } from 'vitest'
 import type { Broker } from '../../src/broker.js'
 import { HANDOVER_TIMEOUT_MS } from '../../src/limits.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
+import { memoryDisk } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'
 import { lead, openMember, openPair } from '../harness/memory-replication.js'
 import { batchOf, publishPacket, subscribePacket } from '../harness/packets.js'
@@ -229,7 +232,10 @@ describe('a broker in a cluster', () => {
 
   test('that stops without a majority waits only once for a commit, and acknowledges nothing', async () => {
     const scheduler = new ManualScheduler()
-    const { broker, replication } = await openMember('a', { scheduler })
+    const disk = memoryDisk()
+    const sizes = { segmentBytes: 65_536, keyBytesMax: 65_536 }
+    const cleaner = createCleaner({ fs: disk.mount(), crc32, inflate, deflate, ...sizes })
+    const { broker, replication } = await openMember('a', { scheduler, disk, cleaner, cleanIntervalMs: 100 })
     const stateAfter = (ms: number) => () => {
       scheduler.advance(ms)
       return broker.state
@@ -239,6 +245,9 @@ describe('a broker in a cluster', () => {
     const producer = await MemoryClient.connect(broker)
     replication.commitsAtOnce = false
     producer.send(publishPacket(1, batchOf('t', ['x'])))
+    // A cleaning begins, and waits for a commit too.
+    scheduler.advance(1_000)
+    expect(await received(producer)).toEqual([])
     const startMs = scheduler.nowMs()
     const stopping = broker.shutdown()
     await expect.poll(stateAfter(100), { interval: 1 }).toBe('stopped')
