@@ -50,25 +50,25 @@ importers:
   apps/broker:
     dependencies:
       '@gomq/cluster':
-        specifier: 0.4.2
+        specifier: 0.4.3
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.6.0
+        specifier: 0.6.1
         version: link:../console
       '@gomq/engine':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../../packages/engine
       '@gomq/mqtt':
-        specifier: 0.3.4
+        specifier: 0.3.5
         version: link:../../packages/mqtt
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.1.0
+        specifier: 0.1.1
         version: link:../../packages/sqs
       '@gomq/storage':
-        specifier: 0.4.2
+        specifier: 0.4.3
         version: link:../../packages/storage
       commander:
         specifier: ^14.0.3
@@ -120,7 +120,7 @@ importers:
   apps/console:
     devDependencies:
       '@gomq/protocol':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../packages/protocol
       preact:
         specifier: ^11.3.0
@@ -135,16 +135,16 @@ importers:
   apps/gomqctl:
     dependencies:
       '@gomq/client':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../../packages/client
       '@gomq/engine':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../../packages/engine
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../../packages/protocol
       '@gomq/storage':
-        specifier: 0.4.2
+        specifier: 0.4.3
         version: link:../../packages/storage
       cli-progress:
         specifier: ^3.12.0
@@ -166,10 +166,10 @@ importers:
   bench:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -179,7 +179,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.1
+        specifier: ^0.3.2
         version: link:../packages/postgres
       '@nats-io/jetstream':
         specifier: ^3.4.0
@@ -221,28 +221,28 @@ importers:
   e2e:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.2
+        specifier: ^0.4.3
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.2
+        specifier: ^0.4.3
         version: link:../packages/storage
       '@gomq/test-support':
         specifier: ^0.0.0
         version: link:../tools/test-support
       gomqctl:
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../apps/gomqctl
     devDependencies:
       '@arethetypeswrong/core':
@@ -255,7 +255,7 @@ importers:
         specifier: ^3.1193.0
         version: 3.1193.0
       '@gomq/postgres':
-        specifier: ^0.3.1
+        specifier: ^0.3.2
         version: link:../packages/postgres
       '@opentelemetry/api':
         specifier: ~1.9.0
@@ -294,10 +294,10 @@ importers:
   examples/nest:
     dependencies:
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../packages/client
       '@gomq/nestjs':
-        specifier: ^0.3.1
+        specifier: ^0.3.2
         version: link:../../packages/nestjs
       '@nestjs/common':
         specifier: ^12.7.0
@@ -322,7 +322,7 @@ importers:
         version: 7.8.2
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../apps/broker
       '@nestjs/testing':
         specifier: ^12.6.3
@@ -356,10 +356,10 @@ importers:
   examples/postgres:
     dependencies:
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../packages/client
       '@gomq/postgres':
-        specifier: ^0.3.1
+        specifier: ^0.3.2
         version: link:../../packages/postgres
       pg:
         specifier: ^8.23.1
@@ -372,7 +372,7 @@ importers:
   packages/client:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -397,7 +397,7 @@ importers:
   packages/cluster:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
       etcd3:
         specifier: ^1.1.2
@@ -406,7 +406,7 @@ importers:
   packages/engine:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
     devDependencies:
       '@gomq/test-support':
@@ -416,11 +416,11 @@ importers:
   packages/mqtt:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
     devDependencies:
       '@gomq/engine':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../engine
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -432,10 +432,10 @@ importers:
   packages/nestjs:
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -474,14 +474,14 @@ importers:
   packages/postgres:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
     devDependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../../apps/broker
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../client
       '@gomq/test-support':
         specifier: ^0.0.0
@@ -535,13 +535,13 @@ importers:
   packages/sqs:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
 
   packages/storage:
     dependencies:
       '@gomq/protocol':
-        specifier: 0.7.0
+        specifier: 0.8.0
         version: link:../protocol
     devDependencies:
       '@aws-sdk/client-s3':
@@ -554,22 +554,22 @@ importers:
   sim:
     dependencies:
       '@gomq/broker':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../apps/broker
       '@gomq/client':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/client
       '@gomq/cluster':
-        specifier: ^0.4.2
+        specifier: ^0.4.3
         version: link:../packages/cluster
       '@gomq/engine':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/engine
       '@gomq/protocol':
-        specifier: ^0.7.0
+        specifier: ^0.8.0
         version: link:../packages/protocol
       '@gomq/storage':
-        specifier: ^0.4.2
+        specifier: ^0.4.3
         version: link:../packages/storage
       commander:
         specifier: ^14.0.3
