@@ -149,15 +149,20 @@ test('the text of a number or an object is its JSON', async () => {
   expect(texts).toEqual(['65', '{"a":[1]}', 'A', 'A'])
 })
 
-test('a schema checks the value that will arrive', async () => {
+test('a sender accepts a payload that fits its schema as given or as it arrives, and warns of the former', async () => {
   await using mq = await connect((await embeddedBroker()).url)
+  const warnings = collectWarnings()
   const schemaOf = (type: string) => {
     const validate = (value: unknown) => (typeof value === type ? { value } : { issues: [{ message: `no ${type}` }] })
     return { '~standard': { version: 1, vendor: 'test', validate } } as const
   }
-  await expect(mq.queue('a', { schema: schemaOf('bigint') }).add(7n)).rejects.toThrow('as it will arrive')
-  await expect(mq.topic('t', schemaOf('bigint')).publish(7n)).rejects.toThrow('no bigint')
-  await mq.queue('b', { schema: schemaOf('number') }).add(7n)
+  await mq.queue('numbers', { schema: schemaOf('number') }).add(7n)
+  await expect(mq.topic('texts', schemaOf('string')).publish(7n)).rejects.toThrow('no string')
+  expect(warnings).toEqual([])
+  const job = await mq.queue('bigints', { schema: schemaOf('bigint') }).add(7n)
+  await job.update({ value: 8n })
+  await mq.topic('big/ints', schemaOf('bigint')).publish(7n, { qos: 1 })
+  expect(warnings).toEqual([expect.stringMatching(/"bigints".*no bigint/), expect.stringContaining('"big/ints"')])
 })
 
 test('a time in seconds is refused, and a filter that removes warns of undefined', async () => {

@@ -293,6 +293,14 @@ export function warnOfLoss(message: string): void {
   if (losses.size < LOSSES_MAX && !losses.has(name) && losses.add(name)) warn(message)
 }
 
+/** The names of topics may hold ids too. */
+const misfits = new Set<string>()
+
+/** Warns once for each queue or topic whose payloads will not fit its schema when they arrive. */
+export function warnOfMisfit(name: string, messageOf: () => string): void {
+  if (misfits.size < LOSSES_MAX && !misfits.has(name) && misfits.add(name)) warn(messageOf())
+}
+
 /** Warns once for each of these fields that is `undefined` in the filter of a call that removes. */
 export function warnOfUndefined(call: string, filter: object, names: readonly string[]): void {
   for (const [name, value] of Object.entries(filter))

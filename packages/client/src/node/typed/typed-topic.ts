@@ -1,6 +1,5 @@
 import { type Offset, topicMatches } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
-import { asArriving } from '../../session/value-codec.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
@@ -11,14 +10,14 @@ import type { PublishOptions, SubscribeOptions } from '../options.js'
 import type { WithOwnFields } from '../own-fields.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions } from '../publishing/schedules.js'
 import type { Message } from '../subscribing/message.js'
-import { silent } from '../subscribing/silent.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { CheckOrder } from './check-order.js'
+import { checkValue } from './check-value.js'
 import { MessageChecker, type OnInvalid } from './message-checker.js'
 import type { PublishOrder } from './publish-order.js'
-import type { SchemaInput, SchemaOutput, SchemaResult, StandardSchema } from './standard-schema.js'
-import { InvalidValueError, TypedGroupMessage, TypedMessage } from './typed-message.js'
+import type { SchemaInput, SchemaOutput, StandardSchema } from './standard-schema.js'
+import { TypedGroupMessage, TypedMessage } from './typed-message.js'
 
 /** Options of `topic.subscribe`. */
 export interface TypedSubscribeOptions extends SubscribeOptions {
@@ -224,25 +223,6 @@ export function checkedHandler(
 }
 
 /**
- * Checks a value for a topic or a queue, as it will arrive. Returns a promise only if the schema is async.
- * @throws InvalidValueError
- */
-export function checkValue(name: string, schema: StandardSchema, value: unknown): Promise<void> | undefined {
-  // The schema of `jobKind()` accepts everything.
-  if (schema['~standard'].vendor === 'gomq') return undefined
-  const refuseIssues = ({ issues }: SchemaResult<unknown>) => {
-    if (issues === undefined) return
-    const error = new InvalidValueError(name, issues)
-    if (issues.some(({ path }) => changesType(value, path))) error.message += ARRIVAL_HINT
-    throw error
-  }
-  const answer = schema['~standard'].validate(asArriving(value))
-  if (answer instanceof Promise) return silent(answer.then(refuseIssues))
-  refuseIssues(answer)
-  return undefined
-}
-
-/**
  * The name of a topic that may be typed. Checks the value if it is; `checking` is set only if the schema is async.
  *
  * @throws InvalidValueError
@@ -347,16 +327,4 @@ export class TypedGroupSubscription<T> implements AsyncIterable<TypedGroupMessag
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
   }
-}
-
-const ARRIVAL_HINT =
-  '. The schema gets the value as it will arrive: a bigint as a number, a Set as an array, a Map as an object'
-
-/** Whether the field at the path of a schema's issue is one that {@link ARRIVAL_HINT} names. */
-function changesType(value: unknown, path: readonly (PropertyKey | { readonly key: PropertyKey })[] = []): boolean {
-  const field = path.reduce(
-    (parent: unknown, step) => Object(parent)[typeof step === 'object' ? step.key : step],
-    value,
-  )
-  return typeof field === 'bigint' || field instanceof Set || field instanceof Map
 }
