@@ -1,8 +1,6 @@
 import {
   CALLS_FEATURE,
-  DEDUPE_FEATURE,
   GomqError,
-  GROUP_MESSAGES_FEATURE,
   type ListreqPacket,
   type ListrespPacket,
   PASSING_REFUSALS,
@@ -12,94 +10,31 @@ import {
   type PubidPacket,
   type RetryreqPacket,
   type RetryrespPacket,
-  SCHEDULES_FEATURE,
   type SchedreqPacket,
   type SchedrespPacket,
   type SchedulePacket,
   topicOf,
 } from '@gomq/protocol'
 import {
-  FENCES_FEATURE,
   type FencereqPacket,
   type FencerespPacket,
-  hasBurst,
-  hasQuota,
   hasTimeLimit,
   isBounded,
-  JOB_ROWS_FEATURE,
-  JOBS_FEATURE,
   type JobreqPacket,
   type JobrespPacket,
-  QUEUE_CALLS_FEATURE,
-  QUEUES_FEATURE,
   type QueuereqPacket,
   type QueuerespPacket,
-  TENANTS_FEATURE,
   type TenantreqPacket,
   type TenantrespPacket,
 } from '@gomq/protocol/internal'
+import { type Needs, needsOfGroup, refusalOfNeeds } from './broker-needs.js'
 import type { OpenCall } from './open-calls.js'
 import { asRepeatable, repeatAdvice } from './repeatable.js'
 import type { Waiter } from './waiter.js'
 
-const NO_LISTS = 'the broker does not list the messages of groups; that came with @gomq/broker 0.3.0'
-const NO_SCHEDULES = 'the broker has no schedules; they came with @gomq/broker 0.3.0'
-const NO_BOUNDS = 'the broker has no startAt, endAt and maxRuns; they came with @gomq/broker 0.6.0; upgrade it'
 const LOST_RUN = 'the connection was lost before the broker answered; the schedule may have run'
 const LOST_COUNT =
   'the connection was lost before the broker answered; none of the messages waits any more, but only @gomq/broker 0.4.0 or newer can tell how many this call changed'
-
-const NO_IDS = 'the broker does not recognise messages by a dedupeId; that came with @gomq/broker 0.3.0'
-
-/** The refusal of a broker without jobs. */
-export const NO_JOBS = 'the broker has no jobs; they came with @gomq/broker 0.4.0; upgrade it, or use publish'
-
-/** The refusal of a broker without tenants. */
-export const NO_TENANTS =
-  'the broker has no tenants, no settings rate and mqttErrors, and no pauses by handlers; they came with @gomq/broker 0.4.0; upgrade it'
-
-/** The refusal of a broker without queues. */
-export const NO_QUEUES =
-  'the broker has no queues, no lists and counts of jobs, and no keep, burst and uniqueWhile; they came with @gomq/broker 0.5.0; upgrade it'
-
-/** The refusal of a broker that would ignore `maxInterruptions`. */
-export const NO_INTERRUPTIONS =
-  'the broker has no setting maxInterruptions; it came with @gomq/broker 0.6.0; upgrade it'
-
-/** The refusal of a broker that would ignore the setting `events`. */
-export const NO_EVENTS = 'the broker has no events of queues; they came with @gomq/broker 0.7.0; upgrade it'
-
-/** The refusal of a broker that would ignore these options. */
-export const NO_FLOWS =
-  'the broker has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it'
-
-/** The refusal of a broker without time limits of jobs. */
-export const NO_TIME_LIMITS =
-  'the broker has no attemptTimeoutMs; that came with @gomq/broker 0.6.0; upgrade it, or give timeoutMs to the worker'
-
-/** The refusal of a broker that lacks what 0.6.0 has added to queues. */
-export const NO_JOB_COMMANDS =
-  'the broker cannot update jobs, keep their logs, tell a pause, or select jobs in this way; that came with @gomq/broker 0.6.0; upgrade it'
-
-/** The refusal of a broker without quotas. */
-export const NO_QUOTAS =
-  'the broker has no rate with a perMs above an hour; that came with @gomq/broker 0.7.0; upgrade it'
-
-const NO_QUEUE_CALLS =
-  'the broker has no queue.set, queue.workers and queue.delete, and no update of a running job; they came with @gomq/broker 0.7.0; upgrade it'
-
-/** The feature that each request needs, and the error if the broker does not have it. */
-const NEEDS: { readonly [type in Inquiry['type']]: readonly [feature: string, refusal: string] } = {
-  [PacketType.LISTREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],
-  [PacketType.RETRYREQ]: [GROUP_MESSAGES_FEATURE, NO_LISTS],
-  [PacketType.SCHEDULE]: [SCHEDULES_FEATURE, NO_SCHEDULES],
-  [PacketType.SCHEDREQ]: [SCHEDULES_FEATURE, NO_SCHEDULES],
-  [PacketType.PUBID]: [DEDUPE_FEATURE, NO_IDS],
-  [PacketType.JOBREQ]: [JOBS_FEATURE, NO_JOBS],
-  [PacketType.TENANTREQ]: [TENANTS_FEATURE, NO_TENANTS],
-  [PacketType.QUEUEREQ]: [QUEUES_FEATURE, NO_QUEUES],
-  [PacketType.FENCEREQ]: [FENCES_FEATURE, 'the broker fences no relays; that came with @gomq/broker 0.5.0'],
-}
 
 /** A request that can be repeated, without its request id. */
 export type Inquiry =
@@ -264,9 +199,9 @@ export class Inquiries {
     const { isEstablished, hasFeature, nextRequestId, send } = this.#port
     const requestId = nextRequestId()
     const { inquiry } = asked
-    const [feature, refusal] = needOf(inquiry)
-    if (isEstablished && !hasFeature(feature)) return fail(asked, new GomqError('UNSUPPORTED_FEATURE', refusal))
     if (!isEstablished) return void this.#asked.set(requestId, asked)
+    const refusal = refusalOfNeeds(this.#port, () => needsOf(inquiry))
+    if (refusal !== undefined) return fail(asked, refusal)
     asked.isResent = asked.sentMs !== undefined
     asked.isUnremembered ||= !hasFeature(CALLS_FEATURE)
     if (asked.isResent && asked.isUnremembered && isOnce(inquiry))
@@ -343,21 +278,36 @@ function replacedBy(inquiry: Inquiry): string | undefined {
   return `${topicOf(inquiry.batch)}\0${inquiry.dedupeId}`
 }
 
-/** Like {@link NEEDS}, also for the fields that came later than their packet. */
-function needOf(inquiry: Inquiry): readonly [feature: string, refusal: string] {
-  if (inquiry.type === PacketType.QUEUEREQ && (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)))
-    return [QUEUE_CALLS_FEATURE, NO_QUEUE_CALLS]
-  if (inquiry.type === PacketType.QUEUEREQ && hasQuota(inquiry.settings ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
-  if (inquiry.type === PacketType.TENANTREQ && hasQuota(inquiry.change ?? {})) return [QUEUE_CALLS_FEATURE, NO_QUOTAS]
-  if (inquiry.type === PacketType.QUEUEREQ && inquiry.settings?.events) return [QUEUE_CALLS_FEATURE, NO_EVENTS]
-  if ('withChildren' in inquiry && inquiry.withChildren) return [QUEUE_CALLS_FEATURE, NO_FLOWS]
-  if (inquiry.type === PacketType.QUEUEREQ && inquiry.selection?.isByEnd) return [QUEUE_CALLS_FEATURE, NO_FLOWS]
-  if (inquiry.type === PacketType.TENANTREQ && hasBurst(inquiry.change ?? {})) return [QUEUES_FEATURE, NO_QUEUES]
-  if (inquiry.type === PacketType.SCHEDULE && isBounded(inquiry.settings)) return [JOB_ROWS_FEATURE, NO_BOUNDS]
-  if (inquiry.type === PacketType.SCHEDULE && hasTimeLimit(topicOf(inquiry.message)))
-    return [JOB_ROWS_FEATURE, NO_TIME_LIMITS]
-  if (inquiry.type === PacketType.QUEUEREQ && needsJobRows(inquiry)) return [JOB_ROWS_FEATURE, NO_JOB_COMMANDS]
-  return NEEDS[inquiry.type]
+function needsOf(inquiry: Inquiry): Needs {
+  switch (inquiry.type) {
+    case PacketType.LISTREQ:
+    case PacketType.RETRYREQ:
+      return ['lists']
+    case PacketType.SCHEDULE:
+      return [
+        isBounded(inquiry.settings) && 'scheduleBounds',
+        hasTimeLimit(topicOf(inquiry.message)) && 'timeLimits',
+        'schedules',
+      ]
+    case PacketType.SCHEDREQ:
+      return ['schedules']
+    case PacketType.PUBID:
+      return ['dedupeIds']
+    case PacketType.JOBREQ:
+      return [inquiry.withChildren && 'flows', 'jobs']
+    case PacketType.TENANTREQ:
+      return [...needsOfGroup(inquiry.group, { rate: inquiry.change?.rate || false }), 'tenants']
+    case PacketType.QUEUEREQ:
+      return [
+        (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)) && 'queueCalls',
+        (inquiry.withChildren || inquiry.selection?.isByEnd) && 'flows',
+        needsJobRows(inquiry) && 'jobCommands',
+        ...needsOfGroup(inquiry.group, inquiry.settings),
+        'queues',
+      ]
+    case PacketType.FENCEREQ:
+      return ['fences']
+  }
 }
 
 function needsJobRows({ action, group, selection }: Omit<QueuereqPacket, 'requestId'>): boolean {

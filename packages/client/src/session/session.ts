@@ -6,7 +6,6 @@ import {
   FILTERS_PER_SUBSCRIBE_UNTOLD,
   frameBytesMaxFor,
   GomqError,
-  GROUPS_FEATURE,
   type LogRun,
   MESSAGE_BYTES_LIMIT,
   type Packet,
@@ -135,9 +134,6 @@ export class ClientSession {
         return connackOf()?.messageBytesMax ?? MESSAGE_BYTES_LIMIT
       },
       hasFeature,
-      get hasGroups() {
-        return hasFeature(GROUPS_FEATURE)
-      },
     }
     this.#subscriptions = new Subscriptions(port)
     this.#memberships = new Memberships(port)

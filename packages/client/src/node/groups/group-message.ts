@@ -9,9 +9,9 @@ import {
   type ListedJob,
   tenantOf,
 } from '@gomq/protocol/internal'
+import { unsupported } from '../../session/broker-needs.js'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
-import { NO_TENANTS } from '../../session/inquiries.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
@@ -394,7 +394,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
         )
       if (!wholeTenant && !wholeGroup) return this.#settle('returned', { delayMs, reason: null })
-      if (!canPause) throw new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS)
+      if (!canPause) throw unsupported('tenants')
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
           'INVALID_ARGUMENT',

@@ -15,6 +15,7 @@ import {
   validateTopicName,
 } from '@gomq/protocol'
 import { checkHeaderCount, isInSeconds, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
+import { unsupported } from '../../session/broker-needs.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
@@ -114,11 +115,7 @@ export class PublishEncoder {
   /** @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE */
   #delayOf(options: PublishOptions, nowMs: number): number | undefined {
     const delay = delayFrom(options, nowMs)
-    if (delay !== undefined && !this.takesDelayed)
-      throw new GomqError(
-        'UNSUPPORTED_FEATURE',
-        'the broker has no delayed messages, which came with @gomq/broker 0.3.0; upgrade it, or publish without a delay',
-      )
+    if (delay !== undefined && !this.takesDelayed) throw unsupported('delays')
     return delay
   }
 

@@ -1,5 +1,5 @@
 import { format } from 'node:util'
-import { type DecodedRecord, GomqError, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
+import { type DecodedRecord, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import {
   isOfQueue,
   type JobUpdate,
@@ -10,7 +10,7 @@ import {
   queueOf,
   updatedRecord,
 } from '@gomq/protocol/internal'
-import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
+import { unsupported } from '../../session/broker-needs.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { printAs } from '../jobs/printing.js'
@@ -78,7 +78,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.6.0
    */
   log(...parts: unknown[]): void {
-    if (!this.traits.canLog) throw new GomqError('UNSUPPORTED_FEATURE', NO_JOB_COMMANDS)
+    if (!this.traits.canLog) throw unsupported('jobCommands')
     this.logWith(logLineOf(format(...parts)))
   }
 

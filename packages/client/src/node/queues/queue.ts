@@ -1,6 +1,6 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
 import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
-import { NO_JOB_COMMANDS } from '../../session/inquiries.js'
+import { unsupported } from '../../session/broker-needs.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { Worker, WorkerOptions } from '../groups/worker.js'
 import type { BatchOptions } from '../groups/worker-batch.js'
@@ -272,7 +272,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   /** Whether the queue is paused, even if a handler has asked for that. */
   async isPaused(): Promise<boolean> {
     const { isPaused } = await askAboutQueue(this.#port, this.target.group, { action: 'counts' })
-    if (isPaused == null) throw new GomqError('UNSUPPORTED_FEATURE', NO_JOB_COMMANDS)
+    if (isPaused == null) throw unsupported('jobCommands')
     return isPaused
   }
 

@@ -15,16 +15,12 @@ import {
   CREDIT_RESET_FEATURE,
   type DeathsPacket,
   errorOfGroup,
-  hasBurst,
-  hasQuota,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
-  QUEUE_CALLS_FEATURE,
-  QUEUES_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
-import { NO_EVENTS, NO_INTERRUPTIONS, NO_QUEUES, NO_QUOTAS, NO_TENANTS } from '../inquiries.js'
+import { needsOfGroup, refusalOfNeeds } from '../broker-needs.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -41,11 +37,8 @@ import type { StartReport } from './starts.js'
 /** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
 const FIRST_ID = 0x8000_0000
 
-const NO_GROUPS = 'the broker has no consumer groups; they came with @gomq/broker 0.2.0'
-
 /** What the memberships need from their session. */
 export interface MembershipsPort extends SubscriptionsPort {
-  readonly hasGroups: boolean
   /** Largest value of a message, and so of a result, in bytes. */
   readonly messageBytesMax: number
   hasFeature(feature: string): boolean
@@ -350,20 +343,9 @@ export class Memberships {
   }
 
   #sendJoin(entry: Entry, isNew: boolean = entry.membership.settings === undefined): void {
-    if (!this.#port.hasGroups) return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_GROUPS))
     const { group, settings } = entry.membership.request
-    const { rate, tenants, mqttErrors, keep } = settings
-    if ((isOfQueue(group) || keep || hasBurst(settings)) && !this.#port.hasFeature(QUEUES_FEATURE))
-      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES))
-    if (hasQuota(settings) && !this.#port.hasFeature(QUEUE_CALLS_FEATURE))
-      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_QUOTAS))
-    // An older broker would ignore these settings.
-    if ((rate || tenants || mqttErrors === 'retry') && !this.#port.hasFeature(TENANTS_FEATURE))
-      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_TENANTS))
-    if (settings.events && !this.#port.hasFeature(QUEUE_CALLS_FEATURE))
-      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_EVENTS))
-    if (typeof settings.maxInterruptions === 'number' && !this.#port.hasFeature(JOB_ROWS_FEATURE))
-      return this.#end(entry, new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS))
+    const refusal = refusalOfNeeds(this.#port, () => ['groups', ...needsOfGroup(group, settings)])
+    if (refusal !== undefined) return this.#end(entry, refusal)
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     this.#port.send(entry.membership.joinPacket(requestId, isNew))

@@ -1,12 +1,14 @@
-import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, utf8Bytes } from '@gomq/protocol'
+import { type BatchIds, GomqError, REQUEST_IDS_MAX, TRANSACTION_BATCHES_MAX, topicOf, utf8Bytes } from '@gomq/protocol'
 import {
   type BatchJobs,
+  hasTimeLimit,
   isBulk,
   type JobColumns,
   SETTLE_RESULTS_MAX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from '@gomq/protocol/internal'
+import { type Needs, needsOfGroup } from '../broker-needs.js'
 import { resultBytes } from '../groups/settlements.js'
 import type { TransactedMessage } from './transacted-message.js'
 
@@ -36,6 +38,25 @@ export interface TransactionForm {
 /** Whether each message has a `dedupeId`. A `unique` name is not enough, because it is free once its job has ended. */
 export function isDeduplicated({ batches, ids }: TransactionForm): boolean {
   return batches.every((_, i) => ids?.[i]?.ids.every(Boolean))
+}
+
+/** What a broker must have to store the transaction. */
+export function needsOf({ batches, ids, jobs }: TransactionForm): Needs {
+  const ofJobs = (each: BatchJobs | null): Needs =>
+    each
+      ? [
+          each.isUniqueWhileWaiting && 'queues',
+          ...needsOfGroup(each.group, each.settings),
+          each.onChildFailure && 'flows',
+        ]
+      : []
+  return [
+    jobs && 'jobs',
+    ...(jobs ?? []).flatMap(ofJobs),
+    'transactions',
+    ids && 'idsInTransactions',
+    jobs && batches.map(topicOf).some(hasTimeLimit) && 'timeLimits',
+  ]
 }
 
 /** Why a transaction is too large for a broker with these limits; undefined: it is not. */

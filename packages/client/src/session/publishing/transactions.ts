@@ -1,6 +1,5 @@
 import {
   ACK_RANGES_MAX,
-  BATCH_IDS_FEATURE,
   CALLS_FEATURE,
   GomqError,
   type Packet,
@@ -9,19 +8,9 @@ import {
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import {
-  hasQuota,
-  hasTimeLimit,
-  isOfQueue,
-  JOB_ROWS_FEATURE,
-  JOBS_FEATURE,
-  laneOf,
-  NO_ROOM_FOR_JOBS,
-  QUEUE_CALLS_FEATURE,
-  QUEUES_FEATURE,
-} from '@gomq/protocol/internal'
+import { JOB_ROWS_FEATURE, laneOf, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { refusalOfNeeds } from '../broker-needs.js'
 import { reassigned } from '../groups/membership.js'
-import { NO_EVENTS, NO_FLOWS, NO_INTERRUPTIONS, NO_JOBS, NO_QUEUES, NO_QUOTAS, NO_TIME_LIMITS } from '../inquiries.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'
 import { asRepeatable, repeatAdvice } from '../repeatable.js'
@@ -29,11 +18,8 @@ import type { Waiter } from '../waiter.js'
 import { CallsAhead } from './calls-ahead.js'
 import { type FollowUp, RoomWait } from './follow-up.js'
 import type { TransactedMessage } from './transacted-message.js'
-import { isDeduplicated, refusalOfSize, type TransactionForm } from './transaction-form.js'
+import { isDeduplicated, needsOf, refusalOfSize, type TransactionForm } from './transaction-form.js'
 
-const NO_IDS =
-  'the broker takes no dedupeId in a transaction; that came with @gomq/broker 0.4.0; upgrade it, or publish the message by itself'
-const NO_TRANSACTIONS = 'the broker has no transactions; they came with @gomq/broker 0.2.0'
 const NOT_HERE = 'its time limit passed, or it was already settled'
 const OTHER_CLIENT =
   'the transaction acknowledges a message that came to another client; commit it with the client that received the message'
@@ -47,8 +33,6 @@ export interface TransactionsPort {
   readonly isEstablished: boolean
   /** Milliseconds that a transaction without acknowledgements may wait for a connection. */
   readonly requestTimeoutMs: number
-  /** Whether the connected broker supports groups, and with them transactions. */
-  readonly hasGroups: boolean
   /** Largest frame that the broker accepts on this connection, in bytes. */
   readonly frameBytesMax: number
   /** The same for a transaction with only jobs of queues; undefined: the broker makes no difference. */
@@ -343,31 +327,7 @@ export class Transactions {
   }
 
   #whyNotSent({ form, done }: Pick<Pending, 'form' | 'done'>): GomqError | undefined {
-    const { batches, ids, jobs } = form
-    const { hasGroups } = this.#port
-    if (jobs !== undefined && !this.#port.hasFeature(JOBS_FEATURE)) return new GomqError('UNSUPPORTED_FEATURE', NO_JOBS)
-    if (
-      !this.#port.hasFeature(QUEUES_FEATURE) &&
-      jobs?.some((each) => each && (isOfQueue(each.group) || each.isUniqueWhileWaiting))
-    )
-      return new GomqError('UNSUPPORTED_FEATURE', NO_QUEUES)
-    if (
-      !this.#port.hasFeature(JOB_ROWS_FEATURE) &&
-      jobs?.some((each) => typeof each?.settings?.maxInterruptions === 'number')
-    )
-      return new GomqError('UNSUPPORTED_FEATURE', NO_INTERRUPTIONS)
-    if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => hasQuota(each?.settings ?? {})))
-      return new GomqError('UNSUPPORTED_FEATURE', NO_QUOTAS)
-    if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => each?.settings?.events))
-      return new GomqError('UNSUPPORTED_FEATURE', NO_EVENTS)
-    if (!this.#port.hasFeature(QUEUE_CALLS_FEATURE) && jobs?.some((each) => each?.onChildFailure))
-      return new GomqError('UNSUPPORTED_FEATURE', NO_FLOWS)
-    if (!hasGroups) return new GomqError('UNSUPPORTED_FEATURE', NO_TRANSACTIONS)
-    if (ids !== undefined && !this.#port.hasFeature(BATCH_IDS_FEATURE))
-      return new GomqError('UNSUPPORTED_FEATURE', NO_IDS)
-    if (jobs !== undefined && !this.#port.hasFeature(JOB_ROWS_FEATURE) && batches.map(topicOf).some(hasTimeLimit))
-      return new GomqError('UNSUPPORTED_FEATURE', NO_TIME_LIMITS)
-    return refusalOfSize(form, done, this.#port)
+    return refusalOfNeeds(this.#port, () => needsOf(form)) ?? refusalOfSize(form, done, this.#port)
   }
 
   #find(requestId: number): Pending | undefined {

@@ -24,7 +24,7 @@ class Handler {
   readonly promotedMs: number[] = []
   readonly #calls = new OpenCalls(new SeededRandom(1))
   readonly transactions = new Transactions({
-    ...{ isEstablished: true, hasGroups: true, frameBytesMax: 1_000_000, requestTimeoutMs: 30_000 },
+    ...{ isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 30_000 },
     isReceiver: () => true,
     isJoining: () => false,
     hasFeature: () => true,

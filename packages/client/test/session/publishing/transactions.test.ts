@@ -1,4 +1,4 @@
-import { type Offset, type Packet, PacketType } from '@gomq/protocol'
+import { GROUPS_FEATURE, type Offset, type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Transactions } from '../../../src/session/publishing/transactions.js'
 import { SubscriptionState } from '../../../src/session/subscribing/subscription-state.js'
@@ -12,12 +12,12 @@ import { DEAF, DURABLE, drain } from '../../harness/session-pair.js'
  */
 function working() {
   const sent: Packet[] = []
-  const port = { isEstablished: true, hasGroups: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 }
+  const port = { isEstablished: true, frameBytesMax: 1_000_000, requestTimeoutMs: 10_000 }
   const transactions = new Transactions({
     ...port,
     isReceiver: () => true,
     isJoining: () => false,
-    hasFeature: () => false,
+    hasFeature: (feature) => feature === GROUPS_FEATURE,
     nowMs: () => 0,
     openCall: () => expect.unreachable(),
     nextRequestId: () => 7,
