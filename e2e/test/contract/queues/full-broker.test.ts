@@ -39,7 +39,7 @@ test('a job that throws the error of a job that has died for lack of room dies, 
 })
 
 test.for(['handler', 'batch', 'thread', 'nack'])(
-  'a refusal postpones a job, and a quote of it does not: %s',
+  'in a full broker, a refusal or a quote of it postpones a job: %s',
   async (door) => {
     const { mq, broker } = await queueWorld({ options: { 'jobs-max': '2' } })
     const alerts = mq.queue<string>('alerts', { maxAttempts: 2, retry: { delaysMs: [1] } })
@@ -54,10 +54,43 @@ test.for(['handler', 'batch', 'thread', 'nack'])(
     if (door === 'batch') alerts.work(([job]) => handle(job), { batch: { size: 1 } })
     else if (door === 'nack') alerts.work((job) => handle(job).catch((reason: Error) => job.nack({ reason })))
     else alerts.work(door === 'thread' ? file : handle)
-    await expect(quoting!.result()).rejects.toThrow('there is no room for more jobs now')
-    await expect.poll(() => refused!.get()).toMatchObject({ state: 'delayed' })
+    for (const job of [refused!, quoting!]) await expect.poll(() => job.get()).toMatchObject({ state: 'delayed' })
   },
 )
+
+test.for(['handler', 'thread'])(
+  'a quoted refusal postpones the last attempt of a %s, until there is room',
+  async (door) => {
+    const { mq } = await queueWorld({ options: { 'jobs-max': '32' } })
+    const [alerts, idle] = [mq.queue('alerts', { maxAttempts: 2, retry: { delaysMs: [1] } }), mq.queue('idle')]
+    const job = await alerts.add(1)
+    await idle.addAll(Array(31).fill({ value: 0 }))
+    const file = handlerFile(`export default ({ attempt }) => {
+    throw new Error(attempt === 1 ? 'no network' : 'site 7: there is no room for more jobs now')
+  }`)
+    let starts = 0
+    alerts.work(door === 'thread' ? file : (await import(file)).default).on('active', () => void starts++)
+    await expect.poll(() => starts).toBeGreaterThan(2)
+    await idle.remove({ states: ['queued'] })
+    await expect(job.result()).rejects.toThrow('site 7')
+  },
+)
+
+test('a quoted refusal postpones a last attempt during which the broker has filled up', async () => {
+  const { mq } = await queueWorld({ options: { 'jobs-max': '32' } })
+  const [alerts, idle] = [mq.queue('alerts', { maxAttempts: 2, retry: { delaysMs: [1] } }), mq.queue('idle')]
+  const job = await alerts.add(1)
+  let starts = 0
+  alerts.work(async () => {
+    if (++starts === 1) throw new Error('no network')
+    if (starts === 3) return 'sent'
+    const add = () => idle.addAll(Array(30).fill({ value: 0 }), { timeoutMs: 4_000 })
+    await add()
+      .then(add)
+      .catch((error) => Promise.reject(new Error(`site 7: ${error.message}`)))
+  })
+  expect(await job.result()).toBe('sent')
+})
 
 test.for(['add', 'addAll'])('a handler can %s jobs to a full queue that its own client floods', async (call) => {
   const { mq } = await queueWorld({ options: { 'jobs-max': '640' } })

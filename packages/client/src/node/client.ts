@@ -957,7 +957,7 @@ export class GomqClient {
     return new Promise((answer, fail) => {
       this.#assertOpen()
       const reject = (cause: unknown) => {
-        if (lacksRoom(cause)) followUps.handleNearlyFull()
+        if (lacksRoom(cause)) followUps.handleRefused()
         // A refused login is the reason why nothing was sent.
         const error = (this.#session.connack === undefined && this.#fatal) || cause
         const isOfQueues = jobs?.[0]?.settings !== undefined && jobs.every((each) => each && isOfQueue(each.group))

@@ -562,7 +562,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
 /** What the broker learns of an error besides its text. */
 function factsOf(thrown: unknown): Pick<SettleDetails, 'details' | 'lacksRoom'> {
-  return { details: detailsOf(thrown), lacksRoom: lacksRoom(thrown) }
+  // `false` would stop the broker from looking for a refusal that the handler has wrapped in its own text.
+  return { details: detailsOf(thrown), lacksRoom: lacksRoom(thrown) || undefined }
 }
 
 /** @throws GomqError INVALID_ARGUMENT  the delay is not a number of ms from 0 up to 366 days */

@@ -1,7 +1,7 @@
 import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/starts.js'
-import { lacksRoom } from '../jobs/follow-ups.js'
+import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import type { GroupMessage } from './group-message.js'
 
 /** Whether the message is dead if this attempt fails. */
@@ -26,7 +26,10 @@ export function runsOnce(message: GroupMessage<unknown>): boolean {
 
 /** Whether a last attempt has found no room for a job, and may run again. The broker postpones earlier ones itself. */
 export function waitsForRoom(message: GroupMessage<unknown>, thrown: unknown): boolean {
-  return lacksRoom(thrown) && isLastAttempt(message) && attemptOf(message)[1].maxAttempts > 1
+  const [{ isNearlyFull }, { maxAttempts }] = attemptOf(message)
+  if (!isLastAttempt(message) || maxAttempts === 1) return false
+  // As in the broker, a quoted refusal counts only while the broker is full.
+  return lacksRoom(thrown) || ((isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
 function attemptOf({ held }: GroupMessage<unknown>) {

@@ -1,11 +1,15 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { performance } from 'node:perf_hooks'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
-import { causesOf, fieldOf, messageOf } from '../thrown-value.js'
+import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
 
 /** Milliseconds after the last sign of a full broker for which handlers are tracked. A long one adds its jobs late. */
 const TRACKED_MS = 3_600_000
+
+/** Milliseconds for which a refusal shows that the broker is full. */
+const REFUSED_MS = 5_000
 
 /**
  * Tells the jobs that handlers add from those of producers, because a full broker keeps room for the former. Tracking
@@ -14,6 +18,12 @@ const TRACKED_MS = 3_600_000
 class FollowUps {
   readonly #inHandler = new AsyncLocalStorage<TrackedJob>()
   #timer: NodeJS.Timeout | undefined
+  #refusedMs = Number.NEGATIVE_INFINITY
+
+  /** Whether a full broker has just refused a job of this process. */
+  get isRefused(): boolean {
+    return performance.now() < this.#refusedMs + REFUSED_MS
+  }
 
   get isTracking(): boolean {
     return this.#timer !== undefined
@@ -22,6 +32,11 @@ class FollowUps {
   /** The job whose handler asks; undefined: the caller is not known to be a handler. */
   get running(): TrackedJob | undefined {
     return (this.isTracking ? this.#inHandler.getStore() : undefined) ?? handlerThread.running
+  }
+
+  handleRefused(): void {
+    this.#refusedMs = performance.now()
+    this.handleNearlyFull()
   }
 
   handleNearlyFull(): void {
@@ -43,6 +58,11 @@ export const followUps: FollowUps = new FollowUps()
 /** Whether the error, or one of its causes, is a full broker's refusal of a job. An error that quotes one is not. */
 export function lacksRoom(thrown: unknown): boolean {
   return [thrown, ...causesOf(thrown)].some(isRefusal)
+}
+
+/** Whether the text of the error, or of one of its causes, contains such a refusal. It may be an old one. */
+export function quotesRefusal(thrown: unknown): boolean {
+  return [thrown, ...causesOf(thrown)].some((each) => reasonOf(each).includes(NO_ROOM_FOR_JOBS))
 }
 
 /** Goes by the fields that an error keeps when it comes from a thread. Other limits have the same code. */

@@ -116,6 +116,8 @@ export interface Handout extends NumberedHandout {
   readonly afterCrash: CrashHint | undefined
   readonly interruptions?: number
   readonly arrivedMs: number
+  /** Whether the broker was nearly full when it sent the messages. */
+  readonly isNearlyFull?: boolean
   /** Set in the copy for a job with a `maxAttempts` of its own. */
   readonly maxAttempts?: number | undefined
 }
@@ -374,7 +376,7 @@ export class Membership {
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
   handleHandout(
-    { handout: number, attempt, afterCrash, interruptions, turns }: HandoutPacket,
+    { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull }: HandoutPacket,
     records: DeliveredRecords,
     nowMs: number,
   ): void {
@@ -389,6 +391,7 @@ export class Membership {
       afterCrash: afterCrash ?? undefined,
       interruptions: interruptions ?? 0,
       arrivedMs: nowMs,
+      isNearlyFull: isNearlyFull === true,
     }
     if (this.#queue === this.#plain) this.#plain.push(handout, records)
     else if (!this.#shares.push(handout, records, this.#settings!, turns)) return this.#giveBack()
