@@ -23,7 +23,7 @@ test('one permission covers the queues of a team, and tidying needs the rights t
   await using reader = await login('reader')
   const refused = { code: 'NOT_AUTHORIZED' }
   const { id } = await team.queue('shop/emails').add('of the team')
-  expect((await adder.queue('shop/emails').counts()).queued).toBe(0)
+  for (const each of [adder.queues(), adder.queue('shop/emails')]) expect((await each.counts()).queued).toBe(1)
   await expect(adder.queue('shop/emails').whenEmpty({ timeoutMs: 300 })).rejects.toMatchObject({ code: 'TIMEOUT' })
   await adder.queue('shop/emails').add('of the adder')
   await expect(team.queue('hr/pay').add(1)).rejects.toThrow('may not publish to the queue "hr/pay"')

@@ -91,10 +91,10 @@ const FOREIGN_STATES: ReadonlyMap<unknown, JobState> = new Map<unknown, JobState
 export async function countJobs(port: Pick<JobPort, 'ask'>, scope: Scope, filter: JobFilter = {}): Promise<JobCounts> {
   const selection = selectionOf(scope, checkNames('counts', filter, FILTER_NAMES))
   const isPlain = typeof scope === 'string' && Object.values(filter).every((value) => value === undefined)
-  const { counts } = await askAboutQueue(port, groupIn(scope), { action: 'counts', selection }).catch((error) => {
-    // A broker before 0.6.0 counts only without a selection.
-    if (isPlain && error.code === 'UNSUPPORTED_FEATURE') return askAboutQueue(port, scope, { action: 'counts' })
-    throw error
+  // With a selection, a broker before 0.6.0 refuses, and one of 0.7.0 counts only the jobs that the user may list.
+  const { counts } = await askAboutQueue(port, groupIn(scope), {
+    action: 'counts',
+    selection: isPlain ? null : selection,
   })
   return Object.fromEntries(
     JOB_STATES.map((state, i) => [state, filter.states?.length === 0 ? 0 : counts[i]!]),
@@ -129,7 +129,6 @@ export async function whenEmpty(port: JobPort, group: string, options: JobWaitOp
         'TIMEOUT',
         `jobs that this client has added were not stored within ${timeoutMs} ms; await add to learn why`,
       )
-    // Without a selection the jobs of all users count.
     const { counts } = await withSignal(
       askAboutQueue(patient, group, { action: 'counts' }),
       signal,

@@ -12,7 +12,7 @@ import type { JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { JobSweep } from '../upkeep/job-sweep.js'
-import { checkSeesJob, maySeeJob, visibleInQueue } from './job-access.js'
+import { checkSeesJob, mayNameJob, maySeeJob, visibleInQueue } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { Child } from './job-children.js'
 import { childrenOf } from './job-children.js'
@@ -70,26 +70,23 @@ export class JobQueries {
   }
 
   /**
-   * Counts the jobs that {@link list} gives the user. A monitor counts all jobs of a group, as in the metrics, but not
-   * by kind or tenant.
+   * Counts the jobs of the topics that the user may see or publish to. By kind, tenant or time it counts only those
+   * that {@link list} gives. A monitor counts all jobs of a group, as in the metrics, but not by kind or tenant.
    * @param group  empty: the `queues` of the conditions
    * @param then  gets one number for each of `JOB_STATES`. A queue that does not exist yet has no jobs
-   * @param given  undefined: all jobs of a queue count. Released clients ask so to learn when it is empty
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   counts(principal: Principal, group: string, then: (counts: number[]) => void, given?: JobConditions): void {
     const conditions = given ?? NO_CONDITIONS
-    if (given === undefined && !principal.isMonitor && jobRulesOf(group).ownsMessages)
-      return this.#count(undefined, this.#groupsOf(principal, group, conditions), conditions, then)
     if (!principal.isMonitor || group === '' || (conditions.kind ?? conditions.tenant) !== null)
-      return this.total(principal, group, then, conditions)
+      return this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then)
     this.#checkKnown(group)
     this.#count(undefined, [group], conditions, then)
   }
 
-  /** Like {@link counts}, without the exception for monitors. */
+  /** Like {@link counts}, for exactly the jobs that {@link list} gives. */
   total(principal: Principal, group: string, then: (counts: number[]) => void, conditions: JobConditions): void {
-    this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then)
+    this.#count(principal, this.#groupsOf(principal, group, conditions), conditions, then, true)
   }
 
   /** @param principal  undefined: all jobs count */
@@ -98,6 +95,7 @@ export class JobQueries {
     groups: readonly string[],
     conditions: JobConditions,
     then: (counts: number[]) => void,
+    isOfList = false,
   ): void {
     const { kind, tenant, sinceMs, untilMs } = conditions
     const [states, counts] = [statesOf(conditions), JOB_STATES.map(() => 0)]
@@ -107,7 +105,7 @@ export class JobQueries {
     this.#parts.sweep.whenSwept(() => {
       if ((kind ?? tenant ?? sinceMs ?? untilMs) != null)
         return this.scans.run({ groups, states, isNewestFirst: true, after: null, isWanted, visit }, () => then(counts))
-      for (const own of groups.map((name) => this.#countsFor(principal, name)))
+      for (const own of groups.map((name) => this.#countsFor(principal, name, isOfList)))
         for (const each of states) add(each, own[JOB_STATES.indexOf(each)]!)
       then(counts)
     })
@@ -338,12 +336,14 @@ export class JobQueries {
     return childrenOf(this.#context.jobs, parent, isWanted).filter(({ state }) => states.includes(state))
   }
 
-  #countsFor(principal: Principal | undefined, group: string): number[] {
+  #countsFor(principal: Principal | undefined, group: string, isOfList = false): number[] {
     const lists = this.#context.jobs.states
     if (principal === undefined) return lists.countsOf(group)
-    if (jobRulesOf(group).ownsMessages) return lists.countsOf(group, visibleInQueue(principal, group))
-    const maySee = (kind: JobKind) => maySeeJob(principal, kind)
-    return lists.countsOf(group, kindChooser(NO_CONDITIONS, maySee))
+    // All topics of a queue have the same rights, which the caller has checked.
+    if (jobRulesOf(group).ownsMessages)
+      return lists.countsOf(group, isOfList ? visibleInQueue(principal, group) : undefined)
+    const mayCount = (kind: JobKind) => (isOfList ? maySeeJob : mayNameJob)(principal, kind)
+    return lists.countsOf(group, kindChooser(NO_CONDITIONS, mayCount))
   }
 
   #withCommitted(

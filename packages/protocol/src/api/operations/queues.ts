@@ -163,7 +163,7 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
   path: '/v1/jobs/counts',
   right: 'user',
   summary:
-    "Exact job counts by state, for a queue, a group or a job's children. Users count the jobs that they may list. Monitors count all, but not by kind or tenant.",
+    "Exact job counts by state, for a queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant or time they count the jobs that they may list. Monitors count all, but not by kind or tenant.",
   input: {
     ...FILTER_FIELDS,
     parent,

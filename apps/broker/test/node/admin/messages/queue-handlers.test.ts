@@ -284,7 +284,7 @@ test('a user counts no job of a denied topic, and changes only the jobs that it 
   expect(await read('/v1/jobs/list?queue=shop/q', root)).toMatchObject({ items: [{ id: others }] })
 })
 
-test('users count what they may list, and a monitor counts all jobs, but not by kind or tenant', async () => {
+test('a sender and a monitor get the totals, but do not count the jobs of others by kind or tenant', async () => {
   const { send, add } = await scene()
   const jobs = [
     { queue: 'q', kind: 'k', tenant: 't' },
@@ -299,6 +299,7 @@ test('users count what they may list, and a monitor counts all jobs, but not by 
   for (const job of jobs) await send('POST', '/v1/jobs', { ...job, body: 1 }, bob)
   for (const query of [
     'queue=q',
+    'queue=q&states=queued',
     'queue=q&kind=k',
     'queue=q&tenant=t',
     'queue=q&since=2001-01-01T00:00:00Z',
@@ -307,7 +308,7 @@ test('users count what they may list, and a monitor counts all jobs, but not by 
     const count = (user: object) => send('GET', `/v1/jobs/counts?${query}`, undefined, user)
     expect([await count(root), await count(bob), await count(eye)], query).toMatchObject([
       { queued: 2 },
-      { queued: 1 },
+      { queued: /kind|tenant|since/.test(query) ? 1 : 2 },
       /kind|tenant/.test(query) ? { code: 'NOT_AUTHORIZED' } : { queued: 2 },
     ])
   }
