@@ -1,8 +1,10 @@
 import { connect, type GomqClient, type Job } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
 import { reaches } from '../support/clients/job-world.js'
+import { valuesOf } from '../support/clients/queue-world.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const HOUR_MS = 3_600_000
@@ -69,8 +71,8 @@ async function jobWith(
   return job
 }
 
-async function exportOf(broker: BrokerProcess): Promise<string> {
-  return (await gomqctl(broker, ['log', 'export', broker.dataDirectory, '--live'])).stdout
+async function exportOf(broker: BrokerProcess, ...args: string[]): Promise<string> {
+  return (await gomqctl(broker, ['log', 'export', broker.dataDirectory, '--live', ...args])).stdout
 }
 
 async function detailsOf(job: Job): Promise<object> {
@@ -171,4 +173,70 @@ test('an import right after the deletion of its queue brings back every job, and
   await mq.queue('parents').add(0, { after: [jobs[0]!] })
   await gomqctl(broker, ['queues', 'delete', 'q'])
   expect(await importAll()).toMatchObject({ code: 65, stderr: expect.stringContaining('jobs that will not run: 1') })
+})
+
+test.for(['remove', 'purge', 'delete'])(
+  'after a %s, an import restores the lost jobs and no finished one',
+  async (loss) => {
+    await using broker = await BrokerProcess.start()
+    await using mq = await connect(broker.url)
+    const queue = mq.queue('q')
+    const ran = [await queue.add('ran'), await queue.add('ran early', { delayMs: HOUR_MS })]
+    const child = await queue.add('queued', { kind: 'k', tenant: 't', priority: 3 })
+    await queue.add('delayed', { kind: 'k', delayMs: HOUR_MS })
+    await queue.add('blocked', { after: [child] })
+    const input = await exportOf(broker)
+    await ran[1]!.runNow()
+    const worker = queue.work((job) => (job.id === child.id ? job.postpone(HOUR_MS) : undefined))
+    for (const job of ran) await job.result()
+    await reaches(child, { state: 'delayed' })
+    await worker.close()
+    if (loss !== 'remove') expect(await gomqctl(broker, ['queues', loss, 'q'])).toMatchObject({ code: 0 })
+    if (loss === 'delete') await expect.poll(async () => (await queue.page()).total).toBe(0)
+    else
+      for (const state of ['blocked', 'delayed', 'done', 'cancelled'] as const) await queue.remove({ states: [state] })
+    const { code, stderr } = await gomqctl(broker, ['log', 'import'], { input })
+    expect([code, stderr]).toEqual([0, expect.stringContaining('jobs left out: 2; they came from this log, and have')])
+    expect(await valuesOf(queue.jobs())).toEqual(['queued', 'delayed', 'blocked'])
+  },
+)
+
+test('a job that has run since its export returns only if the user asks', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('shop/charges')
+  const job = await queue.add('charge')
+  const [wide, named] = [await exportOf(broker, '-t', 'shop/#'), await exportOf(broker, '-t', queue.name)]
+  const worker = queue.work(() => {})
+  await job.result()
+  await worker.close()
+  await job.remove()
+  const old = { ...JSON.parse(wide), notInto: undefined }
+  for (const [input, args, added] of [
+    [wide, ['-t', 'shop/+'], 0],
+    [JSON.stringify(old), [], 0],
+    [JSON.stringify({ ...old, timestamp: old.timestamp - 1 }), [], 1],
+    [wide, ['-t', queue.name], 1],
+    [wide, ['--all-jobs'], 1],
+    [named, [], 1],
+  ] as const) {
+    const { code, stderr } = await gomqctl(broker, ['log', 'import', ...args], { input })
+    expect([code, stderr.includes('jobs left out: 1; they')]).toEqual([0, added === 0])
+    expect(await queue.remove({ states: ['queued'] })).toBe(added)
+  }
+})
+
+test('an import fails if it leaves out a job whose end the user may not see', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  await mq.queue('q').add('kept')
+  const lost = await mq.queue('q').add('lost')
+  const input = await exportOf(broker)
+  await lost.remove()
+  const password = 'a long password'
+  await admin(broker.url).users.add('root', { password, administer: ['#'] })
+  await admin(broker.url, { username: 'root', password }).users.add('sender', { password, publish: ['q'] })
+  const env = { GOMQ_USERNAME: 'sender', GOMQ_PASSWORD: password }
+  const { code, stderr } = await gomqctl(broker, ['log', 'import'], { input, env })
+  expect([code, stderr]).toEqual([65, expect.stringContaining('jobs left out: 1; they came from this log, and may')])
 })

@@ -218,29 +218,6 @@ test('an export carries delayed messages with their time, and leaves out cancell
   ])
 })
 
-test('a job returns to the log that it came from only if the user asks', async () => {
-  await using broker = await BrokerProcess.start()
-  await using mq = await connect(broker.url)
-  const queue = mq.queue('shop/charges')
-  await queue.add('charge')
-  await (await mq.queue('ended').add('charge')).cancel()
-  const exported = async (...args: string[]) => (await log(['export', broker.dataDirectory, '--live', ...args])).stdout
-  const [all, wide, named] = [await exported(), await exported('-t', 'shop/#'), await exported('-t', queue.name)]
-  await queue.remove({ states: ['queued'] })
-  for (const [input, args, added] of [
-    [wide, ['-t', 'shop/+'], 0],
-    [JSON.stringify({ ...JSON.parse(wide), notInto: undefined }), [], 0],
-    [all.replace('cancelled', 'queued'), [], 0],
-    [wide, ['-t', queue.name], 1],
-    [wide, ['--all-jobs'], 1],
-    [named, [], 1],
-  ] as const) {
-    const { code, stderr } = await gomqctl(broker, ['log', 'import', ...args], { input })
-    expect([code, stderr.includes('jobs left out: 1; they')]).toEqual([0, added === 0])
-    expect(await queue.remove({ states: ['queued'] })).toBe(added)
-  }
-})
-
 test('an export has each job of a queue once, and an import adds the open ones with their ids and options', async () => {
   await using broker = await BrokerProcess.start()
   await using mq = await connect(broker.url)

@@ -2,7 +2,7 @@
 
 export { MemoryStore } from './archive/memory-store.js'
 export type { ByteRange, ListedObject, ListOptions, ObjectStore } from './archive/object-store.js'
-export { readLogOrigin, UNKNOWN_CLUSTER } from './inspection/log-origin.js'
+export { readLogOrigin } from './inspection/log-origin.js'
 export { EXPIRY_MARGIN_MS } from './limits.js'
 export { streamSnapshot } from './replication/snapshot-stream.js'
 export { readNewestSnapshot, removeRejectedSnapshots } from './snapshot.js'

@@ -3,12 +3,13 @@ import { GomqError } from '@gomq/client'
 import { fenceOf } from '@gomq/client/internal'
 import { decodeUtf8 } from '@gomq/protocol'
 import { selectsStored } from '@gomq/protocol/internal'
+import { ask } from '../connecting/admin.js'
 import { withBroker } from '../connecting/connection.js'
 import { storeIdsAt } from '../connecting/same-broker.js'
 import { importedMessage } from '../messages/exported-message.js'
 import { JobImporter } from '../messages/job-importer.js'
 import { splitLines } from '../messages/lines.js'
-import type { TargetLog } from '../messages/target-log.js'
+import { TargetLog } from '../messages/target-log.js'
 import { utf8Of } from '../messages/text-stream.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { Notes } from '../output/notes.js'
@@ -24,7 +25,7 @@ const UNDER_WAY_MAX = 10_000
 
 /** Options of `log import`. */
 export interface ImportFlags {
-  /** Also add jobs that came from the broker's own log. */
+  /** Also add jobs that may have run in this broker since the export. */
   readonly allJobs?: boolean
 }
 
@@ -46,10 +47,16 @@ export async function importMessages(
   await withBroker(globals, notes, async (mq) => {
     const underWay: { readonly line: number; readonly bytes: number; readonly stored: Promise<unknown> }[] = []
     let [line, count, expired, bytes] = [0, 0, 0, 0]
-    const jobs = new JobImporter(mq, notes, (queue) => allJobs || topics.includes(queue))
     // Asked before the import makes the log longer.
     const view = await fenceOf(mq, 'import').look()
-    let log: TargetLog | undefined
+    const log =
+      view &&
+      new TargetLog(view, {
+        storeIds: () => storeIdsAt('connect', globals),
+        history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
+        createQueue: (queue) => mq.queue(queue).set({}),
+      })
+    const jobs = new JobImporter(mq, notes, log, (queue) => allJobs || topics.includes(queue))
     const settleOldest = async () => {
       const oldest = underWay.shift()!
       const outcome = await oldest.stored.catch((error: unknown) => {
@@ -61,9 +68,7 @@ export async function importMessages(
     const publish = (message: ReturnType<typeof importedMessage>, byteLength: number) => {
       if (message === undefined) return void expired++
       const { topic, value, job, ...options } = message
-      if (topics.length > 0 && !topics.some((filter) => selectsStored(filter, topic))) return
-      const stored =
-        job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options }, log)
+      const stored = job === undefined ? mq.publish(topic, value, options) : jobs.add(job, { topic, value, ...options })
       // Awaited later, when it is the oldest one.
       stored.catch(() => undefined)
       underWay.push({ line, bytes: byteLength, stored })
@@ -81,7 +86,9 @@ export async function importMessages(
           while (underWay.length > 0) await settleOldest()
           throw atLine(line, error)
         }
-        if (message?.job && view) log ??= { ...view, storeIds: await storeIdsAt('connect', globals) }
+        if (message && topics.length > 0 && !topics.some((filter) => selectsStored(filter, message.topic))) continue
+        // Awaited here, so that the jobs keep their order.
+        if (message?.job && !(await jobs.admits(message.job))) continue
         // The children may be in other queues, whose jobs the client sends in any order.
         if (message?.job?.after !== undefined) while (underWay.length > 0) await settleOldest()
         publish(message, each.byteLength)

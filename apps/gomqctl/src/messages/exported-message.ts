@@ -30,15 +30,15 @@ export interface ExportedMessage {
   readonly value: ExportedBytes
   readonly job?: ExportedJob
   /**
-   * For a job: the ids of the log into which it is not imported unasked. Empty if the export has named its queue, or
-   * the job has ended. Missing if that is not known, as in exports of 0.6.0.
+   * For a job: the ids of its log, where an import checks whether it has run. Empty if the export has named its queue,
+   * or the job has ended. Missing if that is not known, as in exports of 0.6.0.
    */
   readonly notInto?: readonly string[] | undefined
 }
 
 /** A job to import, and where it came from. */
 export interface ImportedJob extends ExportedJob {
-  readonly origin: Pick<ExportedMessage, 'offset' | 'notInto'>
+  readonly origin: Pick<ExportedMessage, 'topic' | 'offset' | 'timestamp' | 'notInto'>
 }
 
 /**
@@ -102,7 +102,9 @@ export function importedMessage(
       headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, imported(each)])),
     }),
     value: imported(message.value),
-    ...(message.job && { job: { ...message.job, origin: { offset: message.offset, notInto: message.notInto } } }),
+    ...(message.job && {
+      job: { ...message.job, origin: { topic, timestamp, offset: message.offset, notInto: message.notInto } },
+    }),
   }
 }
 

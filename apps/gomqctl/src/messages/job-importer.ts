@@ -4,18 +4,19 @@ import { CANCEL_REASONS } from '@gomq/engine/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { Notes } from '../output/notes.js'
 import type { ImportedJob } from './exported-message.js'
-import { cameFrom, type TargetLog } from './target-log.js'
+import type { TargetLog } from './target-log.js'
 
 const HOW_TO_ASK = 'to add them, name their queue with -t, or use --all-jobs'
 
 /** Adds exported jobs to their queues. They keep their ids, so a job that the broker still has is not added twice. */
 export class JobImporter {
-  /** False if a parent was left out, or a job that the deletion of its queue has cancelled. */
+  /** False if a job was left out that may still have to run. */
   isComplete = true
   readonly #mq: GomqClient
   readonly #notes: Notes
   readonly #isAskedFor: (queue: string) => boolean
-  readonly #leftOut = { yes: 0, maybe: 0 }
+  readonly #log: TargetLog | undefined
+  readonly #leftOut = { finished: 0, unknown: 0 }
   /** The `unique` names so far, each with its queue. A running and a waiting job may have had the same. */
   readonly #names = new Set<string>()
   #cancelledCount = 0
@@ -23,31 +24,33 @@ export class JobImporter {
   #endedCount = 0
   #knownCount = 0
 
-  constructor(mq: GomqClient, notes: Notes, isAskedFor: (queue: string) => boolean) {
+  /** @param log  undefined: the broker is too old to tell, and has no queues */
+  constructor(mq: GomqClient, notes: Notes, log: TargetLog | undefined, isAskedFor: (queue: string) => boolean) {
     this.#isAskedFor = isAskedFor
+    this.#log = log
     this.#mq = mq
     this.#notes = notes
   }
 
-  /**
-   * @param log  undefined: the broker is too old to tell, and has no queues
-   * @returns whether the job was added
-   */
-  async add(
-    { queue, id, state, origin, ...own }: ImportedJob,
-    message: OutgoingMessage,
-    log: TargetLog | undefined,
-  ): Promise<boolean> {
-    if (isJobEnd(state)) {
+  /** Whether to {@link add} the job. Counts those that are left out. */
+  async admits(job: ImportedJob): Promise<boolean> {
+    if (isJobEnd(job.state)) {
       this.#endedCount++
       return false
     }
-    const isAsked = origin.notInto?.length === 0 || this.#isAskedFor(queue)
-    const answer = isAsked || log === undefined ? 'no' : cameFrom(log, origin)
-    if (answer !== 'no') {
-      this.#leftOut[answer]++
-      return false
-    }
+    if (this.#log === undefined || job.origin.notInto?.length === 0 || this.#isAskedFor(job.queue)) return true
+    const fate = await this.#log.fateOf(job)
+    if (fate === 'safe' || (fate === 'unknown' && (await this.#isKept(job)))) return true
+    this.#leftOut[fate]++
+    if (fate === 'unknown') this.isComplete = false
+    return false
+  }
+
+  /** @returns whether the job was added */
+  async add(
+    { queue, id, state: _state, origin: _origin, ...own }: ImportedJob,
+    message: OutgoingMessage,
+  ): Promise<boolean> {
     const { topic: _topic, retain: _retain, qos: _qos, value, ...options } = message
     const name = `${queue}\0${own.unique}`
     const sharesName = this.#names.has(name)
@@ -70,11 +73,11 @@ export class JobImporter {
 
   /** Tells of the jobs that were not added. */
   report(): void {
-    const { yes, maybe } = this.#leftOut
-    if (yes > 0)
-      this.#notes.warn(`jobs left out: ${yes}; they came from this log, and may have run since; ${HOW_TO_ASK}`)
-    if (maybe > 0)
-      this.#notes.warn(`jobs left out: ${maybe}; they may have come from this log, and run since; ${HOW_TO_ASK}`)
+    const { finished, unknown } = this.#leftOut
+    if (finished > 0)
+      this.#notes.warn(`jobs left out: ${finished}; they came from this log, and have finished since; ${HOW_TO_ASK}`)
+    if (unknown > 0)
+      this.#notes.warn(`jobs left out: ${unknown}; they came from this log, and may have run since; ${HOW_TO_ASK}`)
     if (this.#endedCount > 0)
       this.#notes.report(`ended jobs left out: ${this.#endedCount}; to run one again, set its "state" to "queued"`)
     if (this.#knownCount > 0)
@@ -85,6 +88,15 @@ export class JobImporter {
       )
     if (this.#nameTakenCount > 0)
       this.#notes.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
+  }
+
+  /** The broker refuses to show the job of another user only if it has that job. */
+  #isKept({ queue, id }: ImportedJob): Promise<boolean> {
+    const job = this.#mq.queue(queue).job(id)
+    return job.status().then(
+      () => true,
+      (error) => GomqError.from(error).code === 'NOT_AUTHORIZED',
+    )
   }
 
   /** A job of a deleted queue keeps its id while a parent needs it, or if the broker is older than 0.7.0. */

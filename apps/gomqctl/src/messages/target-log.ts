@@ -1,23 +1,78 @@
+import { GomqError } from '@gomq/client'
 import type { BrokerView } from '@gomq/client/internal'
-import { UNKNOWN_CLUSTER } from '@gomq/storage/internal'
-import type { ExportedMessage } from './exported-message.js'
+import type { MessageHistory } from '@gomq/protocol/api/internal'
+import { groupOfQueue } from '@gomq/protocol/internal'
+import type { ImportedJob } from './exported-message.js'
 
-/** What a broker has told about its log before an import. */
-export interface TargetLog extends Pick<BrokerView, 'end' | 'runs' | 'skipped'> {
-  /** Of all brokers of its cluster; undefined: the user may not know them. */
-  readonly storeIds: readonly string[] | undefined
+/** The requests that a {@link TargetLog} makes. */
+export interface TargetPort {
+  /** Of all brokers of the cluster; undefined: the user may not know them. */
+  storeIds(): Promise<readonly string[] | undefined>
+  history(topic: string, offset: number): Promise<MessageHistory>
+  createQueue(queue: string): Promise<unknown>
 }
 
-/** Whether an exported job came from this log, where it may have finished since. */
-export function cameFrom(
-  { end, runs, skipped, storeIds }: TargetLog,
-  { offset, notInto }: Pick<ExportedMessage, 'offset' | 'notInto'>,
-): 'yes' | 'no' | 'maybe' {
-  if (notInto?.some((id) => storeIds?.includes(id) || runs.some((run) => run.id === id))) return 'yes'
-  if (offset > end.offset || skipped.some(([from, to]) => from <= offset && offset < to)) return 'no'
-  // A cluster does not tell the runs of its members, nor the directories that have left it.
-  if (notInto?.includes(UNKNOWN_CLUSTER) && storeIds?.length !== 1) return 'maybe'
-  // A log forgets its oldest runs. A restore, which skips offsets, gives it new ids.
-  const knowsItsPast = runs[0]?.startOffset === 0 || (storeIds !== undefined && skipped.length === 0)
-  return notInto !== undefined && knowsItsPast ? 'no' : 'maybe'
+/**
+ * - `safe`: the job is not known to come from this log, has not finished in it, or is still kept.
+ * - `finished`: it has finished in this log, or was erased.
+ * - `unknown`: it came from this log, and the broker does not tell how it ended.
+ */
+export type JobFate = 'safe' | 'finished' | 'unknown'
+
+type AskedJob = Pick<ImportedJob, 'queue' | 'id' | 'origin'>
+
+/** Asks the broker of an import what became of exported jobs. Its queues remember which offsets were cancelled. */
+export class TargetLog {
+  readonly #view: Pick<BrokerView, 'end' | 'runs' | 'skipped'>
+  readonly #port: TargetPort
+  /** The queues whose history the broker has refused or failed to give. */
+  readonly #unreadable = new Set<string>()
+  #storeIds: readonly string[] | undefined
+
+  /** @param view  from before the import */
+  constructor(view: Pick<BrokerView, 'end' | 'runs' | 'skipped'>, port: TargetPort) {
+    this.#view = view
+    this.#port = port
+  }
+
+  /** Whether importing the job would run it a second time. */
+  async fateOf(job: AskedJob): Promise<JobFate> {
+    const [{ end, runs, skipped }, { offset, timestamp, notInto }] = [this.#view, job.origin]
+    if (offset > end.offset || skipped.some(([from, to]) => from <= offset && offset < to)) return 'safe'
+    const storeIds = (this.#storeIds ??= (await this.#port.storeIds()) ?? [])
+    const namesThisLog = notInto?.some((id) => storeIds.includes(id) || runs.some((run) => run.id === id))
+    if (namesThisLog === false && skipped.length === 0) return 'safe'
+    const history = await this.#historyOf(job, offset)
+    // An export of 0.6.0 names no log, and a restore gives a log new ids. Then only the job's message is proof.
+    return namesThisLog || history?.publishedAt === timestamp ? this.#fateIn(history, job) : 'safe'
+  }
+
+  async #fateIn(history: MessageHistory | undefined, job: AskedJob, mayCreate = true): Promise<JobFate> {
+    if (history === undefined) return 'unknown'
+    const { offset, gone, deliveredOffset, delayOutcome, groups } = history
+    if (history.job?.id === job.id) return history.job.state === 'done' ? 'finished' : 'safe'
+    if (gone === 'erased') return 'finished'
+    if (deliveredOffset !== null) return this.#fateIn(await this.#historyOf(job, deliveredOffset), job)
+    if (gone === 'delivered') return delayOutcome === 'cancelled' ? 'safe' : 'unknown'
+    const state = groups.find(({ group }) => group === groupOfQueue(job.queue))?.state
+    if (state === undefined && mayCreate) {
+      // The cancellations of a deleted queue show only in a new queue of its name.
+      await this.#port.createQueue(job.queue)
+      return this.#fateIn(await this.#historyOf(job, offset), job, false)
+    }
+    if (state === 'cancelled' || state === 'missed') return 'safe'
+    return state === 'done' || state === 'dead' || state === 'passedOver' ? 'finished' : 'unknown'
+  }
+
+  async #historyOf({ queue, origin }: AskedJob, offset: number): Promise<MessageHistory | undefined> {
+    if (this.#unreadable.has(queue)) return undefined
+    try {
+      return await this.#port.history(origin.topic, offset)
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      // That code says only that another topic has this offset.
+      if (error.code !== 'INVALID_ARGUMENT') this.#unreadable.add(queue)
+      return undefined
+    }
+  }
 }

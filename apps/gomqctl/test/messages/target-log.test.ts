@@ -1,25 +1,45 @@
-import type { Offset } from '@gomq/protocol'
+import { GomqError, type Offset } from '@gomq/protocol'
+import type { MessageHistory } from '@gomq/protocol/api/internal'
 import { expect, test } from 'vitest'
-import { cameFrom, type TargetLog } from '../../src/messages/target-log.js'
+import { TargetLog } from '../../src/messages/target-log.js'
 
-const runsFrom = (offset: number) => [{ id: 'run', startOffset: offset as Offset }]
-const YOUNG: TargetLog = { end: { run: 'run', offset: 99 }, runs: runsFrom(0), skipped: [], storeIds: undefined }
-const OLD: TargetLog = { ...YOUNG, runs: runsFrom(50), storeIds: ['store'] }
-const RESTORED: TargetLog = { ...OLD, skipped: [[20, 50]] }
+const inQueue = (state: string) => ({ groups: [{ group: '$queues/q', state }] })
+const RESTORED = [[20, 50]] as const
 
-test.for([
-  ['the same run', 'yes', YOUNG, 5, ['other', 'run']],
-  ['another log', 'no', YOUNG, 5, ['other']],
-  ['a forgotten run of the same directory', 'yes', OLD, 5, ['store']],
-  ['another directory', 'no', OLD, 5, ['other']],
-  ['a run that may be forgotten', 'maybe', { ...OLD, storeIds: undefined }, 5, ['other']],
-  ['an offset that was restored', 'maybe', RESTORED, 19, ['other']],
-  ['an offset that a restore has lost', 'no', RESTORED, 20, ['other']],
-  ['an old backup, with hidden members', 'maybe', YOUNG, 5, ['unknown-cluster']],
-  ['an old backup, in a cluster', 'maybe', { ...YOUNG, storeIds: ['a', 'b'] }, 5, ['unknown-cluster']],
-  ['an old backup, on another single broker', 'no', OLD, 5, ['unknown-cluster']],
-  ['an export of 0.6.0', 'maybe', YOUNG, 99, undefined],
-  ['an export of 0.6.0 from a longer log', 'no', YOUNG, 100, undefined],
-] as const)('a job of %s came from this log: %s', ([, answer, log, offset, notInto]) => {
-  expect(cameFrom(log, { offset, notInto })).toBe(answer)
+interface Scene {
+  readonly notInto?: readonly string[] | undefined
+  readonly offset?: number
+  readonly skipped?: typeof RESTORED
+  readonly history?: object
+}
+
+test.for<[string, string, Scene]>([
+  ['done in this run', 'finished', {}],
+  ['done in this directory', 'finished', { notInto: ['store'] }],
+  ['of another log', 'safe', { notInto: ['other'] }],
+  ['of an unnamed log', 'safe', { notInto: undefined, history: { publishedAt: 8 } }],
+  ['of an unnamed log, with its message here', 'finished', { notInto: undefined }],
+  ['that was restored and done', 'finished', { notInto: ['other'], skipped: RESTORED, offset: 19 }],
+  ['that a repair has lost', 'safe', { skipped: RESTORED, offset: 20 }],
+  ['beyond the end of the log', 'safe', { offset: 100 }],
+  ['that was cancelled', 'safe', { history: inQueue('cancelled') }],
+  ['that was erased', 'finished', { history: { gone: 'erased', groups: [] } }],
+  ['that is kept as done', 'finished', { history: { job: { id: 'id', state: 'done' } } }],
+  ['whose end is forgotten', 'unknown', { history: inQueue('unknown') }],
+  ['whose delay has an unknown end', 'unknown', { history: { gone: 'delivered', delayOutcome: 'unknown' } }],
+  ['whose history is refused', 'unknown', { history: new GomqError('NOT_AUTHORIZED', 'no') }],
+])('a job %s is %s', async ([, fate, { skipped = [], history, ...origin }]) => {
+  const log = new TargetLog(
+    { end: { run: 'run', offset: 99 }, runs: [{ id: 'run', startOffset: 0 as Offset }], skipped },
+    {
+      storeIds: async () => ['store'],
+      createQueue: async () => {},
+      history: async () => {
+        if (history instanceof GomqError) throw history
+        return { publishedAt: 7, deliveredOffset: null, ...inQueue('done'), ...history } as unknown as MessageHistory
+      },
+    },
+  )
+  const job = { queue: 'q', id: 'id', origin: { topic: 't', offset: 5, timestamp: 7, notInto: ['run'], ...origin } }
+  expect(await log.fateOf(job)).toBe(fate)
 })

@@ -4,9 +4,6 @@ import type { FileSystem } from '../file-system.js'
 import { readReplicaRecord } from '../replication/replica-record.js'
 import { readManifest } from './backup-manifest.js'
 
-/** Stands for the cluster of a backup from before 0.7.0, which does not say whether it had one. */
-export const UNKNOWN_CLUSTER = 'unknown-cluster'
-
 /**
  * The ids by which the log of a data directory or a backup is known: those of its directories, of its cluster, and of
  * its oldest and newest run. A missing or damaged file gives none, so that a damaged log can still be exported.
@@ -16,7 +13,7 @@ export async function readLogOrigin(fs: FileSystem, directory: string, crc32: Cr
   const manifest = await readManifest(fs, directory, crc32).catch(ignoreDamage)
   const replica = await readReplicaRecord(fs, directory, crc32).catch(ignoreDamage)
   const { storeId, runs = [] } = checkpoint ?? {}
-  const cluster = replica?.clusterUuid ?? (manifest && (manifest.clusterUuid ?? UNKNOWN_CLUSTER))
+  const cluster = replica?.clusterUuid ?? manifest?.clusterUuid
   const ids = [storeId, manifest?.storeId, cluster, runs[0]?.id, runs.at(-1)?.id]
   return [...new Set(ids.flatMap((id) => id || []))]
 }

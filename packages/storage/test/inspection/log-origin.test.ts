@@ -9,7 +9,7 @@ import { simDisk } from '../support/open-sim-log.js'
 test.for([
   ['a single broker', { clusterUuid: '' }, ['store']],
   ['a cluster', { clusterUuid: 'cluster' }, ['store', 'cluster']],
-  ['0.6.0', {}, ['store', 'unknown-cluster']],
+  ['0.6.0', {}, ['store']],
 ] as const)('the ids of a backup of %s', async ([, cluster, ids]) => {
   const fs = simDisk().mount()
   const offset = 0 as Offset
