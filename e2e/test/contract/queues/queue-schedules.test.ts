@@ -70,3 +70,16 @@ test('a replacement says once which fields it drops, and nothing of those that i
       expect((await set(when)).warning ?? null).toBeNull()
   }
 })
+
+test('a list of schedules can be written as JSON although a value has a bigint', async () => {
+  const { mq } = await queueWorld()
+  const value = { ids: [2n ** 60n], none: null }
+  await mq.queue('q').schedule('s', { everyMs: DAY_MS }, value)
+  for (const { schedules } of [mq, mq.queue('q')]) {
+    const list = await schedules.list()
+    expect(list[0]!.value).toEqual(value)
+    expect(JSON.parse(JSON.stringify(list))).toMatchObject([
+      { isPaused: false, value: { ids: ['1152921504606846976'] } },
+    ])
+  }
+})

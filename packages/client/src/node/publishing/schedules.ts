@@ -1,6 +1,7 @@
 import {
   type Crc32,
   completeScheduleSettings,
+  jsonOf,
   type ListedSchedule,
   type MissedRuns,
   type Offset,
@@ -267,7 +268,7 @@ function toSchedule(
 ): Schedule {
   const said = Object.entries(settings).filter(([, value]) => value !== null)
   const kind = isOfQueue(rest.topic) ? jobTraitsOf(rest.topic).kind : undefined
-  return {
+  const schedule = {
     ...rest,
     ...(kind !== undefined && { kind }),
     ...(message !== undefined && { value: contentOf(new Uint8Array(message), true).value }),
@@ -278,4 +279,15 @@ function toSchedule(
     lastRun: publishedMs === null ? null : new Date(publishedMs),
     lastOffset: offset,
   }
+  return hasBigint(schedule.value) ? Object.defineProperty(schedule, 'toJSON', { value: scheduleJson }) : schedule
+}
+
+/** `JSON.stringify` throws on a bigint, so such a value takes the form that it has over HTTP. */
+function scheduleJson(this: Schedule): Schedule {
+  return { ...this, value: jsonOf(this.value) }
+}
+
+function hasBigint(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint'
+  return !ArrayBuffer.isView(value) && Object.values(value).some(hasBigint)
 }
