@@ -10,7 +10,7 @@ export {
 } from './attempt-limits.js'
 export { batchOfRanges, batchWithRecords, partsByTopic } from './batch/batch-part.js'
 export { endOfDelay } from './batch/delay.js'
-export { checkTimeUnit, isInSeconds, timeOf } from './batch/delay-options.js'
+export { checkTimeUnit, secondsWarning, timeOf } from './batch/delay-options.js'
 export { excerptOf } from './batch/holes.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'

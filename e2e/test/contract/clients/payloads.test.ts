@@ -165,16 +165,29 @@ test('a sender accepts a payload that fits its schema as given or as it arrives,
   expect(warnings).toEqual([expect.stringMatching(/"bigints".*no bigint/), expect.stringContaining('"big/ints"')])
 })
 
-test('a time in seconds is refused, and a filter that removes warns of undefined', async () => {
+test('a read warns of a time in seconds, and goes on', async () => {
+  const { url, httpUrl } = await embeddedBroker()
+  await using mq = await connect(url)
+  const [queue, warnings, time] = [mq.queue('q'), collectWarnings(), 1_800_000_000]
+  await queue.add(1)
+  expect(await queue.counts({ until: new Date(time) })).toMatchObject({ queued: 0 })
+  expect(await admin(url).jobs.counts({ queue: 'q', since: time })).toMatchObject({ queued: 1 })
+  await mq.subscribe('t', { from: { time } })
+  await mq.subscribe('t', { group: 'g', from: { time } })
+  expect(warnings.map((text) => text.split(' is ')[0])).toEqual(['until', 'since', 'from.time'])
+  await admin(url).groups.set('h', { filters: ['t'], from: { time } })
+  const { status, headers } = await fetch(`${httpUrl}/v1/jobs/list?queue=q&since=${time}`)
+  expect([status, headers.get('gomq-warning')]).toEqual([200, expect.stringContaining('seems to be in seconds')])
+})
+
+test('a change refuses a time in seconds, and a filter that removes warns of undefined', async () => {
   const { url } = await embeddedBroker()
   await using mq = await connect(url)
   const [queue, warnings, time, states] = [mq.queue('q'), collectWarnings(), 1_800_000_000, ['queued'] as const]
   await queue.add(1)
   for (const call of [
     () => queue.remove({ states, since: time }),
-    () => queue.counts({ until: new Date(time) }),
-    () => mq.subscribe('t', { from: { time } }),
-    () => mq.subscribe('t', { group: 'g', from: { time } }),
+    () => queue.retry({ until: new Date(time) }),
     () => admin(url).jobs.removeAll({ queue: 'q', states, since: time }),
     () => admin(url).groups.seek('g', { time }),
   ])

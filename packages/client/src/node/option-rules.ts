@@ -1,4 +1,5 @@
 import { GomqError, isUnicode, utf8Bytes } from '@gomq/protocol'
+import { secondsWarning } from '@gomq/protocol/internal'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
 
 /** What an option accepts. An option that is undefined or null counts as left out and is not checked. */
@@ -281,6 +282,13 @@ export function warnOnce(name: string, message: string): void {
   if (reported.has(name) || reported.size >= REPORTED_MAX) return
   reported.add(name)
   warn(message)
+}
+
+/** Returns a time in ms since 1970 unchanged, and warns once for each name if it seems to be in seconds. */
+export function warnOfSeconds(name: string, ms: number): number {
+  const warning = secondsWarning(name, ms)
+  if (warning !== undefined) warnOnce(`${name} in seconds`, warning)
+  return ms
 }
 
 /** The paths of fields may hold ids, so these warnings must not use up the others' room. */

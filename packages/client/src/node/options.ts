@@ -8,7 +8,7 @@ import {
   type StartPosition,
   SUBSCRIPTION_NAME_BYTES_MAX,
 } from '@gomq/protocol'
-import { checkTimeUnit, JOB_HEADER, shown } from '@gomq/protocol/internal'
+import { JOB_HEADER, shown } from '@gomq/protocol/internal'
 import {
   abortSignal,
   checkOptions,
@@ -26,6 +26,7 @@ import {
   textOrBytes,
   time,
   unchecked,
+  warnOfSeconds,
 } from './option-rules.js'
 
 /** Options of `publish`, and of `publishAll` for all its messages. */
@@ -237,7 +238,7 @@ export function startPosition(from: SubscribeFrom): StartPosition {
   checkOptions(from, 'offset' in from ? offsetRules : timeRules, 'from.')
   return 'offset' in from
     ? { kind: 'offset', offset: offset(from.offset) }
-    : { kind: 'time', timeMs: checkTimeUnit('from.time', Number(from.time)) }
+    : { kind: 'time', timeMs: warnOfSeconds('from.time', Number(from.time)) }
 }
 
 /**

@@ -70,15 +70,17 @@ export function timeOf(name: string, time: Date | number | string): number {
   refuse(`${name} is ${ms}, a moment of ${year}; it counts milliseconds since 1970${fromNowHint(name)}`)
 }
 
-/** Whether a time that should be in milliseconds since 1970 is a date of our years in seconds. */
-export function isInSeconds(ms: number): boolean {
+/** What to tell the user if a time that should be in milliseconds since 1970 is a date of our years in seconds. */
+export function secondsWarning(name: string, ms: number): string | undefined {
   return ms >= SECONDS_MIN && ms < SECONDS_END
+    ? `${name} is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`
+    : undefined
 }
 
-/** Returns a time that a user has given. @throws GomqError INVALID_ARGUMENT  it {@link isInSeconds} */
+/** Returns a time that a user has given. @throws GomqError INVALID_ARGUMENT  it seems to be in seconds */
 export function checkTimeUnit(name: string, ms: number): number {
-  if (!isInSeconds(ms)) return ms
-  return refuse(`${name} is ${ms}, which seems to be in seconds; it counts milliseconds since 1970: ${ms * 1000}`)
+  const warning = secondsWarning(name, ms)
+  return warning === undefined ? ms : refuse(warning)
 }
 
 function timeOfText(name: string, text: string): number {

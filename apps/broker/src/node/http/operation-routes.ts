@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { GomqError } from '@gomq/protocol'
-import { type FieldTable, isInQuery, OPERATIONS, type OperationName } from '@gomq/protocol/api/internal'
-import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX } from '@gomq/protocol/internal'
+import { type FieldTable, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/protocol/api/internal'
+import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX, secondsWarning } from '@gomq/protocol/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../admin/handler.js'
 import { DROPPING_JOBS } from '../admin/jobs-reviewed.js'
@@ -42,15 +42,16 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       problems: hasBody ? [...problems, ...BODY_PROBLEMS] : problems,
       usesMemory: STORED_CHANGES.has(name),
       dropsJobs: DROPPING_JOBS.has(name),
-      handle: (request, reply, memory) =>
-        handler(
-          {
-            // Released brokers ignore the query of a route without parameters.
-            ...(hasQuery && parseQuery(request, query)),
-            ...(hasBody && parseBody(body, request.body, example)),
-          },
-          callerOf(request, reply, held, waiting, memory),
-        ),
+      handle: (request, reply, memory) => {
+        const given = {
+          // Released brokers ignore the query of a route without parameters.
+          ...(hasQuery && parseQuery(request, query)),
+          ...(hasBody && parseBody(body, request.body, example)),
+        }
+        const [warning] = readTimesOf(name, given).flatMap((time) => secondsWarning(...time) ?? [])
+        if (warning !== undefined) reply.header('gomq-warning', warning)
+        return handler(given, callerOf(request, reply, held, waiting, memory))
+      },
     }
   })
 }

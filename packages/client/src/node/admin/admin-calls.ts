@@ -6,8 +6,9 @@ import {
   type ListName,
   OPERATIONS,
   type OperationName,
+  readTimesOf,
 } from '@gomq/protocol/api/internal'
-import { abortSignal, checkOptions, refuse, refuseOthers, warnOfUndefined } from '../option-rules.js'
+import { abortSignal, checkOptions, refuse, refuseOthers, warnOfSeconds, warnOfUndefined } from '../option-rules.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 
 /** Options of a change that can say what it would do. */
@@ -54,6 +55,7 @@ export class AdminCalls {
   ): Promise<AnswerOf<Name>> {
     const input = inputOf(name, given, options)
     warnOfUndefined(name, options ?? {}, REMOVING_FILTERS[name] ?? [])
+    for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
     return await this.#transport.call(name, input, options)
   }
 
@@ -63,7 +65,9 @@ export class AdminCalls {
     given: Arguments<Name>,
     options: CallOptions | undefined,
   ): AsyncGenerator<EntryOf<Name>, void, undefined> {
-    for await (const { items } of this.#transport.pages(name, inputOf(name, given, options), options)) yield* items
+    const input = inputOf(name, given, options)
+    for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
+    for await (const { items } of this.#transport.pages(name, input, options)) yield* items
   }
 
   /** The one entry of a list that `given` names. The broker answers with an error if there is none. */

@@ -11,7 +11,17 @@ import {
 } from '@gomq/protocol/internal'
 import type { Inquiry } from '../../session/inquiries.js'
 import { abortError, withSignal } from '../abort.js'
-import { checkOptions, closest, integer, isRecord, listOf, oneOf, refuse, warnOfUndefined } from '../option-rules.js'
+import {
+  checkOptions,
+  closest,
+  integer,
+  isRecord,
+  listOf,
+  oneOf,
+  refuse,
+  warnOfSeconds,
+  warnOfUndefined,
+} from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
 import { after, atMost } from '../timer.js'
 import type { JobPort, JobWaitOptions } from './job.js'
@@ -193,7 +203,7 @@ export async function changeJobs(
   action: 'retry' | 'remove',
   filter: JobFilter,
 ): Promise<number> {
-  const selection = selectionOf(null, checkNames(action, filter ?? {}, FILTER_NAMES))
+  const selection = selectionOf(null, checkNames(action, filter ?? {}, FILTER_NAMES), checkTimeUnit)
   if (action === 'remove') warnOfUndefined(action, filter ?? {}, FILTER_NAMES)
   if (action === 'retry' && filter?.states?.length === 0) return 0
   let count = 0
@@ -220,15 +230,19 @@ function groupIn(scope: Scope): string {
   return typeof scope === 'string' ? scope : ''
 }
 
-function timeOf(name: string, time: Date | number | undefined): number | null {
+function timeOf(name: string, time: Date | number | undefined, checkUnit: typeof checkTimeUnit): number | null {
   if (time === undefined) return null
   const timeMs = time instanceof Date || typeof time === 'number' ? Math.ceil(Number(time)) : Number.NaN
   return Number.isSafeInteger(timeMs)
-    ? checkTimeUnit(name, Math.max(0, timeMs))
+    ? checkUnit(name, Math.max(0, timeMs))
     : refuse(name, time, 'a Date, or milliseconds since 1970')
 }
 
-function selectionOf(scope: Scope, { states, kind, tenant, since, until }: JobFilter): JobSelection {
+function selectionOf(
+  scope: Scope,
+  { states, kind, tenant, since, until }: JobFilter,
+  checkUnit = warnOfSeconds,
+): JobSelection {
   // A job without a kind or a tenant shows null, and in a selection null stands for all.
   for (const [name, value] of Object.entries({ kind, tenant }))
     if (value === null)
@@ -247,8 +261,8 @@ function selectionOf(scope: Scope, { states, kind, tenant, since, until }: JobFi
     isNewestFirst: false,
     after: null,
     limit: 1,
-    sinceMs: timeOf('since', since),
-    untilMs: timeOf('until', until),
+    sinceMs: timeOf('since', since, checkUnit),
+    untilMs: timeOf('until', until, checkUnit),
     queues: typeof scope === 'string' ? null : scope,
   }
 }

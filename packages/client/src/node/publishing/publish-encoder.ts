@@ -14,12 +14,12 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import { checkHeaderCount, isInSeconds, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
+import { checkHeaderCount, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-needs.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
-import { checkOptions, refuse, warnOfLoss, warnOnce } from '../option-rules.js'
+import { checkOptions, refuse, warnOfLoss, warnOfSeconds } from '../option-rules.js'
 import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js'
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
@@ -85,11 +85,7 @@ export class PublishEncoder {
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
     const encoded = encodeValue(value, headers, this.messageBytesMax, warnOfLoss)
-    if (typeof options.timestamp === 'number' && isInSeconds(options.timestamp))
-      warnOnce(
-        'timestamp in seconds',
-        `timestamp is ${options.timestamp}, which seems to be in seconds; it counts milliseconds since 1970`,
-      )
+    if (typeof options.timestamp === 'number') warnOfSeconds('timestamp', options.timestamp)
     const request = {
       topic,
       attributes:

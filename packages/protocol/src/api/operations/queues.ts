@@ -1,4 +1,3 @@
-import { checkTimeUnit } from '../../batch/delay-options.js'
 import { JOB_KIND_BYTES_MAX } from '../../job-topics.js'
 import { GROUP_PRIORITY_MAX } from '../../limits.js'
 import { JOB_NAME_BYTES_MAX, JOB_WAIT_MS_MAX, type JobState } from '../../packets/job.js'
@@ -25,6 +24,7 @@ import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import type { MessageContent } from '../parts/message-fields.js'
 import { CONTENT_FIELDS } from '../parts/message-fields.js'
 import { TOPIC_FIELDS } from '../parts/publish-fields.js'
+import { refusingSeconds } from '../parts/time-unit.js'
 import { boolean, count, literal, object, optional, type Shape, type Shapes, series, string } from '../shape.js'
 
 /** The number of jobs in each state. */
@@ -134,7 +134,7 @@ function time(relation: string): Field<number | string> {
     parse: (value, name) => {
       const given = typeof value === 'number' || typeof value === 'string' ? String(value) : ''
       const timeMs = /^\d{1,15}$/.test(given)
-        ? checkTimeUnit(name, Number(given))
+        ? Number(given)
         : /^\d{4}-.*T.*(Z|[+-]\d\d:\d\d)$/.test(given)
           ? Date.parse(given)
           : -1
@@ -319,6 +319,8 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
     summary: `${summary} It skips jobs in other states, and those that the user has not enqueued and may not administer.`,
     input: {
       ...QUERY_FIELDS,
+      since: refusingSeconds(QUERY_FIELDS.since),
+      until: refusingSeconds(QUERY_FIELDS.until),
       ids: jobIds(IDS_MAX, 'Only the jobs with these ids.'),
       before: wholeNumber(0, Number.MAX_SAFE_INTEGER, 'Only jobs that were enqueued below this offset.'),
       dryRun: flag('Only counts the jobs, and changes nothing.'),
