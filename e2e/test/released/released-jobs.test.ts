@@ -6,13 +6,16 @@ import { promisify } from 'node:util'
 import type { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { gomqctl } from '../support/clients/gomqctl.js'
+import { SQS_ARGS } from '../support/clients/sqs.js'
 import { ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectJobRows, leaveJobRows } from '../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../support/released/one-of-everything.js'
+import { expectQueueCalls, leaveQueueCalls } from '../support/released/queue-call-uses.js'
 import { expectQueues, leaveQueues, QUEUES_ARGS } from '../support/released/queue-uses.js'
 import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
+import { expectSqs, leaveSqs } from '../support/released/sqs-uses.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const FACTS = 'everything.json'
@@ -26,6 +29,8 @@ interface Uses {
   readonly directory: string
   readonly archive: string
   readonly args: readonly string[]
+  /** The arguments of the broker that opens the data. */
+  readonly checkArgs?: readonly string[]
   leave(broker: BrokerProcess, from: typeof connect, beforeKill: () => Promise<void>): Promise<Left>
   check(broker: BrokerProcess, left: Left): Promise<void>
 }
@@ -47,6 +52,23 @@ const USES: readonly Uses[] = [
     args: QUEUES_ARGS,
     leave: leaveJobRows,
     check: expectJobRows,
+  },
+  {
+    level: 7,
+    directory: 'queue-calls',
+    archive: 'queue-calls-archive',
+    args: QUEUES_ARGS,
+    leave: leaveQueueCalls,
+    check: expectQueueCalls,
+  },
+  {
+    level: 7,
+    directory: 'sqs',
+    archive: 'sqs-archive',
+    args: [...QUEUES_ARGS, ...SQS_ARGS],
+    checkArgs: SQS_ARGS,
+    leave: leaveSqs,
+    check: expectSqs,
   },
 ]
 
@@ -85,11 +107,12 @@ describe.each(
     ),
   ),
 )('the %s of release %s', (directory, version, uses) => {
+  const args = uses.checkArgs ?? []
   if (WRITTEN === version && !hasArchive(version, directory)) test('are written', () => write(version, uses))
 
   test('go on from every state under this version', async () => {
     const { folder, left } = unpacked(version, directory)
-    await using broker = await BrokerProcess.start({ dataDirectory: folder, nodeArgs: soonAfter(left) })
+    await using broker = await BrokerProcess.start({ dataDirectory: folder, args, nodeArgs: soonAfter(left) })
     await uses.check(broker, left)
     expect(broker.stderr).not.toMatch(/"level":[56]0/)
   })
@@ -99,7 +122,7 @@ describe.each(
     const dataDirectory = temporaryDirectory()
     const nodeArgs = soonAfter(left)
     await promisify(execFile)(process.execPath, [...nodeArgs, GOMQCTL, 'log', 'restore', folder, dataDirectory])
-    await using broker = await BrokerProcess.start({ dataDirectory, nodeArgs })
+    await using broker = await BrokerProcess.start({ dataDirectory, args, nodeArgs })
     await uses.check(broker, left)
   })
 })

@@ -63,6 +63,10 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
     await commit((tx) => outbox.cancel(tx, { queue: 'cancelled', id }))
   }
   if (levelOf(version) >= 6) await add('limited', 'slow', { attemptTimeoutMs: 20, maxAttempts: 1 })
+  if (levelOf(version) >= 7) {
+    const after = [ids['limited']![0]!]
+    for (const onChildFailure of ['wait', 'fail'] as const) await add('strict', 'parent', { after, onChildFailure })
+  }
   await leaveWaitingJobs('waiting', add)
   const rows: Record<string, string> = {}
   for (const { name } of (await pool.query("select tablename as name from pg_tables where schemaname = 'gomq'")).rows)
@@ -133,5 +137,10 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
     if (levelOf(version) < 6) return
     mq.queue('limited').work(({ signal }) => once(signal, 'abort'))
     await expect(jobsIn('limited')[0]!.result()).rejects.toThrow('20 ms')
+    if (levelOf(version) < 7) return
+    mq.queue('strict').work(echo)
+    const [waiting, failing] = jobsIn('strict')
+    await expect(failing!.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+    expect(await waiting!.status()).toMatchObject({ state: 'blocked' })
   },
 )
