@@ -32,6 +32,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
  */
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
+    ground: 'restored',
+    reason: 'Senders of 0.6.0 have schemas with a bigint, Buffer, URL or Set.',
+    line: "A sender's schema accepts a payload that fits as given or as it will arrive",
+    releases: ['0.7.0'],
+    shownBy: ['a schema checks the value that will arrive'],
+  },
+  {
     ground: 'wrong',
     reason: 'It showed a normal delay for ever. The old test waits for that delay.',
     line: 'A job whose kind no worker has stays `queued`',
@@ -552,7 +559,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       [
         'unsafe',
         'A script of 0.5.0 that brought back messages also repeated a charge.',
-        'to import jobs into the log that they came from',
+        'leaves out jobs that would run a second time',
       ],
       ['restored', 'A script of 0.5.0 waited for an answer.', '`queues delete` does not ask'],
       ['unsafe', "A job's error could control the terminal.", 'Control characters are escaped'],
@@ -562,17 +569,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       [
         'unsafe',
         "A user counted another user's jobs by tenant and kind.",
-        'Counts include only the jobs that the user may list',
-      ],
-      [
-        'wrong',
-        'The job ran for ever, beyond its `maxAttempts`.',
-        'An error that only quotes the refusal of a full broker',
-      ],
-      [
-        'wrong',
-        'The manual said that add refuses an invalid payload, and the job died at its worker.',
-        'A schema checks a payload as it will arrive',
+        'Counts by kind, tenant or time include only the jobs that the user may list',
       ],
       ['wrong', 'It was another text, such as A for 65.', '`message.text` of a number or an object is its JSON'],
       ['unsafe', 'It removed or replayed everything.', 'A Unix time in seconds is refused'],
@@ -591,6 +588,29 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['added', 'No alert told of jobs that no worker handles.', 'Load the new `ops/alerts.yml`'],
       ['wrong', 'Jobs were counted under the reason of another tenant.', 'The `waits` of a queue can list a reason'],
       ['words', 'Only standard error differs.', 'A worker without a listener or hook for failures prints'],
+    ],
+  ),
+  ...withoutCalls(
+    ['0.7.0'],
+    [
+      [
+        'restored',
+        'An import dropped waiting jobs, and exited with 0.',
+        '`log import` restores lost jobs without `--all-jobs`',
+      ],
+      [
+        'restored',
+        'Handlers of 0.6.0 that wrap their errors lost their jobs.',
+        'An error that quotes the refusal of a full broker uses no attempt',
+      ],
+      ['restored', 'A producer of 0.6.0 counted no jobs.', 'Unfiltered `counts()` gives the totals'],
+      ['restored', 'A worker of 0.6.0 no longer started.', 'A Unix time in seconds gets a warning'],
+      [
+        'restored',
+        'Batches of 0.6.0 fell apart into single jobs.',
+        'A batch stays whole if its jobs alternate between values of `attemptTimeoutMs`',
+      ],
+      ['restored', 'A batch program of 0.6.0 never ended.', '`drained` does not wait for kinds that no worker has'],
     ],
   ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
