@@ -74,7 +74,7 @@ test("`attemptTimeoutMs` replaces the worker's limit for one job", async () => {
   await long!.cancel()
 })
 
-test('only neighbours with the same limit share a batch, and a schedule passes its limit on', async () => {
+test('a batch is divided where the limit changes, and a schedule passes its limit on', async () => {
   const { mq } = await queueWorld()
   const queue = mq.queue('q', { maxAttempts: 1 })
   const short = await queue.add(0, { attemptTimeoutMs: 10 })
@@ -91,6 +91,41 @@ test('only neighbours with the same limit share a batch, and a schedule passes i
   await expect(short.result()).rejects.toThrow('within 10 ms')
   await plain.result()
   await expect.poll(() => calls).toEqual(['0,0', '1', '2'])
+})
+
+/** Six jobs that fill one batch. The even ones have this limit. */
+async function alternating(limitMs: number, retryMs = HOUR_MS) {
+  const { mq } = await queueWorld()
+  const queue = mq.queue<number>('q', { maxAttempts: 2, retry: { delaysMs: [retryMs] } })
+  await queue.addAll([0, 1, 2, 3, 4, 5].map((value) => ({ value, attemptTimeoutMs: value % 2 ? undefined : limitMs })))
+  return { queue, batch: { size: 6, waitMs: 600_000 } }
+}
+
+test('jobs with alternating limits share one call in their order, except on their last retry', async () => {
+  const { queue, batch } = await alternating(HOUR_MS, 0)
+  const calls: string[] = []
+  const handler = (jobs: QueueJob[]) => {
+    if (calls.push(jobs.map(({ value }) => value).join('')) === 1) throw new Error('down')
+  }
+  queue.work(handler, { batch }).on('failed', () => {})
+  await queue.whenEmpty()
+  expect(calls).toEqual(['012345', ...'012345'])
+})
+
+test.for([
+  ['returns', () => {}, { done: 4 }],
+  ['throws', () => Promise.reject(new Error('aborted')), { done: 1, queued: 3 }],
+  ['hangs', () => new Promise(() => {}), { done: 1, queued: 3 }],
+] as const)('a limit fails only its own open jobs in a call that then %s', async ([how, end, counts]) => {
+  const { queue, batch } = await alternating(10)
+  const failed: unknown[] = []
+  const worker = queue.work((jobs) => Promise.all([jobs[4]!.ack(), untilAborted(jobs[0]!)]).then<unknown>(end), {
+    batch,
+  })
+  worker.on('failed', ({ message, error }) => failed.push([message.value, error.message]))
+  await expect.poll(() => failed).toEqual([0, 2].map((value) => [value, 'the handler did not end within 10 ms']))
+  await worker.close(how === 'hangs' ? { timeoutMs: 1 } : {})
+  await expect.poll(() => queue.counts()).toEqual({ ...NO_JOBS, retrying: 2, ...counts })
 })
 
 test('no lease over HTTP outlasts the limit of its job', async () => {

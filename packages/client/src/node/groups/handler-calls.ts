@@ -83,26 +83,18 @@ export class HandlerCalls<T> {
   async #runWatched(work: Work<T>, timeoutMs: number): Promise<unknown> {
     let call!: Call<T>
     const givenUp = new Promise<never>((_, reject) => (call = this.watch(work, reject)))
-    let lateness: GomqError | undefined
-    const handleLate = () => {
-      const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
-      lateness = error
-      for (const message of [work].flat()) message.cancel(error, true)
-      const overtimeMs = this.#hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs)
-      stopTimer = after(overtimeMs, () => this.#giveUp(call, error))
-    }
-    let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
+    const stop = startLimit(work, timeoutMs, this.#hasThreads, (error) => this.#giveUp(call, error))
     try {
       // The handler may change its array.
       const result = await Promise.race([this.#handler(Array.isArray(work) ? [...work] : work), givenUp])
-      if (lateness === undefined) return result
+      const lateness = stop()
+      if (lateness !== undefined) throw lateness
+      return result
     } catch (error) {
-      if (lateness === undefined) throw error
+      throw stop() ?? error
     } finally {
-      stopTimer?.()
       this.end(call)
     }
-    throw lateness
   }
 
   #look(): void {
@@ -124,6 +116,30 @@ export class HandlerCalls<T> {
     )
     this.end(call)
     call.giveUp(error)
+  }
+}
+
+/**
+ * Aborts the signals of the messages after `timeoutMs`, and calls `onIgnored` if their handler does not end soon after.
+ * @returns a function that stops the timers, and returns the error if the limit has passed. Safe to call again
+ */
+export function startLimit<T>(
+  work: Work<T>,
+  timeoutMs: number,
+  hasThreads: boolean,
+  onIgnored: (error: GomqError) => void,
+): () => GomqError | undefined {
+  let lateness: GomqError | undefined
+  const handleLate = () => {
+    const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
+    lateness = error
+    for (const message of [work].flat()) message.cancel(error, true)
+    stopTimer = after(hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs), () => onIgnored(error))
+  }
+  let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
+  return () => {
+    stopTimer?.()
+    return lateness
   }
 }
 

@@ -22,6 +22,7 @@ import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { asError } from '../thrown-value.js'
 import { after, atMost, nextTurn } from '../timer.js'
+import { splitByLimit, startShorterLimits } from './batch-limits.js'
 import { type FailedCall, narrowDown } from './batch-narrowing.js'
 import type { GroupMessage } from './group-message.js'
 import { GROUP_RULES, type GroupOptions } from './group-options.js'
@@ -444,7 +445,7 @@ export class Worker<T = unknown> {
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
-      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) => this.#splitByLimit(call))
+      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) => splitByLimit(call, this.#timeoutMsOf))
       this.#batches.push(...usual!)
       while (this.#batches.length > 0) await this.#workOnBatch(subscription, this.#batches.shift()!, loop * batch.size)
       for (const call of suspects.flat()) await this.#workOnBatch(subscription, call, loop * batch.size)
@@ -506,16 +507,21 @@ export class Worker<T = unknown> {
     if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
     const handle = async () => this.#handle(messages)
+    const endLimits = startShorterLimits(messages, this.#timeoutMsOf, (job, error) => this.#handleFailure(job, error))
     try {
       await (this.#hooks?.handle(messages as [GroupMessage<T>], handle) ?? handle())
     } catch (error) {
       thrown = { error }
     }
     const open: GroupMessage<T>[] = []
+    const late = endLimits()
     // An error does not concern the messages that the handler has settled before.
-    for (const message of messages)
-      if (thrown !== undefined && !message.isSettled) open.push(message)
-      else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined)
+    for (const message of messages.filter((each) => !late.has(each)))
+      if (thrown !== undefined && !message.isSettled) {
+        // The signal of a late job may have caused the error, so the other jobs keep their attempts.
+        if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
+        else open.push(message)
+      } else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
     return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
   }
@@ -578,21 +584,11 @@ export class Worker<T = unknown> {
     this.#tell(message, { error })
   }
 
-  /** Divides a batch, so that no job fails by the time limit of another. */
-  #splitByLimit(messages: GroupMessage<T>[]): GroupMessage<T>[][] {
-    if (!this.#isQueue) return [messages]
-    const calls: GroupMessage<T>[][] = []
-    for (const message of messages) {
-      const last = calls.at(-1)
-      if (last !== undefined && this.#timeoutMsOf(last) === this.#timeoutMsOf(message)) last.push(message)
-      else calls.push([message])
-    }
-    return calls
-  }
-
-  /** A job's own limit replaces the worker's. All jobs of a batch have the same. */
-  #timeoutMsOf(work: Work<T>): number {
-    return jobTraitsOf(('topic' in work ? work : work[0]!).topic).attemptTimeoutMs ?? this.#timeoutMs
+  /** A job's own limit replaces the worker's. A batch has the longest limit of its jobs. */
+  readonly #timeoutMsOf = (work: Work<T>): number => {
+    if (!this.#isQueue) return this.#timeoutMs
+    if ('topic' in work) return jobTraitsOf(work.topic).attemptTimeoutMs ?? this.#timeoutMs
+    return Math.max(...work.map(this.#timeoutMsOf))
   }
 
   #trackedOf(work: Work<T>): TrackedJob {
@@ -611,7 +607,7 @@ export class Worker<T = unknown> {
 
   #handle(work: Work<T>): unknown {
     try {
-      const limitMs = this.#isQueue ? this.#timeoutMsOf(work) : this.#timeoutMs
+      const limitMs = this.#timeoutMsOf(work)
       if (followUps.isTracking) return followUps.track(this.#trackedOf(work), () => this.#calls.run(work, limitMs))
       return this.#calls.run(work, limitMs)
     } finally {
