@@ -233,7 +233,15 @@ export const samplePackets: [name: string, packet: Packet][] = [
   ['acked', { type: PacketType.ACKED, requestId: 8 }],
   [
     'credit',
-    { type: PacketType.CREDIT, subscriptionId: 1, messages: 500, bytes: 65_536, resetId: null, recalls: null },
+    {
+      type: PacketType.CREDIT,
+      subscriptionId: 1,
+      messages: 500,
+      bytes: 65_536,
+      resetId: null,
+      recalls: null,
+      kinds: null,
+    },
   ],
   ['tail', { type: PacketType.TAIL, subscriptionId: 1, offset: offset(21) }],
   ['lagreq', { type: PacketType.LAGREQ, requestId: 10, subscriptionId: 1 }],

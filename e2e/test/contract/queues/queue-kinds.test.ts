@@ -107,3 +107,32 @@ test('the listeners of a queue get its jobs and results, and its worker is still
   const { id } = await queue.add('ann')
   expect(await heard).toEqual([id, 3])
 })
+
+test('a worker without a job is drained if only other kinds wait, but not in an empty or paused queue', async () => {
+  const { mq } = await queueWorld()
+  const start = (name: string) => mq.queue(name, { kinds: { welcome: jobKind() } }).work({ welcome() {} })
+  await mq.queue('paused').pause()
+  for (const name of ['paused', 'early', 'late']) await mq.queue(name).add(1, { kind: 'survey' })
+  const drained: string[] = []
+  for (const name of ['empty', 'paused', 'early', 'late']) {
+    const worker = start(name)
+    if (name === 'late') await worker.ready
+    worker.on('drained', () => drained.push(name))
+    await worker.ready
+  }
+  await expect.poll(() => drained.toSorted()).toEqual(['early', 'late'])
+})
+
+test.for([1, 1_001])('a running worker takes the waiting jobs of kinds that it gets later: %i', async (count) => {
+  const { mq } = await queueWorld()
+  const [own, handlers] = [{ welcome: jobKind() }, { welcome() {} }]
+  const mail = mq.queue('mail', { kinds: own })
+  mail.work(handlers)
+  const waiting = await mq.queue('mail').add(1, { kind: 'k0' })
+  await (await mail.add(1, { kind: 'welcome' })).result()
+  for (let i = 0; i < count; i++) {
+    Object.assign(own, { [`k${i}`]: jobKind() })
+    Object.assign(handlers, { [`k${i}`]: () => 'ran' })
+  }
+  expect(await waiting.result()).toBe('ran')
+})

@@ -549,7 +549,12 @@ export class GomqClient {
     return this.#work(filters, options, handler)
   }
 
-  #work<T>(filters: string | readonly string[], options: WorkerOptions, handler: unknown, kinds?: string[]): Worker<T> {
+  #work<T>(
+    filters: string | readonly string[],
+    options: WorkerOptions,
+    handler: unknown,
+    kinds?: () => string[] | undefined,
+  ): Worker<T> {
     this.#assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
     const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
@@ -853,7 +858,7 @@ export class GomqClient {
     options: GroupOptions,
     hooks?: HookedDeliveries,
     consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
-    kinds?: string[],
+    kinds?: () => string[] | undefined,
   ): Promise<GroupSubscription<T>> {
     const request = { ...groupRequest(filters, options), consumer, kinds, process: thisProcess() }
     this.#assertOpen()

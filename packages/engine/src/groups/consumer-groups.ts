@@ -283,7 +283,7 @@ export class ConsumerGroups {
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes, resetId, recalls }: CreditPacket): boolean {
+  credit(connection: Connection, { subscriptionId, messages, bytes, resetId, recalls, kinds }: CreditPacket): boolean {
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
@@ -292,6 +292,7 @@ export class ConsumerGroups {
       this.#context.send(connection.id, { type: PacketType.SETTLED, requestId: resetId, late: null })
     }
     member.recalls.answered += recalls ?? 0
+    if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
     member.addCredit(messages, bytes)
     work.handleWritable(member)
     return true

@@ -1,6 +1,7 @@
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../job-topics.js'
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { addedLater, bytes, nullable, offsetField, ranges, u32 } from './field.js'
+import { addedLater, bytes, list, nullable, offsetField, ranges, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -50,6 +51,8 @@ export interface CreditPacket {
   readonly resetId?: number | null | undefined
   /** How many more JOINED packets with `recalled` the member has obeyed. */
   readonly recalls?: number | null | undefined
+  /** Replaces `kinds` of the member's JOIN; empty: it takes all kinds. Brokers before 0.8.0 ignore it. */
+  readonly kinds?: string[] | null | undefined
 }
 
 /**
@@ -115,7 +118,14 @@ export const ACKED: PacketTable<AckedPacket> = { name: 'ACKED', fields: { reques
 /** Fields of CREDIT, in their order on the wire. */
 export const CREDIT: PacketTable<CreditPacket> = {
   name: 'CREDIT',
-  fields: { subscriptionId: u32, messages: u32, bytes: u32, resetId: addedLater(u32), recalls: addedLater(u32) },
+  fields: {
+    subscriptionId: u32,
+    messages: u32,
+    bytes: u32,
+    resetId: addedLater(u32),
+    recalls: addedLater(u32),
+    kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
+  },
 }
 
 /** Fields of TAIL, in their order on the wire. */

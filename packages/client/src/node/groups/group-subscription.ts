@@ -173,16 +173,26 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     if (membership.isOver) this.#handleReadable()
   }
 
-  /** Whether a waiting job of its queue will start by itself within this time. @internal */
-  async expectsJobWithin(soonMs: number): Promise<boolean> {
+  /** Whether the broker gives it only some kinds of jobs. @internal */
+  get hasKinds(): boolean {
+    return this.#membership.request.kinds?.() !== undefined
+  }
+
+  /**
+   * Whether a waiting job of its queue will start by itself within this time.
+   * @param isFirst  whether the worker has had no job yet. It then also expects one of an empty or paused queue
+   * @internal
+   */
+  async expectsJobWithin(soonMs: number, isFirst: boolean): Promise<boolean> {
     const { counts, awaitsResume, startsSoon } = await askAboutQueue(this.#owner, this.#membership.request.group, {
       action: 'counts',
       soonMs,
     })
+    const [queued, retrying] = [counts[JOB_STATES.indexOf('queued')]!, counts[JOB_STATES.indexOf('retrying')]!]
+    if (isFirst && (queued === 0 || awaitsResume !== false)) return true
     if (startsSoon != null) return startsSoon
     // A broker before 0.6.0 does not tell a pause, which may never end.
     if (awaitsResume !== false) return false
-    const [queued, retrying] = [counts[JOB_STATES.indexOf('queued')]!, counts[JOB_STATES.indexOf('retrying')]!]
     const { rate, ratePerSec, tenants } = this.settings!
     // A broker of 0.6.0 does not tell which jobs are due.
     return queued > 0 || (retrying > 0 && Boolean(rate ?? tenants?.rate ?? ratePerSec))

@@ -238,6 +238,7 @@ export class Worker<T = unknown> {
     const remove = this.#listeners.add(event, listener)
     // A program with a listener need not handle the promise too.
     if (event === 'error') this.done.catch(() => {})
+    if (event === 'drained') this.#expectFirstDrained()
     this.#listenForDeaths()
     return () => {
       remove()
@@ -332,6 +333,7 @@ export class Worker<T = unknown> {
       try {
         this.#subscription = await subscribe()
         this.#listenForDeaths()
+        this.#expectFirstDrained()
         return this.#subscription
       } catch (error) {
         const { code } = GomqError.from(error)
@@ -536,16 +538,24 @@ export class Worker<T = unknown> {
     }
   }
 
-  #expectDrained(): void {
+  /** A worker with kinds may never get a job, because all that wait are of other kinds. */
+  #expectFirstDrained(): void {
+    if (this.#stopTimer === undefined && !this.#isClosing && this.#subscription?.hasKinds) this.#expectDrained(true)
+  }
+
+  /** @param isFirst  whether the worker has had no job yet */
+  #expectDrained(isFirst = false): void {
     if (this.#runningCount + this.#storingCount > 0 || !this.#listeners.has('drained')) return
     this.#stopTimer?.()
     let isIdle = true
     const stop = after(DRAINED_MS, async () => {
       const waits =
         this.#isQueue &&
-        (await this.#subscription!.expectsJobWithin(SOON_MS).catch((error) => error.code !== 'NOT_AUTHORIZED'))
+        (await this.#subscription!.expectsJobWithin(SOON_MS, isFirst).catch(
+          (error) => isFirst || error.code !== 'NOT_AUTHORIZED',
+        ))
       if (!isIdle) return
-      if (waits) this.#expectDrained()
+      if (waits) this.#expectDrained(isFirst)
       else this.#listeners.tell('drained', undefined)
     })
     this.#stopTimer = () => {

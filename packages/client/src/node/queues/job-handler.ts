@@ -1,4 +1,4 @@
-import { shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
+import { JOB_KIND_BYTES_MAX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import { isRecord, refuse, warnOnce } from '../option-rules.js'
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
@@ -36,7 +36,8 @@ export function jobHandler(
 
 /** The kinds that a worker names to the broker; undefined: it gets jobs of all kinds. */
 export function kindsToName({ kinds }: QueueTarget): string[] | undefined {
-  const names = kinds && Object.keys(kinds)
+  // A kind that was added later is unchecked. No job has one that is too long.
+  const names = kinds && Object.keys(kinds).filter((kind) => kind.length <= JOB_KIND_BYTES_MAX)
   return names && names.length <= WORKER_KINDS_MAX ? names : undefined
 }
 

@@ -54,7 +54,7 @@ export interface QueuePort extends GroupPort, EventsPort {
   readonly schedules: Schedules
   addTo(queue: QueueTarget, value: unknown, options: QueueJobOptions): Promise<Job>
   transaction(): Transaction
-  worker(options: WorkerOptions, handler: unknown, kinds?: string[]): Worker
+  worker(options: WorkerOptions, handler: unknown, kinds?: () => string[] | undefined): Worker
 }
 
 const WORK_NAMES = ['concurrency', 'timeoutMs', 'signal', 'prefetch', 'batch']
@@ -158,7 +158,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     const checked = jobHandler(this.target, handler, 'batch' in all && all.batch != null, (job) =>
       worker.tellActive(job),
     )
-    const worker: Worker = this.#port.worker(all, checked, kindsToName(this.target))
+    const worker: Worker = this.#port.worker(all, checked, () => kindsToName(this.target))
     worker.checksFirst = checked !== handler
     worker.parseDead = async (job) => parseJob(this.target, job)
     return worker as QueueWorker<Value, Result>

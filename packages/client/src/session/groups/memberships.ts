@@ -61,6 +61,8 @@ interface Entry {
   nextSignMs: number
   /** Whether the client has asked on this connection for the jobs that die without a worker. */
   isListening: boolean
+  /** The kinds that the client has last named to the broker; empty: all. */
+  kinds?: readonly string[]
 }
 
 /** A request of this connection that has no answer. */
@@ -315,6 +317,7 @@ export class Memberships {
     for (const entry of [...this.#entries.values()]) {
       const { membership, opening, leaving } = entry
       membership.handleTick(nowMs)
+      if (entry.isStanding && !membership.isOver) this.#sendChangedKinds(entry)
       if (leaving !== null && nowMs >= leaving.deadlineMs) this.#end(entry, null)
       else if (opening !== null && nowMs >= opening.deadlineMs)
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
@@ -348,7 +351,17 @@ export class Memberships {
     if (refusal !== undefined) return this.#end(entry, refusal)
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
-    this.#port.send(entry.membership.joinPacket(requestId, isNew))
+    const packet = entry.membership.joinPacket(requestId, isNew)
+    entry.kinds = packet.kinds ?? []
+    this.#port.send(packet)
+  }
+
+  #sendChangedKinds(entry: Entry): void {
+    const { membership, kinds: named } = entry
+    const kinds = membership.request.kinds?.() ?? []
+    if (kinds.length === named?.length && kinds.every((kind, i) => kind === named[i])) return
+    entry.kinds = kinds
+    this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, messages: 0, bytes: 0, kinds })
   }
 
   #sendProgress(membership: Membership): void {

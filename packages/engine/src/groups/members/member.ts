@@ -33,7 +33,7 @@ export class Member {
    */
   readonly filters: readonly string[] | undefined
   /** The kinds of jobs that the member has handlers for; undefined: it takes all. */
-  readonly kinds: ReadonlySet<string> | undefined
+  kinds: ReadonlySet<string> | undefined
   /** Whether the member is an MQTT subscriber. It sends nothing while it works, and also gets unlogged messages. */
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
