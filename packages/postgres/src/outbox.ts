@@ -15,6 +15,7 @@ import {
   checkJob,
   HookedPublish,
   jobRequest,
+  memberOf,
   NAME_RULE,
   PublishEncoder,
   type QueueTarget,
@@ -238,8 +239,9 @@ export class Outbox {
     const run = runnerInside(transaction)
     if (!(message?.offset >= 0))
       throw new GomqError('INVALID_ARGUMENT', 'once takes a stored message: pass the message itself, not its value')
-    const { topic, group: own } = Object(message).source ?? message
-    const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : own)
+    const source = Object(message).source ?? message
+    const { topic } = source
+    const group: unknown = options.group ?? (isOfQueue(String(topic)) ? laneOf(topic) : memberOf(source, 'group'))
     if (typeof group !== 'string')
       throw new GomqError('INVALID_ARGUMENT', 'the message does not tell its group; pass { group } as third argument')
     const { handled } = this.#tables
@@ -374,7 +376,8 @@ function jobAt(which: unknown): JobCancellation | undefined {
 
 /** The queue that the second argument of `add` names; undefined for a group. @throws GomqError INVALID_ARGUMENT */
 function targetOf(to: object | string): QueueTarget | undefined {
-  if ('target' in Object(to)) return (to as { readonly target: QueueTarget }).target
+  const own = memberOf<QueueTarget>(to, 'target')
+  if (own !== undefined) return own
   if ('queue' in Object(to)) {
     const { queue, ...options } = to as OutboxQueue
     return queueTarget(queue, options)

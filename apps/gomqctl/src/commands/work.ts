@@ -1,4 +1,5 @@
 import type { GroupMessage, SubscribeFrom, Worker } from '@gomq/client'
+import { takesDeaths } from '@gomq/client/internal'
 import { type Command, Option } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
@@ -91,7 +92,7 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
       tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),
     )
     // The application may have to clean up after a job that has died without a worker. The field is internal.
-    Object.assign(worker, { takesDeaths: false })
+    Object.assign(worker, { [takesDeaths]: false })
     worker.on('dead', ({ message, error }) =>
       tell(message, `${queue === undefined ? 'becomes a dead letter' : 'is dead'}: ${error.name}`),
     )

@@ -37,6 +37,7 @@ import { CLOSE_RULES, type CloseOptions } from './close-options.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Link } from './connecting/link.js'
+import { keepFormerNames } from './former-names.js'
 import { Group, type GroupPort } from './groups/group.js'
 import type { GroupMessage } from './groups/group-message.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
@@ -51,6 +52,7 @@ import { JobAdder } from './jobs/job-adder.js'
 import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options.js'
 import { PendingAdds } from './jobs/pending-adds.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
+import * as internal from './member-keys.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
 import {
   MESSAGE_RULES,
@@ -125,6 +127,10 @@ const newBatchPromises = () => new BatchPromises()
  * fails gives a {@link GomqError}, whose message says what happened and what to do.
  */
 export class GomqClient {
+  static {
+    keepFormerNames(GomqClient, 'access', 'fencePort', 'isClosed')
+  }
+
   readonly #options: ResolvedConnectOptions
   readonly #clock = new ClientClock()
   readonly #acks = new AckFlusher(
@@ -252,14 +258,14 @@ export class GomqClient {
   }
 
   /** @internal The brokers and the login of this client, for `admin`. */
-  get access(): BrokerAccess {
+  get [internal.access](): BrokerAccess {
     const { authData, credentials } = this.#options
     const login = authData === null ? undefined : decodePlainCredentials(authData)
     return { addresses: () => this.#link.addresses, credentials, login }
   }
 
   /** @internal */
-  async open(signal: AbortSignal | undefined): Promise<void> {
+  async [internal.open](signal: AbortSignal | undefined): Promise<void> {
     this.#isUnused = false
     try {
       if (signal?.aborted) throw abortError(signal, 'connect')
@@ -272,7 +278,7 @@ export class GomqClient {
   }
 
   /** Whether the program or the broker has ended the client. @internal */
-  get isClosed(): boolean {
+  get [internal.isClosed](): boolean {
     return this.#closing !== undefined
   }
 
@@ -641,7 +647,7 @@ export class GomqClient {
     value: unknown = null,
     options: ScheduledMessageOptions = {},
   ): Promise<Schedule> {
-    return this.schedules.put(name, when, topic, value, options)
+    return this.schedules[internal.put](name, when, topic, value, options)
   }
 
   /**
@@ -668,7 +674,7 @@ export class GomqClient {
   }
 
   /** @internal */
-  get fencePort(): FencePort {
+  get [internal.fencePort](): FencePort {
     return {
       connack: () => this.#session.connack,
       newToken: () => randomIdentity(systemRandom),
@@ -698,7 +704,7 @@ export class GomqClient {
       },
       transactedOf: (message, result) => {
         const source = message instanceof TypedMessage ? message.source : message
-        const transacted = source instanceof Message ? source.transacted(result) : undefined
+        const transacted = source instanceof Message ? source[internal.transacted](result) : undefined
         return (
           transacted ?? refuse('the message', message, 'one of a group, or of a durable subscription of QoS 1 or 2')
         )
@@ -846,8 +852,13 @@ export class GomqClient {
     const subscription = new Subscription(owner, request.qos, options.ack === 'auto', hooks)
     let state!: SubscriptionState
     const standing = new Promise<SubscriptionState>((resolve, reject) => {
-      state = this.#session.subscribe(request, subscription.listener, { resolve, reject }, this.#clock.nowMs())
-      subscription.attach(state)
+      state = this.#session.subscribe(
+        request,
+        subscription[internal.listener],
+        { resolve, reject },
+        this.#clock.nowMs(),
+      )
+      subscription[internal.attach](state)
     })
     const leave = () => void this.#unsubscribe(state, false).catch(() => {})
     return untilAborted(subscription, standing, signal, leave)
@@ -898,8 +909,13 @@ export class GomqClient {
     )
     let membership!: Membership
     const joining = new Promise<Membership>((resolve, reject) => {
-      membership = this.#session.join(request, subscription.listener, { resolve, reject }, this.#clock.nowMs())
-      subscription.attach(membership)
+      membership = this.#session.join(
+        request,
+        subscription[internal.listener],
+        { resolve, reject },
+        this.#clock.nowMs(),
+      )
+      subscription[internal.attach](membership)
     })
     await untilAborted(subscription, joining, signal, () => void leave(membership))
     const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}
@@ -1181,7 +1197,7 @@ async function untilAborted<S extends Subscription | GroupSubscription>(
   if (signal) {
     // The signal may have fired after the broker's answer.
     if (signal.aborted) leave()
-    subscription.onEnd(onAbort(signal, leave))
+    subscription[internal.onEnd](onAbort(signal, leave))
   }
   return subscription
 }

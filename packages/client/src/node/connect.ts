@@ -7,6 +7,8 @@ import {
   resolveConnectOptions,
 } from './connecting/connect-options.js'
 import { addressesOf, withCredentials } from './connecting/given-addresses.js'
+import { memberOf } from './former-names.js'
+import * as internal from './member-keys.js'
 import { optionsObject } from './option-rules.js'
 
 /**
@@ -27,7 +29,7 @@ import { optionsObject } from './option-rules.js'
  */
 export async function connect(urls: string | readonly string[], options: ConnectOptions = {}): Promise<GomqClient> {
   const client = new GomqClient(...resolveArguments('connect', urls, options))
-  await client.open(options?.signal)
+  await client[internal.open](options?.signal)
   return client
 }
 
@@ -56,7 +58,7 @@ export function sharedClient(
   // Not enumerable, because a key may hold a password.
   if (!(SHARED_CLIENTS in scope)) Object.defineProperty(scope, SHARED_CLIENTS, { value: new Map() })
   const clients = scope[SHARED_CLIENTS]!
-  for (const [other, { isClosed }] of clients) if (isClosed) clients.delete(other)
+  for (const [other, client] of clients) if (memberOf(client, 'isClosed')) clients.delete(other)
   if (!clients.has(key)) clients.set(key, new GomqClient(addresses, resolved))
   return clients.get(key)!
 }

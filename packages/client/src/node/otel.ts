@@ -1,6 +1,7 @@
 import { type Attributes, type Context, context, propagation, trace } from '@opentelemetry/api'
 import type { GroupMessage } from './groups/group-message.js'
 import type { ClientHook, Delivery } from './hooks.js'
+import * as internal from './member-keys.js'
 import { DestinationNames } from './otel/destination-names.js'
 import { headersOf, linksTo, publishedIn, withBaggageOf } from './otel/message-context.js'
 import { Operation } from './otel/operation.js'
@@ -118,9 +119,9 @@ export function openTelemetry(options: OpenTelemetryOptions = {}): ClientHook {
         const result = await context.with(operation.context, handle)
         // A handler may call `nack` or `fail` without throwing.
         const failed = (messages as readonly Partial<GroupMessage>[]).find(
-          ({ outcome }) => outcome === 'retry' || outcome === 'dead',
+          ({ [internal.outcome]: outcome }) => outcome === 'retry' || outcome === 'dead',
         )
-        if (failed !== undefined) operation.fail(failed.failure ?? 'the handler gave no reason')
+        if (failed !== undefined) operation.fail(failed[internal.failure] ?? 'the handler gave no reason')
         else operation.endAfter(Object(messages[0])[LATE_FAILURE])
         return result
       })

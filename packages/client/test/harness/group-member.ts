@@ -1,6 +1,7 @@
 import { DeliveredRecords, GROUP_DEFAULTS, type HandoutPacket, PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { GroupSubscription } from '../../src/node/groups/group-subscription.js'
+import * as internal from '../../src/node/member-keys.js'
 import { Membership, type MembershipListener } from '../../src/session/groups/membership.js'
 import { batchAt } from './scripted-broker.js'
 
@@ -49,8 +50,8 @@ export function memberWith(
     handlePassedOver: () => undefined,
   }
   const subscription = new GroupSubscription(owner, false)
-  const membership = joinedMembership(subscription.listener, consumer)
-  subscription.attach(membership)
+  const membership = joinedMembership(subscription[internal.listener], consumer)
+  subscription[internal.attach](membership)
   handOut(membership, 1, values)
   return { subscription, membership }
 }

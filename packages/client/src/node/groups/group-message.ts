@@ -13,8 +13,10 @@ import { unsupported } from '../../session/broker-needs.js'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
+import { keepFormerNames } from '../former-names.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
+import * as internal from '../member-keys.js'
 import { checkOptions, flag, isRecord, numberOf, optionRules, refuse, unchecked } from '../option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
@@ -120,6 +122,7 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
 export class GroupMessage<T = unknown> extends Message<T> {
   static {
     recogniseCopies(GroupMessage, 'GroupMessage')
+    keepFormerNames(GroupMessage, 'cancel', 'group')
   }
 
   readonly #held: HeldPlace
@@ -160,7 +163,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** Name of the group, for `@gomq/postgres`; undefined in a thread. @internal */
-  get group(): string | undefined {
+  get [internal.group](): string | undefined {
     return this.#groupOwner.group?.()
   }
 
@@ -169,7 +172,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * message has none; undefined if the group has no tenants.
    */
   get tenant(): string | undefined {
-    const by = this.traits.tenantsBy
+    const by = this[internal.traits].tenantsBy
     try {
       return by && tenantOf(by, this.topic, by === 'key' ? this.key : null)
     } catch {
@@ -200,12 +203,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** The first outcome that the program reported; undefined if none yet. @internal */
-  get outcome(): SettleOutcome | undefined {
+  get [internal.outcome](): SettleOutcome | undefined {
     return this.#outcome
   }
 
   /** The reason that the program gave to {@link nack} or {@link fail}. @internal */
-  get failure(): unknown {
+  get [internal.failure](): unknown {
     return this.#failure
   }
 
@@ -215,32 +218,32 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @internal
    */
-  get unheededCall(): Promise<unknown> | undefined {
+  get [internal.unheededCall](): Promise<unknown> | undefined {
     return this.#call === undefined || this.#call.isHeeded || this.#outcome !== undefined ? undefined : this.#call
   }
 
   /** @internal */
-  get traits(): GroupTraits {
+  get [internal.traits](): GroupTraits {
     return this.#groupOwner.traits(this.#held)
   }
 
   /** @internal */
-  get held(): HeldPlace {
+  get [internal.held](): HeldPlace {
     return this.#held
   }
 
   /** Why the message went to another consumer, though the program had not settled it. @internal */
-  get lostBy(): GomqError | undefined {
+  get [internal.lostBy](): GomqError | undefined {
     return this.#held.lostBy
   }
 
   /** Set if the message was cancelled while the program worked on it. @internal */
-  get cancelledBy(): GomqError | undefined {
+  get [internal.cancelledBy](): GomqError | undefined {
     return this.#held.cancelledBy
   }
 
   /** @internal */
-  get resultBytesMax(): number {
+  get [internal.resultBytesMax](): number {
     return this.#groupOwner.resultBytesMax()
   }
 
@@ -272,7 +275,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   override ack<_None extends never = never>(options?: AckOptions): Promise<void>
   override ack(options?: AckOptions): Promise<void> {
-    return this.ackWith(this.pack(resultIn(options)))
+    return this[internal.ackWith](this[internal.pack](resultIn(options)))
   }
 
   /**
@@ -285,7 +288,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   progress<Progress>(value: Progress): void {
     const packed = this.jobId === undefined ? undefined : packProgress(value)
-    if (packed !== undefined) this.progressWith(packed)
+    if (packed !== undefined) this[internal.progressWith](packed)
   }
 
   /**
@@ -295,44 +298,46 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *     for await (const { state, result } of message.results<Page>()) if (state === 'done') pages.push(result)
    */
   results<Result = unknown>(): AsyncGenerator<JobEnd<Result>, void, undefined> {
-    return endsOf((from) => this.childrenFrom(from))
+    return endsOf((from) => this[internal.childrenFrom](from))
   }
 
   /** Encodes the result of a job; undefined if there is none, or the message is no job. @internal */
-  pack(result: unknown): PackedResult | undefined {
+  [internal.pack](result: unknown): PackedResult | undefined {
     if (this.#returned !== undefined) return this.#returned
-    return result === undefined || this.jobId === undefined ? undefined : packResult(result, this.resultBytesMax)
+    return result === undefined || this.jobId === undefined
+      ? undefined
+      : packResult(result, this[internal.resultBytesMax])
   }
 
   /** Called when a handler in a thread has returned a result. @internal */
-  handleReturned(result: PackedResult | undefined): void {
+  [internal.handleReturned](result: PackedResult | undefined): void {
     this.#returned = result
   }
 
   /** @internal */
-  ackWith(result: PackedResult | undefined): Promise<void> {
+  [internal.ackWith](result: PackedResult | undefined): Promise<void> {
     return this.#settle('done', undefined, undefined, result)
   }
 
   /** @internal */
-  logWith(line: string): void {
+  [internal.logWith](line: string): void {
     this.#groupOwner.log?.(this.#held, line)
   }
 
   /** @internal */
-  async sendUpdate(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
-    const refusal = this.cancelledBy ?? this.lostBy ?? this.#givenUpBy
+  async [internal.sendUpdate](update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const refusal = this[internal.cancelledBy] ?? this[internal.lostBy] ?? this.#givenUpBy
     if (refusal !== undefined || this.isSettled) throw refusal ?? this.#reassigned('it is settled; await update first')
     return this.#groupOwner.save!(this.#held, this.jobId!, update)
   }
 
   /** @internal */
-  progressWith(value: Uint8Array): void {
+  [internal.progressWith](value: Uint8Array): void {
     this.#groupOwner.progress(this.#held, value)
   }
 
   /** @internal */
-  async childrenFrom(from: number): Promise<readonly (ListedJob | null)[]> {
+  async [internal.childrenFrom](from: number): Promise<readonly (ListedJob | null)[]> {
     const { jobId } = this
     return jobId === undefined ? [] : this.#groupOwner.children(jobId, from)
   }
@@ -387,7 +392,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#unlessRefused(() => {
       const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
-      const { canPostpone, canPause, tenantsBy } = this.traits
+      const { canPostpone, canPause, tenantsBy } = this[internal.traits]
       if (!canPostpone)
         throw new GomqError(
           'UNSUPPORTED_FEATURE',
@@ -413,17 +418,17 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @throws GomqError INVALID_ARGUMENT    `ms` is not above 0
    */
   extend(ms?: number): Promise<void> {
-    const refusal = this.lostBy ?? this.#givenUpBy
+    const refusal = this[internal.lostBy] ?? this.#givenUpBy
     return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
   }
 
   /** Keeps the message until the program settles it. @internal */
-  keep(): void {
+  [internal.keep](): void {
     this.#groupOwner.extend(this.#held, Number.POSITIVE_INFINITY)
   }
 
   /** Called when the handler has ended. A message that a seek has taken from it kept its place until now. @internal */
-  handleEnded(): void {
+  [internal.handleEnded](): void {
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
 
@@ -433,31 +438,31 @@ export class GroupMessage<T = unknown> extends Message<T> {
    * @param hasFailed  whether the attempt has failed, so that the program can no longer settle the message
    * @internal
    */
-  cancel(reason: unknown, hasFailed = false): void {
+  [internal.cancel](reason: unknown, hasFailed = false): void {
     if (hasFailed && !this.isSettled) this.#givenUpBy = this.#reassigned(reasonOf(reason))
     void this.signal
     this.#abort!.abort(reason)
   }
 
   /** Like {@link cancel}, but the worker waits for the handler, and its outcome counts. @internal */
-  askToStop(reason: unknown): void {
+  [internal.askToStop](reason: unknown): void {
     this.#isAwaited = true
-    this.cancel(reason)
+    this[internal.cancel](reason)
   }
 
   /** Milliseconds that are left of the time that the program has last asked for; 0: none. @internal */
-  extendedMs(ackTimeoutMs: number): number {
+  [internal.extendedMs](ackTimeoutMs: number): number {
     if (this.#extension === undefined) return 0
     return Math.max(0, this.#extension.atMs + (this.#extension.ms ?? ackTimeoutMs) - performance.now())
   }
 
   /** Whether the worker settles the message in place of the program. @internal */
-  get isGivenUp(): boolean {
+  get [internal.isGivenUp](): boolean {
     return this.#givenUpBy !== undefined
   }
 
   /** Whether {@link askToStop} was called. @internal */
-  get isAwaited(): boolean {
+  get [internal.isAwaited](): boolean {
     return this.#isAwaited
   }
 
@@ -466,19 +471,19 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @internal
    */
-  giveUp(outcome: SettleOutcome, thrown: unknown): void {
+  [internal.giveUp](outcome: SettleOutcome, thrown: unknown): void {
     const reason = reasonOf(thrown)
     void silent(this.#report(outcome, { delayMs: null, reason, ...factsOf(thrown) }))
     this.#givenUpBy = this.#reassigned(reason)
   }
 
   /** Frees the places of a cancelled message, whose handler has ended. @internal */
-  endCancelled(): Promise<void> {
+  [internal.endCancelled](): Promise<void> {
     return this.#report('done')
   }
 
   /** Resolves when the broker has stored the outcome; at once if no answer is awaited. @internal */
-  get stored(): Promise<void> {
+  get [internal.stored](): Promise<void> {
     return this.#settled ?? Promise.resolve()
   }
 
@@ -488,30 +493,30 @@ export class GroupMessage<T = unknown> extends Message<T> {
    *
    * @internal
    */
-  renewed(): GroupMessage<T> {
+  [internal.renewed](): GroupMessage<T> {
     this.#givenUpBy = this.#reassigned('its batch has failed')
-    return new (this.constructor as typeof GroupMessage)(...this.origin, this.#groupOwner, this.#held)
+    return new (this.constructor as typeof GroupMessage)(...this[internal.origin], this.#groupOwner, this.#held)
   }
 
   /** Called when a transaction that acknowledges the message is committed. @internal */
-  handleCommit(commit: WatchedCall<unknown>): void {
+  [internal.handleCommit](commit: WatchedCall<unknown>): void {
     this.#call = commit
   }
 
   /** @internal */
-  override transacted(result?: unknown): TransactedMessage {
-    const transacted = this.#groupOwner.transacted(this.#held, this.pack(result))
+  override [internal.transacted](result?: unknown): TransactedMessage {
+    const transacted = this.#groupOwner.transacted(this.#held, this[internal.pack](result))
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this.isGivenUp && reserve() })
+    return Object.assign(transacted, { reserve: () => !this[internal.isGivenUp] && reserve() })
   }
 
   /** @internal */
-  override acknowledge(result?: unknown): void {
+  override [internal.acknowledge](result?: unknown): void {
     if (this.#outcome !== undefined) return
-    const call = this.unheededCall
-    if (call !== undefined) return void call.catch((error) => this.giveUp('retry', error))
+    const call = this[internal.unheededCall]
+    if (call !== undefined) return void call.catch((error) => this[internal.giveUp]('retry', error))
     this.#outcome = 'done'
-    this.#groupOwner.acknowledge(this.#held, this.pack(result))
+    this.#groupOwner.acknowledge(this.#held, this[internal.pack](result))
   }
 
   async #extend(ms: number | undefined): Promise<void> {

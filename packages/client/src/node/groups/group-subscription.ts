@@ -12,6 +12,7 @@ import type { SettleAnswer, Settlement } from '../../session/groups/settlements.
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
+import * as internal from '../member-keys.js'
 import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
@@ -161,20 +162,21 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       withdraw: (reader) => {
         this.#readers.withdraw(reader)
-        for (const { held } of this.#starting.splice(this.#readers.count)) this.#membership.putBack(held as HeldMessage)
+        for (const { [internal.held]: held } of this.#starting.splice(this.#readers.count))
+          this.#membership.putBack(held as HeldMessage)
         this.#tellReaders()
       },
     }
   }
 
   /** @internal */
-  attach(membership: Membership): void {
+  [internal.attach](membership: Membership): void {
     this.#membership = membership
     if (membership.isOver) this.#handleReadable()
   }
 
   /** Whether the broker gives it only some kinds of jobs. @internal */
-  get hasKinds(): boolean {
+  get [internal.hasKinds](): boolean {
     return this.#membership.request.kinds?.() !== undefined
   }
 
@@ -183,7 +185,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * @param isFirst  whether the worker has had no job yet. It then also expects one of an empty or paused queue
    * @internal
    */
-  async expectsJobWithin(soonMs: number, isFirst: boolean): Promise<boolean> {
+  async [internal.expectsJobWithin](soonMs: number, isFirst: boolean): Promise<boolean> {
     const { counts, awaitsResume, startsSoon } = await askAboutQueue(this.#owner, this.#membership.request.group, {
       action: 'counts',
       soonMs,
@@ -199,7 +201,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /** Gets the events of the session. @internal */
-  readonly listener: MembershipListener = {
+  readonly [internal.listener]: MembershipListener = {
     handleReadable: () => this.#handleReadable(),
     handleWindow: (isFull, open) => this.#owner.handleWindow(this, isFull, open),
     handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
@@ -213,7 +215,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /** Calls `listener` when the subscription has ended; at once if it has ended already. @internal */
-  onEnd(listener: () => void): void {
+  [internal.onEnd](listener: () => void): void {
     if (this.#membership.isOver) listener()
     else this.#onEnd.push(listener)
   }
@@ -258,7 +260,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * @throws GomqError  the error that ended the subscription
    * @internal
    */
-  takeNext(): GroupMessage<T> | undefined {
+  [internal.takeNext](): GroupMessage<T> | undefined {
     return this.#source.take()?.value
   }
 
@@ -269,7 +271,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * @param isJustTaken  whether nothing was awaited since the message was taken. Saves a reading of the clock
    * @internal
    */
-  begin({ held }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
+  [internal.begin]({ [internal.held]: held }: GroupMessage<T>, isJustTaken: boolean): StartAnswer {
     const answer = this.#membership.begin(held as HeldMessage, isJustTaken ? undefined : this.#owner.nowMs())
     if (answer === 'after a flush') this.#owner.flushNow()
     else this.#owner.flushAfterTurn()
@@ -281,27 +283,29 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
    * @returns the message for which to wait; undefined: they have begun
    * @internal
    */
-  beginAll(messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {
+  [internal.beginAll](messages: readonly GroupMessage<T>[]): GroupMessage<T> | undefined {
     const nowMs = this.#owner.nowMs()
-    const [waiting] = messages.filter(({ held }) => this.#membership.prepare(held as HeldMessage, nowMs) === 'later')
+    const [waiting] = messages.filter(
+      ({ [internal.held]: held }) => this.#membership.prepare(held as HeldMessage, nowMs) === 'later',
+    )
     this.#owner.flushAfterTurn()
     // They follow each other, so only the first can wait for its turn.
-    return waiting ?? messages.find((message) => this.begin(message, true) === 'later')
+    return waiting ?? messages.find((message) => this[internal.begin](message, true) === 'later')
   }
 
   /** See `Membership.putBack`. @internal */
-  putBack({ held }: GroupMessage<T>): void {
+  [internal.putBack]({ [internal.held]: held }: GroupMessage<T>): void {
     this.#membership.putBack(held as HeldMessage)
     this.#owner.flushSoon()
   }
 
   /** Resolves when {@link begin} is to be called again, after it has answered `later`. @internal */
-  answerFor({ held }: GroupMessage<T>): Promise<void> {
+  [internal.answerFor]({ [internal.held]: held }: GroupMessage<T>): Promise<void> {
     return new Promise((resolve) => ((held as HeldMessage).onAnswer = resolve))
   }
 
   /** Sets who hears of the jobs that die without a worker. @internal */
-  onDeath(listener: ((info: { message: GroupMessage<T>; error: GomqError }) => void) | undefined): void {
+  [internal.onDeath](listener: ((info: { message: GroupMessage<T>; error: GomqError }) => void) | undefined): void {
     const tell = ({ job, message }: DescribedJob) =>
       message &&
       listener!({ message: this.#deadMessage(job, message), error: new GomqError('JOB_DEAD', job.error ?? '') })
@@ -310,19 +314,19 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
   }
 
   /** See `Membership.handlePromoted`. @internal */
-  handlePromoted(): void {
+  [internal.handlePromoted](): void {
     this.#membership.handlePromoted(this.#owner.nowMs())
     this.#owner.flushSoon()
   }
 
   /** Must be called before readers that wait give up. See `Membership.recallCredit`. @internal */
-  recallCredit(then: () => void): void {
+  [internal.recallCredit](then: () => void): void {
     this.#membership.recallCredit(then)
     this.#owner.flushSoon()
   }
 
   /** Whether acknowledgements are sent in the next microtasks. @internal */
-  get isFlushDue(): boolean {
+  get [internal.isFlushDue](): boolean {
     return this.#owner.isFlushDue()
   }
 
@@ -399,7 +403,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     if (consumer !== 'loop') return this.#takeMessage(nowMs)
     const starting = this.#starting
     while (starting.length > 0) {
-      const answer = this.begin(starting[0]!, false)
+      const answer = this[internal.begin](starting[0]!, false)
       if (answer === 'later') break
       const message = starting.shift()
       if (answer !== 'never') return message
@@ -407,11 +411,12 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     for (;;) {
       if (starting.length >= startingMax && (starting.length > 0 || membership.mustAskForNext(nowMs))) return undefined
       const message = this.#takeMessage(nowMs)
-      if (message === undefined || (starting.length === 0 && this.begin(message, true) !== 'later')) return message
-      const held = message.held as HeldMessage
+      if (message === undefined || (starting.length === 0 && this[internal.begin](message, true) !== 'later'))
+        return message
+      const held = message[internal.held] as HeldMessage
       membership.prepare(held, nowMs)
       this.#owner.flushAfterTurn()
-      held.onAnswer = this.listener.handleReadable
+      held.onAnswer = this[internal.listener].handleReadable
       starting.push(message)
     }
   }

@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { queueOf } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import * as internal from '../member-keys.js'
 import { warnOnce } from '../option-rules.js'
 import { after } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
@@ -109,7 +110,7 @@ export class HandlerCalls<T> {
   }
 
   #giveUp(call: Call<T>, error: GomqError): void {
-    const { group } = [call.work!].flat()[0]!
+    const { [internal.group]: group } = [call.work!].flat()[0]!
     warnOnce(
       `hung handler of ${group}`,
       `a handler of ${JSON.stringify(queueOf(group ?? '') ?? group)} ignores its signal (${error.code}), so its worker goes on beside it; pass the signal to calls that may take long`,
@@ -133,7 +134,7 @@ export function startLimit<T>(
   const handleLate = () => {
     const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
     lateness = error
-    for (const message of [work].flat()) message.cancel(error, true)
+    for (const message of [work].flat()) message[internal.cancel](error, true)
     stopTimer = after(hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs), () => onIgnored(error))
   }
   let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
@@ -146,7 +147,7 @@ export function startLimit<T>(
 /** Undefined: the outcome of one of the messages would still count, or none is cancelled or lost. */
 function whyUnwanted(messages: readonly GroupMessage<unknown>[]): GomqError | undefined {
   let error: GomqError | undefined
-  for (const { cancelledBy, lostBy, isSettled } of messages) {
+  for (const { [internal.cancelledBy]: cancelledBy, [internal.lostBy]: lostBy, isSettled } of messages) {
     if ((cancelledBy ?? lostBy) === undefined && !isSettled) return undefined
     error ??= cancelledBy ?? lostBy
   }

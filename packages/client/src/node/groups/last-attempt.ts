@@ -2,6 +2,7 @@ import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/pr
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/starts.js'
 import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
+import * as internal from '../member-keys.js'
 import type { GroupMessage } from './group-message.js'
 
 /** Whether the message is dead if this attempt fails. */
@@ -32,7 +33,7 @@ export function waitsForRoom(message: GroupMessage<unknown>, thrown: unknown): b
   return lacksRoom(thrown) || ((isNearlyFull || followUps.isRefused) && quotesRefusal(thrown))
 }
 
-function attemptOf({ held }: GroupMessage<unknown>) {
+function attemptOf({ [internal.held]: held }: GroupMessage<unknown>) {
   const { handout } = held as HeldMessage
   return [handout, limitsOf(handout, handout.membership.settings!)] as const
 }

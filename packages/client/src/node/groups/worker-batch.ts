@@ -1,5 +1,6 @@
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
+import * as internal from '../member-keys.js'
 import { checkOptions, integer, optionRules, refuse } from '../option-rules.js'
 import { after } from '../timer.js'
 import type { GroupMessage } from './group-message.js'
@@ -66,7 +67,7 @@ export async function gather<T>(
   const messages: GroupMessage<T>[] = []
   let stopTimer: (() => void) | undefined
   const end = () =>
-    subscription.recallCredit(() => {
+    subscription[internal.recallCredit](() => {
       for (const loop of loops) void loop.return?.()
     })
   const read = async (loop: (typeof loops)[number]) => {
@@ -105,6 +106,6 @@ export function callsFor<T>(messages: GroupMessage<T>[], size: number): GroupMes
 }
 
 /** Whether a consumer was lost while it worked on the message. */
-function isSuspect({ held }: GroupMessage<unknown>): boolean {
+function isSuspect({ [internal.held]: held }: GroupMessage<unknown>): boolean {
   return (held as HeldMessage).handout.afterCrash === 'begun'
 }

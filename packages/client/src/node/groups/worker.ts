@@ -6,6 +6,7 @@ import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
+import * as internal from '../member-keys.js'
 import {
   callback,
   checkOptions,
@@ -103,13 +104,13 @@ export class Worker<T = unknown> {
    * for another reason. If the program neither handles this promise nor listens to `error`, the rejection ends the
    * process, so that no worker stops unnoticed.
    */
-  readonly done: Promise<void>
+  readonly done: Promise<void>;
   /** Gives a job that has died without a worker the value that a handler would get. @internal */
-  parseDead: ((job: GroupMessage) => Promise<unknown>) | undefined
+  [internal.parseDead]: ((job: GroupMessage) => Promise<unknown>) | undefined;
   /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
-  takesDeaths = true
+  [internal.takesDeaths] = true;
   /** Whether a schema checks each job before the handler, and then calls {@link tellActive}. @internal */
-  checksFirst = false
+  [internal.checksFirst] = false
   readonly #group: string
   readonly #isQueue: boolean
   readonly #timeoutMs: number
@@ -119,7 +120,7 @@ export class Worker<T = unknown> {
   /** The threads that run the handler, if it is in a file. */
   readonly #threads: HandlerThreads | undefined
   readonly #subscribing: Promise<GroupSubscription<T> | undefined>
-  readonly #handlePromoted = () => this.#subscription!.handlePromoted()
+  readonly #handlePromoted = () => this.#subscription![internal.handlePromoted]()
   readonly #loops: WorkerLoops
   readonly #listeners = new WorkerListeners<T>()
   /** The attempts for which `active` was emitted. The jobs of a divided batch are checked again. */
@@ -272,9 +273,9 @@ export class Worker<T = unknown> {
   }
 
   /** Emits `active`, once for each attempt. @internal */
-  tellActive(message: GroupMessage<T>): void {
-    if (!this.#listeners.has('active') || this.#active.has(message.held)) return
-    this.#active.add(message.held)
+  [internal.tellActive](message: GroupMessage<T>): void {
+    if (!this.#listeners.has('active') || this.#active.has(message[internal.held])) return
+    this.#active.add(message[internal.held])
     this.#listeners.tell('active', { message })
   }
 
@@ -282,10 +283,10 @@ export class Worker<T = unknown> {
     const listeners = this.#listeners
     const tell: WorkerEvents<T>['dead'] = async (info) => {
       // A value that does not match stays as it is.
-      if (this.parseDead !== undefined) await this.parseDead(info.message).catch(() => {})
+      if (this[internal.parseDead] !== undefined) await this[internal.parseDead](info.message).catch(() => {})
       listeners.tell('dead', info)
     }
-    this.#subscription?.onDeath(this.takesDeaths && listeners.has('dead') ? tell : undefined)
+    this.#subscription?.[internal.onDeath](this[internal.takesDeaths] && listeners.has('dead') ? tell : undefined)
   }
 
   get #owner(): string {
@@ -301,11 +302,14 @@ export class Worker<T = unknown> {
   #cancel(reason: unknown): void {
     this.#isCancelled = true
     this.#stop()
-    for (const message of this.#running) message?.askToStop(reason)
+    for (const message of this.#running) message?.[internal.askToStop](reason)
     const ackTimeoutMs = this.isWorking ? this.#subscription!.settings!.ackTimeoutMs : 0
     let stopTimer: () => void
     const leaveUnlessExtended = () => {
-      const moreMs = this.#running.reduce((most, each) => Math.max(most, each?.extendedMs(ackTimeoutMs) ?? 0), 0)
+      const moreMs = this.#running.reduce(
+        (most, each) => Math.max(most, each?.[internal.extendedMs](ackTimeoutMs) ?? 0),
+        0,
+      )
       if (moreMs > 0) stopTimer = after(Math.min(moreMs, ackTimeoutMs), leaveUnlessExtended)
       else this.#leaveNow('its worker was cancelled')
     }
@@ -320,7 +324,7 @@ export class Worker<T = unknown> {
     for (const message of this.#running) {
       if (message === undefined) continue
       const error = new GomqError('ABORTED', reason)
-      message.cancel(error)
+      message[internal.cancel](error)
       this.#abandon(message, reason, error)
     }
     this.#leave()
@@ -374,38 +378,38 @@ export class Worker<T = unknown> {
 
   async #workOnMessages(subscription: GroupSubscription<T>, loop: number, call: Call<T>): Promise<void> {
     while (!this.#loops.retires(loop)) {
-      const waiting = subscription.takeNext()
+      const waiting = subscription[internal.takeNext]()
       const message = waiting ?? (await this.#waitForNext(subscription))
       if (message === undefined || (message !== waiting && this.#givesBack([message], loop))) return
       this.#stopTimer?.()
       this.#runningCount++
       const isReady = this.#turn === undefined && this.#threads === undefined
-      let answer = isReady ? subscription.begin(message, message === waiting) : undefined
+      let answer = isReady ? subscription[internal.begin](message, message === waiting) : undefined
       let unusable: unknown
       // The start of a thread is no part of the attempt.
       const giveThreadBack = this.#threads && (await this.#threads.reserve().catch((error) => void (unusable = error)))
       if (unusable !== undefined) answer = 'never'
       while (answer === undefined || answer === 'later') {
-        if (answer === 'later') await subscription.answerFor(message)
+        if (answer === 'later') await subscription[internal.answerFor](message)
         // Checks again after each wait: another loop's handler may have blocked the event loop and set `#turn` anew. So
         // the handler must start directly after the last check.
         while (this.#turn !== undefined) await this.#turn
-        if (this.#isClosing) subscription.putBack(message)
-        answer = subscription.begin(message, false)
+        if (this.#isClosing) subscription[internal.putBack](message)
+        answer = subscription[internal.begin](message, false)
       }
       giveThreadBack?.()
       if (answer !== 'never') {
         this.#running[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        message.keep()
+        message[internal.keep]()
         if (this.#listeners.has('lost')) this.#watch(message)
         this.#calls.renew(call, message)
-        if (!this.checksFirst) this.tellActive(message)
+        if (!this[internal.checksFirst]) this[internal.tellActive](message)
         try {
           const result = await (this.#hooks === undefined
             ? this.#handle(message)
             : this.#hooks.handle([message], async () => this.#handle(message)))
-          if (message.unheededCall !== undefined) await message.unheededCall
+          if (message[internal.unheededCall] !== undefined) await message[internal.unheededCall]
           if (this.#running[loop] !== message) return
           // The next message need not wait for the broker's answer.
           this.#handleSuccess(message, result)
@@ -415,12 +419,12 @@ export class Worker<T = unknown> {
           else this.#handleFailure(message, error)
         }
         call.work = undefined
-        message.handleEnded()
+        message[internal.handleEnded]()
         this.#running[loop] = undefined
       }
       this.#runningCount--
       if (unusable !== undefined) await this.#handleUnusable(message, unusable)
-      if (subscription.isFlushDue) {
+      if (subscription[internal.isFlushDue]) {
         // Sends the acknowledgement before the next handler, which may end the process. The first microtask builds the
         // packet, and the second one writes it.
         await undefined
@@ -434,7 +438,7 @@ export class Worker<T = unknown> {
   #replaceLoop(loop: number, error: GomqError): void {
     const message = this.#running[loop]!
     this.#handleFailure(message, error)
-    message.handleEnded()
+    message[internal.handleEnded]()
     this.#running[loop] = undefined
     this.#runningCount--
     this.#expectDrained()
@@ -459,30 +463,30 @@ export class Worker<T = unknown> {
   /** Gives back the messages that a loop has waited for, if the concurrency was lowered meanwhile. */
   #givesBack(messages: readonly GroupMessage<T>[], loop: number): boolean {
     if (!this.#loops.retires(loop)) return false
-    for (const message of messages) this.#subscription!.putBack(message)
+    for (const message of messages) this.#subscription![internal.putBack](message)
     this.#expectDrained()
     return true
   }
 
   /** Makes one attempt for each of the messages. @param first  the first place of this loop in `#running` */
   async #workOnBatch(subscription: GroupSubscription<T>, taken: GroupMessage<T>[], first: number): Promise<void> {
-    const places = new Map<GroupMessage<T>['held'], number>()
+    const places = new Map<GroupMessage<T>[typeof internal.held], number>()
     const run = (message: GroupMessage<T>) => {
-      if (!places.has(message.held)) places.set(message.held, first + places.size)
-      this.#running[places.get(message.held)!] = message
+      if (!places.has(message[internal.held])) places.set(message[internal.held], first + places.size)
+      this.#running[places.get(message[internal.held])!] = message
       if (this.#listeners.has('lost')) this.#watch(message)
       return message
     }
     for (;;) {
       while (this.#turn !== undefined) await this.#turn
-      if (this.#isClosing) for (const message of taken) subscription.putBack(message)
-      const waiting = subscription.beginAll(taken)
+      if (this.#isClosing) for (const message of taken) subscription[internal.putBack](message)
+      const waiting = subscription[internal.beginAll](taken)
       if (waiting === undefined) break
-      await subscription.answerFor(waiting)
+      await subscription[internal.answerFor](waiting)
     }
-    const begun = taken.filter(({ held }) => !held.isSettled && held.lostBy === undefined)
-    for (const message of begun) run(message).keep()
-    if (!this.checksFirst) for (const message of begun) this.tellActive(message)
+    const begun = taken.filter(({ [internal.held]: held }) => !held.isSettled && held.lostBy === undefined)
+    for (const message of begun) run(message)[internal.keep]()
+    if (!this[internal.checksFirst]) for (const message of begun) this[internal.tellActive](message)
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
       else this.#handleFailure(message, error)
@@ -491,16 +495,16 @@ export class Worker<T = unknown> {
       while (this.#turn !== undefined) await this.#turn
       const open: GroupMessage<T>[] = []
       for (const message of messages)
-        if (message.isSettled || message.cancelledBy !== undefined) fail(message, error)
+        if (message.isSettled || message[internal.cancelledBy] !== undefined) fail(message, error)
         // It is not known to be bad, so it keeps its attempt.
-        else if (this.#isClosing) message.giveUp('returned', 'its worker ends')
+        else if (this.#isClosing) message[internal.giveUp]('returned', 'its worker ends')
         else open.push(message)
       return this.#handleBatch(open)
     }
-    const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message.renewed()))
+    const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message[internal.renewed]()))
     const failed = await this.#handleBatch(begun)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
-    for (const message of begun) message.handleEnded()
+    for (const message of begun) message[internal.handleEnded]()
     this.#running.fill(undefined, first, first + places.size)
   }
 
@@ -523,7 +527,7 @@ export class Worker<T = unknown> {
         // The signal of a late job may have caused the error, so the other jobs keep their attempts.
         if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
         else open.push(message)
-      } else if (message.unheededCall === undefined) this.#handleSuccess(message, undefined)
+      } else if (message[internal.unheededCall] === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
     return open.length === 0 ? undefined : { messages: open, wasAlone: messages.length === 1, error: thrown!.error }
   }
@@ -531,7 +535,7 @@ export class Worker<T = unknown> {
   /** Ends the work on a message that has not failed with its batch. */
   async #finishInBatch(message: GroupMessage<T>): Promise<void> {
     try {
-      await message.unheededCall
+      await message[internal.unheededCall]
       this.#handleSuccess(message, undefined)
     } catch (error) {
       this.#handleFailure(message, error)
@@ -540,7 +544,8 @@ export class Worker<T = unknown> {
 
   /** A worker with kinds may never get a job, because all that wait are of other kinds. */
   #expectFirstDrained(): void {
-    if (this.#stopTimer === undefined && !this.#isClosing && this.#subscription?.hasKinds) this.#expectDrained(true)
+    if (this.#stopTimer === undefined && !this.#isClosing && this.#subscription?.[internal.hasKinds])
+      this.#expectDrained(true)
   }
 
   /** @param isFirst  whether the worker has had no job yet */
@@ -551,7 +556,7 @@ export class Worker<T = unknown> {
     const stop = after(DRAINED_MS, async () => {
       const waits =
         this.#isQueue &&
-        (await this.#subscription!.expectsJobWithin(SOON_MS, isFirst).catch(
+        (await this.#subscription![internal.expectsJobWithin](SOON_MS, isFirst).catch(
           (error) => isFirst || error.code !== 'NOT_AUTHORIZED',
         ))
       if (!isIdle) return
@@ -576,10 +581,10 @@ export class Worker<T = unknown> {
    * @throws UnusableHandler  there is no other thread
    */
   async #handleUnusable(message: GroupMessage<T>, error: unknown): Promise<void> {
-    this.#subscription!.putBack(message)
+    this.#subscription![internal.putBack](message)
     if (this.#threads!.isEmpty) throw error
     warnOnce(`thread of ${this.#group}`, `${asError(error).message}; the worker goes on with its other threads`)
-    this.#over ??= new Promise((resolve) => this.#subscription!.onEnd(resolve))
+    this.#over ??= new Promise((resolve) => this.#subscription![internal.onEnd](resolve))
     await atMost(THREAD_PAUSE_MS, this.#over)
   }
 
@@ -589,8 +594,8 @@ export class Worker<T = unknown> {
    * @param error  for the listeners
    */
   #abandon(message: GroupMessage<T>, cause: unknown, error: unknown): void {
-    if (message.isSettled || !runsOnce(message)) return message.giveUp('returned', cause)
-    message.giveUp('dead', cause)
+    if (message.isSettled || !runsOnce(message)) return message[internal.giveUp]('returned', cause)
+    message[internal.giveUp]('dead', cause)
     this.#tell(message, { error })
   }
 
@@ -633,17 +638,17 @@ export class Worker<T = unknown> {
 
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown): void {
-    if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (message.isGivenUp) return
+    if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
+    if (message[internal.isGivenUp]) return
     const listeners = this.#listeners
     const hasListener =
       listeners.has('completed') || listeners.has('lost') || listeners.has('cancelled') || listeners.has('drained')
-    if (message.isSettled && message.outcome !== 'done') {
+    if (message.isSettled && message[internal.outcome] !== 'done') {
       // If the message is settled but has no outcome, a transaction has acknowledged it.
-      if (message.outcome === undefined && message.lostBy === undefined)
+      if (message[internal.outcome] === undefined && message[internal.lostBy] === undefined)
         this.#listeners.tell('completed', { message, result })
       else this.#tell(message)
-    } else if (!hasListener) message.acknowledge(result)
+    } else if (!hasListener) message[internal.acknowledge](result)
     else {
       void message.ack({ result })
       this.#whenStored(message, () => listeners.tell('completed', { message, result }))
@@ -653,18 +658,18 @@ export class Worker<T = unknown> {
   /** Called when the handler of a cancelled message has ended, in whatever way. Until now the message kept its key. */
   #handleCancelled(message: GroupMessage<T>): void {
     const tell = () => this.#listeners.tell('cancelled', { message })
-    message.endCancelled().then(tell, tell)
+    message[internal.endCancelled]().then(tell, tell)
   }
 
   #handleFailure(message: GroupMessage<T>, error: unknown): void {
-    if (message.cancelledBy !== undefined) return this.#handleCancelled(message)
-    if (message.lostBy !== undefined) return
+    if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
+    if (message[internal.lostBy] !== undefined) return
     // If the handler was told to stop, the message has not failed.
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
     if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
-    else if (!message.isSettled) message.giveUp('retry', error)
+    else if (!message.isSettled) message[internal.giveUp]('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
-    else message.unheededCall?.catch(() => message.giveUp('retry', error))
+    else message[internal.unheededCall]?.catch(() => message[internal.giveUp]('retry', error))
     this.#tell(message, { error })
   }
 
@@ -673,15 +678,16 @@ export class Worker<T = unknown> {
    * throws after it has acknowledged the message changes nothing for the message, but the listeners get it.
    */
   #tell(message: GroupMessage<T>, thrown?: { readonly error: unknown }): void {
-    if (message.cancelledBy !== undefined) return
-    const { outcome } = message
+    if (message[internal.cancelledBy] !== undefined) return
+    const { [internal.outcome]: outcome } = message
     const isDead = outcome === 'dead' || (outcome === 'retry' && isLastAttempt(message))
     if (!isDead && outcome !== 'retry' && thrown === undefined) return
     const isHeard = this.#hooks !== undefined || this.#listeners.has('failed') || this.#listeners.has('dead')
     if (thrown !== undefined && !isHeard) this.#unheard.print(this.#owner, thrown.error, performance.now())
-    const error = thrown === undefined ? (message.failure ?? 'the handler gave no reason') : thrown.error
+    const error = thrown === undefined ? (message[internal.failure] ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
-      if (!message.held.isDying) this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) })
+      if (!message[internal.held].isDying)
+        this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) })
     })
   }
 
@@ -693,18 +699,18 @@ export class Worker<T = unknown> {
     }
     if (this.#listeners.has('drained')) {
       this.#storingCount++
-      message.stored.then(count, count)
+      message[internal.stored].then(count, count)
     }
-    message.stored.then(tell, (error: GomqError) => {
+    message[internal.stored].then(tell, (error: GomqError) => {
       if (error.code === 'JOB_CANCELLED') this.#listeners.tell('cancelled', { message })
-      else if (message.lostBy === undefined) this.#listeners.tell('lost', { message, error })
+      else if (message[internal.lostBy] === undefined) this.#listeners.tell('lost', { message, error })
     })
   }
 
   #watch(message: GroupMessage<T>): void {
     const tell = () => {
-      if (message.lostBy !== undefined && message.cancelledBy === undefined)
-        this.#listeners.tell('lost', { message, error: message.lostBy })
+      if (message[internal.lostBy] !== undefined && message[internal.cancelledBy] === undefined)
+        this.#listeners.tell('lost', { message, error: message[internal.lostBy] })
     }
     message.signal.addEventListener('abort', tell, { once: true })
   }

@@ -9,6 +9,7 @@ import {
   JOB_NAME_BYTES_MAX,
   type StoppingRule,
 } from '@gomq/protocol/internal'
+import * as internal from '../member-keys.js'
 import {
   checkOptions,
   integer,
@@ -158,7 +159,7 @@ function idsOf(after: Iterable<Job | string>, commit: JobCommit | undefined): st
     const id: unknown = typeof job === 'string' ? job : job?.id
     if (typeof id !== 'string') refuse(`after[${i}]`, job, 'a job or its id; await group.add first')
     if (!JOB_ID_PATTERN.test(id)) throw noSuchJob(id)
-    if (job instanceof Job && job.awaitsOtherThan(commit))
+    if (job instanceof Job && job[internal.awaitsOtherThan](commit))
       throw new GomqError(
         'INVALID_ARGUMENT',
         `after[${i}] is a job of another transaction, which is not stored; await its commit first`,

@@ -17,6 +17,7 @@ import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
+import * as internal from '../member-keys.js'
 import type { RulesOf } from '../option-rules.js'
 import { abortSignal, checkOptions, duration, isRecord, oneOf, optionRules, warnOfLoss } from '../option-rules.js'
 import { checkNames } from '../queues/option-names.js'
@@ -329,7 +330,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /** Whether the job belongs to another transaction, which is not stored. @internal */
-  awaitsOtherThan(commit: JobCommit | undefined): boolean {
+  [internal.awaitsOtherThan](commit: JobCommit | undefined): boolean {
     return this.#commit !== undefined && this.#commit !== commit
   }
 

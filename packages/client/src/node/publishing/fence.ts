@@ -15,6 +15,7 @@ import {
   OUTBOX_HEADER,
 } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import { memberOf } from '../former-names.js'
 import type { Transaction } from './transaction.js'
 
 const PROBE_ID = '00000000-0000-0000-0000-000000000000'
@@ -179,7 +180,7 @@ function partsOf(topics: readonly string[]): string[][] {
  * @throws GomqError UNSUPPORTED_FEATURE  that copy is too old
  */
 export function fenceOf(client: object, name: string): Fence {
-  const { fencePort } = client as { readonly fencePort?: FencePort }
+  const fencePort = memberOf<FencePort>(client, 'fencePort')
   if (fencePort === undefined)
     throw new GomqError(
       'UNSUPPORTED_FEATURE',

@@ -14,6 +14,7 @@ import { asQueueError, hasNextRun, ignoredChange, isOfQueue, jobTraitsOf, timeOf
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'
+import * as internal from '../member-keys.js'
 import { scheduleRefusal } from '../older-brokers.js'
 import {
   checkOptions,
@@ -147,7 +148,7 @@ export class Schedules {
   }
 
   /** The schedules of a queue. No queue has `#` in its name, so their names are apart. @internal */
-  ofQueue(queue: string): Schedules {
+  [internal.ofQueue](queue: string): Schedules {
     const refuse = (error: unknown): never => {
       throw asQueueError(error)
     }
@@ -165,7 +166,7 @@ export class Schedules {
   }
 
   /** @internal See `GomqClient.schedule`. */
-  async put(
+  async [internal.put](
     name: string,
     when: ScheduleOptions,
     topic: string,

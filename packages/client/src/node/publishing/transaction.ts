@@ -11,11 +11,13 @@ import { outcomesOf } from '../../session/publishing/batch-ids.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { Transacted } from '../../session/publishing/transactions.js'
+import { memberOf } from '../former-names.js'
 import type { Group } from '../groups/group.js'
 import { type AckOptions, GroupMessage, resultIn } from '../groups/group-message.js'
 import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
+import * as internal from '../member-keys.js'
 import type { PublishOptions } from '../options.js'
 import type { AddedJob, JobKinds } from '../queues/job-kinds.js'
 import {
@@ -172,10 +174,9 @@ export class Transaction {
   // biome-ignore lint/suspicious/noExplicitAny: no other type fits the arguments of all overloads
   add(to: Group | string | { readonly name: string }, ...[second, third, fourth]: any): Job {
     this.#checkOpen()
+    const queue = memberOf<QueueTarget>(to, 'target')
     const { job, options, name, value, checking } =
-      'target' in Object(to)
-        ? this.#forQueue((to as { readonly target?: QueueTarget }).target!, second, third)
-        : this.#forGroup(to as Group, second, third, fourth)
+      queue !== undefined ? this.#forQueue(queue, second, third) : this.#forGroup(to as Group, second, third, fourth)
     this.#batches.add(this.#owner.encode(name, value, options, job), job)
     if (checking !== undefined) this.#checks.push(checking)
     const added = new Job(this.#owner.jobs, job.group, job.id, this.#jobCommit, name)
@@ -216,7 +217,7 @@ export class Transaction {
   commit(): Promise<TransactionAck> {
     if (this.#ofGroups.length === 0 || this.#isCommitted) return this.#commit()
     const commit = WatchedCall.of(this.#commit())
-    for (const message of this.#ofGroups) message.handleCommit(commit)
+    for (const message of this.#ofGroups) message[internal.handleCommit](commit)
     return commit
   }
 

@@ -1,5 +1,6 @@
 import { JOB_KIND_BYTES_MAX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
+import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOnce } from '../option-rules.js'
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { MessageChecker, type OnInvalid } from '../typed/message-checker.js'
@@ -50,9 +51,9 @@ export function parseJob(
 ): Promise<QueueJob | undefined> | undefined {
   const job = message as QueueJob
   const own = kinds !== undefined && hasKind(kinds, job.kind) ? kinds[job.kind] : schema
-  job.checkWith(own)
+  job[internal.checkWith](own)
   const accept = (_: GroupMessage, value: unknown) => {
-    const valid = job.withValue(value)
+    const valid = job[internal.withValue](value)
     onValid?.(valid)
     return valid
   }

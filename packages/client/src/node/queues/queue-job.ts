@@ -14,6 +14,7 @@ import { unsupported } from '../../session/broker-needs.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { printAs } from '../jobs/printing.js'
+import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../option-rules.js'
 import { silent } from '../subscribing/silent.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
@@ -56,7 +57,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
    * attempts that have counted against `maxInterruptions`.
    */
   get maxAttempts(): number {
-    const { maxAttempts, interruptions = 0 } = this.traits
+    const { maxAttempts, interruptions = 0 } = this[internal.traits]
     return lastAttemptOf({ attempt: this.attempt, interruptions }, jobTraitsOf(this.topic).maxAttempts ?? maxAttempts!)
   }
 
@@ -78,8 +79,8 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.6.0
    */
   log(...parts: unknown[]): void {
-    if (!this.traits.canLog) throw unsupported('jobCommands')
-    this.logWith(logLineOf(format(...parts)))
+    if (!this[internal.traits].canLog) throw unsupported('jobCommands')
+    this[internal.logWith](logLineOf(format(...parts)))
   }
 
   /**
@@ -103,14 +104,14 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
-  async saveWith(update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
-    const record = updatedRecord(this.record, update.value!)
-    const value = this.valueIn(record)
+  async [internal.saveWith](update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
+    const record = updatedRecord(this[internal.record], update.value!)
+    const value = this[internal.valueIn](record)
     const send = async (result: SchemaResult<unknown> | undefined) => {
       if (result?.issues !== undefined) throw new InvalidValueError(this.queue, result.issues)
-      const checked = (await this.sendUpdate(update)) ?? (result && { value: result.value })
+      const checked = (await this[internal.sendUpdate](update)) ?? (result && { value: result.value })
       this.#handleSaved(record)
-      if (checked !== undefined) this.withValue(checked.value)
+      if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
     const answer = this.#schema?.['~standard'].validate(value)
@@ -121,19 +122,19 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** A failed batch is tried again in parts, which begin at their saved places. @internal */
-  override renewed(): GroupMessage<T> {
-    const job = super.renewed() as QueueJob<T>
-    if (this.#isSaved) job.#handleSaved(this.record)
+  override [internal.renewed](): GroupMessage<T> {
+    const job = super[internal.renewed]() as QueueJob<T>
+    if (this.#isSaved) job.#handleSaved(this[internal.record])
     return job
   }
 
   /** Names the schema for {@link update}. @internal */
-  checkWith(schema: StandardSchema | undefined): void {
+  [internal.checkWith](schema: StandardSchema | undefined): void {
     this.#schema = schema
   }
 
   /** Gives the job the value that its queue's schema has returned. @internal */
-  withValue(value: unknown): this {
+  [internal.withValue](value: unknown): this {
     return Object.defineProperty(this, 'value', { value, configurable: true })
   }
 
@@ -142,12 +143,16 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
       refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
     const { value } = jobUpdateOf(encodeValue(change.value, null, MESSAGE_BYTES_LIMIT, warnOfLoss), {}, undefined)
     // The bytes may be the program's own, or a view of a large buffer.
-    await this.saveWith({ value: { ...value!, bytes: new Uint8Array(value!.bytes) }, delay: null, priority: null })
+    await this[internal.saveWith]({
+      value: { ...value!, bytes: new Uint8Array(value!.bytes) },
+      delay: null,
+      priority: null,
+    })
   }
 
   #handleSaved(record: DecodedRecord): void {
     this.#isSaved = true
-    this.handleUpdated(record)
+    this[internal.handleUpdated](record)
   }
 }
 

@@ -1,6 +1,7 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
 import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-needs.js'
+import { keepFormerNames } from '../former-names.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { Worker, WorkerOptions } from '../groups/worker.js'
 import type { BatchOptions } from '../groups/worker-batch.js'
@@ -9,6 +10,7 @@ import { askAboutQueue, type JobDetails } from '../jobs/job-details.js'
 import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
 import { changeJobs, pageOfJobs, whenEmpty } from '../jobs/job-lists.js'
 import { TRAIT_NAMES } from '../jobs/job-options.js'
+import * as internal from '../member-keys.js'
 import { listOf, refuse } from '../option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
 import type { Transaction } from '../publishing/transaction.js'
@@ -73,12 +75,16 @@ const SCHEDULED_NAMES = [...TRAIT_NAMES, 'key', 'headers', 'ttlMs']
  * @typeParam Input   type of what `add` takes, if a schema turns it into another
  */
 export class Queue<Value = unknown, Result = unknown, Input = Value> {
+  static {
+    keepFormerNames(Queue, 'target')
+  }
+
   /** The name that was passed to `client.queue`. */
   readonly name: string
   /** Lists and controls the schedules that {@link schedule} has made, by the names that it got. */
-  readonly schedules: Schedules
+  readonly schedules: Schedules;
   /** @internal */
-  target: QueueTarget
+  [internal.target]: QueueTarget
   /** Public in a `KindQueue`. @internal */
   readonly kinds: JobKinds | undefined
   readonly #port: QueuePort
@@ -87,9 +93,9 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   /** @ignore */
   constructor(port: QueuePort, target: QueueTarget) {
     this.name = target.name
-    this.target = target
+    this[internal.target] = target
     this.kinds = target.kinds
-    this.schedules = port.schedules.ofQueue(target.name)
+    this.schedules = port.schedules[internal.ofQueue](target.name)
     this.#port = port
     this.#group = new Group(target.group, port.ask, port)
   }
@@ -104,7 +110,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError  as `group.add`
    */
   add(value: Input, options: QueueJobOptions = {}): Promise<Job<Result, unknown, Input>> {
-    return this.#port.addTo(this.target, value, options) as Promise<Job<Result, unknown, Input>>
+    return this.#port.addTo(this[internal.target], value, options) as Promise<Job<Result, unknown, Input>>
   }
 
   /**
@@ -148,19 +154,19 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     handler: ((work: never) => unknown) | HandlerFile,
     options: QueueWorkerOptions = {},
   ): QueueWorker<Value, Result> {
-    const { group, settings } = this.target
+    const { group, settings } = this[internal.target]
     const all = {
       ...(settings as object),
       ...checkNames('work', options, WORK_NAMES),
       group,
       parseJson: true,
     } as WorkerOptions
-    const checked = jobHandler(this.target, handler, 'batch' in all && all.batch != null, (job) =>
-      worker.tellActive(job),
+    const checked = jobHandler(this[internal.target], handler, 'batch' in all && all.batch != null, (job) =>
+      worker[internal.tellActive](job),
     )
-    const worker: Worker = this.#port.worker(all, checked, () => kindsToName(this.target))
-    worker.checksFirst = checked !== handler
-    worker.parseDead = async (job) => parseJob(this.target, job)
+    const worker: Worker = this.#port.worker(all, checked, () => kindsToName(this[internal.target]))
+    worker[internal.checksFirst] = checked !== handler
+    worker[internal.parseDead] = async (job) => parseJob(this[internal.target], job)
     return worker as QueueWorker<Value, Result>
   }
 
@@ -179,7 +185,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     value: Input = null as Input,
     options: ScheduledJobOptions = {},
   ): Promise<Schedule> {
-    const { group, settings } = this.target
+    const { group, settings } = this[internal.target]
     const { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs, ...rest } = checkNames(
       'schedule',
       options,
@@ -188,9 +194,15 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     const topic = jobTopicOf(group, { kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs })
     const { skipWhileOpen, ...times } = when ?? refuse('the second argument', when, 'an object with cron or everyMs')
     if (typeof (skipWhileOpen ?? false) !== 'boolean') refuse('skipWhileOpen', skipWhileOpen, 'true or false')
-    await checkJob(this.target, value, options)
+    await checkJob(this[internal.target], value, options)
     await askAboutQueue(this.#port, group, { action: 'create', settings })
-    return this.schedules.put(name, { ...times, ...(skipWhileOpen && { skipWhileOpen: group }) }, topic, value, rest)
+    return this.schedules[internal.put](
+      name,
+      { ...times, ...(skipWhileOpen && { skipWhileOpen: group }) },
+      topic,
+      value,
+      rest,
+    )
   }
 
   /**
@@ -203,7 +215,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError  as `client.subscribe`
    */
   events<Progress = unknown>(options: QueueEventsOptions = {}): Promise<QueueEvents<Progress>> {
-    return openEvents(this.#port, this.target, options) as Promise<QueueEvents<Progress>>
+    return openEvents(this.#port, this[internal.target], options) as Promise<QueueEvents<Progress>>
   }
 
   /** Returns the job with this id. Whether it exists is checked only when you call one of its methods. */
@@ -231,7 +243,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError TIMEOUT, ABORTED, CLOSED  the wait has ended; the jobs go on
    */
   whenEmpty(options: JobWaitOptions = {}): Promise<void> {
-    return whenEmpty(this.#port, this.target.group, options)
+    return whenEmpty(this.#port, this[internal.target].group, options)
   }
 
   /**
@@ -251,12 +263,12 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    *     const { jobs, total } = await emails.page({ order: 'newest', skip: 40, limit: 20 })
    */
   page(options: JobListOptions = {}): Promise<JobPage<JobDetails<Input, Result>>> {
-    return pageOfJobs(this.#port, this.target.group, options)
+    return pageOfJobs(this.#port, this[internal.target].group, options)
   }
 
   /** Retries the matching dead jobs, as `job.retry` does, and resolves with their number. */
   retry(filter: JobFilter = {}): Promise<number> {
-    return changeJobs(this.#port, this.target.group, 'retry', filter)
+    return changeJobs(this.#port, this[internal.target].group, 'retry', filter)
   }
 
   /** Removes the jobs in some states, and resolves with their number. See `group.remove`. */
@@ -266,19 +278,25 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
 
   /** Starts no jobs until {@link resume}, even across restarts. Jobs can still be added. */
   async pause(): Promise<void> {
-    await askAboutQueue(this.#port, this.target.group, { action: 'pause', settings: this.target.settings })
+    await askAboutQueue(this.#port, this[internal.target].group, {
+      action: 'pause',
+      settings: this[internal.target].settings,
+    })
   }
 
   /** Whether the queue is paused, even if a handler has asked for that. */
   async isPaused(): Promise<boolean> {
-    const { isPaused } = await askAboutQueue(this.#port, this.target.group, { action: 'counts' })
+    const { isPaused } = await askAboutQueue(this.#port, this[internal.target].group, { action: 'counts' })
     if (isPaused == null) throw unsupported('jobCommands')
     return isPaused
   }
 
   /** Ends a pause, also one that a handler has asked for. */
   async resume(): Promise<void> {
-    await askAboutQueue(this.#port, this.target.group, { action: 'resume', settings: this.target.settings })
+    await askAboutQueue(this.#port, this[internal.target].group, {
+      action: 'resume',
+      settings: this[internal.target].settings,
+    })
   }
 
   /**
@@ -295,8 +313,11 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     // A later `work` of this object must not undo the change.
     const ownAfter = ({ settings: own }: QueueTarget) =>
       own && Object.fromEntries(Object.entries(own).filter(([name]) => Object(settings)[name] == null))
-    await Promise.all([this.target.settings && this.#ask('create', ownAfter(this.target)), this.#ask('set', settings)])
-    this.target = { ...this.target, settings: ownAfter(this.target) }
+    await Promise.all([
+      this[internal.target].settings && this.#ask('create', ownAfter(this[internal.target])),
+      this.#ask('set', settings),
+    ])
+    this[internal.target] = { ...this[internal.target], settings: ownAfter(this[internal.target]) }
   }
 
   /**
@@ -328,11 +349,14 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
 
   /** Overrides the queue's limits for one tenant, or pauses it. See `group.setTenant`. */
   async setTenant(tenant: string, change: TenantChange): Promise<void> {
-    await askAboutQueue(this.#port, this.target.group, { action: 'create', settings: this.target.settings })
+    await askAboutQueue(this.#port, this[internal.target].group, {
+      action: 'create',
+      settings: this[internal.target].settings,
+    })
     return this.#group.setTenant(tenant, change)
   }
 
   #ask(action: 'create' | 'set' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {
-    return askAboutQueue(this.#port, this.target.group, { action, settings })
+    return askAboutQueue(this.#port, this[internal.target].group, { action, settings })
   }
 }

@@ -1,3 +1,4 @@
+import * as internal from '../member-keys.js'
 import type { Message } from './message.js'
 import { MessageIterator, type MessageSource } from './message-iterator.js'
 
@@ -38,7 +39,7 @@ export class MessageBatches<M extends Message = Message> implements AsyncIterabl
    * @throws GomqError  why the subscription ended
    */
   async next(): Promise<IteratorResult<readonly M[], undefined>> {
-    for (const message of this.#last) message.acknowledge()
+    for (const message of this.#last) message[internal.acknowledge]()
     this.#last = []
     const first = await this.#iterator.next()
     if (first.done) return first

@@ -1,3 +1,4 @@
+import * as internal from '../member-keys.js'
 import type { Message } from './message.js'
 
 /** Where a loop gets its messages from. */
@@ -46,7 +47,7 @@ export class MessageIterator<M extends Message = Message> implements AsyncIterat
   next(): Promise<IteratorResult<M, undefined>> {
     const source = this.#source
     if (this.#last !== undefined) {
-      this.#last.acknowledge()
+      this.#last[internal.acknowledge]()
       this.#last = undefined
     }
     let result: IteratorResult<M, undefined> | undefined

@@ -16,6 +16,8 @@ import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import { decodeAsText, decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
+import { keepFormerNames } from '../former-names.js'
+import * as internal from '../member-keys.js'
 import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
 import { PUBLISH_RULES, type PublishOptions } from '../options.js'
 import { recogniseCopies } from './recognise-copies.js'
@@ -63,6 +65,7 @@ export interface MessageOwner {
 export class Message<T = unknown> {
   static {
     recogniseCopies(Message, 'Message')
+    keepFormerNames(Message, 'recordOrigin')
   }
 
   /**
@@ -85,7 +88,7 @@ export class Message<T = unknown> {
   }
 
   /** The arguments of the constructor. @internal */
-  get origin(): ConstructorParameters<typeof Message> {
+  get [internal.origin](): ConstructorParameters<typeof Message> {
     return [this.#records, this.#index, this.#owner]
   }
 
@@ -111,11 +114,11 @@ export class Message<T = unknown> {
    *   acknowledged
    */
   get value(): T {
-    return this.valueIn(this.#decoded())
+    return this[internal.valueIn](this.#decoded())
   }
 
   /** @internal */
-  get parsesJson(): boolean {
+  get [internal.parsesJson](): boolean {
     return this.#owner.parsesJson
   }
 
@@ -157,7 +160,7 @@ export class Message<T = unknown> {
   }
 
   /** See {@link DecodedRecord.origin}. @internal */
-  get recordOrigin(): number | string | undefined {
+  get [internal.recordOrigin](): number | string | undefined {
     return this.#decoded().origin
   }
 
@@ -207,18 +210,18 @@ export class Message<T = unknown> {
    *   acknowledgement; the message may be delivered again
    */
   ack(): Promise<void> {
-    this.acknowledge()
+    this[internal.acknowledge]()
     return this.#owner.settled(this.#group)
   }
 
   /** As {@link ack}, without a promise. @internal */
-  acknowledge(): void {
+  [internal.acknowledge](): void {
     if (this.#group === undefined || this.#group.outcome)
       this.#group = this.#owner.ack(this.offset, this.#records) ?? this.#group
   }
 
   /** @param _result  only a message of a group can have one @internal */
-  transacted(_result?: unknown): TransactedMessage | undefined {
+  [internal.transacted](_result?: unknown): TransactedMessage | undefined {
     return this.#owner.transacted(this.offset, this.#records)
   }
 
@@ -228,7 +231,7 @@ export class Message<T = unknown> {
    * @throws GomqError BAD_RECORD  the message cannot be decoded
    * @internal
    */
-  toBatch(crc32: Crc32): Uint8Array {
+  [internal.toBatch](crc32: Crc32): Uint8Array {
     const { baseTimestampMs, epoch, appendTimeMs } = this.#records
     const builder = new BatchBuilder(this.topic, this.qos)
     builder.append(this.#decoded())
@@ -239,17 +242,17 @@ export class Message<T = unknown> {
   }
 
   /** @internal */
-  get record(): DecodedRecord {
+  get [internal.record](): DecodedRecord {
     return this.#decoded()
   }
 
   /** Called when the broker has stored another content for the message. @internal */
-  handleUpdated(record: DecodedRecord): void {
+  [internal.handleUpdated](record: DecodedRecord): void {
     this.#record = record
   }
 
   /** The {@link value} of a message with this content. @internal */
-  valueIn({ value, isText, headers }: DecodedRecord): T {
+  [internal.valueIn]({ value, isText, headers }: DecodedRecord): T {
     return (this.#owner.parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
   }
 

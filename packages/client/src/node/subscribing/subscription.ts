@@ -3,6 +3,7 @@ import { queueMicrotask } from '@gomq/protocol/node/internal'
 import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import type { SubscriptionListener, SubscriptionState } from '../../session/subscribing/subscription-state.js'
 import type { HookedDeliveries } from '../hooks.js'
+import * as internal from '../member-keys.js'
 import { checkOptions, flag, optionRules } from '../option-rules.js'
 import { Message, type MessageOwner } from './message.js'
 import { MessageBatches } from './message-batches.js'
@@ -91,13 +92,13 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
   }
 
   /** @internal */
-  attach(state: SubscriptionState): void {
+  [internal.attach](state: SubscriptionState): void {
     this.#state = state
     if (state.isOver) this.#handleReadable()
   }
 
   /** Gets the events of the session. @internal */
-  readonly listener: SubscriptionListener = {
+  readonly [internal.listener]: SubscriptionListener = {
     handleReadable: () => this.#handleReadable(),
     handleTail: (offset) => {
       for (const waiter of this.#tailWaiters.splice(0)) waiter.resolve(offset)
@@ -108,10 +109,10 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
     handleRewound: (from, to) => this.#owner.handleRewound(this, from, to),
     // In a microtask, because this is called during an acknowledgement, and a listener may end the subscription.
     handleStalled: (unackedRanges) => queueMicrotask(() => this.#owner.handleStalled(this, unackedRanges)),
-  }
+  };
 
   /** Calls `listener` when the subscription has ended; at once if it has ended already. @internal */
-  onEnd(listener: () => void): void {
+  [internal.onEnd](listener: () => void): void {
     if (this.#state.isOver) listener()
     else this.#onEnd.push(listener)
   }

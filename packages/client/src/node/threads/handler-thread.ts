@@ -8,6 +8,7 @@ import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
+import * as internal from '../member-keys.js'
 import type { QueueJob } from '../queues/queue-job.js'
 import type { ReplyOptions } from '../subscribing/message.js'
 import { asError, reasonOf } from '../thrown-value.js'
@@ -116,14 +117,19 @@ export class HandlerThread {
     await this.#ready
     const { signal } = message
     signal.throwIfAborted()
-    const batch = message.toBatch(crc32)
+    const batch = message[internal.toBatch](crc32)
     const id = ++this.#lastId
     // The thread may have ended while the message was checked.
     if (this.#hasEnded) throw new Error(`the thread of ${this.#path} has ended`)
     let stopTimer: (() => void) | undefined
     const abort = () => {
-      this.#send({ kind: 'abort', id, isLost: message.lostBy !== undefined, reason: plainError(signal.reason) })
-      if (!message.isAwaited) stopTimer = after(STOPPING_MS, () => void this.end())
+      this.#send({
+        kind: 'abort',
+        id,
+        isLost: message[internal.lostBy] !== undefined,
+        reason: plainError(signal.reason),
+      })
+      if (!message[internal.isAwaited]) stopTimer = after(STOPPING_MS, () => void this.end())
     }
     signal.addEventListener('abort', abort)
     try {
@@ -131,7 +137,12 @@ export class HandlerThread {
         const tracked = followUps.running
         const running = tracked && { group: tracked.group, offsets: tracked.offsets, priority: tracked.priority }
         this.#work = { id, message, tracked, resolve, reject }
-        const { attempt, traits, parsesJson, resultBytesMax } = message
+        const {
+          attempt,
+          [internal.traits]: traits,
+          [internal.parsesJson]: parsesJson,
+          [internal.resultBytesMax]: resultBytesMax,
+        } = message
         this.#send({ kind: 'work', id, attempt, traits, parsesJson, resultBytesMax, batch, running, ...extras }, [
           batch.buffer as ArrayBuffer,
         ])
@@ -165,11 +176,11 @@ export class HandlerThread {
     } else if (message.kind === 'call') void this.#answer(message)
     else if (message.kind === 'progress') this.#readProgressSoon()
     else if (work?.id !== message.id) return
-    else if (message.kind === 'log') work.message.logWith(message.line)
+    else if (message.kind === 'log') work.message[internal.logWith](message.line)
     else if (message.kind === 'promoted') work.tracked?.handlePromoted()
     else if (message.kind === 'threw') work.reject(errorFrom(message.error))
     else {
-      work.message.handleReturned(message.packed)
+      work.message[internal.handleReturned](message.packed)
       work.resolve(message.result)
     }
   }
@@ -179,7 +190,7 @@ export class HandlerThread {
       const progress = this.#progress.read()
       if (progress === undefined && !this.#hasEnded) this.#readProgressSoon()
       else if (this.#work !== undefined && progress?.id === (this.#work.id | 0))
-        this.#work.message.progressWith(progress.value)
+        this.#work.message[internal.progressWith](progress.value)
     })
   }
 
@@ -225,7 +236,10 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
     const { delayMs, pauses } = argument as { delayMs: number; pauses: SettleDetails['pauses'] }
     return message.postpone(delayMs, { wholeTenant: pauses === 'tenant', wholeGroup: pauses === 'group' })
   }
-  if (method !== 'reply') return ((message as QueueJob)[method] as (argument: unknown) => Promise<void>)(argument)
+  if (method === 'release') return message.release()
+  if (method === 'ackWith') return message[internal.ackWith](argument as never)
+  if (method === 'childrenFrom') return message[internal.childrenFrom](argument as number)
+  if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)
 }

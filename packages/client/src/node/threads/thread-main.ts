@@ -4,6 +4,7 @@ import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage, GroupMessageOwner, HeldPlace } from '../groups/group-message.js'
 import { handlerThread } from '../jobs/tracked-job.js'
+import * as internal from '../member-keys.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { silent } from '../subscribing/silent.js'
@@ -77,7 +78,7 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     settle: (place, outcome, details, result) => {
       place.isSettled = true
       const { delayMs, pauses } = details ?? {}
-      const error = message.failure === undefined ? undefined : plainError(message.failure)
+      const error = message[internal.failure] === undefined ? undefined : plainError(message[internal.failure])
       if (outcome === 'done') return silent(call(id, 'ackWith', withOwnBuffer(result)))
       if (outcome === 'retry') return silent(call(id, 'nack', { delayMs, error }))
       if (outcome === 'dead') return silent(call(id, 'fail', { error }))
@@ -117,15 +118,15 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
     checked === undefined
       ? message
       : message instanceof QueueJob
-        ? message.withValue(checked.value)
+        ? message[internal.withValue](checked.value)
         : new TypedGroupMessage(message, checked.value)
   current = work
   handlerThread.running = running && { ...running, handlePromoted: () => send({ kind: 'promoted', id }) }
   Atomics.store(begunId, 0, id)
   try {
     const result = await inTrace(traceHeaders, () => handler(given))
-    await message.unheededCall
-    const packed = withOwnBuffer(message.pack(result))
+    await message[internal.unheededCall]
+    const packed = withOwnBuffer(message[internal.pack](result))
     try {
       send({ kind: 'returned', id, result, packed })
     } catch {
@@ -150,7 +151,7 @@ load().then(
       } else if (current?.id === message.id) {
         const reason = errorFrom(message.reason)
         if (message.isLost) current.held.lostBy = reason as GomqError
-        current.message.cancel(reason)
+        current.message[internal.cancel](reason)
       }
     })
     send({ kind: 'ready' })

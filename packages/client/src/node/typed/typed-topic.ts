@@ -5,6 +5,7 @@ import type { GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import type { Worker, WorkerOptions, WorkHandler } from '../groups/worker.js'
 import type { BatchOptions } from '../groups/worker-batch.js'
+import * as internal from '../member-keys.js'
 import { callback, optionsObject, refuse } from '../option-rules.js'
 import type { PublishOptions, SubscribeOptions } from '../options.js'
 import type { WithOwnFields } from '../own-fields.js'
@@ -102,7 +103,9 @@ export class TypedTopic<S extends StandardSchema> {
    * @throws GomqError          as `client.publish`
    */
   async publish(value: SchemaInput<S>, options?: PublishOptions): Promise<PublishAck> {
-    return this.#order.run(this.name, this.checkValue(value), () => this.#port.publish(this.name, value, options))
+    return this.#order.run(this.name, this[internal.checkValue](value), () =>
+      this.#port.publish(this.name, value, options),
+    )
   }
 
   /**
@@ -117,7 +120,7 @@ export class TypedTopic<S extends StandardSchema> {
     value: SchemaInput<S>,
     options?: ScheduledMessageOptions,
   ): Promise<Schedule> {
-    await this.checkValue(value)
+    await this[internal.checkValue](value)
     return this.#port.schedule(name, when, this.name, value, options)
   }
 
@@ -183,7 +186,7 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /** Checks a value. Returns a promise only if the schema is async. @throws InvalidValueError @internal */
-  checkValue(value: unknown): Promise<void> | undefined {
+  [internal.checkValue](value: unknown): Promise<void> | undefined {
     return checkValue(this.name, this.schema, value)
   }
 
@@ -231,8 +234,8 @@ export function checkTyped(
   topic: string | TypedTopic<StandardSchema>,
   value: unknown,
 ): { readonly name: string; readonly checking?: Promise<void> | undefined } {
-  if (typeof topic !== 'object' || typeof topic?.checkValue !== 'function') return { name: topic as string }
-  return { name: topic.name, checking: topic.checkValue(value) }
+  if (typeof topic !== 'object' || typeof topic?.[internal.checkValue] !== 'function') return { name: topic as string }
+  return { name: topic.name, checking: topic[internal.checkValue](value) }
 }
 
 /**

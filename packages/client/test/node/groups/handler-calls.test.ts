@@ -2,6 +2,7 @@ import { replaceTimers } from '@gomq/protocol/node/internal'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { HandlerCalls } from '../../../src/node/groups/handler-calls.js'
 import { Worker } from '../../../src/node/groups/worker.js'
+import * as internal from '../../../src/node/member-keys.js'
 import { handOut, memberWith } from '../../harness/group-member.js'
 
 beforeEach(() => {
@@ -18,7 +19,7 @@ afterEach(() => {
 /** A call with the messages at the offsets 0 and 1, whose handler takes this long and ignores its signal. */
 function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY, hasThreads = false) {
   const { subscription, membership } = memberWith(['a', 'b'])
-  const messages = [subscription.takeNext()!, subscription.takeNext()!]
+  const messages = [subscription[internal.takeNext]()!, subscription[internal.takeNext]()!]
   const calls = new HandlerCalls(
     () => new Promise((resolve) => setTimeout(resolve, handlerMs, 'returned')),
     () => 30_000,
@@ -36,7 +37,11 @@ function callOf(handlerMs: number, timeoutMs = Number.POSITIVE_INFINITY, hasThre
 test('a call beyond its time limit lasts until the handler ends, and cannot succeed any more', async () => {
   const { message, after } = callOf(3_000, 1_000)
   expect(await after(2_999)).toBe('runs')
-  expect([message.signal.aborted, message.transacted().reserve(), message.isSettled]).toEqual([true, false, false])
+  expect([message.signal.aborted, message[internal.transacted]().reserve(), message.isSettled]).toEqual([
+    true,
+    false,
+    false,
+  ])
   await expect(message.ack()).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
   expect(await after(1)).toBe('TIMEOUT')
 })

@@ -1,5 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
+import { acknowledge } from '../../../src/node/member-keys.js'
 import type { Message } from '../../../src/node/subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../../../src/node/subscribing/message-batches.js'
 import type { MessageSource, Reader } from '../../../src/node/subscribing/message-iterator.js'
@@ -10,7 +11,7 @@ function source(isAutoAck = true) {
   const waiting: number[] = []
   let readers: Reader[] = []
   let end: GomqError | null | undefined
-  const messageOf = (n: number) => ({ n, acknowledge: () => acked.push(n) }) as unknown as Message
+  const messageOf = (n: number) => ({ n, [acknowledge]: () => acked.push(n) }) as unknown as Message
   const port: MessageSource = {
     isAutoAck,
     take: () => {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import * as internal from '../../../src/node/member-keys.js'
 import { HandlerThread } from '../../../src/node/threads/handler-thread.js'
 import { memberWith } from '../../harness/group-member.js'
 
@@ -14,7 +15,7 @@ test('a refused acknowledgement that the handler does not await does not end the
   onTestFinished(() => thread.end())
   const { subscription } = memberWith(['a', 'b'])
   const late = (await subscription.next()).value!
-  late.giveUp('retry', 'its time limit passed')
+  late[internal.giveUp]('retry', 'its time limit passed')
   expect(await thread.run(late)).toBe('a')
   expect(await thread.run((await subscription.next()).value!)).toBe('b')
 })
