@@ -195,7 +195,7 @@ test('consumers and metrics show that too many messages of a group are not done'
     }
   }
   expect([windows, await isFull()]).toEqual([[true], '1'])
-  for (const message of kept) message.acknowledge()
+  for (const message of kept) void message.ack()
   await until('there is room again', async () => windows.length === 2)
   expect([windows, await isFull()]).toEqual([[true, false], '0'])
 })

@@ -1,9 +1,19 @@
 // Packages up to 0.7.0 reach a few internal members of each other's objects by name, and a program may mix releases.
-import { access, cancel, fencePort, group, isClosed, recordOrigin, target } from './member-keys.js'
+// Programs also call `acknowledge` in place of `ack`.
+import { access, acknowledge, cancel, fencePort, group, isClosed, recordOrigin, target } from './member-keys.js'
 
-const KEYS: Record<FormerName, symbol> = { access, cancel, fencePort, group, isClosed, recordOrigin, target }
+const KEYS: Record<FormerName, symbol> = {
+  access,
+  acknowledge,
+  cancel,
+  fencePort,
+  group,
+  isClosed,
+  recordOrigin,
+  target,
+}
 
-type FormerName = 'access' | 'cancel' | 'fencePort' | 'group' | 'isClosed' | 'recordOrigin' | 'target'
+type FormerName = 'access' | 'acknowledge' | 'cancel' | 'fencePort' | 'group' | 'isClosed' | 'recordOrigin' | 'target'
 
 /** Lets older packages read these members by name. A program may still assign fields of these names. */
 export function keepFormerNames(type: { readonly prototype: object }, ...names: FormerName[]): void {

@@ -65,7 +65,7 @@ export interface MessageOwner {
 export class Message<T = unknown> {
   static {
     recogniseCopies(Message, 'Message')
-    keepFormerNames(Message, 'recordOrigin')
+    keepFormerNames(Message, 'acknowledge', 'recordOrigin')
   }
 
   /**
