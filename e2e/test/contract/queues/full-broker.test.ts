@@ -84,8 +84,8 @@ test('a quoted refusal postpones a last attempt during which the broker has fill
   alerts.work(async () => {
     if (++starts === 1) throw new Error('no network')
     if (starts === 3) return 'sent'
-    const add = () => idle.addAll(Array(30).fill({ value: 0 }), { timeoutMs: 4_000 })
-    await add()
+    const add = () => idle.addAll(Array(30).fill({ value: 0, timeoutMs: 4_000 }))
+    return add()
       .then(add)
       .catch((error) => Promise.reject(new Error(`site 7: ${error.message}`)))
   })

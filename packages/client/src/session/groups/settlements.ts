@@ -18,7 +18,7 @@ export interface SettleDetails {
   readonly reason: string | null
   readonly details?: FailureDetails | undefined
   /** See `SettlePacket.lacksRoom`. */
-  readonly lacksRoom?: true | undefined
+  readonly lacksRoom?: boolean | undefined
   /** See `SettlePacket.isUnbegun`. */
   readonly isUnbegun?: true
   /** Who else gets no message during the delay. */
