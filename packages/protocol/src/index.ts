@@ -1,7 +1,20 @@
-export * from './batch/batch-builder.js'
+export { BatchBuilder } from './batch/batch-builder.js'
 export { type BatchPart, partOfBatch, recordBytesOf, recordsBytesOf, recordsWithin } from './batch/batch-part.js'
-export * from './batch/check.js'
-export * from './batch/compression.js'
+export { type BatchBounds, checkBatch, checkShape, isBatchIntact, isHeaderIntact } from './batch/check.js'
+export {
+  Compression,
+  compressionOf,
+  DEFLATE_FEATURE,
+  type Deflate,
+  deflatedBatch,
+  type Inflate,
+  inflatedBatch,
+  inflatedBatchBytesOf,
+  inflatedRecords,
+  inflatedRecordsBytesOf,
+  readableBatch,
+  whyNotInflated,
+} from './batch/compression.js'
 export {
   checkDelayedTopic,
   DELAY_FEATURE,
@@ -14,7 +27,7 @@ export {
   topicOfDelayed,
 } from './batch/delay.js'
 export { type DelayOptions, delayFrom } from './batch/delay-options.js'
-export * from './batch/delivered-records.js'
+export { type BatchReading, DeliveredRecords } from './batch/delivered-records.js'
 export {
   Attribute,
   appendTimeMsOf,
@@ -67,16 +80,45 @@ export {
   writeHeaderStart,
 } from './batch/header.js'
 export { hasHoles, isHole, presentCountOf, presentRanges, withHoles } from './batch/holes.js'
-export * from './batch/publisher-tag.js'
-export * from './batch/record.js'
+export { type PublisherTagFields, publisherTagOf } from './batch/publisher-tag.js'
+export {
+  CONTENT_TYPE_HEADER,
+  CORRELATION_ID_HEADER,
+  type DecodedRecord,
+  type Headers,
+  MSGPACK_CONTENT_TYPE,
+  MSGPACK_HEADERS,
+  RECORD_BYTES_MIN,
+  REPLY_TO_HEADER,
+  type RecordInput,
+} from './batch/record.js'
 export { decodeRecord, recordHeaders } from './batch/record-reader.js'
 export { recordBytesBound, recordOverheadBytes, writeRecord } from './batch/record-writer.js'
-export * from './batch/reply-topics.js'
-export * from './batch/text-cache.js'
-export * from './bytes.js'
-export * from './crc32.js'
-export * from './dedupe-options.js'
-export * from './errors.js'
+export { isReplyTopic, replyTopicsIn } from './batch/reply-topics.js'
+export { TextCache } from './batch/text-cache.js'
+export {
+  concatBytes,
+  equalBytes,
+  plainBytes,
+  readU16,
+  readU32,
+  readU64,
+  writeU16,
+  writeU32,
+  writeU64,
+} from './bytes.js'
+export { type Crc32, crc32Table } from './crc32.js'
+export { type DedupeOptions, dedupeFrom } from './dedupe-options.js'
+export {
+  ERROR_TABLE,
+  type ErrorCode,
+  type ErrorEntry,
+  errorCodeFromWire,
+  GomqError,
+  InvariantError,
+  invariant,
+  PASSING_REFUSALS,
+} from './errors.js'
 export {
   ATOMIC_UNIT_LEVEL,
   FEATURE_LEVEL_MAX,
@@ -84,9 +126,9 @@ export {
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'
-export * from './file-text.js'
-export * from './foreign-protocol.js'
-export * from './frame.js'
+export { decodeFileText, decodePasswordFile } from './file-text.js'
+export { foreignProtocol } from './foreign-protocol.js'
+export { FRAME_LENGTH_BYTES, FrameSplitter } from './frame.js'
 export type { GroupSettings, RetryDelays } from './group-setting-table.js'
 export {
   completeGroupSettings,
@@ -99,33 +141,236 @@ export {
   validateGroupName,
   validateRetryDelay,
 } from './group-settings.js'
-export * from './json-file.js'
-export * from './limits.js'
-export * from './log-run.js'
-export * from './msgpack.js'
-export * from './msgpack-scan.js'
-export * from './numbers.js'
-export * from './offset-ranges.js'
-export * from './option-text.js'
+export { parseJsonFile, parseJsonText } from './json-file.js'
+export {
+  ACK_RANGES_MAX,
+  ATOMIC_UNIT_BYTES_MAX,
+  BATCH_RECORDS_MAX,
+  BEGIN_STORED_MAX,
+  BLOCKED_DUE_MS,
+  CLIENT_ID_BYTES_MAX,
+  COMPRESSED_RECORDS_BYTES_MIN,
+  CONNECT_FRAME_BYTES_MAX,
+  DEDUPE_ID_LENGTH_MAX,
+  DEDUPE_MS_DEFAULT,
+  DEDUPE_MS_MAX,
+  DEFLATE_RATIO_MAX,
+  FILTERS_PER_SUBSCRIBE_MAX,
+  FILTERS_PER_SUBSCRIBE_UNTOLD,
+  FRAME_GROWTH_BYTES_MIN,
+  FRAME_OVERHEAD_BYTES,
+  frameBytesMaxFor,
+  GROUP_ACK_TIMEOUT_MS_MAX,
+  GROUP_ACK_TIMEOUT_MS_MIN,
+  GROUP_ATTEMPTS_MAX,
+  GROUP_DELAY_MS_MAX,
+  GROUP_DELAYS_MAX,
+  GROUP_DETAIL_LENGTH_MAX,
+  GROUP_IN_WORK_MAX,
+  GROUP_NAME_BYTES_MAX,
+  GROUP_PRIORITY_MAX,
+  GROUP_REASON_LENGTH_MAX,
+  INFLATED_BATCH_BYTES_MAX,
+  LOG_RUNS_MAX,
+  MESSAGE_BYTES_LIMIT,
+  MESSAGE_BYTES_MAX_DEFAULT,
+  MSGPACK_DEPTH_MAX,
+  MSGPACK_ELEMENTS_MAX,
+  OUTSTANDING_RANGES_MAX,
+  PUBLISH_HEAD_BYTES_MAX,
+  RECORD_HEADERS_MAX,
+  RECORD_OVERHEAD_BYTES_MAX,
+  REQUEST_IDS_MAX,
+  REQUEST_IDS_TEXT_MAX,
+  SCHEDULE_EVERY_MS_MAX,
+  SCHEDULE_EVERY_MS_MIN,
+  SCHEDULE_NAME_BYTES_MAX,
+  SCHEDULE_TEXT_LENGTH_MAX,
+  SUBSCRIPTION_NAME_BYTES_MAX,
+  TOPIC_BYTES_MAX,
+  TOPIC_LEVELS_MAX,
+  TRANSACTION_BATCHES_MAX,
+  VALUE_DEPTH_MAX,
+  VALUE_ELEMENTS_MAX,
+  VALUE_OBJECT_WEIGHT,
+} from './limits.js'
+export { type LogRun, partingOffset } from './log-run.js'
+export { decodeMsgpack, encodeMsgpack } from './msgpack.js'
+export { scanMsgpack } from './msgpack-scan.js'
+export { type Epoch, epoch, NO_OFFSET, type Offset, offset, type ProducerId, producerId } from './numbers.js'
+export { OffsetRanges } from './offset-ranges.js'
+export { meansOff, meansOn, optionText, withoutLineEnd } from './option-text.js'
 export { BATCH_CALL_ID_MAX, BATCH_IDS_FEATURE, type BatchIds } from './packets/batch-ids.js'
 export { CALLS_FEATURE, type Call } from './packets/call.js'
-export * from './packets/connect.js'
-export * from './packets/connection.js'
-export * from './packets/dedupe.js'
-export * from './packets/deliver.js'
-export * from './packets/field.js'
-export * from './packets/group.js'
-export * from './packets/group-messages.js'
-export * from './packets/packet.js'
-export * from './packets/packet-table.js'
-export * from './packets/packet-type.js'
-export * from './packets/publish.js'
-export * from './packets/schedule.js'
-export * from './packets/session.js'
-export * from './packets/subscribe.js'
-export * from './plain-credentials.js'
-export * from './policy.js'
-export * from './random.js'
+export {
+  CONNACK,
+  CONNECT,
+  type ConnackPacket,
+  type ConnectPacket,
+  connectPacketWith,
+  PROTOCOL_VERSION,
+} from './packets/connect.js'
+export {
+  DISCONNECT,
+  type DisconnectPacket,
+  ERROR,
+  type ErrorPacket,
+  PINGREQ,
+  PINGRESP,
+  type PingreqPacket,
+  type PingrespPacket,
+  REASON_LENGTH_MAX,
+} from './packets/connection.js'
+export {
+  DEDUPE_FEATURE,
+  NO_CALL_ID,
+  PUBID,
+  PUBIDACK,
+  PUBIDS,
+  type PubidackPacket,
+  type PubidPacket,
+  type PubidsPacket,
+} from './packets/dedupe.js'
+export {
+  ACK,
+  ACKED,
+  type AckedPacket,
+  type AckPacket,
+  CREDIT,
+  type CreditPacket,
+  DELIVER,
+  type DeliverPacket,
+  LAGREQ,
+  LAGRESP,
+  type LagreqPacket,
+  type LagrespPacket,
+  MISSED,
+  type MissedPacket,
+  TAIL,
+  type TailPacket,
+} from './packets/deliver.js'
+export {
+  addedLater,
+  bool,
+  bytes,
+  errorCode,
+  type Field,
+  integer,
+  list,
+  message,
+  nullable,
+  offsetField,
+  oneOf,
+  ranges,
+  refuseField,
+  text,
+  u32,
+} from './packets/field.js'
+export {
+  BEGIN,
+  type BeginPacket,
+  type CrashHint,
+  type FailureDetails,
+  GROUPS_FEATURE,
+  HANDOUT,
+  type HandoutPacket,
+  JOIN,
+  JOINED,
+  type JoinedPacket,
+  type JoinPacket,
+  type RunningMessages,
+  SETTLE,
+  SETTLED,
+  type SettledPacket,
+  type SettleOutcome,
+  type SettlePacket,
+  TRANSACT,
+  TRANSACTED,
+  type TransactedPacket,
+  type TransactionAck,
+  type TransactPacket,
+  WINDOW,
+  type WindowPacket,
+} from './packets/group.js'
+export {
+  GROUP_MESSAGES_FEATURE,
+  LISTED_MESSAGES_MAX,
+  LISTREQ,
+  LISTRESP,
+  type ListedMessage,
+  type ListreqPacket,
+  type ListrespPacket,
+  RETRYREQ,
+  RETRYRESP,
+  type RetryreqPacket,
+  type RetryrespPacket,
+} from './packets/group-messages.js'
+export { decodePacket, encodeFrame, encodeFrameHead, PACKET_TABLES, type Packet } from './packets/packet.js'
+export type { PacketTable } from './packets/packet-table.js'
+export { PacketType } from './packets/packet-type.js'
+export {
+  type Durability,
+  durability,
+  PUBACK,
+  PUBLISH,
+  type PubackPacket,
+  type PublishPacket,
+} from './packets/publish.js'
+export {
+  LISTED_SCHEDULES_MAX,
+  type ListedSchedule,
+  SCHEDREQ,
+  SCHEDRESP,
+  SCHEDULE,
+  SCHEDULES_FEATURE,
+  type SchedreqPacket,
+  type SchedrespPacket,
+  type SchedulePacket,
+} from './packets/schedule.js'
+export {
+  type EngineAnswer,
+  type EngineRequest,
+  type KeepPacketIdsPacket,
+  type PacketIdChanges,
+  type PublishOncePacket,
+  type ResumedPacket,
+  type ResumePacket,
+  type SentPacketId,
+  type SessionJoinPacket,
+  SessionPacketType,
+  type SessionPublishPacket,
+  type SessionSubscribePacket,
+  type SetExpiryPacket,
+} from './packets/session.js'
+export {
+  type StartPosition,
+  SUBACK,
+  SUBSCRIBE,
+  type SubackPacket,
+  type SubscribePacket,
+  startPosition,
+  UNSUBACK,
+  UNSUBSCRIBE,
+  type UnsubackPacket,
+  type UnsubscribePacket,
+} from './packets/subscribe.js'
+export {
+  CREDENTIAL_BYTES_MAX,
+  decodePlainCredentials,
+  encodePlainCredentials,
+  PLAIN_METHOD,
+  type PlainCredentials,
+} from './plain-credentials.js'
+export {
+  comparePolicies,
+  filtersOverlap,
+  PolicyTable,
+  RETENTION_DEFAULTS,
+  type RetentionPolicy,
+  TOMBSTONE_MS_DEFAULT,
+  validatePolicy,
+} from './policy.js'
+export { type Random, randomIdentity, randomInteger } from './random.js'
 export {
   completeScheduleSettings,
   fromScheduleFields,
@@ -136,11 +381,11 @@ export {
   validateScheduleName,
 } from './schedule-settings.js'
 export type { Rate, TenantChange, TenantInfo, TenantSettings } from './tenants.js'
-export * from './tls-credentials.js'
+export type { TlsCredentials } from './tls-credentials.js'
 export { commonFilter, sharedParts, topicMatches, validateTopicFilter, validateTopicName } from './topic-name.js'
-export * from './utf8.js'
-export * from './value/json-reader.js'
-export * from './value/value-json.js'
-export * from './value/value-path.js'
-export * from './value/value-reader.js'
-export * from './value/value-writer.js'
+export { decodeUtf8, encodeUtf8, isUnicode, isUtf8, utf8Bytes, writeUtf8 } from './utf8.js'
+export { parseJson } from './value/json-reader.js'
+export { jsonOf } from './value/value-json.js'
+export { pathText } from './value/value-path.js'
+export { unpackValue } from './value/value-reader.js'
+export { bytesOf, type PackOptions, packValue } from './value/value-writer.js'

@@ -47,7 +47,7 @@ export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
 export { type Column, columnOf, valueAt } from './packets/column.js'
-export * from './packets/credit-reset.js'
+export { CREDIT_RESET_FEATURE } from './packets/credit-reset.js'
 export {
   FENCE_RANGES_MAX,
   FENCE_TOPICS_MAX,
@@ -126,14 +126,14 @@ export {
   queueChangeText,
 } from './queue-words.js'
 export { REFUSED_TOPIC } from './refused-topic.js'
-export * from './run-outcome.js'
+export { RUN_OUTCOMES, type RunOutcome } from './run-outcome.js'
 export { hasNextRun, ignoredChange, isBounded } from './schedule-settings.js'
 export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './shell-words.js'
 export { shown } from './shown-value.js'
 export { START_PERMIT_MS } from './start-permit.js'
 export { stateNamed, stateWord } from './state-words.js'
-export * from './take-limits.js'
+export { RECEIPT_LENGTH_MAX, TAKE_BYTES_MAX, TAKE_MESSAGES_MAX, TAKE_WAIT_MS_MAX } from './take-limits.js'
 export {
   fromRateField,
   hasBurst,
