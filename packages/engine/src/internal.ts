@@ -16,7 +16,6 @@ export type { ChangedJobs, JobFilter } from './jobs/operating/job-filter.js'
 export type { JobPage } from './jobs/operating/job-queries.js'
 export type { JobDetails } from './jobs/operating/job-reports.js'
 export type { JobsView } from './jobs/operating/jobs-view.js'
-export type { QueueWait } from './jobs/waiting/queue-waits.js'
 export { TABLE_RESERVE_SHARE } from './limits.js'
 export { reserveDepthOf, TableReserve } from './memory/table-reserve.js'
 export {

@@ -1,5 +1,4 @@
-import { workerText } from '@gomq/protocol/api/internal'
-import { partsOfProcess } from '@gomq/protocol/internal'
+import { partsOfProcess, workerText } from '@gomq/protocol/internal'
 import type { Connection } from './connection.js'
 import { partsOfSessionKey } from './state/sessions/session-key.js'
 

@@ -43,6 +43,7 @@ export {
   WORKER_KINDS_MAX,
 } from './job-topics.js'
 export { jobUpdateOf, updatedRecord } from './job-update.js'
+export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './job-wait.js'
 export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
@@ -102,7 +103,7 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
-export { partsOfProcess, processName } from './process-name.js'
+export { partsOfProcess, processName, type WorkerProcess, workerText } from './process-name.js'
 export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './queue-events.js'
 export {
   groupOfQueue,

@@ -1,4 +1,5 @@
-import { isDueWait, type JobInfo, type JobWaitInfo, type QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobInfo, JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import { isDueWait } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Mark } from '../mark.js'

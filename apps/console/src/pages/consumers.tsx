@@ -1,5 +1,5 @@
-import { type GroupInfo, workerText } from '@gomq/protocol/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import type { GroupInfo } from '@gomq/protocol/api/internal'
+import { isOfQueue, workerText } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Table } from '../parts.js'

@@ -1,6 +1,5 @@
 import type { FoundMessage, InputOf } from '@gomq/protocol/api/internal'
-import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

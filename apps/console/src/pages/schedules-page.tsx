@@ -1,6 +1,5 @@
 import type { ScheduleDetails } from '@gomq/protocol/api/internal'
-import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, isOfQueue, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'

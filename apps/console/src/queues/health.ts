@@ -1,11 +1,5 @@
-import {
-  isDueWait,
-  type JobWaitInfo,
-  type QueueInfo,
-  type QueueWaitInfo,
-  type Trouble,
-  type Troubles,
-} from '@gomq/protocol/api/internal'
+import type { JobWaitInfo, QueueInfo, QueueWaitInfo, Trouble, Troubles } from '@gomq/protocol/api/internal'
+import { isDueWait } from '@gomq/protocol/internal'
 import { jobsText } from '../jobs/job-words.js'
 import type { Level } from '../level.js'
 import { spanText } from '../words.js'

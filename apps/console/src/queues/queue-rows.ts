@@ -1,4 +1,5 @@
-import { isDueWait, type QueueInfo, type Trouble } from '@gomq/protocol/api/internal'
+import type { QueueInfo, Trouble } from '@gomq/protocol/api/internal'
+import { isDueWait } from '@gomq/protocol/internal'
 import { useMemo } from 'preact/hooks'
 import { askAllPages, call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'

@@ -1,6 +1,7 @@
 import type { GomqClient } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
-import { BLOCKED_DUE_MS, type DelayedInfo } from '@gomq/protocol/api/internal'
+import type { DelayedInfo } from '@gomq/protocol/api/internal'
+import { BLOCKED_DUE_MS } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'

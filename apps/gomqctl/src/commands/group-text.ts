@@ -1,11 +1,13 @@
 import type { GroupSettings } from '@gomq/protocol'
+import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/protocol/api/internal'
 import {
-  type GroupInfo,
-  type MessageInProgress,
-  type WaitingMessageInfo,
+  GROUP_SETTING_NAMES,
+  GROUP_SETTINGS,
+  isOfQueue,
+  queueChangeText,
+  queueOf,
   workerText,
-} from '@gomq/protocol/api/internal'
-import { GROUP_SETTING_NAMES, GROUP_SETTINGS, isOfQueue, queueChangeText, queueOf } from '@gomq/protocol/internal'
+} from '@gomq/protocol/internal'
 import { printable, timeText } from '../output/format.js'
 import { lagCell, timeCell } from '../output/lists.js'
 import { type Cell, cellText, rowsText, yesOrNo } from '../output/table.js'

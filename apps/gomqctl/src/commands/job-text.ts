@@ -1,5 +1,13 @@
-import { isDueWait, type JobCounts, type JobInfo } from '@gomq/protocol/api/internal'
-import { isJobEnd, JOB_STATES, type JobState, jobErrorText, queueOf, stateWord } from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/protocol/api/internal'
+import {
+  isDueWait,
+  isJobEnd,
+  JOB_STATES,
+  type JobState,
+  jobErrorText,
+  queueOf,
+  stateWord,
+} from '@gomq/protocol/internal'
 import { timeText } from '../output/format.js'
 import { type Columns, timeCell } from '../output/lists.js'
 import { roundDurationText } from '../output/units.js'

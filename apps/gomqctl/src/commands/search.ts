@@ -1,6 +1,5 @@
 import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/protocol/api/internal'
-import { BLOCKED_DUE_MS } from '@gomq/protocol/api/internal'
-import { isOfQueue, stateWord } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, isOfQueue, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'

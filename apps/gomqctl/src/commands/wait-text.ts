@@ -1,4 +1,5 @@
-import type { JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobWaitReason } from '@gomq/protocol/internal'
 import { printable, timeText } from '../output/format.js'
 import { wrapped } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'

@@ -1,6 +1,5 @@
 import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
-import type { JobWaitFacts } from '@gomq/protocol/api/internal'
-import type { JobHolder, JobTraits, ListedWorker } from '@gomq/protocol/internal'
+import type { JobHolder, JobTraits, JobWaitFacts, ListedWorker } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'

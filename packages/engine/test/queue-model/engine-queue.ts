@@ -12,7 +12,6 @@ import {
   PacketType,
   topicOf,
 } from '@gomq/protocol'
-import type { JobWaitReason } from '@gomq/protocol/api/internal'
 import {
   columnOf,
   type DescribedJob,
@@ -20,6 +19,7 @@ import {
   type JobHolder,
   type JobreqPacket,
   type JobState,
+  type JobWaitReason,
   jobTopicOf,
   type ListedJob,
   type QueuereqPacket,

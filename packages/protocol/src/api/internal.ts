@@ -1,6 +1,5 @@
 // The description of the admin API, for the other packages of GoMQ. Unstable: any release may change it.
 
-export { BLOCKED_DUE_MS } from '../limits.js'
 export * from './field.js'
 export * from './json-schema.js'
 export * from './listing.js'
@@ -47,6 +46,5 @@ export * from './parts/stored-message.js'
 export { parseRate, parseTenants, rateText, tenantHoldText, tenantsText } from './parts/tenant-text.js'
 export { readTimesOf } from './parts/time-unit.js'
 export { type LostWork, lostWorkText, type Unfinished, unfinishedText } from './parts/unfinished.js'
-export { type WorkerProcess, workerText } from './parts/worker-process.js'
 export * from './required-right.js'
 export * from './units.js'

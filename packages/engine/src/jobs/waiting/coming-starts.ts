@@ -1,5 +1,4 @@
-import type { JobWaitFacts } from '@gomq/protocol/api/internal'
-import { type JobState, jobTraitsOf } from '@gomq/protocol/internal'
+import { type JobState, type JobWaitFacts, jobTraitsOf } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobKind } from '../../state/jobs/job.js'

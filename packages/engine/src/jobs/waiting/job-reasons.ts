@@ -1,5 +1,4 @@
-import { type JobWaitFacts, workerText } from '@gomq/protocol/api/internal'
-import { partsOfProcess } from '@gomq/protocol/internal'
+import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { MessagesOfGroup, WaitFacts, Worker } from '../../groups/group-port.js'
 import type { Job } from '../../state/jobs/job.js'

@@ -1,5 +1,12 @@
-import { isDueWait, type JobWaitFacts, type QueueWaitInfo } from '@gomq/protocol/api/internal'
-import { isJobEnd, isOfQueue, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import {
+  isDueWait,
+  isJobEnd,
+  isOfQueue,
+  JOB_STATES,
+  type JobState,
+  type JobWaitFacts,
+  type QueueWait,
+} from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { JOB_KINDS_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
@@ -9,9 +16,6 @@ import { recentFailuresOf } from '../operating/job-errors.js'
 import { JobReasons } from './job-reasons.js'
 import { KindCounts } from './kind-counts.js'
 import { type CountedWait, countWaits } from './wait-counts.js'
-
-/** The jobs of a queue that have one reason, and the wait of the oldest. */
-export type QueueWait = Omit<QueueWaitInfo, 'text' | 'advice'>
 
 const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
 

@@ -1,10 +1,10 @@
-import type { JobWaitFacts, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobWaitFacts, QueueWait } from '@gomq/protocol/internal'
 
 /** Number of tenants or kinds that are named for one reason, if there are more. */
 const NAMED_MAX = 5
 
 /** Jobs that wait alike, with the key and the wait of the oldest. */
-export interface CountedWait extends JobWaitFacts, Pick<QueueWaitInfo, 'count' | 'others'> {
+export interface CountedWait extends JobWaitFacts, Pick<QueueWait, 'count' | 'others'> {
   readonly key: number
 }
 

@@ -1,4 +1,5 @@
 import type { GroupSettings } from '../../group-setting-table.js'
+import type { WorkerProcess } from '../../process-name.js'
 import { flag, oneOf, required } from '../field.js'
 import { type CheckedPage, PAGE_BY_NAME, type Page, type PageInput, pageShapes } from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'
@@ -14,7 +15,7 @@ import {
 import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import { logPosition } from '../parts/log-position.js'
 import { refusingSeconds } from '../parts/time-unit.js'
-import { PROCESS_SHAPES, type WorkerProcess } from '../parts/worker-process.js'
+import { PROCESS_SHAPES } from '../parts/worker-process.js'
 import { boolean, count, list, nullable, object, optional, series, string } from '../shape.js'
 import type { LogPosition } from '../units.js'
 

@@ -1,7 +1,8 @@
 import type { FailureDetails } from '../../packets/group.js'
+import type { WorkerProcess } from '../../process-name.js'
 import { count, list, nullable, object, optional, type Shape, string } from '../shape.js'
 import { FAILURE_DETAILS } from './failure-details.js'
-import { PROCESS_SHAPES, type WorkerProcess } from './worker-process.js'
+import { PROCESS_SHAPES } from './worker-process.js'
 
 /** An attempt that has failed. */
 export interface FailedAttempt extends WorkerProcess {

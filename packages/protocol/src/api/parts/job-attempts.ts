@@ -1,6 +1,6 @@
 import type { FailureDetails } from '../../packets/group.js'
+import { workerText } from '../../process-name.js'
 import type { JobInfo } from './job-info.js'
-import { workerText } from './worker-process.js'
 
 /** All that is known of one attempt. Times are in ms since 1970. */
 export interface JobAttempt {

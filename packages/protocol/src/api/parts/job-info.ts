@@ -1,9 +1,10 @@
 import { JOB_STATES, type JobState } from '../../packets/job.js'
+import type { WorkerProcess } from '../../process-name.js'
 import { boolean, count, integer, list, literal, nullable, object, optional, type Shape, string } from '../shape.js'
 import { FAILURES, type FailedAttempt } from './failed-attempt.js'
 import { JOB_WAIT, type JobWaitInfo } from './job-wait.js'
 import { MESSAGE_SHAPES, type MessageJson } from './stored-message.js'
-import { PROCESS_SHAPES, type WorkerProcess } from './worker-process.js'
+import { PROCESS_SHAPES } from './worker-process.js'
 
 /** A job as the admin API shows it. The children of a job and the history of a message lack the optional fields. */
 export interface JobInfo extends WorkerProcess {

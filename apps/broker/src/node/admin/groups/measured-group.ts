@@ -1,6 +1,7 @@
 import type { GroupView } from '@gomq/engine'
-import type { JobsView, QueueWait } from '@gomq/engine/internal'
+import type { JobsView } from '@gomq/engine/internal'
 import type { Backlog } from '@gomq/protocol/api/internal'
+import type { QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { LagCounter } from '../lag-counter.js'
 import { groupBacklog } from './group-json.js'

@@ -1,4 +1,4 @@
-import type { QueueWait } from '@gomq/engine/internal'
+import type { QueueWait } from '@gomq/protocol/internal'
 
 /** Number of a queue's jobs whose kind none of its workers has. */
 export function unhandledJobs(waits: readonly QueueWait[]): number {

@@ -1,6 +1,5 @@
-import type { QueueWait } from '@gomq/engine/internal'
-import { isDueWait, type JobInfo, type JobWaitFacts, type QueueWaitInfo } from '@gomq/protocol/api/internal'
-import { isJobEnd, isOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import type { JobInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 import { waitWords } from './wait-words.js'

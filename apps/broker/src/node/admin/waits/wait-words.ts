@@ -1,5 +1,13 @@
-import type { JobWaitFacts, JobWaitInfo, JobWaitReason, QueueWaitInfo } from '@gomq/protocol/api/internal'
-import { queueOf, queueOption, shellOption, shellWord, shown } from '@gomq/protocol/internal'
+import type { JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import {
+  type JobWaitFacts,
+  type JobWaitReason,
+  queueOf,
+  queueOption,
+  shellOption,
+  shellWord,
+  shown,
+} from '@gomq/protocol/internal'
 
 type Words = readonly [text: string, advice: string]
 

@@ -1,4 +1,5 @@
-import type { JobsView, QueueWait } from '@gomq/engine/internal'
+import type { JobsView } from '@gomq/engine/internal'
+import type { QueueWait } from '@gomq/protocol/internal'
 import type { JobTotals } from '../../../measuring/job-measures.js'
 import { unhandledJobs } from '../../admin/waits/unhandled-jobs.js'
 import type { LabelledMetric } from './exposition.js'
