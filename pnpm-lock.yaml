@@ -49,6 +49,9 @@ importers:
 
   apps/broker:
     dependencies:
+      '@gomq/api':
+        specifier: 0.1.0
+        version: link:../../packages/api
       '@gomq/cluster':
         specifier: 0.4.3
         version: link:../../packages/cluster
@@ -119,6 +122,9 @@ importers:
 
   apps/console:
     devDependencies:
+      '@gomq/api':
+        specifier: ^0.1.0
+        version: link:../../packages/api
       '@gomq/protocol':
         specifier: ^0.8.0
         version: link:../../packages/protocol
@@ -134,6 +140,9 @@ importers:
 
   apps/gomqctl:
     dependencies:
+      '@gomq/api':
+        specifier: 0.1.0
+        version: link:../../packages/api
       '@gomq/client':
         specifier: 0.8.0
         version: link:../../packages/client
@@ -220,6 +229,9 @@ importers:
 
   e2e:
     dependencies:
+      '@gomq/api':
+        specifier: ^0.1.0
+        version: link:../packages/api
       '@gomq/broker':
         specifier: ^0.8.0
         version: link:../apps/broker
@@ -369,8 +381,21 @@ importers:
         specifier: ^8.23.1
         version: 8.23.1
 
+  packages/api:
+    dependencies:
+      '@gomq/protocol':
+        specifier: 0.8.0
+        version: link:../protocol
+    devDependencies:
+      rolldown:
+        specifier: ^1.2.19
+        version: 1.2.19
+
   packages/client:
     dependencies:
+      '@gomq/api':
+        specifier: 0.1.0
+        version: link:../api
       '@gomq/protocol':
         specifier: 0.8.0
         version: link:../protocol
@@ -534,6 +559,9 @@ importers:
 
   packages/sqs:
     dependencies:
+      '@gomq/api':
+        specifier: 0.1.0
+        version: link:../api
       '@gomq/protocol':
         specifier: 0.8.0
         version: link:../protocol

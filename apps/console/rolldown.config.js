@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { OPERATIONS } from '@gomq/protocol/api/internal'
+import { OPERATIONS } from '@gomq/api/internal'
 import { defineConfig } from 'rolldown'
 import { licences } from '../../tools/licences.mjs'
 
@@ -61,7 +61,10 @@ function endpointsOnly() {
     const [name, method, path, isBodiless] = row.split(' ')
     return [name, { method, path: path[0] === '/' ? path : '/v1/' + path, isBodiless: isBodiless && true }]
   }))`
-  return { name: 'endpoints-only', load: { filter: { id: /api[\\/]operation-table\.ts$/ }, handler: () => code } }
+  return {
+    name: 'endpoints-only',
+    load: { filter: { id: /api[\\/]src[\\/]operation-table\.ts$/ }, handler: () => code },
+  }
 }
 
 export default defineConfig({

@@ -31,7 +31,7 @@ export default defineConfig([
       'node/internal': 'src/node/internal.ts',
       'testing/index': 'src/testing/index.ts',
     },
-    external: [/^@gomq\/protocol/, '#thread-program'],
+    external: [/^@gomq\//, '#thread-program'],
     platform: 'node',
     output: { dir: 'dist', format: 'esm', chunkFileNames: 'node/[name].js', sourcemap: true },
   },

@@ -1,4 +1,4 @@
-import type { RequiredRight } from '@gomq/protocol/api/internal'
+import type { RequiredRight } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { BrokerLog } from './broker-log.js'
 import { printable } from './printable.js'

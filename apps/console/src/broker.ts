@@ -10,7 +10,7 @@ import {
   type Page,
   requestOf,
   SUBSCRIBE_ENDPOINT,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import { handleBrokerDate } from './clock.js'
 import { RequestError } from './request-error.js'
 import { handleUnknownUser, sessionHeaders, tokenName } from './session.js'

@@ -1,4 +1,4 @@
-import type { Health, Trouble, Troubles } from '@gomq/protocol/api/internal'
+import type { Health, Trouble, Troubles } from '@gomq/api/internal'
 import { countText, namesText, sentenceOf } from './words.js'
 
 /** What the overview knows from one request. */

@@ -1,4 +1,4 @@
-import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '@gomq/protocol/api/internal'
+import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '@gomq/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, type Call, call, onceHeader } from './broker.js'

@@ -6,7 +6,7 @@ import {
   lostWorkText,
   type MessageJson,
   type RedriveResult,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 
 const NUMBERS = new Intl.NumberFormat('en')

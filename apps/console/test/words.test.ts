@@ -1,4 +1,4 @@
-import type { DeadLetterInfo } from '@gomq/protocol/api/internal'
+import type { DeadLetterInfo } from '@gomq/api/internal'
 import { expect, test } from 'vitest'
 import { historyText } from '../src/pages/message-history.js'
 import {

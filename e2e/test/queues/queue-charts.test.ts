@@ -1,5 +1,5 @@
+import type { GroupStats } from '@gomq/api/internal'
 import { connect } from '@gomq/client'
-import type { GroupStats } from '@gomq/protocol/api/internal'
 import { expect, test } from 'vitest'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'

@@ -34,6 +34,7 @@ export { storedGroupSettings, unappliedSettings, validateRetry } from './group-s
 export {
   hasTimeLimit,
   JOB_KIND_BYTES_MAX,
+  JOB_TIMEOUT_MS_MAX,
   type JobTraits,
   jobTopicOf,
   jobTraitsOf,
@@ -44,7 +45,8 @@ export {
 } from './job-topics.js'
 export { jobUpdateOf, updatedRecord } from './job-update.js'
 export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './job-wait.js'
-export { type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
+export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
+export { LABELS_LENGTH_MAX, LABELS_MAX } from './labels.js'
 export { BLOCKED_DUE_MS } from './limits.js'
 export { markedVariable, unmarkVariables } from './marked-variable.js'
 export { type Column, columnOf, valueAt } from './packets/column.js'
@@ -71,6 +73,7 @@ export {
   JOB_KEEP_MS_DEFAULT,
   JOB_KEEP_MS_MAX,
   JOB_KEEP_MS_MIN,
+  JOB_LOG_LINE_LENGTH_MAX,
   JOB_LOG_LINES_MAX,
   JOB_NAME_BYTES_MAX,
   JOB_PROGRESS_BYTES_MAX,
@@ -103,12 +106,13 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
-export { partsOfProcess, processName, type WorkerProcess, workerText } from './process-name.js'
+export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './process-name.js'
 export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './queue-events.js'
 export {
   groupOfQueue,
   isOfQueue,
   laneOf,
+  QUEUE_NAME_BYTES_MAX,
   QUEUES_LEVEL,
   QUEUES_PREFIX,
   queueNameWarning,
@@ -116,6 +120,7 @@ export {
   queueTopics,
   scheduleOfQueue,
   tenantLevelOf,
+  validateQueueName,
 } from './queue-names.js'
 export {
   asQueueError,
@@ -140,6 +145,7 @@ export {
   hasBurst,
   hasQuota,
   isQuota,
+  RATE_PER_MS_MAX,
   rateField,
   shortTenant,
   TENANT_BYTES_MAX,

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { parseRate, parseTenants, tenantsText } from '../src/api/parts/tenant-text.js'
 import {
   completeGroupSettings,
   differingSetting,
@@ -51,12 +50,4 @@ test('a key in bytes names the same tenant as its text, and long names stay apar
   expect(one).not.toBe(other)
   expect(utf8Bytes(one!)).toBeLessThanOrEqual(256)
   expect(tenantOf('key', 'a', one!)).toBe(one)
-})
-
-test('rates and tenants are read as people write them', () => {
-  expect(['30/1m', '30/min', ' 30 / 60s'].map(parseRate)).toEqual([rate, rate, rate])
-  expect(['30', '/1m', '30/', '30/5'].map(parseRate)).toEqual(Array(4).fill(undefined))
-  for (const text of ['none', 'key', 'topic-level=2,in-work-max=5,rate=30/1m'])
-    expect(tenantsText(parseTenants(text))).toBe(text)
-  expect(['', 'topic', 'key,5', 'key,rate=none'].map(parseTenants)).toEqual(Array(4).fill(undefined))
 })

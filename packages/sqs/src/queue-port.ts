@@ -1,5 +1,5 @@
+import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
 import type { GroupSettings } from '@gomq/protocol'
-import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/protocol/api/internal'
 
 type Called = 'addJobs' | 'extendLeases' | 'settleMessages' | 'countJobs' | 'getJob'
 

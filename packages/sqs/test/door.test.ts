@@ -1,5 +1,5 @@
+import type { TakenItem } from '@gomq/api/internal'
 import { completeGroupSettings, type ErrorCode, GomqError } from '@gomq/protocol'
-import type { TakenItem } from '@gomq/protocol/api/internal'
 import { expect, test, vi } from 'vitest'
 import { answerRequest, errorAnswer } from '../src/door.js'
 import type { QueuePort } from '../src/queue-port.js'

@@ -1,7 +1,7 @@
-import type { JsonSchema } from '../../../packages/protocol/src/api/json-schema.js'
-import { isInQuery } from '../../../packages/protocol/src/api/operation.js'
-import { OPERATIONS, type OperationName } from '../../../packages/protocol/src/api/operation-table.js'
-import { type RequiredRight, RIGHT_WORDS } from '../../../packages/protocol/src/api/required-right.js'
+import type { JsonSchema } from '../../../packages/api/src/json-schema.js'
+import { isInQuery } from '../../../packages/api/src/operation.js'
+import { OPERATIONS, type OperationName } from '../../../packages/api/src/operation-table.js'
+import { type RequiredRight, RIGHT_WORDS } from '../../../packages/api/src/required-right.js'
 import { markdownTable } from './printed-block.js'
 
 type AnyOperation = (typeof OPERATIONS)[OperationName]

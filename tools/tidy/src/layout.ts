@@ -6,6 +6,7 @@ import type { SourceFile } from './source-file.js'
  */
 export const PURE_FOLDERS: readonly RegExp[] = [
   /^packages\/protocol\/src\/(?!node\/)/,
+  /^packages\/api\/src\//,
   /^packages\/engine\/src\//,
   /^packages\/mqtt\/src\//,
   /^packages\/client\/src\/session\//,
@@ -28,15 +29,17 @@ export const NODE_FOLDERS: readonly RegExp[] = [
  */
 export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'packages/protocol': [],
+  'packages/api': ['@gomq/protocol'],
   'packages/storage': ['@gomq/protocol'],
   'packages/engine': ['@gomq/protocol'],
   'packages/mqtt': ['@gomq/protocol'],
-  'packages/sqs': ['@gomq/protocol'],
-  'packages/client': ['@gomq/protocol'],
+  'packages/sqs': ['@gomq/protocol', '@gomq/api'],
+  'packages/client': ['@gomq/protocol', '@gomq/api'],
   // The cluster defines the log that it needs as an interface, which storage implements.
   'packages/cluster': ['@gomq/protocol'],
   'apps/broker': [
     '@gomq/protocol',
+    '@gomq/api',
     '@gomq/storage',
     '@gomq/engine',
     '@gomq/cluster',
@@ -48,10 +51,10 @@ export const ALLOWED_IMPORTS: { readonly [home: string]: readonly string[] } = {
   'packages/nestjs': ['@gomq/client', '@gomq/broker'],
   'packages/postgres': ['@gomq/protocol', '@gomq/client'],
   // The console runs in browsers, and calls the broker over HTTP.
-  'apps/console': ['@gomq/protocol'],
+  'apps/console': ['@gomq/protocol', '@gomq/api'],
   // The log commands work on a data directory without a broker, with the library in `storage/src/inspection`. The
   // engine's state tells them which delayed messages still wait.
-  'apps/gomqctl': ['@gomq/protocol', '@gomq/client', '@gomq/storage', '@gomq/engine'],
+  'apps/gomqctl': ['@gomq/protocol', '@gomq/api', '@gomq/client', '@gomq/storage', '@gomq/engine'],
 }
 
 /** Folders that build on each other. Each may import those after it, and none before it. */
@@ -89,7 +92,5 @@ export function isShipped(file: SourceFile): boolean {
 
 /** Whether the file is an entry point of a package. Only entry points may re-export. */
 export function isEntryPoint(file: SourceFile): boolean {
-  return /^src\/(node\/|api\/|archive\/)?((testing\/|admin\/)?index|(testing\/)?internal|microservices)\.ts$/.test(
-    file.inner,
-  )
+  return /^src\/(node\/|archive\/)?((testing\/|admin\/)?index|(testing\/)?internal|microservices)\.ts$/.test(file.inner)
 }

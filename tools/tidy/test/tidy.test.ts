@@ -22,6 +22,7 @@ describe('the repository keeps the house style', () => {
   test('every folder of sources was read', () => {
     for (const home of [
       'packages/protocol',
+      'packages/api',
       'packages/storage',
       'packages/engine',
       'packages/mqtt',

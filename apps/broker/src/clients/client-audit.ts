@@ -1,6 +1,6 @@
+import { OPERATIONS, requestOf } from '@gomq/api/internal'
 import { type Outbox, partsOfSessionKey } from '@gomq/engine'
 import { type DisconnectPacket, type ErrorCode, type ErrorPacket, type GomqError, PacketType } from '@gomq/protocol'
-import { OPERATIONS, requestOf } from '@gomq/protocol/api/internal'
 import { isAudited, logChange } from '../audited-change.js'
 import type { BrokerLog } from '../broker-log.js'
 import { printable } from '../printable.js'

@@ -1,5 +1,5 @@
+import type { OperationName } from '@gomq/api/internal'
 import { DELAYED_PREFIX, type EngineRequest, type Packet, PacketType, topicOfDelayed } from '@gomq/protocol'
-import type { OperationName } from '@gomq/protocol/api/internal'
 
 /** The admin operations that the native protocol has, too. */
 export type NativeOperation = Extract<

@@ -1,6 +1,6 @@
+import type { GroupStats, QueueInfo } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
 import type { CHART_SUMS } from '@gomq/engine/internal'
-import type { GroupStats, QueueInfo } from '@gomq/protocol/api/internal'
 import { BoundedMap } from '@gomq/protocol/internal'
 import type { JobTotals } from './job-measures.js'
 import { rounded, SampleRing } from './sample-ring.js'

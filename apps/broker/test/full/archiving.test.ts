@@ -1,7 +1,7 @@
 import { renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import type { ArchiveStatus, Erasure } from '@gomq/api/internal'
 import { isControl, offset } from '@gomq/protocol'
-import type { ArchiveStatus, Erasure } from '@gomq/protocol/api/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { chainOf, listLogs, listObjects, readBatches, verifyArchive } from '@gomq/storage/archive/internal'
 import { openStore } from '@gomq/storage/node/internal'

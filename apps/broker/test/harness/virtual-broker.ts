@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
+import { type AnswerOf, OPERATIONS, type OperationName, parseFields } from '@gomq/api/internal'
 import type { VirtualClock } from '@gomq/cluster/testing'
 import { randomIdentity } from '@gomq/protocol'
-import { type AnswerOf, OPERATIONS, type OperationName, parseFields } from '@gomq/protocol/api/internal'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { crc32, deflate, inflate } from '@gomq/protocol/node'
 import type { SeededRandom } from '@gomq/protocol/testing'

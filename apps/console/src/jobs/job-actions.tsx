@@ -1,4 +1,4 @@
-import type { JobCounts, JobInfo, JobOwner } from '@gomq/protocol/api/internal'
+import type { JobCounts, JobInfo, JobOwner } from '@gomq/api/internal'
 import { JOB_STATES } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'

@@ -1,4 +1,4 @@
-import type { JobInfo } from '@gomq/protocol/api/internal'
+import type { JobInfo } from '@gomq/api/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { Change } from '../parts.js'

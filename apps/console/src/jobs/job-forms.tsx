@@ -1,5 +1,5 @@
+import type { JobInfo } from '@gomq/api/internal'
 import { CONTENT_TYPE_HEADER, MSGPACK_CONTENT_TYPE } from '@gomq/protocol'
-import type { JobInfo } from '@gomq/protocol/api/internal'
 import { jobTraitsOf } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import type { JobCounts, JobInfo, JobOwner } from '@gomq/protocol/api/internal'
+import type { JobCounts, JobInfo, JobOwner } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

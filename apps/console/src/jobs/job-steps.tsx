@@ -1,4 +1,4 @@
-import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/protocol/api/internal'
+import { attemptsOf, type JobInfo, type MessageHistory } from '@gomq/api/internal'
 import { isJobEnd, jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'

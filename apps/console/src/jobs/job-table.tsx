@@ -1,4 +1,4 @@
-import type { JobInfo } from '@gomq/protocol/api/internal'
+import type { JobInfo } from '@gomq/api/internal'
 import { jobErrorText } from '@gomq/protocol/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'

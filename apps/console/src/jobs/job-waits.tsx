@@ -1,4 +1,4 @@
-import type { JobInfo, JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobInfo, JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
 import { isDueWait } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'

@@ -1,4 +1,4 @@
-import type { JobCounts, JobInfo } from '@gomq/protocol/api/internal'
+import type { JobCounts, JobInfo } from '@gomq/api/internal'
 import { JOB_STATES } from '@gomq/protocol/internal'
 import { countText, spanText } from '../words.js'
 

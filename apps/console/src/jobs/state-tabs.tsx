@@ -1,4 +1,4 @@
-import type { JobCounts } from '@gomq/protocol/api/internal'
+import type { JobCounts } from '@gomq/api/internal'
 import { JOB_STATES } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { countText } from '../words.js'

@@ -1,4 +1,4 @@
-import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/protocol/api/internal'
+import type { ClientInfo, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { type Column, Heading, Paged, Table } from '../parts.js'

@@ -1,4 +1,4 @@
-import type { DiskShare } from '@gomq/protocol/api/internal'
+import type { DiskShare } from '@gomq/api/internal'
 import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { FoundMessage, InputOf } from '@gomq/protocol/api/internal'
+import type { FoundMessage, InputOf } from '@gomq/api/internal'
 import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import { type GroupInfo, type PurgeResult, unfinishedText } from '@gomq/protocol/api/internal'
+import { type GroupInfo, type PurgeResult, unfinishedText } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { ask, call } from '../broker.js'

@@ -1,4 +1,4 @@
-import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/protocol/api/internal'
+import { type FailedAttempt, type MessageInGroup, tenantHoldText } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'

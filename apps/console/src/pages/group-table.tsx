@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/protocol/api/internal'
+import type { GroupInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { Table } from '../parts.js'
 import { countText, pageUrl, spanText } from '../words.js'

@@ -1,4 +1,4 @@
-import { type GroupInfo, rateText, tenantHoldText } from '@gomq/protocol/api/internal'
+import { type GroupInfo, rateText, tenantHoldText } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import type { MessageJson } from '@gomq/protocol/api/internal'
+import type { MessageJson } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { type Follower, follow, HEALTH } from '../broker.js'

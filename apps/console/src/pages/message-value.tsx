@@ -1,4 +1,4 @@
-import type { MessageJson } from '@gomq/protocol/api/internal'
+import type { MessageJson } from '@gomq/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'

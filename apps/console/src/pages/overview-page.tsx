@@ -1,4 +1,4 @@
-import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/protocol/api/internal'
+import { type GroupInfo, PUBLISH_ENDPOINT } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import type { PolicyInfo, PolicyPreview } from '@gomq/protocol/api/internal'
+import type { PolicyInfo, PolicyPreview } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, DURATION, SIZE, type Typed } from '../amounts.js'

@@ -1,4 +1,4 @@
-import { durationText, type ScheduleDetails } from '@gomq/protocol/api/internal'
+import { durationText, type ScheduleDetails } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { DURATION, typedOf } from '../amounts.js'

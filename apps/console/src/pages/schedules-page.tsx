@@ -1,4 +1,4 @@
-import type { ScheduleDetails } from '@gomq/protocol/api/internal'
+import type { ScheduleDetails } from '@gomq/api/internal'
 import { BLOCKED_DUE_MS, isOfQueue, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

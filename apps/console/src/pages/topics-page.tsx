@@ -1,4 +1,4 @@
-import type { TopicLevel, TopicNumbers } from '@gomq/protocol/api/internal'
+import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { call } from '../broker.js'

@@ -1,4 +1,4 @@
-import { errorKindOf, type Trouble } from '@gomq/protocol/api/internal'
+import { errorKindOf, type Trouble } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,4 @@
-import type { JobWaitInfo, QueueInfo, QueueWaitInfo, Trouble, Troubles } from '@gomq/protocol/api/internal'
+import type { JobWaitInfo, QueueInfo, QueueWaitInfo, Trouble, Troubles } from '@gomq/api/internal'
 import { isDueWait } from '@gomq/protocol/internal'
 import { jobsText } from '../jobs/job-words.js'
 import type { Level } from '../level.js'

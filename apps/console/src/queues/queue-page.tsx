@@ -1,4 +1,4 @@
-import type { GroupInfo, GroupStats } from '@gomq/protocol/api/internal'
+import type { GroupInfo, GroupStats } from '@gomq/api/internal'
 import { QUEUES_PREFIX } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { call } from '../broker.js'

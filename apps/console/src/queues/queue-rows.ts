@@ -1,4 +1,4 @@
-import type { QueueInfo, Trouble } from '@gomq/protocol/api/internal'
+import type { QueueInfo, Trouble } from '@gomq/api/internal'
 import { isDueWait } from '@gomq/protocol/internal'
 import { useMemo } from 'preact/hooks'
 import { askAllPages, call } from '../broker.js'

@@ -1,4 +1,4 @@
-import type { GroupInfo } from '@gomq/protocol/api/internal'
+import type { GroupInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { ask, call } from '../broker.js'
 import { Facts } from '../pages/message-value.js'

@@ -1,5 +1,5 @@
+import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/api/internal'
 import { deadLetterTopicOf } from '@gomq/protocol'
-import { durationText, type GroupInfo, type SomeGroupSettings } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import { COUNT, DURATION, type Unit } from '../amounts.js'
 import { amountOf, type Fields, type Setting } from './setting.js'

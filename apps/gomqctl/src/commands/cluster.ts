@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/api/internal'
 import { GomqError } from '@gomq/client'
-import { type BrokerInfo, type ClusterInfo, REPLICAS_MAX } from '@gomq/protocol/api/internal'
 import { type Command, Option } from 'commander'
 import { ask, isObjectList, noBroker } from '../connecting/admin.js'
 import { Exit, ExitCode } from '../output/exit.js'

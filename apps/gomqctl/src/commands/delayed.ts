@@ -1,6 +1,6 @@
+import type { DelayedInfo } from '@gomq/api/internal'
 import type { GomqClient } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
-import type { DelayedInfo } from '@gomq/protocol/api/internal'
 import { BLOCKED_DUE_MS } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'

@@ -1,4 +1,4 @@
-import type { DiskShare } from '@gomq/protocol/api/internal'
+import type { DiskShare } from '@gomq/api/internal'
 import { inQueueWords, placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'

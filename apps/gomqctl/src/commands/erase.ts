@@ -1,5 +1,5 @@
+import type { Erasure, ScrubStatus } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { Erasure, ScrubStatus } from '@gomq/protocol/api/internal'
 import { groupOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { Command } from 'commander'

@@ -1,4 +1,3 @@
-import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
   durationText,
   type GroupInfo,
@@ -9,7 +8,8 @@ import {
   rateText,
   type SomeGroupSettings,
   tenantsText,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
+import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
   GROUP_SETTINGS,
   type GroupSetting,

@@ -1,5 +1,5 @@
+import { rateText, tenantHoldText } from '@gomq/api/internal'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
-import { rateText, tenantHoldText } from '@gomq/protocol/api/internal'
 import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, timeText } from '../output/format.js'

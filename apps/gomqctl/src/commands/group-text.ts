@@ -1,5 +1,5 @@
+import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/api/internal'
 import type { GroupSettings } from '@gomq/protocol'
-import type { GroupInfo, MessageInProgress, WaitingMessageInfo } from '@gomq/protocol/api/internal'
 import {
   GROUP_SETTING_NAMES,
   GROUP_SETTINGS,

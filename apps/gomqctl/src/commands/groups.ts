@@ -4,7 +4,7 @@ import {
   type MessageSelection,
   type OperationName,
   unfinishedText,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
+import type { UserSettings } from '@gomq/api/internal'
 import { GomqError } from '@gomq/client'
 import { decodeFileText } from '@gomq/protocol'
-import type { UserSettings } from '@gomq/protocol/api/internal'
 import { usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import type { AdminRun } from '../program/command.js'

@@ -1,4 +1,4 @@
-import type { DryRunInput } from '@gomq/protocol/api/internal'
+import type { DryRunInput } from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'

@@ -1,6 +1,6 @@
+import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/api/internal'
+import { parsePosition } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/protocol/api/internal'
-import { parsePosition } from '@gomq/protocol/api/internal'
 import { JOB_ID_PATTERN, JOB_STATES, type JobState, stateNamed, stateWord } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { usageError } from '../output/exit.js'

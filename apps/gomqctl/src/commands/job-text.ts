@@ -1,4 +1,4 @@
-import type { JobCounts, JobInfo } from '@gomq/protocol/api/internal'
+import type { JobCounts, JobInfo } from '@gomq/api/internal'
 import {
   isDueWait,
   isJobEnd,

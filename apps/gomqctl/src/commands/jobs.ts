@@ -1,5 +1,5 @@
+import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/protocol/api/internal'
 import {
   CHILD_FAILURE_RULES,
   groupOfQueue,

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import type { DryRunInput } from '@gomq/protocol/api/internal'
+import type { DryRunInput } from '@gomq/api/internal'
 import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
 import { ask } from '../connecting/admin.js'
 import { Exit, ExitCode } from '../output/exit.js'

@@ -1,5 +1,5 @@
+import type { OperationName, QueueInfo } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { OperationName, QueueInfo } from '@gomq/protocol/api/internal'
 import { queueOf, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'

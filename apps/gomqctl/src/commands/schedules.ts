@@ -1,5 +1,5 @@
+import { durationText, type ScheduleDetails } from '@gomq/api/internal'
 import { GomqError } from '@gomq/client'
-import { durationText, type ScheduleDetails } from '@gomq/protocol/api/internal'
 import { ignoredChange, scheduleOfQueue } from '@gomq/protocol/internal'
 import { type Command, Option } from 'commander'
 import { usageError } from '../output/exit.js'

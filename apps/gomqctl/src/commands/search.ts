@@ -1,4 +1,4 @@
-import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/protocol/api/internal'
+import type { FoundMessage, MessageQuery, SearchPage } from '@gomq/api/internal'
 import { BLOCKED_DUE_MS, isOfQueue, stateWord } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'

@@ -1,4 +1,4 @@
-import type { ClientOwner } from '@gomq/protocol/api/internal'
+import type { ClientOwner } from '@gomq/api/internal'
 import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { type Columns, lagCell, timeCell } from '../output/lists.js'

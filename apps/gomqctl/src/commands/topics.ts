@@ -1,4 +1,4 @@
-import { lostWorkText, sizeText, type TopicLevel, type TopicNumbers } from '@gomq/protocol/api/internal'
+import { lostWorkText, sizeText, type TopicLevel, type TopicNumbers } from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'

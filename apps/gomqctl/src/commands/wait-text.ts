@@ -1,4 +1,4 @@
-import type { JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
 import type { JobWaitReason } from '@gomq/protocol/internal'
 import { printable, timeText } from '../output/format.js'
 import { wrapped } from '../output/table.js'

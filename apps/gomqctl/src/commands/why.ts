@@ -1,6 +1,6 @@
+import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/api/internal'
+import { tenantHoldText } from '@gomq/api/internal'
 import type { FailureDetails } from '@gomq/protocol'
-import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
-import { tenantHoldText } from '@gomq/protocol/api/internal'
 import { isOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'

@@ -1,5 +1,5 @@
+import type { AddedJob, MessageContent, NewJobs } from '@gomq/api/internal'
 import { decodeUtf8, GomqError, MSGPACK_HEADERS, packValue, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
-import type { AddedJob, MessageContent, NewJobs } from '@gomq/protocol/api/internal'
 import { usageError } from '../output/exit.js'
 import type { Notes } from '../output/notes.js'
 import { linesOfFile, returnCheck } from './lines.js'

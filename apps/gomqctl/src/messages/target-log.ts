@@ -1,6 +1,6 @@
+import type { MessageHistory } from '@gomq/api/internal'
 import { GomqError } from '@gomq/client'
 import type { BrokerView } from '@gomq/client/internal'
-import type { MessageHistory } from '@gomq/protocol/api/internal'
 import { groupOfQueue } from '@gomq/protocol/internal'
 import type { ImportedJob } from './exported-message.js'
 

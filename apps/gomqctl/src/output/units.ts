@@ -1,4 +1,4 @@
-import { durationText } from '@gomq/protocol/api/internal'
+import { durationText } from '@gomq/api/internal'
 
 const WORDS: Readonly<Record<string, string>> = { d: 'day', h: 'hour', m: 'minute', s: 'second', ms: 'millisecond' }
 

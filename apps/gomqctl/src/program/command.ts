@@ -6,7 +6,7 @@ import {
   OPERATIONS,
   type OperationName,
   type RequiredRight,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { globalsOf } from '../connecting/globals.js'

@@ -1,4 +1,4 @@
-import type { LogPosition } from '@gomq/protocol/api/internal'
+import type { LogPosition } from '@gomq/api/internal'
 import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError } from 'commander'
 import { ask } from '../connecting/admin.js'

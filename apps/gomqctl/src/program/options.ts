@@ -1,6 +1,6 @@
+import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/api/internal'
 import { type Compression, GomqError } from '@gomq/client'
 import { meansOff, meansOn, validateGroupName, validateTopicFilter, validateTopicName } from '@gomq/protocol'
-import { type LogPosition, parseDuration, parsePosition, parseSize } from '@gomq/protocol/api/internal'
 import { groupOfQueue, queueInOption, SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import { InvalidArgumentError } from 'commander'
 import { usageError } from '../output/exit.js'

@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
+import { durationText } from '@gomq/api/internal'
 import type { GroupMessage } from '@gomq/client'
-import { durationText } from '@gomq/protocol/api/internal'
 import { hasTimeLimit } from '@gomq/protocol/internal'
 import { plainValueOf } from '../messages/plain-value.js'
 import type { Notes } from '../output/notes.js'

@@ -1,4 +1,4 @@
-import type { MessageHistory } from '@gomq/protocol/api/internal'
+import type { MessageHistory } from '@gomq/api/internal'
 import { expect, test } from 'vitest'
 import { historyText } from '../../src/commands/why.js'
 

@@ -1,5 +1,5 @@
+import type { MessageHistory } from '@gomq/api/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
-import type { MessageHistory } from '@gomq/protocol/api/internal'
 import { expect, test } from 'vitest'
 import { TargetLog } from '../../src/messages/target-log.js'
 

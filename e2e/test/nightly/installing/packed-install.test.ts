@@ -234,7 +234,12 @@ describe('the packed tarballs', () => {
     await using broker = await BrokerProcess.start()
     using project = await installedAsInGuide('@gomq/client')
     const lock = JSON.parse(project.read('package-lock.json')) as { packages: Record<string, object> }
-    expect(Object.keys(lock.packages)).toEqual(['', 'node_modules/@gomq/client', 'node_modules/@gomq/protocol'])
+    expect(Object.keys(lock.packages)).toEqual([
+      '',
+      'node_modules/@gomq/api',
+      'node_modules/@gomq/client',
+      'node_modules/@gomq/protocol',
+    ])
 
     project.write('main.mjs', JAVASCRIPT)
     const ran = await project.run(process.execPath, ['main.mjs', broker.url])

@@ -16,6 +16,7 @@ const INSTALLED = {
   '@gomq/sqs': 'packages/sqs',
   '@gomq/console': 'apps/console',
   '@gomq/protocol': 'packages/protocol',
+  '@gomq/api': 'packages/api',
   '@gomq/storage': 'packages/storage',
   gomqctl: 'apps/gomqctl',
   mqtt: 'e2e/node_modules/mqtt',

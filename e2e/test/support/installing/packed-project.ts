@@ -25,6 +25,7 @@ export interface Finished {
 /** The folder of each published package. */
 const FOLDERS = {
   '@gomq/protocol': 'packages/protocol',
+  '@gomq/api': 'packages/api',
   '@gomq/storage': 'packages/storage',
   '@gomq/engine': 'packages/engine',
   '@gomq/mqtt': 'packages/mqtt',

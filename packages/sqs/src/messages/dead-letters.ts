@@ -1,5 +1,5 @@
+import type { CheckedInputOf, TakenItem } from '@gomq/api/internal'
 import { CONTENT_TYPE_HEADER, GomqError } from '@gomq/protocol'
-import type { CheckedInputOf, TakenItem } from '@gomq/protocol/api/internal'
 import type { QueuePort } from '../queue-port.js'
 import { arnOf } from '../queues/addresses.js'
 import { type Queue, queueNamed } from '../queues/queue.js'

@@ -1,4 +1,4 @@
-import type { TakenItem } from '@gomq/protocol/api/internal'
+import type { TakenItem } from '@gomq/api/internal'
 import { brokenRuleOf, type MessageAttribute } from './message-attributes.js'
 
 /** Holds a {@link Note} as JSON. A plain message needs none. */

@@ -1,5 +1,5 @@
+import type { ReceiptAnswer, SettleItem } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { ReceiptAnswer, SettleItem } from '@gomq/protocol/api/internal'
 import type { Action } from '../action.js'
 import { VISIBILITY_SEC_MAX } from '../limits.js'
 import type { QueuePort } from '../queue-port.js'

@@ -1,4 +1,4 @@
-import type { CheckedInputOf } from '@gomq/protocol/api/internal'
+import type { CheckedInputOf } from '@gomq/api/internal'
 import { TENANT_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Call } from '../action.js'
 import { md5, sha256 } from '../digest.js'

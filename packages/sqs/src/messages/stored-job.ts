@@ -1,5 +1,5 @@
+import type { AnswerOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { AnswerOf } from '@gomq/protocol/api/internal'
 import type { QueuePort } from '../queue-port.js'
 
 /** A job with its payload cut; undefined if the broker refuses. That must not fail an action that has taken effect. */

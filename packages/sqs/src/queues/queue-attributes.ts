@@ -1,5 +1,5 @@
+import type { SomeGroupSettings } from '@gomq/api/internal'
 import { GROUP_ACK_TIMEOUT_MS_MIN, GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
-import type { SomeGroupSettings } from '@gomq/protocol/api/internal'
 import { DELAY_SEC_MAX, MESSAGE_BYTES_MAX, VISIBILITY_SEC_MAX, WAIT_SEC_MAX } from '../limits.js'
 import { SqsError, shortened } from '../sqs-error.js'
 import { isFifo } from './addresses.js'

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { parsePublish } from '../../../../apps/broker/src/node/admin/messages/publish-request.js'
 import { globalOptions } from '../../../../apps/gomqctl/src/program/global-options.js'
 import { oneTopic } from '../../../../apps/gomqctl/src/program/options.js'
-import { topicFilters } from '../../../../packages/protocol/src/api/field.js'
+import { topicFilters } from '../../../../packages/api/src/field.js'
 import { validateTopicFilter, validateTopicName } from '../../../../packages/protocol/src/index.js'
 import { hostileText, SeededRandom } from '../../../../packages/protocol/src/testing/index.js'
 

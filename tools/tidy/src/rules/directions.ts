@@ -32,13 +32,12 @@ export const directions: Rule = (tree) => {
             '/testing',
             '/internal',
             '/node/internal',
-            '/api/internal',
             '/testing/internal',
             '/archive/internal',
           ].includes(entryPoint)
         )
           refuse(
-            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './api/internal', './testing/internal' and './archive/internal'`,
+            `'${specifier}' reaches into a package; its entry points are '.', './node', './admin', './otel', './microservices', './postgres', './testing', './internal', './node/internal', './testing/internal' and './archive/internal'`,
           )
         if (allowed !== undefined && !allowed.includes(ours))
           refuse(`'${specifier}': ${file.home} knows only ${allowed.join(', ') || 'itself'}`)

@@ -9,7 +9,7 @@ const EXPORT =
 const DOCUMENTED = /^\*\/\s*(?:@(?:(?!\nexport )[\s\S])*)?$/
 
 /** The files of admin operations. An operation has its `summary` in place of a doc comment. */
-const OPERATIONS = /^packages\/protocol\/src\/api\/operations\//
+const OPERATIONS = /^packages\/api\/src\/operations\//
 
 /** Every export has a doc comment directly above it that says what it does. Overloads share the first comment. */
 export const documented: Rule = (tree) => {

@@ -15,6 +15,6 @@ export const routes: Rule = (tree) =>
       [...text.matchAll(ROUTE)].map(({ index }) => ({
         path,
         line: lineAt(text, index),
-        message: 'a route written by hand; name an operation of packages/protocol/src/api',
+        message: 'a route written by hand; name an operation of packages/api/src',
       })),
     )

@@ -1,5 +1,5 @@
+import type { BrokerInfo, ClusterInfo } from '@gomq/api/internal'
 import type { BrokerStatus } from '@gomq/cluster'
-import type { BrokerInfo, ClusterInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../broker.js'
 import { StatsHistory } from '../../measuring/stats-history.js'
 import { GOMQ_VERSION, GOMQCTL_VERSION } from '../version.js'

@@ -1,5 +1,5 @@
+import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/api/internal'
 import { type ErrorCode, GomqError } from '@gomq/protocol'
-import type { AnswerOf, CheckedInputOf, OperationName } from '@gomq/protocol/api/internal'
 import type { PublishRequest } from './messages/publish-request.js'
 import type { Requester } from './requester.js'
 import type { RequestMemory } from './stored-change.js'

@@ -1,4 +1,4 @@
-import type { OperationName } from '@gomq/protocol/api/internal'
+import type { OperationName } from '@gomq/api/internal'
 import type { Broker } from '../../broker.js'
 import { commandAnswer } from './command-answer.js'
 

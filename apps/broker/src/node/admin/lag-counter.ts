@@ -1,6 +1,6 @@
+import type { Backlog } from '@gomq/api/internal'
 import type { SubscriptionView } from '@gomq/engine'
 import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
-import type { Backlog } from '@gomq/protocol/api/internal'
 import type { Log } from '@gomq/storage'
 import type { Broker } from '../../broker.js'
 import { LongWork } from './long-work.js'

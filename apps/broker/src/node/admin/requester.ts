@@ -1,7 +1,7 @@
+import type { RequiredRight } from '@gomq/api/internal'
 import { allowAll, type Identity, type UserAuthorizer } from '@gomq/engine'
 import { Principal, type Right } from '@gomq/engine/internal'
 import { GomqError, invariant } from '@gomq/protocol'
-import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 
 /** Rights that the route itself must check, since only it knows the topics. */

@@ -1,3 +1,4 @@
+import type { CheckedInputOf } from '@gomq/api/internal'
 import type { Schedule } from '@gomq/engine'
 import {
   Attribute,
@@ -11,7 +12,6 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import type { CheckedInputOf } from '@gomq/protocol/api/internal'
 import { groupOfQueue, NO_PRODUCER, queueOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../broker.js'

@@ -1,7 +1,7 @@
+import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/api/internal'
 import type { Schedule } from '@gomq/engine'
 import { type AnsweredSchedule, mayChangeSchedule, maySeeSchedule, scheduleGuard } from '@gomq/engine/internal'
 import { GomqError, topicOf } from '@gomq/protocol'
-import { type CheckedInputOf, refuse, type ScheduleDetails } from '@gomq/protocol/api/internal'
 import {
   groupOfQueue,
   hasNextRun,

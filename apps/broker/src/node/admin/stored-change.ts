@@ -1,7 +1,7 @@
+import type { OperationName } from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
 import type { Reply } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
-import type { OperationName } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../broker.js'
 import { commandAnswer } from './command-answer.js'
 

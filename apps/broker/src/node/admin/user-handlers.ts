@@ -1,13 +1,7 @@
 import { randomBytes } from 'node:crypto'
+import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api/internal'
 import { ANONYMOUS, type Role, type Token, type User, type UserChange, type Users } from '@gomq/engine'
 import { GomqError } from '@gomq/protocol'
-import {
-  type CheckedPage,
-  type NewUser,
-  permissionsIn,
-  type TokenInfo,
-  type UserInfo,
-} from '@gomq/protocol/api/internal'
 import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
 import { generatedPassword, secretOfGenerated, secretOfToken } from '../users/secrets.js'

@@ -1,6 +1,6 @@
+import { REPLICAS_MAX } from '@gomq/api/internal'
 import { defaultCountMax, TABLES, type TableName } from '@gomq/engine/internal'
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
-import { REPLICAS_MAX } from '@gomq/protocol/api/internal'
 import { DEDUPE_IDS_LIMIT, HTTP_CONNECTIONS_MAX, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import { MEMORY_BYTES_MIN, type MemoryPlan } from '../../memory-plan.js'
 import type { Configuration } from './configuration.js'

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
+import { durationText, parseDuration, parseSize, sizeText } from '@gomq/api/internal'
 import {
   decodeFileText,
   decodePasswordFile,
@@ -10,7 +11,6 @@ import {
   validateTopicFilter,
   withoutLineEnd,
 } from '@gomq/protocol'
-import { durationText, parseDuration, parseSize, sizeText } from '@gomq/protocol/api/internal'
 import { homePath } from '@gomq/protocol/node'
 
 /**

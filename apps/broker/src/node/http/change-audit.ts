@@ -1,4 +1,4 @@
-import { OPERATIONS } from '@gomq/protocol/api/internal'
+import { OPERATIONS } from '@gomq/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { FastifyRequest } from 'fastify'
 import { logChange } from '../../audited-change.js'

@@ -1,5 +1,5 @@
+import type { RequiredRight } from '@gomq/api/internal'
 import { InvariantError } from '@gomq/protocol'
-import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
 import { isAudited } from '../../audited-change.js'
 import type { BrokerLog } from '../../broker-log.js'

@@ -5,8 +5,8 @@ import {
   type IncomingHttpHeaders,
   type IncomingMessage,
 } from 'node:http'
+import type { RequiredRight } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { RequiredRight } from '@gomq/protocol/api/internal'
 import { errorMessage } from '@gomq/protocol/internal'
 import { CertificateError, TlsAgent } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'

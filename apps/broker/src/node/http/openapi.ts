@@ -1,5 +1,5 @@
-import type { JsonSchema, RequiredRight } from '@gomq/protocol/api/internal'
-import { bodySchema, type FieldTable } from '@gomq/protocol/api/internal'
+import type { JsonSchema, RequiredRight } from '@gomq/api/internal'
+import { bodySchema, type FieldTable } from '@gomq/api/internal'
 import { GOMQ_VERSION } from '../version.js'
 import { PROBLEM_SCHEMA, PROBLEM_TYPE } from './problem.js'
 import type { Route, RouteAnswer } from './route.js'

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
+import { type FieldTable, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { type FieldTable, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/protocol/api/internal'
 import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX, secondsWarning } from '@gomq/protocol/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../admin/handler.js'

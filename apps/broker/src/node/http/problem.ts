@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http'
 import { performance } from 'node:perf_hooks'
+import { type JsonSchema, objectSchema } from '@gomq/api/internal'
 import { ERROR_TABLE, type ErrorCode, GomqError, InvariantError } from '@gomq/protocol'
-import { type JsonSchema, objectSchema } from '@gomq/protocol/api/internal'
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
 import { pacedLog } from '../../paced-log.js'

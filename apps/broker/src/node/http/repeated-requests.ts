@@ -1,7 +1,7 @@
 import { createHash, createHmac } from 'node:crypto'
+import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/api/internal'
 import { withheldAnswer } from '@gomq/engine/internal'
 import { decodeUtf8, type ErrorCode, encodeUtf8, GomqError } from '@gomq/protocol'
-import { type Field, KEYED_METHODS_HEADER, KEYS_SINCE_HEADER } from '@gomq/protocol/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../broker.js'
 import type { Grant, Requester } from '../admin/requester.js'

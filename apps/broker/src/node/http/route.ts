@@ -1,4 +1,4 @@
-import type { FieldTable, JsonSchema, RequiredRight } from '@gomq/protocol/api/internal'
+import type { FieldTable, JsonSchema, RequiredRight } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { RequestMemory } from '../admin/stored-change.js'
 

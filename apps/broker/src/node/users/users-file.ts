@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
+import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/api/internal'
 import type { Role, User } from '@gomq/engine'
 import { decodeFileText, GomqError, parseJsonFile } from '@gomq/protocol'
-import { OPERATIONS, oneOf, parseFields, permissionsIn, refuse, text } from '@gomq/protocol/api/internal'
 import { passwordIn } from './password-file.js'
 
 const ROLE_FIELDS = OPERATIONS.setRole.input

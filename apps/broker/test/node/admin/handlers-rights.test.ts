@@ -1,3 +1,4 @@
+import { OPERATIONS, type OperationName, requestOf } from '@gomq/api/internal'
 import { PACKET_RIGHTS } from '@gomq/engine/internal'
 import {
   type EngineRequest,
@@ -7,7 +8,6 @@ import {
   REPLY_TO_HEADER,
   type SchedreqPacket,
 } from '@gomq/protocol'
-import { OPERATIONS, type OperationName, requestOf } from '@gomq/protocol/api/internal'
 import type { JobreqPacket, QueuereqPacket } from '@gomq/protocol/internal'
 import { connectPacket } from '@gomq/protocol/testing'
 import { pino } from 'pino'

@@ -7,7 +7,7 @@ import {
   OPERATIONS,
   type OperationName,
   readTimesOf,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import { abortSignal, checkOptions, refuse, refuseOthers, warnOfSeconds, warnOfUndefined } from '../option-rules.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto'
-import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
 import {
   type AnswerOf,
   type EntryOf,
@@ -11,7 +10,8 @@ import {
   type OperationName,
   type Page,
   requestOf,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
+import { GomqError, type PlainCredentials, type TlsCredentials } from '@gomq/protocol'
 import { asRepeatable, repeatAdvice } from '../../session/repeatable.js'
 import { abortError, onAbort } from '../abort.js'
 import { operationRefusal } from '../older-brokers.js'

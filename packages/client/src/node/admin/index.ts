@@ -47,7 +47,7 @@ export type {
   Troubles,
   UserInfo,
   WaitingMessageInfo,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 export { type Admin, type AdminOptions, admin } from './admin.js'
 export type { DryRunOptions } from './admin-calls.js'
 export type { CallOptions } from './admin-transport.js'

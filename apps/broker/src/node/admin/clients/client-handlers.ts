@@ -1,5 +1,5 @@
+import type { ClientInfo, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
 import { type ClientView, partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
-import type { ClientInfo, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LagCounter } from '../lag-counter.js'

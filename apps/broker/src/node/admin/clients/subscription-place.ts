@@ -1,5 +1,5 @@
+import { refuse } from '@gomq/api/internal'
 import { decodeUtf8 } from '@gomq/protocol'
-import { refuse } from '@gomq/protocol/api/internal'
 
 /** A position in the list of subscriptions. */
 export interface SubscriptionPlace {

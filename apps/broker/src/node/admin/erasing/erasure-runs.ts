@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
+import type { Erasure, ErasureQuery } from '@gomq/api/internal'
 import { hashOfMessageKey, type StoredErasure } from '@gomq/engine/internal'
 import { commonFilter, GomqError } from '@gomq/protocol'
-import type { Erasure, ErasureQuery } from '@gomq/protocol/api/internal'
 import { errorMessage } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'

@@ -1,3 +1,4 @@
+import type { ErasureResult } from '@gomq/api/internal'
 import { DEAD_LETTER_HEADERS, endOfWaitIn, jobsInSnapshot, resultsIn } from '@gomq/engine/internal'
 import {
   BATCH_RECORDS_MAX,
@@ -17,7 +18,6 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import type { ErasureResult } from '@gomq/protocol/api/internal'
 import { isOfQueue, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'

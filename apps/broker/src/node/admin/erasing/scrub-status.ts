@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
+import type { ScrubStatus } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import type { ScrubStatus } from '@gomq/protocol/api/internal'
 import { sleep } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 

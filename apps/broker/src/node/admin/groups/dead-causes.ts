@@ -1,7 +1,7 @@
+import { type DeadCause, type DeadLetterInfo, type DeadSelection, errorKindOf } from '@gomq/api/internal'
 import type { DeadMessageView } from '@gomq/engine'
 import { checkReadsGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { type DeadCause, type DeadLetterInfo, type DeadSelection, errorKindOf } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'

@@ -1,7 +1,7 @@
+import type { DeadLetterInfo } from '@gomq/api/internal'
 import { DEAD_LETTER_HEADERS, type DeadMessageView } from '@gomq/engine'
 import { maySeeMessage } from '@gomq/engine/internal'
 import { type Offset, topicOf } from '@gomq/protocol'
-import type { DeadLetterInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'

@@ -1,6 +1,6 @@
+import { type GroupInfo, type MissingGroup, refuse } from '@gomq/api/internal'
 import { checkSetsGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { type GroupInfo, type MissingGroup, refuse } from '@gomq/protocol/api/internal'
 import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'

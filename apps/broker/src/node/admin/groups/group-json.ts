@@ -1,6 +1,6 @@
+import type { Backlog, GroupInfo } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
 import { maySeeConsumers, visibleChange } from '@gomq/engine/internal'
-import type { Backlog, GroupInfo } from '@gomq/protocol/api/internal'
 import type { LagCounter } from '../lag-counter.js'
 import type { Requester } from '../requester.js'
 import { waitsJson } from '../waits/wait-json.js'

@@ -1,5 +1,5 @@
+import type { LogPosition } from '@gomq/api/internal'
 import { baseOffsetOf, GomqError, isExpired, type Offset, topicMatches, topicOf } from '@gomq/protocol'
-import type { LogPosition } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 

@@ -1,6 +1,6 @@
+import type { Backlog } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
 import type { JobsView } from '@gomq/engine/internal'
-import type { Backlog } from '@gomq/protocol/api/internal'
 import type { QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { LagCounter } from '../lag-counter.js'

@@ -1,5 +1,5 @@
+import type { MessageSelection } from '@gomq/api/internal'
 import type { Offset } from '@gomq/protocol'
-import type { MessageSelection } from '@gomq/protocol/api/internal'
 import { immediate } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import { givenBy } from '../given-by.js'

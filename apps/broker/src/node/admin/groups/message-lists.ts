@@ -1,6 +1,6 @@
+import type { CheckedPage, MessagePlace } from '@gomq/api/internal'
 import { checkReadsGroup, maySeeStored } from '@gomq/engine/internal'
 import type { ListedMessage, ListreqPacket, Offset } from '@gomq/protocol'
-import type { CheckedPage, MessagePlace } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'

@@ -1,4 +1,4 @@
-import type { SomeGroupSettings } from '@gomq/protocol/api/internal'
+import type { SomeGroupSettings } from '@gomq/api/internal'
 import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
 import type { Requester } from '../requester.js'
 

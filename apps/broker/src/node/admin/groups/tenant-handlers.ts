@@ -1,5 +1,5 @@
+import { refuse } from '@gomq/api/internal'
 import type { TenantInfo } from '@gomq/protocol'
-import { refuse } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'

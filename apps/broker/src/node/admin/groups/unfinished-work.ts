@@ -1,7 +1,7 @@
+import type { LostWork, PurgeResult, Unfinished } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
 import { maySeeGroup, type Removal } from '@gomq/engine/internal'
 import { GomqError, type Offset } from '@gomq/protocol'
-import type { LostWork, PurgeResult, Unfinished } from '@gomq/protocol/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LagCounter } from '../lag-counter.js'

@@ -1,7 +1,7 @@
+import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
 import { checkWorksIn, type ReceiptErrors, type Settlement, type Taken } from '@gomq/engine/internal'
 import { DeliveredRecords, GomqError, packValue } from '@gomq/protocol'
-import type { InvalidItem, ReceiptAnswers, SettleItem, TakenItem } from '@gomq/protocol/api/internal'
 import {
   isOfQueue,
   JOB_HEADER,

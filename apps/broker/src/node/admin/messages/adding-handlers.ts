@@ -1,7 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto'
+import { type AddedJob, type CheckedInputOf, mapJobs, refuse } from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
 import { RECORD_HEADERS_MAX } from '@gomq/protocol'
-import { type AddedJob, type CheckedInputOf, mapJobs, refuse } from '@gomq/protocol/api/internal'
 import {
   isOfQueue,
   JOB_HEADER,

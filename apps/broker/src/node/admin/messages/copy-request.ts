@@ -1,5 +1,5 @@
+import { type Fields, required, topicName, wholeNumber } from '@gomq/api/internal'
 import { GomqError, type Offset, topicOf } from '@gomq/protocol'
-import { type Fields, required, topicName, wholeNumber } from '@gomq/protocol/api/internal'
 import { JOB_HEADER } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import type { MessageHistory } from '@gomq/api/internal'
 import { endOfWaitIn } from '@gomq/engine/internal'
 import {
   appendTimeMsOf,
@@ -14,7 +15,6 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import type { MessageHistory } from '@gomq/protocol/api/internal'
 import { EVENTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'

@@ -1,4 +1,4 @@
-import type { FailedAttempt } from '@gomq/protocol/api/internal'
+import type { FailedAttempt } from '@gomq/api/internal'
 import { partsOfProcess } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'

@@ -1,6 +1,6 @@
+import type { FoundJob, FoundMessage } from '@gomq/api/internal'
 import { DEAD_LETTER_HEADERS, type JobDetails } from '@gomq/engine/internal'
 import { appendTimeMsOf, type DecodedRecord } from '@gomq/protocol'
-import type { FoundJob, FoundMessage } from '@gomq/protocol/api/internal'
 import { jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'

@@ -1,4 +1,4 @@
-import { type JobChoice, type JobOwner, refuse } from '@gomq/protocol/api/internal'
+import { type JobChoice, type JobOwner, refuse } from '@gomq/api/internal'
 import { groupOfQueue, type JobreqPacket } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 

@@ -1,7 +1,7 @@
+import type { FailedAttempt, JobChoice, JobInfo } from '@gomq/api/internal'
 import type { Commands } from '@gomq/engine'
 import type { JobDetails } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
-import type { FailedAttempt, JobChoice, JobInfo } from '@gomq/protocol/api/internal'
 import type { ListedJob, LoggedLine } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'

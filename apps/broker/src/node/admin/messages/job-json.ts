@@ -1,6 +1,6 @@
+import type { JobInfo } from '@gomq/api/internal'
 import type { JobDetails } from '@gomq/engine/internal'
 import { jsonOf, unpackValue } from '@gomq/protocol'
-import type { JobInfo } from '@gomq/protocol/api/internal'
 import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol/internal'
 import { messageJson, withShortValue } from './message-json.js'
 import { storedRecords } from './stored-records.js'

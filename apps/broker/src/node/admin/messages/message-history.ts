@@ -1,3 +1,4 @@
+import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/api/internal'
 import { type MessageStanding, partsOfSessionKey, SCHEDULE_HEADERS } from '@gomq/engine'
 import { maySeeConsumers, maySeeGroup, maySeeMessage } from '@gomq/engine/internal'
 import {
@@ -10,7 +11,6 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import type { DeadLetterInfo, MessageHistory, MessageInGroup } from '@gomq/protocol/api/internal'
 import { isOfQueue, publishedTopicOf, shortTopicOf, tenantOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ownKeys } from '../clients/client-handlers.js'

@@ -1,3 +1,4 @@
+import type { MessageJson } from '@gomq/api/internal'
 import {
   Attribute,
   attributesOf,
@@ -12,7 +13,6 @@ import {
   ttlMsOf,
   unpackValue,
 } from '@gomq/protocol'
-import type { MessageJson } from '@gomq/protocol/api/internal'
 
 const BAD_VALUE = { value: null, encoding: 'bad' } as const
 

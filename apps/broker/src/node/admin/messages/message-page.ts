@@ -1,5 +1,5 @@
+import type { MessageJson, MessagePage } from '@gomq/api/internal'
 import { GomqError, inflatedBatchBytesOf, isExpired, nextOffsetOf, type Offset } from '@gomq/protocol'
-import type { MessageJson, MessagePage } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'

@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import type { FoundMessage } from '@gomq/api/internal'
 import {
   appendTimeMsOf,
   baseOffsetOf,
@@ -13,7 +14,6 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import type { FoundMessage } from '@gomq/protocol/api/internal'
 import {
   isOfQueue,
   type JobState,

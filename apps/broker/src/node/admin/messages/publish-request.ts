@@ -1,3 +1,16 @@
+import {
+  bodySchema,
+  CONTENT_FIELDS,
+  DEDUPE_FIELDS,
+  type Field,
+  isUnicode,
+  oneOf,
+  type Parsed,
+  parseFields,
+  type RequiredField,
+  refuse,
+  TOPIC_FIELDS,
+} from '@gomq/api/internal'
 import { sessionKeyOf, type Users } from '@gomq/engine'
 import { refusalToAsk } from '@gomq/engine/internal'
 import {
@@ -19,19 +32,6 @@ import {
   stampProducer,
   utf8Bytes,
 } from '@gomq/protocol'
-import {
-  bodySchema,
-  CONTENT_FIELDS,
-  DEDUPE_FIELDS,
-  type Field,
-  isUnicode,
-  oneOf,
-  type Parsed,
-  parseFields,
-  type RequiredField,
-  refuse,
-  TOPIC_FIELDS,
-} from '@gomq/protocol/api/internal'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'

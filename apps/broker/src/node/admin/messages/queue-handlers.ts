@@ -1,6 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine/internal'
-import type { DelayOptions } from '@gomq/protocol'
 import {
   errorKindOf,
   type JobCounts,
@@ -12,7 +10,9 @@ import {
   type JobUpdateInput,
   type QueueInfo,
   refuse,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
+import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine/internal'
+import type { DelayOptions } from '@gomq/protocol'
 import type { JobUpdate } from '@gomq/protocol/internal'
 import {
   isJobEnd,

@@ -1,5 +1,5 @@
+import type { DiskShare } from '@gomq/api/internal'
 import { type Keeper, maySeeGroup, maySeeReader } from '@gomq/engine/internal'
-import type { DiskShare } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'

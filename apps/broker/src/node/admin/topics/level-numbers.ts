@@ -1,6 +1,6 @@
+import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
 import { maySeeReader, type Reader } from '@gomq/engine/internal'
 import { filtersOverlap } from '@gomq/protocol'
-import type { TopicLevel, TopicNumbers } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 import { type Census, type CountedTopic, publishedTopicOf } from './topic-census.js'

@@ -1,7 +1,7 @@
+import type { CheckedInputOf, PolicyInfo } from '@gomq/api/internal'
 import type { PolicyView } from '@gomq/engine'
 import { maySeeGroup } from '@gomq/engine/internal'
 import { GomqError, RETENTION_DEFAULTS, type RetentionPolicy, validatePolicy } from '@gomq/protocol'
-import type { CheckedInputOf, PolicyInfo } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
 import { lostWork } from '../groups/unfinished-work.js'

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
+import type { TopicInfo, TopicLevel } from '@gomq/api/internal'
 import { DELAYED_PREFIX, type Offset } from '@gomq/protocol'
-import type { TopicInfo, TopicLevel } from '@gomq/protocol/api/internal'
 import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'

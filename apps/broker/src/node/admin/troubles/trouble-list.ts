@@ -1,5 +1,5 @@
+import type { Trouble } from '@gomq/api/internal'
 import { maySeeGroup } from '@gomq/engine/internal'
-import type { Trouble } from '@gomq/protocol/api/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'

@@ -1,6 +1,6 @@
+import { durationText, type Trouble } from '@gomq/api/internal'
 import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { JobsView } from '@gomq/engine/internal'
-import { durationText, type Trouble } from '@gomq/protocol/api/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { MeasuredGroup } from '../groups/measured-group.js'
 import { unhandledJobs } from '../waits/unhandled-jobs.js'

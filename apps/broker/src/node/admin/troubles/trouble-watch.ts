@@ -1,4 +1,4 @@
-import type { Trouble } from '@gomq/protocol/api/internal'
+import type { Trouble } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { RecentGrowth } from '../../../measuring/recent-growth.js'

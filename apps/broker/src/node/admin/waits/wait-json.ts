@@ -1,4 +1,4 @@
-import type { JobInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobInfo, QueueWaitInfo } from '@gomq/api/internal'
 import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'

@@ -1,4 +1,4 @@
-import type { JobWaitInfo, QueueWaitInfo } from '@gomq/protocol/api/internal'
+import type { JobWaitInfo, QueueWaitInfo } from '@gomq/api/internal'
 import {
   type JobWaitFacts,
   type JobWaitReason,

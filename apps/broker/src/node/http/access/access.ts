@@ -1,6 +1,6 @@
+import type { RequiredRight } from '@gomq/api/internal'
 import { type Identity, UserAuthorizer } from '@gomq/engine'
 import { decodeUtf8, GomqError, type PlainCredentials } from '@gomq/protocol'
-import type { RequiredRight } from '@gomq/protocol/api/internal'
 import type { FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import type { Authentication, Claim } from '../../../clients/authentication.js'

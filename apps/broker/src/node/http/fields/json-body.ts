@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
+import { OPERATIONS } from '@gomq/api/internal'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
-import { OPERATIONS } from '@gomq/protocol/api/internal'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { HeldBytes } from './held-bytes.js'
 

@@ -1,5 +1,5 @@
+import { type FieldTable, type Parsed, parseFields } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { type FieldTable, type Parsed, parseFields } from '@gomq/protocol/api/internal'
 import type { FastifyRequest } from 'fastify'
 
 /**

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { type Field, refuse } from '@gomq/api/internal'
 import { KEY_PRODUCER_EPOCH } from '@gomq/engine'
 import {
   Attribute,
@@ -15,7 +16,6 @@ import {
   ttlMsOf,
   withHoles,
 } from '@gomq/protocol'
-import { type Field, refuse } from '@gomq/protocol/api/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 

@@ -1,11 +1,5 @@
+import { countSchema, type JsonSchema, objectSchema, PUBLISH_COPY_ENDPOINT, PUBLISH_ENDPOINT } from '@gomq/api/internal'
 import { GomqError, randomIdentity } from '@gomq/protocol'
-import {
-  countSchema,
-  type JsonSchema,
-  objectSchema,
-  PUBLISH_COPY_ENDPOINT,
-  PUBLISH_ENDPOINT,
-} from '@gomq/protocol/api/internal'
 import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { systemRandom } from '@gomq/protocol/node'
 import type { FastifyReply, FastifyRequest } from 'fastify'

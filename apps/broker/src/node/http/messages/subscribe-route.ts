@@ -1,5 +1,4 @@
-import { FILTERS_PER_SUBSCRIBE_MAX, type Offset, type StartPosition } from '@gomq/protocol'
-import type { JsonSchema } from '@gomq/protocol/api/internal'
+import type { JsonSchema } from '@gomq/api/internal'
 import {
   type Field,
   MESSAGE,
@@ -9,7 +8,8 @@ import {
   required,
   SUBSCRIBE_ENDPOINT,
   topicFilters,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
+import { FILTERS_PER_SUBSCRIBE_MAX, type Offset, type StartPosition } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
 import type { HeldBytes } from '../fields/held-bytes.js'

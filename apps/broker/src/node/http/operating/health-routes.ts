@@ -1,4 +1,4 @@
-import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/protocol/api/internal'
+import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'

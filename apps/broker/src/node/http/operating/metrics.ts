@@ -1,4 +1,4 @@
-import type { Trouble } from '@gomq/protocol/api/internal'
+import type { Trouble } from '@gomq/api/internal'
 import type { RunOutcome } from '@gomq/protocol/internal'
 import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'

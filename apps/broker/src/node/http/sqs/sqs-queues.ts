@@ -1,6 +1,6 @@
+import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
 import { maySeeGroup, noSuchGroup } from '@gomq/engine/internal'
 import { GomqError, type GroupSettings } from '@gomq/protocol'
-import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/protocol/api/internal'
 import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
 import type { QueuePort } from '@gomq/sqs/internal'
 import type { Broker } from '../../../broker.js'

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import type { ReceiptAnswer, TakenItem } from '@gomq/protocol/api/internal'
+import type { ReceiptAnswer, TakenItem } from '@gomq/api/internal'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { basic, call, get, itemsOf, publish, publishEach, put } from '../../../harness/http-client.js'

@@ -1,4 +1,4 @@
-import { topicFilters } from '@gomq/protocol/api/internal'
+import { topicFilters } from '@gomq/api/internal'
 import type { FastifyRequest } from 'fastify'
 import { expect, test } from 'vitest'
 import { parseQuery } from '../../../../src/node/http/fields/query.js'

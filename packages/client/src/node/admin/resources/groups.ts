@@ -1,5 +1,4 @@
 import { isDate } from 'node:util/types'
-import type { TenantChange, TenantInfo } from '@gomq/protocol'
 import type {
   CancelResult,
   ConsumerInfo,
@@ -13,7 +12,8 @@ import type {
   SeekResult,
   SomeGroupSettings,
   WaitingMessageInfo,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
+import type { TenantChange, TenantInfo } from '@gomq/protocol'
 import { validateTenantChange } from '@gomq/protocol/internal'
 import { type AdminCalls, type DryRunOptions, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'

@@ -6,7 +6,7 @@ import type {
   MessageHistory,
   MessageJson,
   MessageQuery,
-} from '@gomq/protocol/api/internal'
+} from '@gomq/api/internal'
 import type { AdminCalls, DryRunOptions } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
 

@@ -1,0 +1,160 @@
+import { type RetentionPolicy, TOMBSTONE_MS_DEFAULT } from '@gomq/protocol'
+import { flag, oneOf, required, topicFilter } from '../field.js'
+import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import type { Converted, DryRunInput, Operation } from '../operation.js'
+import { type Amount, amount } from '../parts/amount.js'
+import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
+import { boolean, count, either, literal, nullable, object, optional, string } from '../shape.js'
+import { parseDuration, parseSize } from '../units.js'
+
+/** A retention policy, and how far it has removed. */
+export interface PolicyInfo extends RetentionPolicy {
+  /** Batches of its topics that end at this offset or below are removed, unless they are retained. */
+  readonly before: number
+  /** A group without consumers that keeps messages which `isAckedRemoved` would remove. */
+  readonly keptFor?: string
+  /** Whether you may change the policy; only in a list. */
+  readonly mayChange?: boolean
+}
+
+const POLICY = object<PolicyInfo>({
+  filter: string(),
+  maxAgeMs: nullable(count('Milliseconds that messages are kept; null: no limit.')),
+  maxBytes: nullable(count('Bytes kept; null: no limit.')),
+  maxCount: nullable(count('Messages kept; null: no limit.')),
+  isAckedRemoved: boolean(),
+  keepAckedMs: optional(
+    count('Milliseconds to keep acknowledged messages, counted from when they were stored. Missing: not set.'),
+  ),
+  isCompacted: boolean(),
+  tombstoneMs: count('Milliseconds that the empty last message of a key is kept at least.'),
+  before: count('Batches of its topics that end at this offset or below are removed, unless they are retained.'),
+  keptFor: optional(
+    string(
+      'A group without consumers whose backlog prevents `isAckedRemoved` from removing messages, if there is one.',
+    ),
+  ),
+  mayChange: optional(boolean('Whether you may change the policy; only in a list.')),
+})
+
+const FILTER = topicFilter('The policy with exactly this filter.')
+
+export const listPolicies: Listing<{ readonly filter?: string | undefined }, PolicyInfo> = {
+  method: 'GET',
+  path: '/v1/policies',
+  right: 'user',
+  summary: 'Retention policies with their floors, by filter; or only the one with the given filter.',
+  input: { ...PAGE_BY_NAME, filter: FILTER },
+  answer: { description: 'A page of policies.', shape: page(POLICY) },
+  problems: [404],
+}
+
+/** What a policy keeps. Without a limit, messages stay for ever. */
+export interface PolicySettings {
+  /** Milliseconds, or a duration such as `'7d'`. */
+  readonly maxAgeMs?: Amount | undefined
+  /** For all its topics together: bytes, or a size such as `'1GiB'`. */
+  readonly maxBytes?: Amount | undefined
+  /** For all its topics together. */
+  readonly maxCount?: Amount | undefined
+  /** Removes a message once every group and durable subscription is done with it. */
+  readonly isAckedRemoved?: boolean | undefined
+  /**
+   * Removes a message once every group and durable subscription is done with it, and it is at least this old:
+   * milliseconds, or a duration such as `'7d'`. It never removes unfinished work. Implies `isAckedRemoved`.
+   */
+  readonly keepAckedMs?: Amount | undefined
+  /** Keeps only the last message of each topic and key. */
+  readonly isCompacted?: boolean | undefined
+  /** How long the empty last message of a key is kept at least: milliseconds, or a duration. */
+  readonly tombstoneMs?: Amount | undefined
+}
+
+/** What a policy would remove. */
+export interface PolicyPreview extends LostWork {
+  readonly dryRun: true
+  /** Messages below this offset would be removed. */
+  readonly before: number
+  /** Bytes that would be removed. */
+  readonly deadBytes: number
+  /** Bytes of its topics that would stay. */
+  readonly liveBytes: number
+}
+
+type PolicyInput = PolicySettings & DryRunInput & { readonly filter: string }
+
+export const setPolicy: Operation<
+  PolicyInput,
+  PolicyInfo | PolicyPreview,
+  Converted<PolicyInput, 'maxAgeMs' | 'maxBytes' | 'maxCount' | 'keepAckedMs' | 'tombstoneMs'>
+> = {
+  method: 'PUT',
+  path: '/v1/policies',
+  right: 'manage',
+  summary: 'Stores a retention policy, and replaces one with the same filter. Answers when the change is committed.',
+  input: {
+    filter: required(topicFilter('The topics that the policy governs.')),
+    maxAgeMs: amount(
+      1,
+      parseDuration,
+      "a duration such as '7d' or '12h', or milliseconds",
+      'Time that messages are kept.',
+    ),
+    maxBytes: amount(
+      1,
+      parseSize,
+      "a size such as '1GiB', or bytes",
+      'Bytes kept, of all topics of the policy together.',
+    ),
+    maxCount: amount(
+      1,
+      (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
+      'a whole number',
+      'Messages kept, of all topics of the policy together.',
+    ),
+    isAckedRemoved: oneOf(
+      [true, false],
+      'Whether messages are removed once every durable subscription has them.',
+      false,
+    ),
+    keepAckedMs: amount(
+      1,
+      parseDuration,
+      "a duration such as '7d' or '12h', or milliseconds",
+      'Messages are removed once they are acknowledged and also this old. Implies `isAckedRemoved`.',
+    ),
+    isCompacted: oneOf([true, false], 'Whether only the last message of each topic and key is kept.', false),
+    tombstoneMs: amount(
+      0,
+      parseDuration,
+      "a duration such as '24h', or milliseconds",
+      `Time that the empty last message of a key is kept at least; ${TOMBSTONE_MS_DEFAULT} by default.`,
+    ),
+    dryRun: flag('Only reports what the policy would remove.'),
+  },
+  example: '{"filter": ..., "maxAgeMs": "7d"}',
+  answer: {
+    description: 'The policy as it is now; with `dryRun` what it would remove, without a change.',
+    shape: either(
+      POLICY,
+      object<PolicyPreview>({
+        dryRun: literal([true]),
+        before: count('Messages below this offset would be removed.'),
+        deadBytes: count('Bytes of stored batches that would be removed.'),
+        liveBytes: count('Bytes of stored batches of its topics that would stay.'),
+        ...LOST_WORK,
+      }),
+    ),
+  },
+  problems: [501, 507],
+}
+
+export const deletePolicy: Operation<{ readonly filter: string }, PolicyInfo> = {
+  method: 'DELETE',
+  path: '/v1/policies',
+  right: 'manage',
+  summary: 'Removes a retention policy. What it has removed stays removed.',
+  input: { filter: required(FILTER) },
+  answer: { description: 'The policy as it was.', shape: POLICY },
+  problems: [404, 507],
+}

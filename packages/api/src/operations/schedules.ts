@@ -1,0 +1,275 @@
+import { SCHEDULE_NAME_BYTES_MAX, type ScheduleSettings, type ScheduleSettingsPart } from '@gomq/protocol'
+import { JOB_KIND_BYTES_MAX, RUN_OUTCOMES, type RunOutcome, timeOf } from '@gomq/protocol/internal'
+import { type Field, flag, required, text } from '../field.js'
+import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import type { Converted, Operation } from '../operation.js'
+import { type Amount, amount } from '../parts/amount.js'
+import { queueName } from '../parts/group-fields.js'
+import { CONTENT_FIELDS, type MessageContent, type MessageTarget, TARGET_FIELDS } from '../parts/message-fields.js'
+import { MESSAGE, type MessageJson } from '../parts/stored-message.js'
+import { boolean, count, list, literal, nullable, object, optional, type Shape, type Shapes, string } from '../shape.js'
+import { parseDuration } from '../units.js'
+
+/** A run of a schedule. Times are in milliseconds since 1970. */
+export interface ScheduleRunInfo {
+  readonly dueAt: number
+  /** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
+  readonly outcome: RunOutcome
+  /** When its job ended; null: it has none, or that is open. */
+  readonly endedAt: number | null
+  /** Offset of its message; null: it was skipped. */
+  readonly offset: number | null
+  /** Null: it is no job, the job is no longer kept, or you may not read the queue. */
+  readonly jobId: string | null
+}
+
+/** A schedule. Times are in milliseconds since 1970. */
+export interface ScheduleDetails extends ScheduleSettings {
+  readonly name: string
+  readonly topic: string
+  /** Present if it adds jobs to a queue. */
+  readonly queue?: string
+  readonly isPaused: boolean
+  /** The runs that count towards `maxRuns`. Missing if it never had that setting. */
+  readonly runCount?: number
+  /** Null: it is paused, or has ended. */
+  readonly nextRunAt: number | null
+  /** When its last run was due; null: it has not run. */
+  readonly lastRunAt: number | null
+  /** Offset of the message of the last run. */
+  readonly lastOffset: number | null
+  /** Its last ten runs, the newest first. Brokers before 0.5.0 leave them out. */
+  readonly lastRuns?: readonly ScheduleRunInfo[]
+  /** Warns of an outdated `version`, a setting without effect, or fields that a replacement has dropped. */
+  readonly warning: string | null
+  /** True in the answer to a `set` if nothing was changed, because the stored `version` is higher. */
+  readonly isIgnored?: boolean
+  /** Whether you may change the schedule. */
+  readonly mayChange: boolean
+  /** What it publishes. Present if it was asked for, and you may read its topic. */
+  readonly message?: MessageJson
+}
+
+const MAX_RUNS = count('It ends after this many runs. Skipped and manual runs do not count.')
+
+const SETTINGS: Shapes<ScheduleSettings> = {
+  cron: nullable(
+    string(
+      'Five fields: minute, hour, day of month, month and day of week; six with the second first; an expression of Quartz or AWS; or a name such as `@daily`. This or `everyMs`.',
+    ),
+  ),
+  timeZone: nullable(string('Time zone of `cron`; `UTC` by default.')),
+  everyMs: nullable(count('Milliseconds from one run to the next.')),
+  missed: literal(
+    ['last', 'skip', 'all'],
+    'What happens to runs that were due while no broker could publish them: `last` publishes only the last one late, `skip` publishes none, and `all` publishes each, up to 1,000. `last` by default.',
+  ),
+  skipWhileOpen: nullable(string('Skips a run while an earlier one is unfinished in this queue or consumer group.')),
+  version: count('A request with a lower version than the last one changes nothing; 0 by default.'),
+  startAt: optional(count('No run is due before this time, ms since 1970.')),
+  endAt: optional(count('No run is due after this time, ms since 1970.')),
+  maxRuns: optional(MAX_RUNS),
+}
+
+const RUN = object<ScheduleRunInfo>({
+  dueAt: count('When it was due, ms since 1970.'),
+  outcome: literal(
+    RUN_OUTCOMES,
+    'The first four are for a job of a queue. `published`: a message of a topic. `skipped`: left out by `skipWhileOpen` or `missed`.',
+  ),
+  endedAt: nullable(count('When its job finished, ms since 1970; null if there is no finished job.')),
+  offset: nullable(count('Offset of its message; null: it was skipped.')),
+  jobId: nullable(string('Null: it is not a job, the job is no longer kept, or you may not read the queue.')),
+})
+
+const SCHEDULE = object<ScheduleDetails>({
+  name: string(),
+  topic: string(),
+  queue: optional(string('Present if it enqueues jobs.')),
+  ...SETTINGS,
+  isPaused: boolean(),
+  nextRunAt: nullable(count('When it runs next, ms since 1970; null: it is paused, or has ended.')),
+  runCount: optional(count('The runs that count towards `maxRuns`.')),
+  lastRunAt: nullable(count('When its last run was due, ms since 1970; null: it has not run.')),
+  lastOffset: nullable(count('Offset of the message of the last run.')),
+  lastRuns: optional(list(RUN, 'Its last ten runs, the newest first. They stay when their jobs are gone.')),
+  warning: nullable(
+    string(
+      "Warns of an outdated `version`, a `skipWhileOpen` without effect, a schedule that cannot run, fields that a replacement has dropped, or a topic that is a queue's name. Otherwise null.",
+    ),
+  ),
+  isIgnored: optional(
+    boolean(
+      'True in the answer to `PUT /v1/schedules` if nothing was changed, because the stored `version` is higher.',
+    ),
+  ),
+  mayChange: boolean('Whether you may change the schedule.'),
+  message: optional(MESSAGE),
+})
+
+const NAME = text(SCHEDULE_NAME_BYTES_MAX, 'Name of the schedule.')
+
+export const listSchedules: Listing<
+  { readonly name?: string | undefined; readonly message?: boolean | undefined },
+  ScheduleDetails
+> = {
+  method: 'GET',
+  path: '/v1/schedules',
+  right: 'user',
+  summary: 'Schedules of topics that the user may see, by name; or only the one with the given name.',
+  input: {
+    ...PAGE_BY_NAME,
+    name: NAME,
+    message: flag('With `name`: whether to return the message, too, if you may read its topic.'),
+  },
+  answer: { description: 'A page of schedules.', shape: page(SCHEDULE) },
+  problems: [404],
+}
+
+type SomeSettings = { readonly [Name in keyof ScheduleSettings]?: ScheduleSettings[Name] | undefined }
+
+/** A schedule with its message. It needs `cron` or `everyMs`. */
+export interface ScheduleChange
+  extends Omit<SomeSettings, 'everyMs' | 'startAt' | 'endAt' | 'maxRuns'>,
+    Omit<MessageTarget, 'topic'>,
+    Omit<MessageContent, 'body'> {
+  readonly name: string
+  /** Give this or `queue`. */
+  readonly topic?: string | undefined
+  /** In place of `topic`: each run adds a job to this queue. */
+  readonly queue?: string | undefined
+  /** The kind of those jobs. */
+  readonly kind?: string | undefined
+  /** Milliseconds, or a duration such as `'10m'`. */
+  readonly everyMs?: Amount | undefined
+  /** No run is due before this time: ms since 1970, or such as `2027-03-01T09:00:00Z`. */
+  readonly startAt?: number | string | null | undefined
+  /** No run is due after this time. */
+  readonly endAt?: number | string | null | undefined
+  /** The schedule ends after this many runs. */
+  readonly maxRuns?: number | null | undefined
+  /** Text, or any JSON value; `null` by default. */
+  readonly body?: unknown
+}
+
+type Checked<Input extends Pick<ScheduleChange, 'everyMs'>> = Omit<Converted<Input, 'everyMs'>, 'startAt' | 'endAt'> &
+  Pick<ScheduleSettingsPart, 'startAt' | 'endAt'>
+
+function time(what: string): Field<number | null> {
+  return {
+    schema: {
+      type: ['integer', 'string', 'null'],
+      description: `${what}: ms since 1970, or such as 2027-03-01T09:00:00Z.`,
+    },
+    parse: (value, name) => (value === null ? null : timeOf(name, value as string)),
+  }
+}
+
+/** A setting that the engine checks. */
+function setting<T>({ schema }: Shape<T>): Field<T> {
+  return { schema, parse: (value) => value as T }
+}
+
+export const setSchedule: Operation<ScheduleChange, ScheduleDetails, Checked<ScheduleChange>> = {
+  method: 'PUT',
+  path: '/v1/schedules',
+  right: 'publish',
+  summary:
+    'Creates or replaces a schedule. Answers when the change is committed. If the stored `version` is higher, nothing changes and the answer has `isIgnored`; `PUT /v1/schedules/edit` corrects a schedule of any version.',
+  input: {
+    name: required(NAME),
+    cron: setting(SETTINGS.cron),
+    timeZone: setting(SETTINGS.timeZone),
+    everyMs: amount(1, parseDuration, "a duration such as '10m', or milliseconds", 'Time from one run to the next.'),
+    missed: setting(SETTINGS.missed),
+    skipWhileOpen: setting(SETTINGS.skipWhileOpen),
+    version: setting(SETTINGS.version),
+    startAt: time('No run is due before this time'),
+    endAt: time('No run is due after this time'),
+    maxRuns: setting(nullable(MAX_RUNS)),
+    ...TARGET_FIELDS,
+    topic: { ...TARGET_FIELDS.topic, isRequired: false },
+    queue: queueName(
+      'Instead of `topic`: each run enqueues a job in this queue, created if needed. The schedule is then named `queue#name`.',
+    ),
+    kind: text(JOB_KIND_BYTES_MAX, 'With `queue`: the kind of the jobs.'),
+    ...CONTENT_FIELDS,
+    body: { schema: CONTENT_FIELDS.body.schema, parse: CONTENT_FIELDS.body.parse },
+  },
+  example: '{"name": ..., "cron": "0 2 * * *", "topic": ..., "body": ...}',
+  answer: { description: 'The schedule as it is now.', shape: SCHEDULE },
+  problems: [422, 501, 507],
+}
+
+/** A change of a schedule. What it leaves out stays as it is. */
+export interface ScheduleEdit
+  extends Omit<ScheduleChange, 'version' | 'queue' | 'kind' | 'key' | 'headers' | 'body' | keyof MessageTarget> {
+  /** The new value of the message. */
+  readonly body?: unknown
+}
+
+const { name, cron, timeZone, everyMs, missed, skipWhileOpen, startAt, endAt, maxRuns, body, encoding } =
+  setSchedule.input
+
+export const editSchedule: Operation<ScheduleEdit, ScheduleDetails, Checked<ScheduleEdit>> = {
+  method: 'PUT',
+  path: '/v1/schedules/edit',
+  right: 'publish',
+  summary:
+    'Changes the given settings of a schedule, or its payload. Everything else is kept, including key, headers and version. `null` removes `startAt`, `endAt` or `maxRuns`.',
+  input: {
+    name,
+    cron,
+    timeZone,
+    everyMs,
+    missed,
+    skipWhileOpen,
+    startAt,
+    endAt,
+    maxRuns,
+    body,
+    encoding,
+  },
+  example: '{"name": ..., "cron": "0 3 * * *"}',
+  answer: { description: 'The schedule as it is now.', shape: SCHEDULE },
+  problems: [404, 422, 501, 507],
+}
+
+type ScheduleAction = Operation<{ readonly name: string }, ScheduleDetails>
+
+const ACTION = {
+  right: 'publish',
+  input: { name: required(NAME) },
+  example: '{"name": ...}',
+  answer: { description: 'The schedule as it is now.', shape: SCHEDULE },
+  problems: [404, 507],
+} as const
+
+export const deleteSchedule: ScheduleAction = {
+  ...ACTION,
+  method: 'DELETE',
+  path: '/v1/schedules',
+  summary: 'Removes a schedule. The messages that it has published stay.',
+  answer: { description: 'The schedule as it was.', shape: SCHEDULE },
+}
+
+export const pauseSchedule: ScheduleAction = {
+  ...ACTION,
+  method: 'PUT',
+  path: '/v1/schedules/pause',
+  summary: 'Pauses a schedule. Runs during the pause do not count as missed.',
+}
+
+export const resumeSchedule: ScheduleAction = {
+  ...ACTION,
+  method: 'PUT',
+  path: '/v1/schedules/resume',
+  summary: 'Resumes a paused schedule with its next run.',
+}
+
+export const runSchedule: ScheduleAction = {
+  ...ACTION,
+  method: 'POST',
+  path: '/v1/schedules/run',
+  summary: 'Runs a schedule now. The next run does not change.',
+}

@@ -1,0 +1,72 @@
+import { GROUP_IN_WORK_MAX, type TenantChange, type TenantInfo } from '@gomq/protocol'
+import { TENANTS_LISTED_MAX } from '@gomq/protocol/internal'
+import { digits, type Field, flag, oneOf, required, text, wholeNumber, withDefault } from '../field.js'
+import type { Defaulted, Operation } from '../operation.js'
+import { ONE_GROUP, RATE_FIELD } from '../parts/group-fields.js'
+import { TENANT } from '../parts/tenant.js'
+import { count, list, object } from '../shape.js'
+
+/** A key may be longer than the name of its tenant. */
+const NAME_LENGTH_MAX = 65_535
+
+const TENANTS_LISTED = 100
+
+interface TenantsInput {
+  readonly name: string
+  readonly tenant?: string | undefined
+  readonly contains?: string | undefined
+  readonly paused?: boolean | undefined
+  readonly limit?: number | undefined
+}
+
+interface TenantPage {
+  readonly items: readonly TenantInfo[]
+  /** Number of all tenants that match. */
+  readonly total: number
+}
+
+export const listTenants: Operation<TenantsInput, TenantPage, Defaulted<TenantsInput, 'limit'>> = {
+  method: 'GET',
+  path: '/v1/groups/tenants',
+  right: 'subscribe',
+  summary: 'The tenants of a group that have messages, limits of their own or a pause, and what each waits for.',
+  input: {
+    name: ONE_GROUP,
+    tenant: text(NAME_LENGTH_MAX, 'Only this tenant, even if it has no messages.'),
+    contains: text(NAME_LENGTH_MAX, 'Only tenants with this text in their name, ignoring case.'),
+    paused: flag('Whether to list only tenants that an operator or a consumer has paused.'),
+    limit: withDefault(digits(1, TENANTS_LISTED_MAX, 'Maximum number of tenants.'), TENANTS_LISTED),
+  },
+  answer: {
+    description: 'Those with the most messages first.',
+    shape: object<TenantPage>({
+      items: list(TENANT),
+      total: count('Number of matching tenants, regardless of `limit`.'),
+    }),
+  },
+  problems: [403, 404],
+}
+
+export const setTenant: Operation<{ readonly name: string; readonly tenant: string } & TenantChange, TenantInfo> = {
+  method: 'PUT',
+  path: '/v1/groups/tenants',
+  right: 'manage',
+  summary: "Overrides the group's limits for one tenant, or pauses the tenant. Omitted fields do not change.",
+  input: {
+    name: ONE_GROUP,
+    tenant: required(text(NAME_LENGTH_MAX, 'Name of the tenant; empty for messages without one.')),
+    isPaused: oneOf([true, false], 'Pauses or resumes the tenant. False resumes even if a consumer paused it.'),
+    inWorkMax: orNull(wholeNumber(0, GROUP_IN_WORK_MAX, "The tenant's concurrency across all consumers; 0: no limit.")),
+    rate: orNull(RATE_FIELD),
+  },
+  example: '{"name": "exporter", "tenant": "acme", "inWorkMax": 20}',
+  answer: { description: 'The tenant as it is now.', shape: TENANT },
+  problems: [404, 507],
+}
+
+function orNull<T>({ schema: { description, ...schema }, parse }: Field<T>): Field<T | null> {
+  return {
+    schema: { oneOf: [schema, { type: 'null' }], description: `${description} Null: as the group's setting says.` },
+    parse: (value, name) => (value === null ? null : parse(value, name)),
+  }
+}

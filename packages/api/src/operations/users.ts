@@ -1,0 +1,194 @@
+import { CREDENTIAL_BYTES_MAX, utf8Bytes } from '@gomq/protocol'
+import { oneOf, refuse, text } from '../field.js'
+import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import type { Converted, Fields, NoInput, Operation } from '../operation.js'
+import { type Amount, amount } from '../parts/amount.js'
+import {
+  accountName,
+  PERMISSION_FIELDS,
+  PERMISSIONS,
+  type SomePermissions,
+  type TopicPermissions,
+} from '../parts/permissions.js'
+import { boolean, count, list, literal, object, optional, string } from '../shape.js'
+import { parseDuration } from '../units.js'
+
+/** A user, without its password. */
+export interface UserInfo extends TopicPermissions {
+  readonly name: string
+  /** `none`: the user `anonymous`, for clients that name no user. */
+  readonly login: 'password' | 'generated' | 'certificate' | 'none'
+  readonly roles: readonly string[]
+  /** Until when the previous password is still accepted, in milliseconds since 1970. */
+  readonly oldPasswordUntil?: number
+  /** The password that the broker made. It is shown only this once. */
+  readonly password?: string
+  /** Whether you may add, change and remove users; only in a list. */
+  readonly mayChange?: boolean
+  /** Whether the user may administer some topics, also by a role; only in a list. */
+  readonly isManager?: boolean
+}
+
+const USER = object<UserInfo>({
+  name: string(),
+  login: literal(
+    ['password', 'generated', 'certificate', 'none'],
+    'none: the user `anonymous`, for clients that name no user.',
+  ),
+  roles: list(string()),
+  ...PERMISSIONS,
+  oldPasswordUntil: optional(
+    count('Present while the previous password is still accepted: the time when that ends, ms since 1970.'),
+  ),
+  password: optional(string('The generated password; it is shown only this once.')),
+  mayChange: optional(boolean('Whether you may add, change and remove users; only in a list.')),
+  isManager: optional(
+    boolean('Whether the user may administer some topics, directly or through a role; only in a list.'),
+  ),
+})
+
+export const listUsers: Listing<NoInput, UserInfo> = {
+  method: 'GET',
+  path: '/v1/users',
+  right: 'user',
+  summary: 'Users by name; users who are not administrators see only themselves.',
+  input: PAGE_BY_NAME,
+  answer: { description: 'A page of them.', shape: page(USER) },
+}
+
+/** What can be set for a user. */
+export interface UserSettings extends SomePermissions {
+  readonly name: string
+  /** `generated`: the broker makes a password, and shows it once. `certificate`: by a certificate with the name. */
+  readonly login?: 'password' | 'generated' | 'certificate' | undefined
+  /** At least 8 characters. */
+  readonly password?: string | undefined
+  readonly roles?: readonly string[] | undefined
+}
+
+const PASSWORD_LENGTH_MIN = 8
+const ROLES_MAX = 1000
+
+const USER_FIELDS: Fields<UserSettings> = {
+  name: accountName('Name of the user.'),
+  login: oneOf(
+    ['password', 'generated', 'certificate'],
+    "How the user logs in: with a chosen password, a generated one that is shown once, or a certificate in the user's name.",
+  ),
+  password: {
+    schema: {
+      type: 'string',
+      minLength: PASSWORD_LENGTH_MIN,
+      description: 'The password; generated if omitted.',
+    },
+    parse: (value) => {
+      if (typeof value !== 'string' || value.includes('\0')) return refuse('password is not text without NUL')
+      if (value.length < PASSWORD_LENGTH_MIN || utf8Bytes(value) > CREDENTIAL_BYTES_MAX)
+        return refuse(
+          `password must have at least ${PASSWORD_LENGTH_MIN} characters and at most ${CREDENTIAL_BYTES_MAX} bytes`,
+        )
+      // White space around a password in a file is ignored, so such a password could not be read from a file.
+      if (value.trim() !== value) return refuse('password begins or ends with a space; leave it out')
+      return value
+    },
+  },
+  roles: {
+    schema: {
+      type: 'array',
+      items: { type: 'string' },
+      description: 'Names of roles, whose permissions the user has too.',
+    },
+    parse: (value, name) =>
+      Array.isArray(value) && value.length <= ROLES_MAX && value.every((each) => typeof each === 'string')
+        ? value
+        : refuse(`${name} is not a list of at most ${ROLES_MAX} names`),
+  },
+  ...PERMISSION_FIELDS,
+}
+
+/** A user to add. Without `login` and `password` the broker makes a password. */
+export interface NewUser extends UserSettings {
+  /** In place of a password: its hash from a password file of Mosquitto. */
+  readonly mosquittoHash?: string | undefined
+  /** For the first user: whether clients without a user may still connect. */
+  readonly keepAnonymous?: boolean | undefined
+}
+
+export const addUser: Operation<NewUser, UserInfo> = {
+  method: 'POST',
+  path: '/v1/users',
+  right: 'users',
+  summary:
+    "Adds a user. The first one must be an administrator, and is added from the leader's machine. From then on every client must log in.",
+  input: {
+    ...USER_FIELDS,
+    mosquittoHash: text(
+      1024,
+      'Instead of a password: its hash from a password file of Mosquitto, such as `$7$101$<salt>$<hash>`.',
+    ),
+    keepAnonymous: oneOf(
+      [true, false],
+      'Also adds the user `anonymous`, so that clients can still connect without logging in.',
+      false,
+    ),
+  },
+  example: '{"name": ...}',
+  answer: { description: 'The user, with the password if it was generated.', shape: USER },
+  problems: [409, 507],
+}
+
+/** A change of a user. What it leaves out stays as it is. */
+export interface UserUpdate extends UserSettings {
+  /** How long the previous password is still accepted: milliseconds, or a duration such as `'24h'`. */
+  readonly keepOldFor?: Amount | undefined
+}
+
+export const changeUser: Operation<UserUpdate, UserInfo, Converted<UserUpdate, 'keepOldFor'>> = {
+  method: 'PUT',
+  path: '/v1/users',
+  right: 'login',
+  summary:
+    "Changes the given fields of a user. Users may change their own passwords. Clients that used the old one are disconnected, and the user's tokens are revoked.",
+  input: {
+    ...USER_FIELDS,
+    keepOldFor: amount(
+      1,
+      parseDuration,
+      "a duration such as '24h', or milliseconds",
+      'Time for which the previous password is still accepted after a change.',
+    ),
+  },
+  example: '{"name": ...}',
+  answer: { description: 'The user, with the password if it was generated.', shape: USER },
+  problems: [404, 507],
+}
+
+export const deleteUser: Operation<{ readonly name: string }, UserInfo> = {
+  method: 'DELETE',
+  path: '/v1/users',
+  right: 'users',
+  summary: 'Removes a user with its tokens and sessions. Its clients are disconnected.',
+  input: { name: accountName('The name.') },
+  answer: { description: 'The user as it was.', shape: USER },
+  problems: [404, 507],
+}
+
+/** A client that is connected without a user. */
+export interface AnonymousClient {
+  readonly clientId: string
+  /** Its address. */
+  readonly remote: string
+}
+
+export const listAnonymousClients: Listing<NoInput, AnonymousClient> = {
+  method: 'GET',
+  path: '/v1/users/anonymous',
+  right: 'administer',
+  summary:
+    "Connected anonymous native and MQTT clients, by address. Anonymous HTTP requests appear in the broker's log.",
+  input: PAGE_BY_NAME,
+  answer: {
+    description: 'A page of them.',
+    shape: page(object<AnonymousClient>({ clientId: string(), remote: string('Remote address.') })),
+  },
+}

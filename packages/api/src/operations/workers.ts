@@ -1,0 +1,352 @@
+import {
+  type ErrorCode,
+  GomqError,
+  GROUP_ACK_TIMEOUT_MS_MAX,
+  GROUP_ACK_TIMEOUT_MS_MIN,
+  GROUP_DELAY_MS_MAX,
+  GROUP_DETAIL_LENGTH_MAX,
+  GROUP_REASON_LENGTH_MAX,
+  type SettleOutcome,
+} from '@gomq/protocol'
+import {
+  HOST_LENGTH_MAX,
+  JOB_KIND_BYTES_MAX,
+  JOB_LOG_LINE_LENGTH_MAX,
+  JOB_LOG_LINES_MAX,
+  JOB_PROGRESS_BYTES_MAX,
+  logLineOf,
+  RECEIPT_LENGTH_MAX,
+  TAKE_MESSAGES_MAX,
+  TAKE_WAIT_MS_MAX,
+  WORKER_KINDS_MAX,
+} from '@gomq/protocol/internal'
+import type { Field } from '../field.js'
+import {
+  bodySchema,
+  oneOf,
+  parseFields,
+  type RequiredField,
+  refuse,
+  required,
+  text,
+  wholeNumber,
+  withDefault,
+} from '../field.js'
+import type { JsonSchema } from '../json-schema.js'
+import type { Defaulted, Fields, Operation } from '../operation.js'
+import { milliseconds } from '../parts/amount.js'
+import { groupName, queueName } from '../parts/group-fields.js'
+import { MESSAGE_SHAPES, type MessageJson } from '../parts/stored-message.js'
+import { boolean, count, list, nullable, object, optional, type Shape, string } from '../shape.js'
+
+/** Which messages a worker wants, and for how long. */
+export interface TakeInput {
+  /** The group. Give this or `queue`. */
+  readonly name?: string | undefined
+  readonly queue?: string | undefined
+  /** For a queue: only jobs of these kinds; all jobs by default. It needs a broker of 0.7.0. */
+  readonly kinds?: readonly string[] | undefined
+  /** The most messages, 1 to 100; 1 by default. */
+  readonly max?: number | undefined
+  /** How long to wait for a first message, up to 20,000 ms; 0 by default. */
+  readonly waitMs?: number | undefined
+  /** How long the worker has each message; the group's `ackTimeoutMs` by default. */
+  readonly leaseMs?: number | undefined
+  /** The worker's machine or container, for operators; its address by default. */
+  readonly host?: string | undefined
+  /** The id of its process. It tells the workers of one host apart. */
+  readonly pid?: number | undefined
+}
+
+/** A message that a worker has taken. */
+export interface TakenItem extends MessageJson {
+  /** Names this delivery when it is extended or settled. */
+  readonly receipt: string
+  /** 1 for the first attempt. */
+  readonly attempt: number
+  /** Present if the message is a job. */
+  readonly id?: string
+  /** Present if it is the job of a queue, and has a kind. */
+  readonly kind?: string
+  /** Present if the job has a time limit. So many ms after this answer its lease ends, even if it is extended. */
+  readonly attemptTimeoutMs?: number
+  /** Present if the group has tenants, or if the job of a queue has one. */
+  readonly tenant?: string
+  /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
+  readonly leaseMs: number
+  readonly topic: string
+}
+
+/** Leases to extend. */
+export interface ExtendInput {
+  readonly receipts: readonly string[]
+  /** From now; by default the group's `ackTimeoutMs`, or the rest of a lease if that is longer. */
+  readonly leaseMs?: number | undefined
+  /** For those messages that are jobs: how far they are, as any JSON value. */
+  readonly progress?: unknown
+  /** Lines for the log of a job. */
+  readonly log?: readonly string[] | undefined
+}
+
+/** The outcome of a message that a worker has taken. */
+export interface SettleItem {
+  readonly receipt: string
+  readonly outcome: SettleOutcome
+  /** For `retry` and `returned`: the time until the next delivery. */
+  readonly delayMs?: number | undefined
+  /** For `returned` with `delayMs`: whether the message's tenant is paused for that time. */
+  readonly wholeTenant?: boolean | undefined
+  /** The same for the whole group. */
+  readonly wholeGroup?: boolean | undefined
+  /** For `retry` and `dead`: why the attempt has failed. */
+  readonly reason?: string | undefined
+  /** With `reason`: the stack trace of the error. */
+  readonly stack?: string | undefined
+  /** With `reason`: the errors that have caused it, one in each line, the nearest first. */
+  readonly causes?: string | undefined
+  /** For `retry`: whether the attempt has failed because a full broker refused a job. */
+  readonly lacksRoom?: boolean | undefined
+  /** For `done`: whether it counts although later attempts have begun. It needs a broker of 0.7.0. */
+  readonly late?: boolean | undefined
+  /** For `done`: the result of a job, as any JSON value. */
+  readonly result?: unknown
+  /** Lines for the log of a job. */
+  readonly log?: readonly string[] | undefined
+}
+
+/** What a request has done with one receipt. */
+export interface ReceiptAnswer {
+  /** Null: the item had none. */
+  readonly receipt: string | null
+  readonly ok: boolean
+  /** Why it is not `ok`. */
+  readonly code?: ErrorCode
+  readonly detail?: string
+}
+
+/** One answer for each receipt, in the order of the request. */
+export interface ReceiptAnswers {
+  readonly items: readonly ReceiptAnswer[]
+  readonly warning?: string | undefined
+}
+
+/** An item of a request that is not valid. The other items count all the same. */
+export interface InvalidItem {
+  readonly receipt: string | null
+  readonly error: GomqError
+}
+
+const receipt = required(text(RECEIPT_LENGTH_MAX, 'The receipt from `POST /v1/groups/take`.'))
+
+const leaseMs = (byDefault: string) =>
+  milliseconds(
+    GROUP_ACK_TIMEOUT_MS_MIN,
+    GROUP_ACK_TIMEOUT_MS_MAX,
+    `Milliseconds from now after which the attempt counts as failed; by default ${byDefault}.`,
+  )
+
+const anyValue = (description: string) => ({ schema: { description }, parse: (value: unknown) => value })
+
+const log: Field<readonly string[]> = {
+  schema: {
+    type: 'array',
+    items: { type: 'string' },
+    description: `Lines for the log of a job. It keeps the newest ${JOB_LOG_LINES_MAX}, cut to ${JOB_LOG_LINE_LENGTH_MAX} characters.`,
+  },
+  parse: (value, name) =>
+    Array.isArray(value) && value.every((line) => typeof line === 'string')
+      ? value.slice(-JOB_LOG_LINES_MAX).map(logLineOf)
+      : refuse(`${name} is not a list of texts`),
+}
+
+const kind = text(JOB_KIND_BYTES_MAX, 'A kind of job.')
+
+const kinds: Field<readonly string[]> = {
+  schema: {
+    type: 'array',
+    items: kind.schema,
+    minItems: 1,
+    maxItems: WORKER_KINDS_MAX,
+    description: 'For a queue: only jobs of these kinds; all jobs by default.',
+  },
+  parse: (value, name) =>
+    Array.isArray(value) && value.length > 0 && value.length <= WORKER_KINDS_MAX
+      ? value.map((each, at) => kind.parse(each, `${name}[${at}]`))
+      : refuse(`${name} is not a list of 1 to ${WORKER_KINDS_MAX} texts; leave it out to take jobs of all kinds`),
+}
+
+/** A long stack trace must not keep a failure from counting. */
+const cutText = (lengthMax: number, what: string): Field<string> => ({
+  schema: { type: 'string', description: `${what}. The first ${lengthMax} characters are kept.` },
+  parse: (value, name) =>
+    typeof value === 'string'
+      ? value.slice(0, lengthMax).replace(/\p{Surrogate}/gu, '\ufffd')
+      : refuse(`${name} is not text`),
+})
+
+const SETTLE_FIELDS: Fields<SettleItem> = {
+  receipt,
+  outcome: required(
+    oneOf(
+      ['done', 'retry', 'dead', 'returned'],
+      '`retry`: the attempt has failed. `dead`: it becomes a dead letter at once. `returned`: the attempt does not count.',
+    ),
+  ),
+  delayMs: milliseconds(
+    0,
+    GROUP_DELAY_MS_MAX,
+    "For `retry` and `returned`: milliseconds until the next delivery; by default the group's delay, or none.",
+  ),
+  wholeTenant: oneOf(
+    [true, false],
+    "For `returned` with `delayMs`: whether the message's tenant is paused for that time.",
+  ),
+  wholeGroup: oneOf([true, false], 'The same for the whole group.'),
+  log,
+  reason: cutText(GROUP_REASON_LENGTH_MAX, 'For `retry` and `dead`: why'),
+  stack: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: the stack trace of the error'),
+  causes: cutText(GROUP_DETAIL_LENGTH_MAX, 'With `reason`: its causes, one in each line, the nearest first'),
+  lacksRoom: oneOf(
+    [true, false],
+    'For `retry` without `delayMs`: whether the attempt has failed because a full broker refused a job. It then does not count, unless it is the last.',
+  ),
+  late: oneOf(
+    [true, false],
+    'For `done`: whether it counts although later attempts have begun. It does not while a worker with a connection has the message, or any worker has one with a key.',
+  ),
+  result: anyValue('For `done`: the result of a job, as any JSON value. Ignored if the message is not a job.'),
+}
+
+const RECEIPT_ANSWERS: Shape<ReceiptAnswers> = object<ReceiptAnswers>({
+  warning: optional(string('Why a `progress` was dropped.')),
+  items: list(
+    object<ReceiptAnswer>({
+      receipt: nullable(string()),
+      ok: boolean(),
+      code: optional(
+        string(
+          '`MESSAGE_REASSIGNED`: the receipt no longer holds its message. `JOB_CANCELLED`: stop the work. `INVALID_ARGUMENT`, `MESSAGE_TOO_LARGE`, `NOT_AUTHORIZED`: the item has changed nothing.',
+        ) as Shape<ErrorCode>,
+      ),
+      detail: optional(string('A human-readable explanation.')),
+    }),
+    'In the order of the request.',
+  ),
+})
+
+export const takeMessages: Operation<
+  TakeInput,
+  { readonly items: readonly TakenItem[] },
+  Defaulted<TakeInput, 'max' | 'waitMs'>
+> = {
+  method: 'POST',
+  path: '/v1/groups/take',
+  right: 'subscribe',
+  summary:
+    'Leases messages of a group, or jobs of a queue. No other consumer gets them until they are settled or the lease expires.',
+  input: {
+    name: groupName('The group. Give this or `queue`.'),
+    queue: queueName('The queue, created if needed.'),
+    kinds,
+    max: withDefault(
+      wholeNumber(1, TAKE_MESSAGES_MAX, 'Maximum number of messages. An answer holds at most 8 MiB.'),
+      1,
+    ),
+    waitMs: withDefault(milliseconds(0, TAKE_WAIT_MS_MAX, 'Milliseconds to wait for a first message.'), 0),
+    leaseMs: leaseMs("the group's `ackTimeoutMs`"),
+    host: text(HOST_LENGTH_MAX, "The worker's machine or container, for operators; its address by default."),
+    pid: wholeNumber(0, 2 ** 32 - 1, 'The id of its process. It tells the workers of one host apart.'),
+  },
+  example: '{"name": ..., "max": 10, "waitMs": 20000}',
+  answer: {
+    description: 'The leased messages; none if the wait timed out.',
+    shape: object<{ readonly items: readonly TakenItem[] }>({
+      items: list(
+        object<TakenItem>({
+          receipt: string('Names this delivery when it is extended or settled.'),
+          attempt: count('1 for the first attempt.'),
+          leaseMs: count('Milliseconds until the lease ends.'),
+          topic: string(),
+          id: optional(string('The id of the job. Missing: the message is not a job.')),
+          kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
+          attemptTimeoutMs: optional(
+            count("The job's attempt timeout, if it has one. No lease can be extended beyond it."),
+          ),
+          tenant: optional(
+            string(
+              "The job's tenant, if it has one. With the setting `tenants`, a message without a tenant has an empty string.",
+            ),
+          ),
+          ...MESSAGE_SHAPES,
+        }),
+      ),
+    }),
+  },
+  problems: [403, 404],
+}
+
+export const extendLeases: Operation<
+  ExtendInput,
+  ReceiptAnswers,
+  Omit<ExtendInput, 'receipts'> & { readonly receipts: readonly ({ readonly receipt: string } | InvalidItem)[] }
+> = {
+  method: 'POST',
+  path: '/v1/groups/extend',
+  right: 'subscribe',
+  summary: 'Extends the leases of messages that were taken, and tells which of them were cancelled.',
+  input: {
+    receipts: itemList(receipt.schema, 'The receipts.', (value) => ({ receipt: receipt.parse(value, 'the receipt') })),
+    leaseMs: leaseMs("the group's `ackTimeoutMs`, or the rest of a lease if that is longer"),
+    log,
+    progress: anyValue(`The progress of the jobs, as any JSON value of up to ${JOB_PROGRESS_BYTES_MAX} bytes.`),
+  },
+  example: '{"receipts": [...], "leaseMs": 60000}',
+  answer: { description: 'The new leases are stored durably.', shape: RECEIPT_ANSWERS },
+}
+
+export const settleMessages: Operation<
+  { readonly items: readonly SettleItem[] },
+  ReceiptAnswers,
+  { readonly items: readonly (SettleItem | InvalidItem)[] }
+> = {
+  method: 'POST',
+  path: '/v1/groups/settle',
+  right: 'subscribe',
+  summary: 'Reports the outcome of messages that were taken. It is safe to send the request again.',
+  input: { items: itemList(bodySchema(SETTLE_FIELDS), 'The outcomes.', settleItemOf) },
+  example: '{"items": [{"receipt": ..., "outcome": "done"}]}',
+  answer: { description: 'The outcomes are stored durably.', shape: RECEIPT_ANSWERS },
+}
+
+function settleItemOf(value: unknown): SettleItem {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return refuse('the item is not a JSON object; send {"receipt": ..., "outcome": "done"}')
+  // Many languages write null for a field without a value.
+  const given: Record<string, unknown> = { ...value }
+  for (const name in given) given[name] ??= undefined
+  return parseFields(SETTLE_FIELDS, given, 'field') as SettleItem
+}
+
+/** A list whose items are checked one by one. */
+function itemList<T>(
+  items: JsonSchema,
+  description: string,
+  parse: (value: unknown) => T,
+): RequiredField<readonly (T | InvalidItem)[]> {
+  const checked = (value: unknown) => {
+    try {
+      return parse(value)
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      const named = (value as Partial<SettleItem> | null)?.receipt
+      return { receipt: typeof named === 'string' ? named.slice(0, RECEIPT_LENGTH_MAX) : null, error }
+    }
+  }
+  return required({
+    schema: { type: 'array', items, maxItems: TAKE_MESSAGES_MAX, description },
+    parse: (value, name) =>
+      Array.isArray(value) && value.length <= TAKE_MESSAGES_MAX
+        ? value.map(checked)
+        : refuse(`${name} is not a list of at most ${TAKE_MESSAGES_MAX} entries; send more in several requests`),
+  })
+}

@@ -1,0 +1,44 @@
+import type { FailureDetails } from '@gomq/protocol'
+import { workerText } from '@gomq/protocol/internal'
+import type { JobInfo } from './job-info.js'
+
+/** All that is known of one attempt. Times are in ms since 1970. */
+export interface JobAttempt {
+  /** It starts at 1 again after an operator has retried the job. */
+  readonly attempt: number
+  /** With host and process, for people. */
+  readonly worker: string | null
+  readonly startedAt: number | null
+  readonly finishedAt: number | null
+  /** Null: it has not failed. */
+  readonly error: string | null
+  readonly details?: FailureDetails | undefined
+  readonly logs: { readonly at: number; readonly text: string }[]
+}
+
+/** Joins the failures, the last run and the log lines of a job into its attempts, the oldest first. */
+export function attemptsOf(job: JobInfo): JobAttempt[] {
+  const attempts = (job.failures ?? []).map(
+    ({ attempt, at, clientId, startedAt = null, error, details, ...process }): JobAttempt => ({
+      ...{ attempt, startedAt, finishedAt: at, error, details, logs: [] },
+      worker: clientId ? workerText(clientId, process) : null,
+    }),
+  )
+  const { state, begunAt = null, worker } = job
+  const last = attempts.at(-1)
+  // A job that was postponed or cancelled while it ran has a start behind its last failure.
+  if (state === 'inWork' || state === 'done' || (begunAt ?? 0) > (last?.finishedAt ?? 0))
+    attempts.push({
+      attempt: state === 'inWork' || state === 'done' ? job.attempt : Math.max(job.attempt, (last?.attempt ?? 0) + 1),
+      worker: worker ? workerText(worker, job) : null,
+      ...{ startedAt: begunAt, finishedAt: state === 'done' ? job.at : null, error: null, logs: [] },
+    })
+  const forgotten: JobAttempt[] = []
+  for (const { attempt, at, text } of job.logs ?? []) {
+    const same = [...forgotten, ...attempts].filter((each) => each.attempt === attempt)
+    const own = same.find(({ finishedAt }) => at <= (finishedAt ?? at)) ?? same.at(-1)
+    if (own !== undefined) own.logs.push({ at, text })
+    else forgotten.push({ attempt, worker: null, startedAt: null, finishedAt: null, error: null, logs: [{ at, text }] })
+  }
+  return [...forgotten, ...attempts]
+}

@@ -1,0 +1,58 @@
+import type { Rate, TenantInfo, TenantSettings } from '@gomq/protocol'
+import { durationText, parseDuration } from '../units.js'
+
+/** A rate as people write it: `30/1m`, `100/1h+20` with a burst of 20, or `none`. */
+export function rateText(rate: Rate | false | undefined): string {
+  return rate ? `${rate.count}/${durationText(rate.perMs)}${rate.burst ? `+${rate.burst}` : ''}` : 'none'
+}
+
+/** The reverse of {@link rateText}; `30/min` works too. Undefined: the text is no rate. Ranges are not checked. */
+export function parseRate(text: string): Rate | false | undefined {
+  if (text.trim() === 'none') return false
+  const [, count, number = '1', unit, burst] =
+    /^\s*(\d{1,15})\s*\/\s*(\d)?([^+]+)(?:\+\s*(\d{1,15})\s*)?$/.exec(text) ?? []
+  const perMs = unit === undefined ? undefined : parseDuration(number + unit)
+  return perMs === undefined ? undefined : { count: Number(count), perMs, ...(burst && { burst: Number(burst) }) }
+}
+
+/** Tenants as people write them: `key`, `topic-level=2,in-work-max=5,rate=30/1m`, or `none`. */
+export function tenantsText(tenants: TenantSettings | false | undefined): string {
+  if (!tenants) return 'none'
+  const { by, inWorkMax, rate } = tenants
+  const limits = `${inWorkMax ? `,in-work-max=${inWorkMax}` : ''}${rate ? `,rate=${rateText(rate)}` : ''}`
+  return `${by === 'key' ? by : `topic-level=${by.topicLevel}`}${limits}`
+}
+
+/** The reverse of {@link tenantsText}. Undefined: the text is something else. Ranges are not checked. */
+export function parseTenants(text: string): TenantSettings | false | undefined {
+  const [first, ...limits] = text.trim().split(/\s*,\s*/)
+  if (first === 'none' && limits.length === 0) return false
+  const level = /^topic-level=(\d{1,15})$/.exec(first!)?.[1]
+  if (first !== 'key' && level === undefined) return undefined
+  let tenants: TenantSettings = { by: level === undefined ? 'key' : { topicLevel: Number(level) } }
+  for (const limit of limits) {
+    const rate = limit.startsWith('rate=') ? parseRate(limit.slice('rate='.length)) : undefined
+    if (rate) tenants = { ...tenants, rate }
+    else if (/^in-work-max=\d{1,15}$/.test(limit)) tenants = { ...tenants, inWorkMax: Number(limit.split('=')[1]) }
+    else return undefined
+  }
+  return tenants
+}
+
+/**
+ * Says what holds up a tenant, as a predicate: "has 5 of 5 running". Undefined: nothing but the lack of a consumer.
+ * @param timeText  shows a time in ms since 1970
+ * @param isPiped  keeps the released words, which scripts may look for
+ */
+export function tenantHoldText(
+  tenant: TenantInfo,
+  timeText: (atMs: number) => string,
+  isPiped = false,
+): string | undefined {
+  const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil } = tenant
+  if (isPaused) return 'is paused'
+  if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
+  if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
+  if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
+  return waitsFor === 'key' ? 'waits for earlier messages with the same keys' : undefined
+}

@@ -1,0 +1,30 @@
+import type { Rate, TenantInfo } from '@gomq/protocol'
+import { boolean, count, literal, nullable, object, optional, type Shape, string } from '../shape.js'
+
+/** A tenant of a group. */
+export const TENANT: Shape<TenantInfo> = object<TenantInfo>({
+  name: string('Empty for messages without a tenant.'),
+  inWork: count('Its running messages.'),
+  queued: count('Its messages that wait for their turn, excluding retries that are not due yet.'),
+  oldestAt: nullable(count('When the oldest of them was stored, ms since 1970.')),
+  waitsFor: nullable(
+    literal(
+      ['pause', 'limit', 'rate', 'key', 'consumer'],
+      'What they wait for: a pause to end, the concurrency limit, the rate limit, earlier messages with the same key, or a free consumer.',
+    ),
+  ),
+  inWorkMax: count('Its concurrency limit; 0: none.'),
+  rate: nullable(
+    object<Rate>(
+      {
+        count: count('Messages.'),
+        perMs: count('The period in milliseconds.'),
+        burst: optional(count('Maximum burst size.')),
+      },
+      'Its rate limit.',
+    ),
+  ),
+  hasOwnLimits: boolean('Whether the tenant overrides either limit of the group.'),
+  isPaused: boolean('Whether it is paused until somebody resumes it.'),
+  pausedUntil: nullable(count('End of a pause requested by a consumer, ms since 1970.')),
+})

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { parseRate, parseTenants, tenantsText } from '../../src/parts/tenant-text.js'
+
+const rate = { count: 30, perMs: 60_000 }
+
+test('rates and tenants are read as people write them', () => {
+  expect(['30/1m', '30/min', ' 30 / 60s'].map(parseRate)).toEqual([rate, rate, rate])
+  expect(['30', '/1m', '30/', '30/5'].map(parseRate)).toEqual(Array(4).fill(undefined))
+  for (const text of ['none', 'key', 'topic-level=2,in-work-max=5,rate=30/1m'])
+    expect(tenantsText(parseTenants(text))).toBe(text)
+  expect(['', 'topic', 'key,5', 'key,rate=none'].map(parseTenants)).toEqual(Array(4).fill(undefined))
+})

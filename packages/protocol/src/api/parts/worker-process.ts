@@ -1,8 +1,0 @@
-import type { WorkerProcess } from '../../process-name.js'
-import { count, optional, type Shapes, string } from '../shape.js'
-
-/** The shapes of {@link WorkerProcess}. */
-export const PROCESS_SHAPES: Shapes<WorkerProcess> = {
-  host: optional(string("The worker's machine or container, or else its address.")),
-  pid: optional(count("The id of the worker's process.")),
-}
