@@ -1,4 +1,4 @@
-import { errorMessage } from './error-message.js'
+import { errorMessage } from './text/error-message.js'
 
 /**
  * What an error code means in each interface: its number on the wire, whether a retry may help, the HTTP status, and

@@ -97,19 +97,6 @@ export { recordBytesBound, recordOverheadBytes, writeRecord } from './batch/reco
 export { isReplyTopic, replyTopicsIn } from './batch/reply-topics.js'
 export { TextCache } from './batch/text-cache.js'
 export {
-  concatBytes,
-  equalBytes,
-  plainBytes,
-  readU16,
-  readU32,
-  readU64,
-  writeU16,
-  writeU32,
-  writeU64,
-} from './bytes.js'
-export { type Crc32, crc32Table } from './crc32.js'
-export { type DedupeOptions, dedupeFrom } from './dedupe-options.js'
-export {
   ERROR_TABLE,
   type ErrorCode,
   type ErrorEntry,
@@ -126,22 +113,6 @@ export {
   type ReadableLevel,
   releaseOfLevel,
 } from './feature-level.js'
-export { decodeFileText, decodePasswordFile } from './file-text.js'
-export { foreignProtocol } from './foreign-protocol.js'
-export { FRAME_LENGTH_BYTES, FrameSplitter } from './frame.js'
-export type { GroupSettings, RetryDelays } from './group-setting-table.js'
-export {
-  completeGroupSettings,
-  deadLetterTopicOf,
-  differingSetting,
-  fromGroupFields,
-  GROUP_DEFAULTS,
-  type GroupSettingsPart,
-  toGroupFields,
-  validateGroupName,
-  validateRetryDelay,
-} from './group-settings.js'
-export { parseJsonFile, parseJsonText } from './json-file.js'
 export {
   ACK_RANGES_MAX,
   ATOMIC_UNIT_BYTES_MAX,
@@ -194,12 +165,9 @@ export {
   VALUE_ELEMENTS_MAX,
   VALUE_OBJECT_WEIGHT,
 } from './limits.js'
-export { type LogRun, partingOffset } from './log-run.js'
-export { decodeMsgpack, encodeMsgpack } from './msgpack.js'
-export { scanMsgpack } from './msgpack-scan.js'
+export { type LogRun, partingOffset } from './log/log-run.js'
+export { OffsetRanges } from './log/offset-ranges.js'
 export { type Epoch, epoch, NO_OFFSET, type Offset, offset, type ProducerId, producerId } from './numbers.js'
-export { OffsetRanges } from './offset-ranges.js'
-export { meansOff, meansOn, optionText, withoutLineEnd } from './option-text.js'
 export { BATCH_CALL_ID_MAX, BATCH_IDS_FEATURE, type BatchIds } from './packets/batch-ids.js'
 export { CALLS_FEATURE, type Call } from './packets/call.js'
 export {
@@ -354,23 +322,20 @@ export {
   type UnsubackPacket,
   type UnsubscribePacket,
 } from './packets/subscribe.js'
-export {
-  CREDENTIAL_BYTES_MAX,
-  decodePlainCredentials,
-  encodePlainCredentials,
-  PLAIN_METHOD,
-  type PlainCredentials,
-} from './plain-credentials.js'
-export {
-  comparePolicies,
-  filtersOverlap,
-  PolicyTable,
-  RETENTION_DEFAULTS,
-  type RetentionPolicy,
-  TOMBSTONE_MS_DEFAULT,
-  validatePolicy,
-} from './policy.js'
 export { type Random, randomIdentity, randomInteger } from './random.js'
+export { type DedupeOptions, dedupeFrom } from './settings/dedupe-options.js'
+export type { GroupSettings, RetryDelays } from './settings/group-setting-table.js'
+export {
+  completeGroupSettings,
+  deadLetterTopicOf,
+  differingSetting,
+  fromGroupFields,
+  GROUP_DEFAULTS,
+  type GroupSettingsPart,
+  toGroupFields,
+  validateGroupName,
+  validateRetryDelay,
+} from './settings/group-settings.js'
 export {
   completeScheduleSettings,
   fromScheduleFields,
@@ -379,13 +344,48 @@ export {
   type ScheduleSettingsPart,
   toScheduleFields,
   validateScheduleName,
-} from './schedule-settings.js'
-export type { Rate, TenantChange, TenantInfo, TenantSettings } from './tenants.js'
-export type { TlsCredentials } from './tls-credentials.js'
-export { commonFilter, sharedParts, topicMatches, validateTopicFilter, validateTopicName } from './topic-name.js'
-export { decodeUtf8, encodeUtf8, isUnicode, isUtf8, utf8Bytes, writeUtf8 } from './utf8.js'
+} from './settings/schedule-settings.js'
+export type { Rate, TenantChange, TenantInfo, TenantSettings } from './settings/tenants.js'
+export { decodeFileText, decodePasswordFile } from './text/file-text.js'
+export { parseJsonFile, parseJsonText } from './text/json-file.js'
+export { meansOff, meansOn, optionText, withoutLineEnd } from './text/option-text.js'
+export {
+  comparePolicies,
+  filtersOverlap,
+  PolicyTable,
+  RETENTION_DEFAULTS,
+  type RetentionPolicy,
+  TOMBSTONE_MS_DEFAULT,
+  validatePolicy,
+} from './topics/policy.js'
+export { commonFilter, sharedParts, topicMatches, validateTopicFilter, validateTopicName } from './topics/topic-name.js'
 export { parseJson } from './value/json-reader.js'
 export { jsonOf } from './value/value-json.js'
 export { pathText } from './value/value-path.js'
 export { unpackValue } from './value/value-reader.js'
 export { bytesOf, type PackOptions, packValue } from './value/value-writer.js'
+export {
+  concatBytes,
+  equalBytes,
+  plainBytes,
+  readU16,
+  readU32,
+  readU64,
+  writeU16,
+  writeU32,
+  writeU64,
+} from './wire/bytes.js'
+export { type Crc32, crc32Table } from './wire/crc32.js'
+export { foreignProtocol } from './wire/foreign-protocol.js'
+export { FRAME_LENGTH_BYTES, FrameSplitter } from './wire/frame.js'
+export { decodeMsgpack, encodeMsgpack } from './wire/msgpack.js'
+export { scanMsgpack } from './wire/msgpack-scan.js'
+export {
+  CREDENTIAL_BYTES_MAX,
+  decodePlainCredentials,
+  encodePlainCredentials,
+  PLAIN_METHOD,
+  type PlainCredentials,
+} from './wire/plain-credentials.js'
+export type { TlsCredentials } from './wire/tls-credentials.js'
+export { decodeUtf8, encodeUtf8, isUnicode, isUtf8, utf8Bytes, writeUtf8 } from './wire/utf8.js'

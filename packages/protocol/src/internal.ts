@@ -1,13 +1,5 @@
 // For the other packages of GoMQ. Unstable: any release may change it.
-export { ADMIN_PREAMBLE, beginsWithAdminPreamble } from './admin-preamble.js'
-export {
-  type Attempt,
-  type AttemptLimits,
-  bearsNoInterruption,
-  diesOfFailure,
-  diesOfInterruption,
-  lastAttemptOf,
-} from './attempt-limits.js'
+
 export { batchOfRanges, batchWithRecords, partsByTopic } from './batch/batch-part.js'
 export { endOfDelay } from './batch/delay.js'
 export { checkTimeUnit, secondsWarning, timeOf } from './batch/delay-options.js'
@@ -18,19 +10,16 @@ export { publishedTopicOf } from './batch/published-topic.js'
 export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
-export { errorMessage } from './error-message.js'
 export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL, QUEUE_CALLS_FEATURE, QUEUE_CALLS_LEVEL } from './feature-level.js'
-export { CHILD_FAILURE_RULES, type StoppingRule } from './flows.js'
-export { type FormerFloor, FormerFloors, isOfOneTopic } from './former-floor.js'
-export type { RemovableSetting } from './group-setting-table.js'
 export {
-  GROUP_SETTING_NAMES,
-  GROUP_SETTINGS,
-  GROUP_STATE_SLOTS,
-  type GroupSetting,
-  mapGroupSettings,
-} from './group-setting-table.js'
-export { storedGroupSettings, unappliedSettings, validateRetry } from './group-settings.js'
+  type Attempt,
+  type AttemptLimits,
+  bearsNoInterruption,
+  diesOfFailure,
+  diesOfInterruption,
+  lastAttemptOf,
+} from './jobs/attempt-limits.js'
+export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
 export {
   hasTimeLimit,
   JOB_KIND_BYTES_MAX,
@@ -42,15 +31,32 @@ export {
   shortTopicOf,
   validateJobTopic,
   WORKER_KINDS_MAX,
-} from './job-topics.js'
-export { jobUpdateOf, updatedRecord } from './job-update.js'
-export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './job-wait.js'
-export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './keep.js'
-export { LABELS_LENGTH_MAX, LABELS_MAX } from './labels.js'
-export { BLOCKED_DUE_MS } from './limits.js'
-export { markedVariable, unmarkVariables } from './marked-variable.js'
+} from './jobs/job-topics.js'
+export { jobUpdateOf, updatedRecord } from './jobs/job-update.js'
+export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, type QueueWait } from './jobs/job-wait.js'
+export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'
+export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './jobs/queue-events.js'
+export {
+  asQueueError,
+  errorOfGroup,
+  inQueueWords,
+  jobErrorText,
+  placeText,
+  queueBehind,
+  queueChangeText,
+} from './jobs/queue-words.js'
+export { stateNamed, stateWord } from './jobs/state-words.js'
+export {
+  BLOCKED_DUE_MS,
+  RECEIPT_LENGTH_MAX,
+  START_PERMIT_MS,
+  TAKE_BYTES_MAX,
+  TAKE_MESSAGES_MAX,
+  TAKE_WAIT_MS_MAX,
+} from './limits.js'
+export { type FormerFloor, FormerFloors, isOfOneTopic } from './log/former-floor.js'
 export { type Column, columnOf, valueAt } from './packets/column.js'
-export { CREDIT_RESET_FEATURE } from './packets/credit-reset.js'
+export { SESSION_NEVER_EXPIRES } from './packets/connect.js'
 export {
   FENCE_RANGES_MAX,
   FENCE_TOPICS_MAX,
@@ -61,6 +67,7 @@ export {
   outboxIdOf,
 } from './packets/fence.js'
 export type { RunningMessages } from './packets/group.js'
+export { CREDIT_RESET_FEATURE } from './packets/group.js'
 export type { UnappliedSettings } from './packets/group-settings-field.js'
 export {
   type BatchJobs,
@@ -106,40 +113,18 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
-export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './process-name.js'
-export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './queue-events.js'
+export type { RemovableSetting } from './settings/group-setting-table.js'
 export {
-  groupOfQueue,
-  isOfQueue,
-  laneOf,
-  QUEUE_NAME_BYTES_MAX,
-  QUEUES_LEVEL,
-  QUEUES_PREFIX,
-  queueNameWarning,
-  queueOf,
-  queueTopics,
-  scheduleOfQueue,
-  tenantLevelOf,
-  validateQueueName,
-} from './queue-names.js'
-export {
-  asQueueError,
-  errorOfGroup,
-  inQueueWords,
-  jobErrorText,
-  placeText,
-  queueBehind,
-  queueChangeText,
-} from './queue-words.js'
-export { REFUSED_TOPIC } from './refused-topic.js'
-export { RUN_OUTCOMES, type RunOutcome } from './run-outcome.js'
-export { hasNextRun, ignoredChange, isBounded } from './schedule-settings.js'
-export { SESSION_NEVER_EXPIRES } from './session-expiry.js'
-export { queueInOption, queueOption, shellOption, shellWord } from './shell-words.js'
-export { shown } from './shown-value.js'
-export { START_PERMIT_MS } from './start-permit.js'
-export { stateNamed, stateWord } from './state-words.js'
-export { RECEIPT_LENGTH_MAX, TAKE_BYTES_MAX, TAKE_MESSAGES_MAX, TAKE_WAIT_MS_MAX } from './take-limits.js'
+  GROUP_SETTING_NAMES,
+  GROUP_SETTINGS,
+  GROUP_STATE_SLOTS,
+  type GroupSetting,
+  mapGroupSettings,
+} from './settings/group-setting-table.js'
+export { storedGroupSettings, unappliedSettings, validateRetry } from './settings/group-settings.js'
+export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
+export { LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
+export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
 export {
   fromRateField,
   hasBurst,
@@ -154,8 +139,27 @@ export {
   validateRate,
   validateTenantChange,
   validateTenants,
-} from './tenants.js'
-export { TopicCache, TopicCaches } from './topic-cache.js'
-export { selectsStored } from './topic-name.js'
+} from './settings/tenants.js'
+export { errorMessage } from './text/error-message.js'
+export { markedVariable, unmarkVariables } from './text/marked-variable.js'
+export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
+export { shown } from './text/shown-value.js'
+export {
+  groupOfQueue,
+  isOfQueue,
+  laneOf,
+  QUEUE_NAME_BYTES_MAX,
+  QUEUES_LEVEL,
+  QUEUES_PREFIX,
+  queueNameWarning,
+  queueOf,
+  queueTopics,
+  scheduleOfQueue,
+  tenantLevelOf,
+  validateQueueName,
+} from './topics/queue-names.js'
+export { TopicCache, TopicCaches } from './topics/topic-cache.js'
+export { REFUSED_TOPIC, selectsStored } from './topics/topic-name.js'
 export { hasHiddenData } from './value/hidden-data.js'
 export { packedText } from './value/packed-text.js'
+export { ADMIN_PREAMBLE, beginsWithAdminPreamble } from './wire/admin-preamble.js'

@@ -216,3 +216,21 @@ export const TRANSACTION_BATCHES_MAX = 1000
 
 /** The due time of a job that waits for other jobs: the end of the year 9999. */
 export const BLOCKED_DUE_MS = 253_402_300_799_000
+
+/**
+ * Milliseconds for which an answer of the broker lets a member start the messages that it has fetched, counted from its
+ * request. So the broker need not wait longer for a member that does not confirm a recall.
+ */
+export const START_PERMIT_MS = 1_000
+
+/** The most messages that one request takes, extends or settles. It must fit into one turn of the event loop. */
+export const TAKE_MESSAGES_MAX = 100
+
+/** The most bytes of messages in one answer, unless it has only one message. */
+export const TAKE_BYTES_MAX: number = 8 * 1024 * 1024
+
+/** The longest wait of one request, in ms. Proxies and load balancers end requests that are silent for longer. */
+export const TAKE_WAIT_MS_MAX = 20_000
+
+/** Longer than any receipt. */
+export const RECEIPT_LENGTH_MAX = 1_024

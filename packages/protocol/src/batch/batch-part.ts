@@ -1,7 +1,7 @@
-import { readU32, writeU32 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { invariant } from '../errors.js'
 import type { Offset } from '../numbers.js'
+import { readU32, writeU32 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { Compression, compressionOf } from './compression.js'
 import {
   appendTimeMsOf,

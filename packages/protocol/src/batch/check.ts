@@ -1,8 +1,8 @@
-import { readU32 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { GomqError } from '../errors.js'
 import { BATCH_RECORDS_MAX, frameBytesMaxFor, RECORD_OVERHEAD_BYTES_MAX } from '../limits.js'
-import { validateTopicName } from '../topic-name.js'
+import { validateTopicName } from '../topics/topic-name.js'
+import { readU32 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { Compression, compressionOf, inflatedBatchBytesOf, whyNotInflated } from './compression.js'
 import { checkDelayedTopic } from './delay.js'
 import {

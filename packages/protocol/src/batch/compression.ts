@@ -1,7 +1,7 @@
-import { readU32, writeU32 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { GomqError, invariant } from '../errors.js'
 import { COMPRESSED_RECORDS_BYTES_MIN, DEFLATE_RATIO_MAX, INFLATED_BATCH_BYTES_MAX } from '../limits.js'
+import { readU32, writeU32 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { Attribute, attributesOf, recordCountOf, recordsStartOf, rewriteBody, tableStartOf } from './header.js'
 import { RECORD_BYTES_MIN } from './record.js'
 

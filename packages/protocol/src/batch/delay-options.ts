@@ -1,5 +1,5 @@
 import { GomqError } from '../errors.js'
-import { shown } from '../shown-value.js'
+import { shown } from '../text/shown-value.js'
 import { DELAY_MS_MAX, DELIVER_AT_MIN } from './delay.js'
 
 /** When a message is to be delivered. Only one of the two may be set. */

@@ -1,5 +1,5 @@
 import { GomqError } from '../errors.js'
-import { validateTopicName } from '../topic-name.js'
+import { validateTopicName } from '../topics/topic-name.js'
 import { Attribute, attributesOf, delayOf } from './header.js'
 
 /** The feature that a client asks for in CONNECT to publish delayed messages. */

@@ -1,9 +1,9 @@
-import { readU32 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { GomqError, invariant } from '../errors.js'
 import { type Epoch, NO_OFFSET, type Offset } from '../numbers.js'
 import { type Column, valueAt } from '../packets/column.js'
 import type { HandoutPacket } from '../packets/group.js'
+import { readU32 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { checkShape } from './check.js'
 import { Compression, compressionOf, type Inflate, inflatedRecords, whyNotInflated } from './compression.js'
 import {

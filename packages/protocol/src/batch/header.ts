@@ -1,7 +1,7 @@
-import { readU16, readU32, readU64, writeU32, writeU64 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { type Epoch, NO_OFFSET, type Offset, type ProducerId } from '../numbers.js'
-import { decodeUtf8, encodeUtf8 } from '../utf8.js'
+import { readU16, readU32, readU64, writeU32, writeU64 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
+import { decodeUtf8, encodeUtf8 } from '../wire/utf8.js'
 
 /**
  * The fixed header of a record batch, version 1, little-endian. The leader and the log write the fields before byte 48;

@@ -1,6 +1,6 @@
-import { readU32, writeU32 } from '../bytes.js'
-import type { Crc32 } from '../crc32.js'
 import { invariant } from '../errors.js'
+import { readU32, writeU32 } from '../wire/bytes.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { Attribute, attributesOf, recordCountOf, recordsStartOf, sealWithHoles, tableStartOf } from './header.js'
 
 /**

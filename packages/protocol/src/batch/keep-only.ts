@@ -1,5 +1,5 @@
-import type { Crc32 } from '../crc32.js'
 import { invariant } from '../errors.js'
+import type { Crc32 } from '../wire/crc32.js'
 import { type Inflate, readableBatch } from './compression.js'
 import { Attribute, attributesOf, baseOffsetOf } from './header.js'
 import { presentRanges, withHoles } from './holes.js'

@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '../utf8.js'
+import { encodeUtf8 } from '../wire/utf8.js'
 
 /** Offset basis and prime of the 32-bit FNV-1a hash. */
 const FNV_START = 0x811c9dc5

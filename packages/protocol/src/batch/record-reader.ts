@@ -1,6 +1,6 @@
 import { GomqError } from '../errors.js'
 import { RECORD_HEADERS_MAX } from '../limits.js'
-import { decodeUtf8 } from '../utf8.js'
+import { decodeUtf8 } from '../wire/utf8.js'
 import type { DecodedRecord, Headers } from './record.js'
 import { TextCache } from './text-cache.js'
 

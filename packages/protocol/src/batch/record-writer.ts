@@ -1,6 +1,6 @@
 import { GomqError } from '../errors.js'
 import { RECORD_HEADERS_MAX } from '../limits.js'
-import { utf8Bytes, writeUtf8 } from '../utf8.js'
+import { utf8Bytes, writeUtf8 } from '../wire/utf8.js'
 import { type Headers, MSGPACK_HEADERS, type RecordInput } from './record.js'
 
 /** Most bytes for the msgpack tags and lengths of a record: array, timestamp, key, value and headers. */

@@ -1,5 +1,5 @@
-import { readU32 } from '../bytes.js'
 import { GomqError } from '../errors.js'
+import { readU32 } from '../wire/bytes.js'
 import { Compression, compressionOf, type Inflate, inflatedRecords } from './compression.js'
 import { recordCountOf, recordsStartOf, tableStartOf } from './header.js'
 import { REPLY_TO_HEADER } from './record.js'

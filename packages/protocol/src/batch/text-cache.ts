@@ -1,4 +1,4 @@
-import { decodeUtf8 } from '../utf8.js'
+import { decodeUtf8 } from '../wire/utf8.js'
 
 const SLOTS = 256
 

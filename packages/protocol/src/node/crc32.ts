@@ -1,5 +1,5 @@
 import * as zlib from 'node:zlib'
-import type { Crc32 } from '../crc32.js'
+import type { Crc32 } from '../wire/crc32.js'
 
 const { crc32: zlibCrc32 } = zlib
 // Importing `crc32` by name would fail with a syntax error that does not mention the version of Node.js.

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { optionText } from '../option-text.js'
+import { optionText } from '../text/option-text.js'
 
 /**
  * Resolves a path that a user has given: applies {@link optionText}, and replaces `~` by the home directory. Shells do

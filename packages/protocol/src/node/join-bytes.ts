@@ -1,4 +1,4 @@
-import { concatBytes } from '../bytes.js'
+import { concatBytes } from '../wire/bytes.js'
 
 /**
  * Joins all `parts` into one array, like `concatBytes`, but without zeroing the memory first. For batches of 128 KiB

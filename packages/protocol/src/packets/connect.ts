@@ -1,5 +1,5 @@
 import { CLIENT_ID_BYTES_MAX, LOG_RUNS_MAX } from '../limits.js'
-import type { LogRun } from '../log-run.js'
+import type { LogRun } from '../log/log-run.js'
 import type { Epoch, Offset } from '../numbers.js'
 import { addedLater, bool, bytes, type Field, integer, list, nullable, offsetField, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
@@ -186,3 +186,6 @@ export const CONNACK: PacketTable<ConnackPacket> = {
     bulkBytesMax: addedLater(u32),
   },
 }
+
+/** The session expiry, in seconds, that stands for no expiry. */
+export const SESSION_NEVER_EXPIRES = 0xffff_ffff

@@ -1,5 +1,5 @@
-import { fromGroupFields, type GroupSettingsPart, toGroupFields } from '../group-settings.js'
 import { GROUP_NAME_BYTES_MAX, TRANSACTION_BATCHES_MAX } from '../limits.js'
+import { fromGroupFields, type GroupSettingsPart, toGroupFields } from '../settings/group-settings.js'
 import { type Field, list, refuseField, text } from './field.js'
 import { tuple } from './tuple.js'
 

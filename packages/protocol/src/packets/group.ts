@@ -1,5 +1,5 @@
-import type { GroupSettingsPart } from '../group-settings.js'
-import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../job-topics.js'
+import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-topics.js'
+import { PROCESS_NAME_LENGTH_MAX } from '../jobs/process-name.js'
 import {
   ACK_RANGES_MAX,
   BATCH_RECORDS_MAX,
@@ -12,7 +12,7 @@ import {
   TRANSACTION_BATCHES_MAX,
 } from '../limits.js'
 import type { Epoch, Offset } from '../numbers.js'
-import { PROCESS_NAME_LENGTH_MAX } from '../process-name.js'
+import type { GroupSettingsPart } from '../settings/group-settings.js'
 import { type BatchIds, batchIdsField, duplicatesField } from './batch-ids.js'
 import { type Call, callField } from './call.js'
 import { type Column, topicsField } from './column.js'
@@ -564,3 +564,6 @@ export const TRANSACTED: PacketTable<TransactedPacket> = {
     unapplied: addedLater(unappliedField),
   },
 }
+
+/** The feature that a client asks for in CONNECT to take back the credit of a member of a group. */
+export const CREDIT_RESET_FEATURE = 'credit-reset'

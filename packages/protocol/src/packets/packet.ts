@@ -1,7 +1,7 @@
-import { writeU32 } from '../bytes.js'
 import { GomqError, InvariantError } from '../errors.js'
-import { FRAME_LENGTH_BYTES } from '../frame.js'
-import { decodeMsgpack, encodeMsgpack } from '../msgpack.js'
+import { writeU32 } from '../wire/bytes.js'
+import { FRAME_LENGTH_BYTES } from '../wire/frame.js'
+import { decodeMsgpack, encodeMsgpack } from '../wire/msgpack.js'
 import { CONNACK, CONNECT, type ConnackPacket, type ConnectPacket } from './connect.js'
 import {
   DISCONNECT,

@@ -1,6 +1,6 @@
 import { SCHEDULE_NAME_BYTES_MAX, TOPIC_BYTES_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { fromScheduleFields, type ScheduleSettingsPart, toScheduleFields } from '../schedule-settings.js'
+import { fromScheduleFields, type ScheduleSettingsPart, toScheduleFields } from '../settings/schedule-settings.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bytes, type Field, integer, list, oneOf, refuseField, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'

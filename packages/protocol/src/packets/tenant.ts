@@ -7,7 +7,7 @@ import {
   TENANTS_LISTED_MAX,
   type TenantChange,
   type TenantInfo,
-} from '../tenants.js'
+} from '../settings/tenants.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bool, type Field, integer, list, nullable, oneOf, refuseField, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'

@@ -1,7 +1,7 @@
 import { TextCache } from '../batch/text-cache.js'
 import { GomqError } from '../errors.js'
 import { VALUE_DEPTH_MAX, VALUE_ELEMENTS_MAX, VALUE_OBJECT_WEIGHT } from '../limits.js'
-import { decodeUtf8 } from '../utf8.js'
+import { decodeUtf8 } from '../wire/utf8.js'
 
 /** Cache for the names of object fields. Other texts are too varied to be cached. */
 const names = new TextCache()

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { concatBytes } from '../../src/bytes.js'
 import { joinBytes } from '../../src/node/join-bytes.js'
+import { concatBytes } from '../../src/wire/bytes.js'
 
 test('joinBytes returns the same bytes as concatBytes, in separate memory', () => {
   fc.assert(

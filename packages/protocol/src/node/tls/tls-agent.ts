@@ -1,6 +1,6 @@
 import { Agent, type ClientRequestArgs } from 'node:http'
 import type { Duplex } from 'node:stream'
-import type { TlsCredentials } from '../../tls-credentials.js'
+import type { TlsCredentials } from '../../wire/tls-credentials.js'
 import { openTls } from './tls-connection.js'
 
 /**

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
-import type { TlsCredentials } from '../../tls-credentials.js'
+import type { TlsCredentials } from '../../wire/tls-credentials.js'
 import { certificateComplaint } from './certificate-complaint.js'
 
 /** Lowest version of TLS that is used, regardless of Node's own options. */

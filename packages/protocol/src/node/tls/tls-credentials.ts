@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { GomqError } from '../../errors.js'
-import { decodeFileText } from '../../file-text.js'
-import type { TlsCredentials } from '../../tls-credentials.js'
+import { decodeFileText } from '../../text/file-text.js'
+import type { TlsCredentials } from '../../wire/tls-credentials.js'
 
 /** A file with certificates or a key. */
 export interface PemSource {

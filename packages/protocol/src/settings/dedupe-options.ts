@@ -1,0 +1,41 @@
+import { GomqError } from '../errors.js'
+import { DEDUPE_MS_DEFAULT, DEDUPE_MS_MAX } from '../limits.js'
+import type { PubidPacket } from '../packets/dedupe.js'
+
+/** A publisher's options for deduplicating a message that may be published several times. */
+export interface DedupeOptions {
+  readonly dedupeId?: string | null | undefined
+  readonly dedupeMs?: number | null | undefined
+  readonly replace?: boolean | null | undefined
+  readonly maxWaitMs?: number | null | undefined
+}
+
+/**
+ * Converts the options to the fields of PUBID. Returns undefined if the message has no `dedupeId`.
+ * @throws GomqError INVALID_ARGUMENT  this combination of options is not allowed
+ */
+export function dedupeFrom(
+  options: DedupeOptions,
+): Pick<PubidPacket, 'dedupeId' | 'dedupeMs' | 'isReplacing'> | undefined {
+  const { dedupeId, dedupeMs, replace, maxWaitMs } = options
+  // The client accepts 1 for true, as in all its flags. If a caller passes a string as `options`, `replace` is the
+  // string's method, which must not count as true.
+  const isReplacing = Number(replace) === 1
+  if ((dedupeId ?? null) === null) {
+    if (isReplacing) refuse('replace needs a dedupeId: the message replaces one with the same id')
+    if ((dedupeMs ?? maxWaitMs ?? null) !== null)
+      refuse(
+        `${(dedupeMs ?? null) === null ? 'maxWaitMs' : 'dedupeMs'} needs a dedupeId, by which messages are compared`,
+      )
+    return undefined
+  }
+  if (isReplacing && (dedupeMs ?? null) !== null)
+    refuse('a message with replace cannot have dedupeMs; maxWaitMs limits how long it may wait')
+  if (!isReplacing && (maxWaitMs ?? null) !== null) refuse('maxWaitMs belongs to replace: true')
+  const windowMs = isReplacing ? (maxWaitMs ?? DEDUPE_MS_MAX) : (dedupeMs ?? DEDUPE_MS_DEFAULT)
+  return { dedupeId: dedupeId!, dedupeMs: windowMs, isReplacing }
+}
+
+function refuse(message: string): never {
+  throw new GomqError('INVALID_ARGUMENT', message)
+}

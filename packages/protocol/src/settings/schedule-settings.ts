@@ -1,0 +1,185 @@
+import { GomqError } from '../errors.js'
+import {
+  SCHEDULE_EVERY_MS_MAX,
+  SCHEDULE_EVERY_MS_MIN,
+  SCHEDULE_NAME_BYTES_MAX,
+  SCHEDULE_TEXT_LENGTH_MAX,
+} from '../limits.js'
+import { shown } from '../text/shown-value.js'
+import { isUnicode, utf8Bytes } from '../wire/utf8.js'
+
+/** How to handle runs that were due while no broker could publish them. */
+export type MissedRuns = 'last' | 'skip' | 'all'
+
+/** The settings of a schedule. They are stored in the log. */
+export interface ScheduleSettings {
+  /**
+   * Five fields: minute, hour, day of month, month and day of week; six with the second first; or a name such as
+   * `@daily`. Null if `everyMs` is set.
+   */
+  readonly cron: string | null
+  /** Time zone of `cron`; `UTC` by default. Null without `cron`. */
+  readonly timeZone: string | null
+  /** Milliseconds between two runs, from 1 s to 366 days. Null if `cron` is set. */
+  readonly everyMs: number | null
+  /**
+   * `last`: one late run replaces all missed runs. `all`: every missed run is published late, up to 1,000. `skip`:
+   * missed runs are dropped.
+   */
+  readonly missed: MissedRuns
+  /**
+   * Name of a consumer group. A run is skipped while that group has not finished the message of an earlier run. Null:
+   * no run is skipped.
+   */
+  readonly skipWhileOpen: string | null
+  /** A number that the program chooses. A request with a lower version than the stored one changes nothing. */
+  readonly version: number
+  /** No run is due before this time, in ms since 1970. Intervals are counted from it. */
+  readonly startAt?: number
+  /** No run is due after this time, in ms since 1970. */
+  readonly endAt?: number
+  /** The schedule ends after this many runs. Skipped runs and runs by hand do not count. */
+  readonly maxRuns?: number
+}
+
+/** Some settings of a schedule. A missing, null or undefined setting is not specified. */
+export type ScheduleSettingsPart = { readonly [K in keyof ScheduleSettings]?: ScheduleSettings[K] | null | undefined }
+
+/** The fields in their order on the wire and on disk. */
+const FIELDS = [
+  'cron',
+  'timeZone',
+  'everyMs',
+  'missed',
+  'skipWhileOpen',
+  'version',
+] as const satisfies readonly (keyof ScheduleSettings)[]
+
+/** The settings that bound the runs. They follow the others as one array, which is missing if there is none. */
+const BOUNDS = ['startAt', 'endAt', 'maxRuns'] as const
+
+/** The last millisecond of the year 9999. */
+const TIME_MS_MAX = 253_402_300_799_999
+
+const MISSED: readonly MissedRuns[] = ['last', 'skip', 'all']
+
+/**
+ * Checks the name of a schedule.
+ * @throws GomqError INVALID_ARGUMENT  it is empty, longer than 256 bytes, or holds a control character
+ */
+export function validateScheduleName(name: string): void {
+  if (typeof name !== 'string' || name.length === 0 || /[\p{Cc}\p{Surrogate}]/u.test(name))
+    refuse(`a schedule needs a name without control characters, as in 'nightly'; it is ${shown(name)}`)
+  if (utf8Bytes(name) > SCHEDULE_NAME_BYTES_MAX)
+    refuse(`the name of the schedule is longer than ${SCHEDULE_NAME_BYTES_MAX} bytes`)
+}
+
+/**
+ * Adds the defaults for settings that `part` does not contain. Does not check whether the cron expression and the time
+ * zone are valid.
+ * @throws GomqError INVALID_ARGUMENT  says what is wrong, and what is allowed
+ */
+export function completeScheduleSettings(part: ScheduleSettingsPart): ScheduleSettings {
+  const { cron = null, timeZone = null, everyMs = null, skipWhileOpen = null } = part
+  const missed = part.missed ?? 'last'
+  const version = part.version ?? 0
+  if ((cron === null) === (everyMs === null))
+    refuse(
+      `a schedule needs either cron, as in { cron: '0 2 * * *' }, or everyMs, as in { everyMs: 60000 }; it has ${cron === null ? 'neither' : 'both'}`,
+    )
+  if (cron !== null && typeof cron !== 'string') refuse(`cron is ${shown(cron)}; it must be text, as in '0 2 * * *'`)
+  if (timeZone !== null && typeof timeZone !== 'string')
+    refuse(`timeZone is ${shown(timeZone)}; it must be text, as in 'Europe/Berlin'`)
+  if (everyMs !== null) {
+    if (!isWithin(everyMs, SCHEDULE_EVERY_MS_MIN, SCHEDULE_EVERY_MS_MAX))
+      refuse(
+        `everyMs is ${shown(everyMs)}; it must be a whole number of milliseconds from ${SCHEDULE_EVERY_MS_MIN} to ${SCHEDULE_EVERY_MS_MAX}, which is 366 days`,
+      )
+    if (timeZone !== null) refuse('timeZone applies only to cron; leave it out with everyMs')
+  }
+  if (!MISSED.includes(missed)) refuse(`missed is ${shown(missed)}; it must be 'last', 'skip' or 'all'`)
+  if (skipWhileOpen !== null && (typeof skipWhileOpen !== 'string' || skipWhileOpen === ''))
+    refuse(`skipWhileOpen is ${shown(skipWhileOpen)}; it must be the name of a consumer group`)
+  for (const [name, text] of Object.entries({ cron, timeZone, skipWhileOpen })) if (text !== null) checkText(name, text)
+  if (!isWithin(version, 0, Number.MAX_SAFE_INTEGER))
+    refuse(`version is ${shown(version)}; it must be a whole number from 0, greater for newer programs`)
+  const { startAt, endAt, maxRuns } = part
+  for (const [name, ms] of Object.entries({ startAt, endAt }))
+    if (ms != null && !isWithin(ms, 0, TIME_MS_MAX))
+      refuse(`${name} is ${shown(ms)}; it must be a time before the year 10000, in milliseconds since 1970`)
+  if (startAt != null && endAt != null && endAt < startAt) refuse('endAt is before startAt; swap them')
+  if (maxRuns != null && !isWithin(maxRuns, 1, Number.MAX_SAFE_INTEGER))
+    refuse(`maxRuns is ${shown(maxRuns)}; it must be a whole number from 1, or be left out for no limit`)
+  return {
+    cron: cron?.trim().replace(/\s+/g, ' ') ?? null,
+    timeZone: cron === null ? null : (timeZone?.trim() ?? 'UTC'),
+    everyMs,
+    missed,
+    skipWhileOpen,
+    version,
+    ...boundsOf([startAt, endAt, maxRuns]),
+  }
+}
+
+/** Whether a schedule has a start, an end or a number of runs. Brokers before 0.6.0 would ignore them. */
+export function isBounded(part: ScheduleSettingsPart): boolean {
+  return BOUNDS.some((field) => part[field] != null)
+}
+
+interface RunningSchedule {
+  readonly settings: ScheduleSettingsPart
+  readonly isPaused: boolean
+  readonly nextMs: number
+  readonly runCount?: number | undefined
+}
+
+/** Whether the run at `nextMs` will come: the schedule is not paused, and has not ended. */
+export function hasNextRun({ settings: { endAt, maxRuns }, isPaused, nextMs, runCount = 0 }: RunningSchedule): boolean {
+  return !isPaused && (endAt == null || nextMs <= endAt) && (maxRuns == null || runCount < maxRuns)
+}
+
+/** Tells the user that a change with `version` was ignored; undefined if it was not. */
+export function ignoredChange(version: number, storedVersion: number): string | undefined {
+  if (version >= storedVersion) return undefined
+  return `nothing was changed, because the stored version is ${storedVersion} and this change has version ${version}; give version ${storedVersion} or higher to change it`
+}
+
+/** Encodes settings for the wire and the disk. Settings that are not specified become null. */
+export function toScheduleFields(part: ScheduleSettingsPart): unknown[] {
+  const fields = FIELDS.map((field) => part[field] ?? null)
+  return isBounded(part) ? [...fields, BOUNDS.map((field) => part[field] ?? null)] : fields
+}
+
+/**
+ * Decodes the output of {@link toScheduleFields} without checking it; {@link completeScheduleSettings} does that.
+ * Additional fields come from later versions and are ignored.
+ */
+export function fromScheduleFields(values: readonly unknown[]): ScheduleSettingsPart {
+  const bounds = values[FIELDS.length]
+  const fields = Object.fromEntries(FIELDS.map((field, i) => [field, values[i] ?? null]))
+  return Array.isArray(bounds) ? { ...fields, ...boundsOf(bounds) } : fields
+}
+
+function boundsOf(values: readonly unknown[]): Pick<ScheduleSettings, (typeof BOUNDS)[number]> {
+  return Object.fromEntries(BOUNDS.map((field, i) => [field, values[i]]).filter(([, value]) => value != null))
+}
+
+function checkText(name: string, text: string): void {
+  if (text.length > SCHEDULE_TEXT_LENGTH_MAX)
+    refuse(`${name} has ${text.length} characters; at most ${SCHEDULE_TEXT_LENGTH_MAX} are allowed`)
+  if (!isUnicode(text)) refuse(`${name} contains half a surrogate pair, which is not valid Unicode`)
+}
+
+function isWithin(value: unknown, min: number, max: number): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
+}
+
+function refuse(message: string): never {
+  throw new GomqError('INVALID_ARGUMENT', message)
+}
+
+/** What may become of a run of a schedule. The order gives their numbers on disk. */
+export const RUN_OUTCOMES = ['open', 'done', 'dead', 'cancelled', 'published', 'skipped'] as const
+
+/** `open`, `done`, `dead` or `cancelled` for a job of a queue, `published` for a message of a topic, or `skipped`. */
+export type RunOutcome = (typeof RUN_OUTCOMES)[number]
