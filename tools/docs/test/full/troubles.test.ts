@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { ClientMeasures } from '../../../../apps/broker/src/measuring/client-measures.js'
 import { JobTotals } from '../../../../apps/broker/src/measuring/job-measures.js'
+import { Metrics } from '../../../../apps/broker/src/node/http/operating/metrics.js'
 import {
   BROKER_RULES,
   type BrokerFacts,
   GROUP_RULES,
   type GroupFacts,
-} from '../../../../apps/broker/src/node/admin/troubles/trouble-rules.js'
-import { Metrics } from '../../../../apps/broker/src/node/http/operating/metrics.js'
+} from '../../../../apps/broker/src/node/operations/troubles/trouble-rules.js'
 import { missing } from '../../../test-support/src/programs.js'
 
 const ALERTS = fileURLToPath(new URL('../../../../ops/alerts.yml', import.meta.url))

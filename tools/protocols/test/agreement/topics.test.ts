@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { parsePublish } from '../../../../apps/broker/src/node/admin/messages/publish-request.js'
+import { parsePublish } from '../../../../apps/broker/src/node/operations/messages/publish-request.js'
 import { globalOptions } from '../../../../apps/gomqctl/src/program/global-options.js'
 import { oneTopic } from '../../../../apps/gomqctl/src/program/options.js'
 import { topicFilters } from '../../../../packages/api/src/field.js'

@@ -6,7 +6,7 @@ import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../broker-log.js'
 import { pacedLog } from '../../paced-log.js'
 import { printable } from '../../printable.js'
-import { StatusError } from '../admin/handler.js'
+import { StatusError } from '../operations/handler.js'
 import { auditOf, shownUrl } from './access/requester.js'
 
 /** Media type of a problem document. */

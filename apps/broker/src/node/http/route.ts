@@ -1,6 +1,6 @@
 import type { FieldTable, JsonSchema, RequiredRight } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import type { RequestMemory } from '../admin/stored-change.js'
+import type { RequestMemory } from '../operations/stored-change.js'
 
 /** An answer of a route, for the documentation. */
 export interface RouteAnswer {

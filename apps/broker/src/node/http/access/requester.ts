@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { invariant } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import { printable } from '../../../printable.js'
-import type { Requester } from '../../admin/requester.js'
+import type { Requester } from '../../operations/requester.js'
 import { clientRemoteOf } from './request-clients.js'
 
 const REQUESTERS = new WeakMap<IncomingMessage, Requester>()

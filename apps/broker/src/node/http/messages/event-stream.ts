@@ -4,7 +4,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import type { LocalSubscriber, SubscriptionReader } from '../../../clients/local-subscriber.js'
-import { messageJson } from '../../admin/messages/message-json.js'
+import { messageJson } from '../../operations/messages/message-json.js'
 import type { HeldBytes } from '../fields/held-bytes.js'
 import { problemJson } from '../problem.js'
 

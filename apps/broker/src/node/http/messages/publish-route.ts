@@ -5,7 +5,7 @@ import { systemRandom } from '@gomq/protocol/node'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
-import { COPY_FIELDS, parseCopy } from '../../admin/messages/copy-request.js'
+import { COPY_FIELDS, parseCopy } from '../../operations/messages/copy-request.js'
 import {
   BATCH_FIELDS,
   checkPublisher,
@@ -15,7 +15,7 @@ import {
   parseBatch,
   parsePublish,
   toBatch,
-} from '../../admin/messages/publish-request.js'
+} from '../../operations/messages/publish-request.js'
 import { requesterOf } from '../access/requester.js'
 import type { Route } from '../route.js'
 import { IDEMPOTENCY_KEY, producerOfKey, publishOnce } from './idempotency-key.js'

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { RECORD_HEADERS_MAX } from '@gomq/protocol'
-import type { PublishRequest } from '../../admin/messages/publish-request.js'
+import type { PublishRequest } from '../../operations/messages/publish-request.js'
 
 /** https://www.w3.org/TR/trace-context/#traceparent-header, in any version. */
 const TRACEPARENT = /^[\da-f]{2}-[\da-f]{32}-[\da-f]{16}-[\da-f]{2}(-.{0,200})?$/

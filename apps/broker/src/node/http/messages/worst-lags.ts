@@ -1,6 +1,6 @@
 import type { Broker } from '../../../broker.js'
-import { LagCounter, type LagPlace, placeOf } from '../../admin/lag-counter.js'
-import { LongWork } from '../../admin/long-work.js'
+import { LagCounter, type LagPlace, placeOf } from '../../operations/lag-counter.js'
+import { LongWork } from '../../operations/long-work.js'
 
 /** Ages in seconds of the oldest messages that wait; 0 if no message waits. */
 export interface WorstLags {

@@ -1,8 +1,8 @@
 import type { Broker } from '../../../broker.js'
-import { type MeasuredGroup, type MeasuredName, measure } from '../../admin/groups/measured-group.js'
-import { LagCounter } from '../../admin/lag-counter.js'
-import { onlyIf, smallestAbove } from '../../admin/listing-page.js'
-import { LongWork } from '../../admin/long-work.js'
+import { type MeasuredGroup, type MeasuredName, measure } from '../../operations/groups/measured-group.js'
+import { LagCounter } from '../../operations/lag-counter.js'
+import { onlyIf, smallestAbove } from '../../operations/listing-page.js'
+import { LongWork } from '../../operations/long-work.js'
 import type { Metric } from './exposition.js'
 
 /**

@@ -1,7 +1,7 @@
 import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
-import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
+import type { TroubleWatch } from '../../operations/troubles/trouble-watch.js'
 import { isLetIn } from '../access/requester.js'
 import type { UncertifiedClients } from '../access/uncertified-clients.js'
 import { sendProblem } from '../problem.js'

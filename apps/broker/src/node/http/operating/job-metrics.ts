@@ -1,7 +1,7 @@
 import type { JobsView } from '@gomq/engine/internal'
 import type { QueueWait } from '@gomq/protocol/internal'
 import type { JobTotals } from '../../../measuring/job-measures.js'
-import { unhandledJobs } from '../../admin/waits/unhandled-jobs.js'
+import { unhandledJobs } from '../../operations/waits/unhandled-jobs.js'
 import type { LabelledMetric } from './exposition.js'
 
 /** The data from which the metrics of a group's jobs are computed. */

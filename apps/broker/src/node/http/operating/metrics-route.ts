@@ -1,6 +1,6 @@
 import type { Broker } from '../../../broker.js'
 import { JobTotals } from '../../../measuring/job-measures.js'
-import type { TroubleWatch } from '../../admin/troubles/trouble-watch.js'
+import type { TroubleWatch } from '../../operations/troubles/trouble-watch.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
 import { lateModule } from '../late-module.js'
 import { worstLags } from '../messages/worst-lags.js'

@@ -1,6 +1,6 @@
 import { RUN_OUTCOMES, type RunOutcome } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
-import { nameOf, smallestAbove } from '../../admin/listing-page.js'
+import { nameOf, smallestAbove } from '../../operations/listing-page.js'
 import type { LabelledMetric } from './exposition.js'
 
 /** Largest number of schedules in the metrics; the first ones by name are taken. Each adds seven series. */

@@ -31,12 +31,12 @@ import { groupOf, visibleGroupNames } from '../groups/group-lookup.js'
 import type { Caller, Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
+import { contentOf, MSGPACK_HEADERS } from '../messages/publish-request.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
 import { measureWaits, waitsJson, withWaits } from '../waits/wait-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
 import { wholeJobJson, withShortValues } from './job-json.js'
-import { contentOf, MSGPACK_HEADERS } from './publish-request.js'
 
 /** Most steps for a page that is filtered by error. Each reads the errors of {@link LISTED_JOBS_MAX} jobs. */
 const ERROR_STEPS_MAX = 100

@@ -15,7 +15,7 @@ import {
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
-import { groupNamedBy } from '../messages/job-address.js'
+import { groupNamedBy } from '../jobs/job-address.js'
 import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 

@@ -1,7 +1,7 @@
 import { topicOf, topicOfDelayed } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
-import { jobIdAt } from './job-address.js'
+import { jobIdAt } from '../jobs/job-address.js'
 import { StoredBatches } from './stored-batches.js'
 
 /** Number of messages that are looked at. Each may cost a read, since only its batch has its topic. */

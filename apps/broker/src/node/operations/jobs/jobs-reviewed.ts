@@ -1,6 +1,6 @@
 import type { OperationName } from '@gomq/api/internal'
-import type { Broker } from '../../broker.js'
-import { commandAnswer } from './command-answer.js'
+import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
 
 /** The operations that drop jobs. They are answered after {@link jobsReviewed}, also if the answer is a stored one. */
 export const DROPPING_JOBS: ReadonlySet<OperationName> = new Set<OperationName>([

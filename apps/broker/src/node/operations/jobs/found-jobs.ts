@@ -4,11 +4,11 @@ import { appendTimeMsOf, type DecodedRecord } from '@gomq/protocol'
 import { jobTraitsOf, type ListedJob, queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { LongWork } from '../long-work.js'
+import { textOrBase64 } from '../messages/message-json.js'
+import { decoded, previewOf, searchedText } from '../messages/searched-text.js'
+import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
 import { describeJob } from './job-handlers.js'
-import { textOrBase64 } from './message-json.js'
-import { decoded, previewOf, searchedText } from './searched-text.js'
-import { storedRecords } from './stored-records.js'
 
 /** Most jobs that are found by their name. Each queue and group may have one. */
 const NAMED_JOBS_MAX = 100

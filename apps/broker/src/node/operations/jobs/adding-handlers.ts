@@ -17,9 +17,9 @@ import {
 import type { Broker } from '../../../broker.js'
 import { HTTP } from '../../../measuring/client-measures.js'
 import type { Caller, Handlers } from '../handler.js'
+import { checkPublisher, markPublisher, publishRequestOf, toBatch } from '../messages/publish-request.js'
 import { storedChange } from '../stored-change.js'
 import { groupNamedBy } from './job-address.js'
-import { checkPublisher, markPublisher, publishRequestOf, toBatch } from './publish-request.js'
 
 type Stored = Parameters<Parameters<Commands['jobs']['add']>[3]>[0]
 type PublishFields = Parameters<typeof publishRequestOf>[0]

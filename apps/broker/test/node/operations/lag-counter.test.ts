@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import type { Broker } from '../../../src/broker.js'
-import { LagCounter } from '../../../src/node/admin/lag-counter.js'
+import { LagCounter } from '../../../src/node/operations/lag-counter.js'
 
 const NOW_MS = 1_700_000_100_000
 

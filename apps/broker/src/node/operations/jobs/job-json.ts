@@ -2,8 +2,8 @@ import type { JobInfo } from '@gomq/api/internal'
 import type { JobDetails } from '@gomq/engine/internal'
 import { jsonOf, unpackValue } from '@gomq/protocol'
 import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol/internal'
-import { messageJson, withShortValue } from './message-json.js'
-import { storedRecords } from './stored-records.js'
+import { messageJson, withShortValue } from '../messages/message-json.js'
+import { storedRecords } from '../messages/stored-records.js'
 
 /** A job without its optional fields. */
 export function jobJson({ atMs, version: _, progress, result, ...rest }: ListedJob): JobInfo {

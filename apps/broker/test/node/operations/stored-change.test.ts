@@ -1,7 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Broker } from '../../../src/broker.js'
-import { ErasureSearch } from '../../../src/node/admin/erasing/erasure-search.js'
+import { ErasureSearch } from '../../../src/node/operations/erasing/erasure-search.js'
 import { startBroker, temporaryDirectory } from '../../harness/broker-process.js'
 import { GroupConsumer } from '../../harness/group-consumer.js'
 import { call, get, type HttpTarget, itemsOf, publish, put } from '../../harness/http-client.js'

@@ -7,14 +7,14 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
+import { rawValueJson } from '../messages/message-json.js'
+import { storedRecords } from '../messages/stored-records.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
 import { withWaits } from '../waits/wait-json.js'
 import { failureJson, readFailures } from './failure-json.js'
 import { addressOf } from './job-address.js'
 import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
-import { rawValueJson } from './message-json.js'
-import { storedRecords } from './stored-records.js'
 
 type Question = Parameters<Commands['jobs']['ask']>[1]
 

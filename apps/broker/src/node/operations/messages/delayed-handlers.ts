@@ -3,9 +3,9 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
+import { jobIdAt } from '../jobs/job-address.js'
 import { answerPage, placeOfOffset } from '../listing-page.js'
 import { storedChange } from '../stored-change.js'
-import { jobIdAt } from './job-address.js'
 
 /** The operations on delayed messages. Each needs the right to publish to the topic. */
 export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 'cancelDelayed' | 'deliverDelayed'> {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
-import { byCodeUnit, pageOf, smallestAbove } from '../../../src/node/admin/listing-page.js'
+import { byCodeUnit, pageOf, smallestAbove } from '../../../src/node/operations/listing-page.js'
 
 /**
  * Short names from few characters, so that names repeat. The last two characters sort differently by code point and by
