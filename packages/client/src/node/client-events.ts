@@ -2,7 +2,7 @@ import type { GomqError } from '@gomq/protocol'
 import type { GroupSubscription } from './groups/group-subscription.js'
 import type { LaterEvents } from './later-events.js'
 import { Listeners } from './listeners.js'
-import { warn, warnOnce } from './option-rules.js'
+import { warn, warnOnce } from './options/option-rules.js'
 import type { Subscription } from './subscribing/subscription.js'
 
 /** The events of a client and the arguments of their listeners. */

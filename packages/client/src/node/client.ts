@@ -33,7 +33,6 @@ import type { Waiter } from '../session/waiter.js'
 import { abortError, onAbort, withSignal } from './abort.js'
 import { ClientClock } from './client-clock.js'
 import { type ClientEvents, ClientListeners } from './client-events.js'
-import { CLOSE_RULES, type CloseOptions } from './close-options.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
 import { Link } from './connecting/link.js'
@@ -43,8 +42,6 @@ import type { GroupMessage } from './groups/group-message.js'
 import { type GroupOptions, groupRequest } from './groups/group-options.js'
 import { GroupSubscription } from './groups/group-subscription.js'
 import { thisProcess } from './groups/this-process.js'
-import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './groups/worker.js'
-import type { BatchOptions } from './groups/worker-batch.js'
 import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
 import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
@@ -53,18 +50,18 @@ import { type JobOptions, type JobRequest, jobRequest } from './jobs/job-options
 import { PendingAdds } from './jobs/pending-adds.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
-import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './option-rules.js'
+import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
+import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './options/option-rules.js'
 import {
   MESSAGE_RULES,
   type OutgoingMessage,
   PUBLISH_RULES,
   type PublishOptions,
   type SubscribeOptions,
-} from './options.js'
-import type { WithOwnFields } from './own-fields.js'
+} from './options/options.js'
+import type { WithOwnFields } from './options/own-fields.js'
 import { BatchPromises } from './publishing/batch-promises.js'
 import { Delayed } from './publishing/delayed.js'
-import type { FencePort } from './publishing/fence.js'
 import {
   type PublishAllOptions,
   type PublishAllResult,
@@ -75,7 +72,6 @@ import {
 import { PublishEncoder } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
-import { Transaction } from './publishing/transaction.js'
 import type { TransactionContent } from './publishing/transaction-batches.js'
 import type { JobKinds } from './queues/job-kinds.js'
 import type { KindQueue } from './queues/kind-queue.js'
@@ -99,10 +95,14 @@ import { subscribeRequest } from './subscribing/subscribe-request.js'
 import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
 import { after, atMost } from './timer.js'
+import type { FencePort } from './transactions/fence.js'
+import { Transaction } from './transactions/transaction.js'
 import { PublishOrder } from './typed/publish-order.js'
 import type { SchemaInput, SchemaOutput, StandardSchema } from './typed/standard-schema.js'
 import { TypedMessage } from './typed/typed-message.js'
 import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
+import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
+import type { BatchOptions } from './workers/worker-batch.js'
 
 /** Milliseconds between two checks of deadlines, and so the precision of timeouts. */
 const TICK_MS = 100

@@ -9,7 +9,7 @@ import {
 import { addressesOf, withCredentials } from './connecting/given-addresses.js'
 import { memberOf } from './former-names.js'
 import * as internal from './member-keys.js'
-import { optionsObject } from './option-rules.js'
+import { optionsObject } from './options/option-rules.js'
 
 /**
  * Connects to a broker. If there are several addresses, `connect` tries them in turn and uses the first broker that

@@ -1,5 +1,5 @@
 import { queueMicrotask } from '@gomq/protocol/node/internal'
-import { callback, closest, refuse } from './option-rules.js'
+import { callback, closest, refuse } from './options/option-rules.js'
 
 /** The listeners of events, by the events' names. */
 type EventsOf<Events> = { readonly [E in keyof Events]?: (info: never) => void }

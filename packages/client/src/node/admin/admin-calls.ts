@@ -8,7 +8,14 @@ import {
   type OperationName,
   readTimesOf,
 } from '@gomq/api/internal'
-import { abortSignal, checkOptions, refuse, refuseOthers, warnOfSeconds, warnOfUndefined } from '../option-rules.js'
+import {
+  abortSignal,
+  checkOptions,
+  refuse,
+  refuseOthers,
+  warnOfSeconds,
+  warnOfUndefined,
+} from '../options/option-rules.js'
 import type { AdminTransport, CallOptions } from './admin-transport.js'
 
 /** Options of a change that can say what it would do. */

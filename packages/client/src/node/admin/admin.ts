@@ -5,7 +5,7 @@ import { CONNECT_RULES, resolveTls, type TlsOptions } from '../connecting/connec
 import { addressesOf, withCredentials } from '../connecting/given-addresses.js'
 import { memberOf } from '../former-names.js'
 import type * as internal from '../member-keys.js'
-import { checkOptions, type RulesOf, refuse, refuseOthers } from '../option-rules.js'
+import { checkOptions, type RulesOf, refuse, refuseOthers } from '../options/option-rules.js'
 import { parseAdminAddress } from './admin-address.js'
 import { AdminCalls, optionsOf, refuseExtraArguments } from './admin-calls.js'
 import { AdminTransport, type AdminTransportOptions } from './admin-transport.js'

@@ -1,6 +1,6 @@
 import { isBoxedPrimitive, isMap, isNativeError, isSet } from 'node:util/types'
 import { hasHiddenData } from '@gomq/protocol/internal'
-import { refuse, warnOfLoss } from '../option-rules.js'
+import { refuse, warnOfLoss } from '../options/option-rules.js'
 
 /**
  * A request as JSON, which changes some values in silence. Refuses NaN, because null means "no limit", and a `Map`,

@@ -1,5 +1,5 @@
 import { GomqError, type TlsCredentials } from '@gomq/protocol'
-import { refuse } from '../option-rules.js'
+import { refuse } from '../options/option-rules.js'
 
 /** The port if the address names none. */
 export const DEFAULT_PORT = 9000

@@ -32,8 +32,8 @@ import {
   text,
   textOrBytes,
   unchecked,
-} from '../option-rules.js'
-import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+} from '../options/option-rules.js'
+import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { PublishEncoder } from '../publishing/publish-encoder.js'
 
 /**

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { markedVariable } from '@gomq/protocol/internal'
-import { warnOnce } from '../option-rules.js'
+import { warnOnce } from '../options/option-rules.js'
 import type { Address } from './address.js'
 import type { ConnectOptions } from './connect-options.js'
 

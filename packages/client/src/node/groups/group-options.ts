@@ -32,9 +32,9 @@ import {
   refuse,
   text,
   unchecked,
-} from '../option-rules.js'
-import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options.js'
-import { hasAnyField, laterChoice, laterOption } from '../own-fields.js'
+} from '../options/option-rules.js'
+import { SUBSCRIBE_RULES, type SubscribeFrom, type SubscribeOptions, startPosition } from '../options/options.js'
+import { hasAnyField, laterChoice, laterOption } from '../options/own-fields.js'
 import { filterList } from '../subscribing/subscribe-request.js'
 
 /**

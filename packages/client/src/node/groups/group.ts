@@ -24,7 +24,7 @@ import {
   listJobs,
 } from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
-import { checkOptions, integer, listOf, optionRules, refuse } from '../option-rules.js'
+import { checkOptions, integer, listOf, optionRules, refuse } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import type { TypedTopic } from '../typed/typed-topic.js'

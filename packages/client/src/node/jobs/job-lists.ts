@@ -11,6 +11,7 @@ import {
 } from '@gomq/protocol/internal'
 import type { Inquiry } from '../../session/inquiries.js'
 import { abortError, withSignal } from '../abort.js'
+import { checkNames } from '../options/option-names.js'
 import {
   checkOptions,
   closest,
@@ -21,8 +22,7 @@ import {
   refuse,
   warnOfSeconds,
   warnOfUndefined,
-} from '../option-rules.js'
-import { checkNames } from '../queues/option-names.js'
+} from '../options/option-rules.js'
 import { after, atMost } from '../timer.js'
 import type { JobPort, JobWaitOptions } from './job.js'
 import { Job, WAIT_RULES } from './job.js'

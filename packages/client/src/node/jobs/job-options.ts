@@ -20,8 +20,8 @@ import {
   refuse,
   text,
   unchecked,
-} from '../option-rules.js'
-import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+} from '../options/option-rules.js'
+import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { Job, type JobCommit, noSuchJob } from './job.js'
 import { chosenJobId, laterParentOf, newJobId, sharesName } from './job-ids.js'
 

@@ -1,7 +1,7 @@
 import { ERROR_TABLE, type ErrorCode, GomqError, packValue, unpackValue } from '@gomq/protocol'
 import { JOB_PROGRESS_BYTES_MAX, jobErrorText, type ListedJob } from '@gomq/protocol/internal'
 import type { PackedResult } from '../../session/groups/settlements.js'
-import { warnOfLoss, warnOnce } from '../option-rules.js'
+import { warnOfLoss, warnOnce } from '../options/option-rules.js'
 
 /** How one of the jobs in `after` has ended. `message.results()` yields it. */
 export interface JobEnd<Result = unknown> {

@@ -18,9 +18,17 @@ import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
-import type { RulesOf } from '../option-rules.js'
-import { abortSignal, checkOptions, duration, isRecord, oneOf, optionRules, warnOfLoss } from '../option-rules.js'
-import { checkNames } from '../queues/option-names.js'
+import { checkNames } from '../options/option-names.js'
+import type { RulesOf } from '../options/option-rules.js'
+import {
+  abortSignal,
+  checkOptions,
+  duration,
+  isRecord,
+  oneOf,
+  optionRules,
+  warnOfLoss,
+} from '../options/option-rules.js'
 import { askAboutQueue, detailsOf, type JobDetails } from './job-details.js'
 import { resultOf, unpacked } from './job-results.js'
 import { printAs } from './printing.js'

@@ -2,7 +2,7 @@ import type { GomqError, Offset } from '@gomq/protocol'
 import type { PublishAck } from '../../session/publishing/publish-batch.js'
 import type { Waiter } from '../../session/waiter.js'
 import { abortError, onAbort } from '../abort.js'
-import { refuse, warnOnce } from '../option-rules.js'
+import { refuse, warnOnce } from '../options/option-rules.js'
 
 /** Where `publishAll` takes its messages from: an array, a generator, or any other sync or async iterable. */
 export type PublishSource<T> = Iterable<T> | AsyncIterable<T>

@@ -19,8 +19,8 @@ import { unsupported } from '../../session/broker-needs.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'
-import { checkOptions, refuse, warnOfLoss, warnOfSeconds } from '../option-rules.js'
-import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options.js'
+import { checkOptions, refuse, warnOfLoss, warnOfSeconds } from '../options/option-rules.js'
+import { headersOption, PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 
 /** Longer timeouts are shortened to this: 30,000 years. So sums of times stay exact. */
 const TIMEOUT_MS_MAX = 1e15

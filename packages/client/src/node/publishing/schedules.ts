@@ -25,8 +25,8 @@ import {
   unchecked,
   warnOfIgnored,
   warnOnce,
-} from '../option-rules.js'
-import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+} from '../options/option-rules.js'
+import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { singleBatch } from './single-batch.js'
 
 /** When a schedule runs, and how missed runs are handled. Give either `cron` or `everyMs`. */

@@ -1,7 +1,7 @@
 import { JOB_KIND_BYTES_MAX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
-import { isRecord, refuse, warnOnce } from '../option-rules.js'
+import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
 import { type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { MessageChecker, type OnInvalid } from '../typed/message-checker.js'
 import { checkedHandler, toDeadLetters } from '../typed/typed-topic.js'

@@ -1,6 +1,6 @@
 import { jobTopicOf, shown } from '@gomq/protocol/internal'
 import type { Job } from '../jobs/job.js'
-import { isRecord, refuse } from '../option-rules.js'
+import { isRecord, refuse } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 
 /** The option `kinds` of a queue: for each name a schema, or what {@link jobKind} returns. */

@@ -1,10 +1,10 @@
 import { type EventValue, eventsTopicOf } from '@gomq/protocol/internal'
 import type { GroupPort } from '../groups/group.js'
 import { askAboutQueue } from '../jobs/job-details.js'
-import { checkOptions, refuse } from '../option-rules.js'
-import { SUBSCRIBE_RULES, type SubscribeOptions } from '../options.js'
+import { checkNames } from '../options/option-names.js'
+import { checkOptions, refuse } from '../options/option-rules.js'
+import { SUBSCRIBE_RULES, type SubscribeOptions } from '../options/options.js'
 import type { Subscription } from '../subscribing/subscription.js'
-import { checkNames } from './option-names.js'
 import type { QueueTarget } from './queue-options.js'
 
 /** What has happened to a job, in any worker. For its value, result or error, ask `queue.job(id)`. */

@@ -8,14 +8,14 @@ import {
   tenantLevelOf,
 } from '@gomq/protocol/internal'
 import type { GroupOptions } from '../groups/group-options.js'
-import type { WorkerOptions } from '../groups/worker.js'
 import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest, TRAIT_NAMES } from '../jobs/job-options.js'
-import { isRecord, refuse, warnOnce } from '../option-rules.js'
+import { checkNames } from '../options/option-names.js'
+import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
 import { checkValue } from '../typed/check-value.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
+import type { WorkerOptions } from '../workers/worker.js'
 import { checkKinds, type JobKinds, schemaOfKind } from './job-kinds.js'
-import { checkNames } from './option-names.js'
 
 /** The settings of a queue that a group has too. */
 type SharedSetting = 'ackTimeoutMs' | 'maxAttempts' | 'maxInterruptions' | 'retry' | 'inWorkMax' | 'rate' | 'keep'

@@ -4,7 +4,7 @@ import { Job } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'
 import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } from '../jobs/job-lists.js'
 import { changeJobs, countJobs, listJobs, pageOfJobs } from '../jobs/job-lists.js'
-import { listOf, refuse } from '../option-rules.js'
+import { listOf, refuse } from '../options/option-rules.js'
 
 /** The jobs of several queues, in the order in which they were added. Created by `client.queues`. */
 export class QueueSet {

@@ -1,5 +1,5 @@
-import type { Worker } from '../groups/worker.js'
-import type { WorkerEvents } from '../groups/worker-events.js'
+import type { Worker } from '../workers/worker.js'
+import type { WorkerEvents } from '../workers/worker-events.js'
 import type { QueueJob } from './queue-job.js'
 
 type JobEvent = 'active' | 'completed' | 'failed' | 'dead' | 'lost' | 'cancelled'

@@ -1,6 +1,6 @@
 import { completeGroupSettings, differingSetting, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
 import { GROUP_SETTING_NAMES, queueOf, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
-import { warnOnce } from '../option-rules.js'
+import { warnOnce } from '../options/option-rules.js'
 
 interface Answer {
   readonly type: number

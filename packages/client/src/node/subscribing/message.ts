@@ -18,8 +18,8 @@ import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import { decodeAsText, decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
 import { keepFormerNames } from '../former-names.js'
 import * as internal from '../member-keys.js'
-import { checkOptions, optionRules, type RulesOf } from '../option-rules.js'
-import { PUBLISH_RULES, type PublishOptions } from '../options.js'
+import { checkOptions, optionRules, type RulesOf } from '../options/option-rules.js'
+import { PUBLISH_RULES, type PublishOptions } from '../options/options.js'
 import { recogniseCopies } from './recognise-copies.js'
 
 /** Options of `message.reply`. */

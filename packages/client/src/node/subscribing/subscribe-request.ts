@@ -7,8 +7,8 @@ import {
 } from '@gomq/protocol'
 import { PREFETCH_BYTES_DEFAULT, PREFETCH_MESSAGES_DEFAULT } from '../../session/limits.js'
 import type { SubscriptionRequest } from '../../session/subscribing/subscription-state.js'
-import { checkOptions, listOf, refuse } from '../option-rules.js'
-import { SUBSCRIBE_RULES, type SubscribeOptions, startPosition } from '../options.js'
+import { checkOptions, listOf, refuse } from '../options/option-rules.js'
+import { SUBSCRIBE_RULES, type SubscribeOptions, startPosition } from '../options/options.js'
 
 /**
  * Checks the options, fills in the defaults, and builds the request for the broker.

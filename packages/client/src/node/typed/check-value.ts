@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { asArriving } from '../../session/value-codec.js'
-import { warnOfMisfit } from '../option-rules.js'
+import { warnOfMisfit } from '../options/option-rules.js'
 import { silent } from '../subscribing/silent.js'
 import { issuesText, type SchemaIssue, type StandardSchema } from './standard-schema.js'
 import { InvalidValueError } from './typed-message.js'

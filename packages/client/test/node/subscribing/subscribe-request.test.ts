@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { SubscribeOptions } from '../../../src/node/options.js'
+import type { SubscribeOptions } from '../../../src/node/options/options.js'
 import { subscribeRequest } from '../../../src/node/subscribing/subscribe-request.js'
 
 const invalid = expect.objectContaining({ code: 'INVALID_ARGUMENT' })

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { Worker } from '../../../src/node/groups/worker.js'
+import { Worker } from '../../../src/node/workers/worker.js'
 import { memberWith } from '../../harness/group-member.js'
 
 test('after a handler that computes, the client can send and receive before the next handler begins', async () => {

@@ -3,7 +3,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { PublishEncoder } from '../../../src/node/publishing/publish-encoder.js'
-import { Transaction } from '../../../src/node/publishing/transaction.js'
+import { Transaction } from '../../../src/node/transactions/transaction.js'
 
 /** A transaction that is not sent to a broker, and the values of each batch that it would send. */
 function begun(): { transaction: Transaction; committed: () => Promise<string[][]> } {

@@ -1,8 +1,8 @@
 import { replaceTimers } from '@gomq/protocol/node/internal'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { HandlerCalls } from '../../../src/node/groups/handler-calls.js'
-import { Worker } from '../../../src/node/groups/worker.js'
 import * as internal from '../../../src/node/member-keys.js'
+import { HandlerCalls } from '../../../src/node/workers/handler-calls.js'
+import { Worker } from '../../../src/node/workers/worker.js'
 import { handOut, memberWith } from '../../harness/group-member.js'
 
 beforeEach(() => {

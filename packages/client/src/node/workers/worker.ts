@@ -2,11 +2,15 @@ import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
 import { isOfQueue, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { onAbort } from '../abort.js'
-import { CLOSE_RULES, type CloseOptions } from '../close-options.js'
+import { splitByLimit, startShorterLimits } from '../groups/batch-limits.js'
+import type { GroupMessage } from '../groups/group-message.js'
+import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'
+import type { GroupSubscription } from '../groups/group-subscription.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
+import { CLOSE_RULES, type CloseOptions } from '../options/close-options.js'
 import {
   callback,
   checkOptions,
@@ -16,18 +20,14 @@ import {
   type RulesOf,
   refuse,
   warnOnce,
-} from '../option-rules.js'
-import { hasAnyField, laterOption } from '../own-fields.js'
+} from '../options/option-rules.js'
+import { hasAnyField, laterOption } from '../options/own-fields.js'
 import { CheckedFile, HANDLER_EXPECTED, type HandlerFile, isHandlerFile } from '../threads/handler-file.js'
 import { UnusableHandler } from '../threads/handler-thread.js'
 import { HandlerThreads } from '../threads/handler-threads.js'
 import { asError } from '../thrown-value.js'
 import { after, atMost, nextTurn } from '../timer.js'
-import { splitByLimit, startShorterLimits } from './batch-limits.js'
 import { type FailedCall, narrowDown } from './batch-narrowing.js'
-import type { GroupMessage } from './group-message.js'
-import { GROUP_RULES, type GroupOptions } from './group-options.js'
-import type { GroupSubscription } from './group-subscription.js'
 import { type Call, HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, isRetry, runsOnce, waitsForRoom } from './last-attempt.js'
 import { UnheardErrors } from './unheard-errors.js'

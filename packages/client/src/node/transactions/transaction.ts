@@ -18,7 +18,8 @@ import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import * as internal from '../member-keys.js'
-import type { PublishOptions } from '../options.js'
+import type { PublishOptions } from '../options/options.js'
+import { TransactionBatches, type TransactionContent } from '../publishing/transaction-batches.js'
 import type { AddedJob, JobKinds } from '../queues/job-kinds.js'
 import {
   checkJob,
@@ -32,7 +33,6 @@ import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
 import { TypedMessage } from '../typed/typed-message.js'
 import { checkTyped, type TypedTopic } from '../typed/typed-topic.js'
-import { TransactionBatches, type TransactionContent } from './transaction-batches.js'
 
 /** Like `NoInfer`, which TypeScript has only from version 5.4 on. */
 type NotInferred<T> = [T][T extends unknown ? 0 : never]

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { groupRequest } from '../../src/node/groups/group-options.js'
-import { Worker } from '../../src/node/groups/worker.js'
+import { groupRequest } from '../../../src/node/groups/group-options.js'
+import { Worker } from '../../../src/node/workers/worker.js'
 
 test.each<object>([
   { rate: { count: 1, perMS: 60_000 } },

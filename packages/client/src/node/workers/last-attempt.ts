@@ -1,9 +1,9 @@
 import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
 import { limitsOf } from '../../session/groups/starts.js'
+import type { GroupMessage } from '../groups/group-message.js'
 import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import * as internal from '../member-keys.js'
-import type { GroupMessage } from './group-message.js'
 
 /** Whether the message is dead if this attempt fails. */
 export function isLastAttempt(message: GroupMessage<unknown>): boolean {

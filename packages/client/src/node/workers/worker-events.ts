@@ -1,7 +1,7 @@
 import type { GomqError } from '@gomq/protocol'
+import type { GroupMessage } from '../groups/group-message.js'
 import type { LaterEvents } from '../later-events.js'
 import { Listeners } from '../listeners.js'
-import type { GroupMessage } from './group-message.js'
 
 /**
  * What a handler threw. It always has a `message`: an error, or another instance of a class with a message, is passed

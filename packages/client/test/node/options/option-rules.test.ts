@@ -10,7 +10,7 @@ import {
   refuseUnknown,
   text,
   time,
-} from '../../src/node/option-rules.js'
+} from '../../../src/node/options/option-rules.js'
 
 interface Options {
   readonly from?: string

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
-import { closest, isRecord, refuse } from '../option-rules.js'
+import { closest, isRecord, refuse } from './option-rules.js'
 
 const SETTING = 'give it to mq.queue(name, { … })'
 const WORKER = 'give it to queue.work(handler, { … })'

@@ -1,10 +1,10 @@
 import { GomqError } from '@gomq/protocol'
 import { queueOf } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
+import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
-import { warnOnce } from '../option-rules.js'
+import { warnOnce } from '../options/option-rules.js'
 import { after } from '../timer.js'
-import type { GroupMessage } from './group-message.js'
 
 /** Milliseconds that a handler has to end after its time limit, unless ten times that limit is less. */
 const OVERTIME_MS = 5_000

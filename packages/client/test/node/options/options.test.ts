@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { headersOption, startPosition } from '../../src/node/options.js'
+import { headersOption, startPosition } from '../../../src/node/options/options.js'
 
 const invalid = expect.objectContaining({ code: 'INVALID_ARGUMENT' })
 
