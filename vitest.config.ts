@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
@@ -66,11 +66,6 @@ const builtCode: Plugin = {
   },
 }
 
-const source = { conditions: ['@gomq/source', 'node'] }
-
-/** Lets the packages import each other's source. */
-export const FROM_SOURCE = { plugins: [], resolve: source, ssr: { resolve: source } }
-
 const shared = {
   // Files share a process and what they import: loading it again for each takes longer than most tests. So a test
   // restores what it changes globally, and ends what it has started.
@@ -90,6 +85,26 @@ const pathsIn = (folder: string, recursive: boolean) =>
       )
     : []
 
+const PACKAGES = ['packages', 'apps', 'tools'].flatMap((parent) => pathsIn(parent, false))
+
+/** Maps each entry point of the package in `folder` to its source file. */
+function sourceAliases(folder: string) {
+  const manifest = join(import.meta.dirname, folder, 'package.json')
+  if (!existsSync(manifest)) return []
+  const { name, exports = {} } = JSON.parse(readFileSync(manifest, 'utf8'))
+  return Object.entries<{ '@gomq/source'?: string }>(exports).flatMap(([entry, { '@gomq/source': file }]) =>
+    file === undefined
+      ? []
+      : { find: new RegExp(`^${name}${entry.slice(1)}$`), replacement: join(manifest, '..', file) },
+  )
+}
+
+/**
+ * Lets tests and packages import the packages' source. Vitest would pass `resolve.conditions` on to Node.js, where
+ * threads and `require` cannot load TypeScript.
+ */
+export const FROM_SOURCE = { plugins: [], resolve: { alias: PACKAGES.flatMap(sourceAliases) } }
+
 const isLinux = process.platform === 'linux'
 const isContract = (path: string) => path.startsWith('e2e/test/contract/')
 const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.split('/').at(-1)!.startsWith(name))
@@ -100,8 +115,11 @@ export default defineConfig(({ mode }) => {
     homes
       .flatMap((home) => pathsIn(`${home}/test`, true))
       .filter((path) => path.endsWith('.test.ts') && (tier === undefined || tierOf(path) === tier))
+  // Keeps the transformed sources between runs.
+  const experimental = { fsModuleCache: tier === undefined }
   return {
     test: {
+      experimental,
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       maxWorkers: 4,
       sequence: { sequencer: LongFirst },
@@ -115,15 +133,18 @@ export default defineConfig(({ mode }) => {
           test: {
             ...shared,
             name: 'unit',
-            include: testsOf('bench', ...['packages', 'apps', 'tools'].flatMap((parent) => pathsIn(parent, false))),
+            experimental,
+            include: testsOf('bench', ...PACKAGES),
             setupFiles: ['tools/test-support/src/quick-scrypt.ts', 'tools/test-support/src/real-paths.ts'],
           },
         },
         { plugins: [builtCode], test: { ...shared, name: 'sim', include: testsOf('sim') } },
         {
+          ...(tier === undefined && FROM_SOURCE),
           test: {
             ...shared,
             name: 'contract',
+            experimental,
             include: testsOf('e2e').filter(isContract),
             unstubEnvs: true,
             // The broker is in the test's process, so it is never slower than the test.
