@@ -73,6 +73,7 @@ import { PublishEncoder } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
 import type { TransactionContent } from './publishing/transaction-batches.js'
+import { kindsToName } from './queues/job-handler.js'
 import type { JobKinds } from './queues/job-kinds.js'
 import type { KindQueue } from './queues/kind-queue.js'
 import { Queue } from './queues/queue.js'
@@ -589,6 +590,7 @@ export class GomqClient {
    */
   queue<Value = unknown, Result = unknown>(name: string, options?: QueueOptions): Queue<Value, Result>
   queue(name: string, options: QueueOptions = {}): unknown {
+    const target = this.#schemas.note(queueTarget(name, options))
     return new Queue(
       {
         ...this.#groupPort,
@@ -597,12 +599,12 @@ export class GomqClient {
         addTo: (...given) => this.#addToQueue(...given),
         transaction: () => this.transaction(),
         ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),
-        worker: (how, handler, kinds) => {
+        worker: (how, handler) => {
           this.#settingWarnings.handleWorker(how.group, { ...how })
-          return this.#work([], how, handler, kinds)
+          return this.#work([], how, handler, () => kindsToName(target))
         },
       },
-      this.#schemas.note(queueTarget(name, options)),
+      target,
     )
   }
 
@@ -871,7 +873,14 @@ export class GomqClient {
     consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
     kinds?: () => string[] | undefined,
   ): Promise<GroupSubscription<T>> {
-    const request = { ...groupRequest(filters, options), consumer, kinds, process: thisProcess() }
+    const request = {
+      ...groupRequest(filters, options),
+      consumer,
+      process: thisProcess(),
+      get kinds() {
+        return kinds?.()
+      },
+    }
     this.#assertOpen()
     const { signal } = options
     if (signal?.aborted) throw abortError(signal, 'subscribe')

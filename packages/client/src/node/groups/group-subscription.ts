@@ -177,7 +177,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
 
   /** Whether the broker gives it only some kinds of jobs. @internal */
   get [internal.hasKinds](): boolean {
-    return this.#membership.request.kinds?.() !== undefined
+    return this.#membership.request.kinds !== undefined
   }
 
   /**

@@ -16,7 +16,7 @@ import type { HandlerFile } from '../threads/handler-file.js'
 import type { Transaction } from '../transactions/transaction.js'
 import type { Worker, WorkerOptions } from '../workers/worker.js'
 import type { BatchOptions } from '../workers/worker-batch.js'
-import { jobHandler, kindsToName, parseJob } from './job-handler.js'
+import { jobHandler, parseJob } from './job-handler.js'
 import type { JobKinds } from './job-kinds.js'
 import { type EventsPort, openEvents, type QueueEvents, type QueueEventsOptions } from './queue-events.js'
 import type { QueueJob } from './queue-job.js'
@@ -56,7 +56,7 @@ export interface QueuePort extends GroupPort, EventsPort {
   readonly schedules: Schedules
   addTo(queue: QueueTarget, value: unknown, options: QueueJobOptions): Promise<Job>
   transaction(): Transaction
-  worker(options: WorkerOptions, handler: unknown, kinds?: () => string[] | undefined): Worker
+  worker(options: WorkerOptions, handler: unknown): Worker
 }
 
 const WORK_NAMES = ['concurrency', 'timeoutMs', 'signal', 'prefetch', 'batch']
@@ -164,7 +164,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     const checked = jobHandler(this[internal.target], handler, 'batch' in all && all.batch != null, (job) =>
       worker[internal.tellActive](job),
     )
-    const worker: Worker = this.#port.worker(all, checked, () => kindsToName(this[internal.target]))
+    const worker: Worker = this.#port.worker(all, checked)
     worker[internal.checksFirst] = checked !== handler
     worker[internal.parseDead] = async (job) => parseJob(this[internal.target], job)
     return worker as QueueWorker<Value, Result>

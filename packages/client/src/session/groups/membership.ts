@@ -54,8 +54,8 @@ export interface MembershipRequest {
   readonly bytesMax: number
   /** How the program takes messages; in a loop by default. */
   readonly consumer?: 'loop' | 'worker' | 'batchWorker'
-  /** See `JoinPacket.kinds`. The program may add kinds while its worker runs. */
-  readonly kinds?: (() => string[] | undefined) | undefined
+  /** See `JoinPacket.kinds`. May be a getter, because a program can add kinds while its worker runs. */
+  readonly kinds?: string[] | undefined
   /** See `JoinPacket.process`. */
   readonly process?: string | undefined
 }
@@ -290,7 +290,7 @@ export class Membership {
       // Like a loop, a batch worker collects messages before it settles any.
       consumer: this.request.consumer === 'worker' ? 'worker' : 'loop',
       returnsRevoked: true,
-      kinds: this.request.kinds?.(),
+      kinds: this.request.kinds,
       ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
       process: this.request.process,
       answersRecalls: true,

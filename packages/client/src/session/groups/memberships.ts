@@ -358,7 +358,7 @@ export class Memberships {
 
   #sendChangedKinds(entry: Entry): void {
     const { membership, kinds: named } = entry
-    const kinds = membership.request.kinds?.() ?? []
+    const kinds = membership.request.kinds ?? []
     if (kinds.length === named?.length && kinds.every((kind, i) => kind === named[i])) return
     entry.kinds = kinds
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, messages: 0, bytes: 0, kinds })
