@@ -42,8 +42,8 @@ export class JobClient {
     return new Promise((settle) => {
       const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
       const waiter = { resolve: () => settle('ok'), reject }
-      const rest = [form.ids, form.jobs, undefined, undefined, hasColumns ? () => long : undefined] as const
-      this.process.session.transact(form.batches, [], waiter, this.process.nowMs(), ...rest)
+      const options = { ids: form.ids, jobs: form.jobs, withLongTopics: hasColumns ? () => long : undefined }
+      this.process.session.transact(form.batches, [], waiter, this.process.nowMs(), options)
       this.process.flush()
     })
   }

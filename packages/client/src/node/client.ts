@@ -1,47 +1,32 @@
 import {
-  DELAY_FEATURE,
   decodePlainCredentials,
   dedupeFrom,
-  frameBytesMaxFor,
   GomqError,
   type Headers,
-  MESSAGE_BYTES_LIMIT,
   NO_OFFSET,
-  PacketType,
   randomIdentity,
   topicOf,
 } from '@gomq/protocol'
 import { asQueueError, errorOfGroup, isOfQueue } from '@gomq/protocol/internal'
-import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
-import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
-import type { Membership } from '../session/groups/membership.js'
+import { crc32, systemRandom } from '@gomq/protocol/node'
 import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
-import {
-  ACKS_GATHER_MS,
-  BUFFER_SHARE,
-  BULK_BUFFER_SHARE,
-  CLUSTER_PATIENCE_MS,
-  PATIENCE_MS_DEFAULT,
-} from '../session/limits.js'
+import { BUFFER_SHARE, BULK_BUFFER_SHARE } from '../session/limits.js'
 import type { PublishAck } from '../session/publishing/publish-batch.js'
 import type { PublishRequest } from '../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../session/publishing/transacted-message.js'
 import type { Transacted } from '../session/publishing/transactions.js'
-import { ClientSession } from '../session/session.js'
-import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import type { Waiter } from '../session/waiter.js'
-import { abortError, onAbort, withSignal } from './abort.js'
-import { ClientClock } from './client-clock.js'
-import { type ClientEvents, ClientListeners } from './client-events.js'
+import { abortError, withSignal } from './abort.js'
+import { ClientDriver } from './client-driver.js'
+import type { ClientEvents } from './client-events.js'
 import type { Address, BrokerAccess } from './connecting/address.js'
 import type { ResolvedConnectOptions } from './connecting/connect-options.js'
-import { Link } from './connecting/link.js'
+import { Consumers } from './consumers.js'
 import { keepFormerNames } from './former-names.js'
 import { Group, type GroupPort } from './groups/group.js'
 import type { GroupMessage } from './groups/group-message.js'
-import { type GroupOptions, groupRequest } from './groups/group-options.js'
-import { GroupSubscription } from './groups/group-subscription.js'
-import { thisProcess } from './groups/this-process.js'
+import type { GroupOptions } from './groups/group-options.js'
+import type { GroupSubscription } from './groups/group-subscription.js'
 import { type Delivery, HookedDeliveries, HookedPublish, hookedRequest, type ServerAddress } from './hooks.js'
 import { followUps, lacksRoom } from './jobs/follow-ups.js'
 import type { Job } from './jobs/job.js'
@@ -51,7 +36,7 @@ import { PendingAdds } from './jobs/pending-adds.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
-import { checkOptions, flag, optionRules, refuse, warnOfIgnored, warnOnce } from './options/option-rules.js'
+import { checkOptions, flag, optionRules, refuse, warnOfIgnored } from './options/option-rules.js'
 import {
   MESSAGE_RULES,
   type OutgoingMessage,
@@ -69,7 +54,6 @@ import {
   publishAll,
   warnOfDeliverAt,
 } from './publishing/publish-all.js'
-import { PublishEncoder } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
 import type { TransactionContent } from './publishing/transaction-batches.js'
@@ -89,13 +73,11 @@ import { QueueSchemas } from './queues/queue-schemas.js'
 import { QueueSet } from './queues/queue-set.js'
 import { SettingWarnings } from './queues/setting-warnings.js'
 import { RunClock } from './run-clock.js'
-import { AckFlusher } from './subscribing/ack-flusher.js'
 import { Message } from './subscribing/message.js'
 import { silent } from './subscribing/silent.js'
 import { subscribeRequest } from './subscribing/subscribe-request.js'
-import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
+import type { Subscription } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
-import { after, atMost } from './timer.js'
 import type { FencePort } from './transactions/fence.js'
 import { Transaction } from './transactions/transaction.js'
 import { PublishOrder } from './typed/publish-order.js'
@@ -104,12 +86,6 @@ import { TypedMessage } from './typed/typed-message.js'
 import { checkTyped, TypedTopic, type TypedTopicPort } from './typed/typed-topic.js'
 import { type BatchHandler, Worker, type WorkerOptions, type WorkHandler } from './workers/worker.js'
 import type { BatchOptions } from './workers/worker-batch.js'
-
-/** Milliseconds between two checks of deadlines, and so the precision of timeouts. */
-const TICK_MS = 100
-
-/** If a tick is this late, in ms, a handler has blocked the event loop, or the process was stopped. */
-const STILL_MS_MIN = 100
 
 const NO_OPTIONS: PublishOptions = Object.freeze({})
 
@@ -133,58 +109,37 @@ export class GomqClient {
   }
 
   readonly #options: ResolvedConnectOptions
-  readonly #clock = new ClientClock()
-  readonly #acks = new AckFlusher(
-    () => this.#clock.nowMs(),
-    () => this.#flushSoon(),
-  )
-  readonly #session: ClientSession
-  readonly #link: Link
-  readonly #encoder: PublishEncoder
+  readonly #driver: ClientDriver
+  readonly #consumers: Consumers
   readonly #requester: Requester
   readonly #keepsOrder: boolean
   readonly #typedOrder: PublishOrder
   readonly #groupPort: GroupPort = {
-    nowMs: () => this.#clock.nowMs(),
+    nowMs: () => this.#driver.clock.nowMs(),
     ask: (inquiry, timeoutMs) => this.#inquire(inquiry, timeoutMs),
     add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
     checkValue: (job, value) => this.#schemas.check(job, value),
     whenAdded: (group) => this.#pendingAdds.whenAdded(group),
   }
   readonly #pendingAdds = new PendingAdds()
-  /** One promise for each question that waits for adds. `close` waits for their answers, too. */
-  readonly #heldQuestions = new Set<Promise<unknown>>()
   readonly #schemas = new QueueSchemas()
   readonly #settingWarnings = new SettingWarnings()
   readonly #adder: JobAdder
-  readonly #listeners = new ClientListeners()
   /** Lists and controls the broker's schedules. {@link schedule} creates a schedule. */
   readonly schedules: Schedules
-  #ticker: NodeJS.Timeout | undefined
-  #tickMs = 0
-  #gathering: NodeJS.Timeout | undefined
-  #flushIsDue = false
-  /** Whether the next call makes the first connection. */
-  #isUnused = true
-  #isFinished = false
-  /** Whether the client has begun to connect without {@link open}. */
-  #isLazy = false
-  #closing: Promise<void> | undefined
-  #whenIdle: (() => void) | null = null
-  #fatal: GomqError | null = null
 
   /** @ignore */
   constructor(addresses: readonly Address[], options: ResolvedConnectOptions) {
     this.#options = options
+    this.#driver = new ClientDriver(addresses, options)
     this.#requester = new Requester({
       timeoutMs: options.requestTimeoutMs,
       publish: (topic, value, how) => this.publish(topic, value, how),
       // Answers are for this process, so their subscription is never durable.
-      subscribe: (filter, how) => this.#subscribe(subscribeRequest(filter, how, false), how),
+      subscribe: (filter, how) => this.#consumers.subscribe(subscribeRequest(filter, how, false), how),
     })
     this.#keepsOrder = options.keepsOrder
     this.#typedOrder = new PublishOrder(options.keepsOrder)
-    this.#encoder = new PublishEncoder(options.publishTimeoutMs)
     this.#adder = new JobAdder({
       ...this.#groupPort,
       crc32,
@@ -197,95 +152,33 @@ export class GomqClient {
       encode: (topic, value, how) => this.#encode(topic, value, how),
       ask: (inquiry) => this.#inquire(inquiry),
     })
-    this.#session = new ClientSession({
-      ...options,
-      patienceMs: addresses.length > 1 ? CLUSTER_PATIENCE_MS : PATIENCE_MS_DEFAULT,
-      // The fake `Date` of a test may stand at 0, and a batch may have been begun before now.
-      wallMs: (nowMs) => Math.max(0, this.#clock.wallMs(nowMs)),
-      agent: 'gomq-client-node',
-      random: systemRandom,
-      crc32,
-      inflate,
-      deflate: options.compression === 'deflate' ? deflate : undefined,
-      outbox: {
-        send: (packet) => this.#link.send(packet),
-        disconnect: (error, leader, isStale) => this.#link.disconnect(error ?? closedError(), leader, isStale),
-        connected: (connack) => {
-          this.#encoder.messageBytesMax = connack.messageBytesMax
-          this.#encoder.takesDelayed = connack.features.includes(DELAY_FEATURE)
-          // Brokers of earlier releases may deliver larger messages than they accept now.
-          this.#link.handleEstablished(Math.max(connack.frameBytesMax, frameBytesMaxFor(MESSAGE_BYTES_LIMIT)))
-          if (options.sessionExpirySec > connack.sessionExpirySec && connack.sessionExpirySec > 0)
-            warnOnce(
-              'session expiry',
-              `this broker keeps durable subscriptions for only ${connack.sessionExpirySec} s; update it to get the sessionExpirySec that was asked for`,
-            )
-          this.#listeners.tell('connected', { clientId: connack.clientId, brokerId: connack.brokerId })
-        },
-        refused: (error) => this.#listeners.tell('refused', error),
-        expelled: (error) => {
-          this.#fatal = error
-          if (this.#session.connack === undefined) return this.#handleFirstRefusal(error)
-          // Pending requests fail with CLOSED, not with the broker's error, because they may have taken effect.
-          const message = `the broker ended the connection (${error.code}) before it answered; the request may still have taken effect`
-          void this.#finish(new GomqError('CLOSED', message, { cause: error }), error)
-        },
-      },
+    this.#consumers = new Consumers(this.#driver, {
+      groups: this.#groupPort,
+      settingWarnings: this.#settingWarnings,
+      publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
     })
-    this.#link = new Link(
-      { ...options, addresses, random: systemRandom },
-      {
-        handleOpen: () => this.#session.handleOpen(this.#clock.nowMs()),
-        handlePacket: (packet) => {
-          if (packet.type === PacketType.HANDOUT && packet.isNearlyFull) followUps.handleNearlyFull()
-          this.#session.handlePacket(packet, this.#clock.nowMs())
-        },
-        handleProgress: () => this.#session.handleProgress(this.#clock.nowMs()),
-        handlePause: () => {
-          // Sends batches now, so the broker is not idle while the program handles the answers that have just arrived.
-          if (this.#session.producer.isBacklogged) this.#flush(false)
-          this.#flushSoon()
-        },
-        handleBlocked: (isBlocked) => {
-          this.#session.handleBlocked(isBlocked)
-          if (!isBlocked) this.#flushSoon()
-        },
-        handleClosed: () => this.#session.handleClosed(),
-        handleLost: (error) => this.#listeners.tell('disconnected', error),
-        handleReconnecting: (attempt, delayMs) => this.#listeners.tell('reconnecting', { attempt, delayMs }),
-        isInHurry: () => this.#session.isMember,
-      },
-    )
   }
 
   /** @internal The brokers and the login of this client, for `admin`. */
   get [internal.access](): BrokerAccess {
     const { authData, credentials } = this.#options
     const login = authData === null ? undefined : decodePlainCredentials(authData)
-    return { addresses: () => this.#link.addresses, credentials, login }
+    return { addresses: () => this.#driver.link.addresses, credentials, login }
   }
 
   /** @internal */
-  async [internal.open](signal: AbortSignal | undefined): Promise<void> {
-    this.#isUnused = false
-    try {
-      if (signal?.aborted) throw abortError(signal, 'connect')
-      await withSignal(this.#link.connect(), signal, 'connect', () => void this.#finish(closedError(), null))
-      this.#startTicks()
-    } catch (error) {
-      void this.#finish(closedError(), null)
-      throw this.#fatal ?? error
-    }
+  [internal.open](signal: AbortSignal | undefined): Promise<void> {
+    return this.#driver.open(signal)
   }
 
   /** Whether the program or the broker has ended the client. @internal */
   get [internal.isClosed](): boolean {
-    return this.#closing !== undefined
+    return this.#driver.isClosed
   }
 
   /** The `clientId` from the options, or else the name that the broker gave to this client. */
   get clientId(): string {
-    return this.#session.connack?.clientId ?? ''
+    return this.#driver.session.connack?.clientId ?? ''
   }
 
   /**
@@ -293,7 +186,7 @@ export class GomqClient {
    * change of leader.
    */
   get broker(): { readonly id: string; readonly version: string; readonly epoch: number } | undefined {
-    const connack = this.#session.connack
+    const connack = this.#driver.session.connack
     return connack && { id: connack.brokerId, version: connack.brokerVersion, epoch: connack.epoch }
   }
 
@@ -302,7 +195,7 @@ export class GomqClient {
    * recent connection.
    */
   get sessionPresent(): boolean {
-    return this.#session.connack?.sessionPresent ?? false
+    return this.#driver.session.connack?.sessionPresent ?? false
   }
 
   /**
@@ -310,8 +203,7 @@ export class GomqClient {
    * Reading it lets a shared client connect, without keeping the process alive.
    */
   get isConnected(): boolean {
-    if (this.#isUnused && this.#closing === undefined) this.#connectLazily(false)
-    return this.#session.isEstablished
+    return this.#driver.checkConnected()
   }
 
   /**
@@ -352,17 +244,17 @@ export class GomqClient {
   }
 
   #publishOne(topic: string, value: unknown, options: PublishOptions, added: Headers | null): Promise<PublishAck> {
-    const { producer } = this.#session
+    const { producer } = this.#driver.session
     try {
       const signal = options?.signal
       if (signal?.aborted === true) throw abortError(signal, 'publish')
-      const nowMs = this.#clock.nowMs()
+      const nowMs = this.#driver.clock.nowMs()
       const request = this.#encode(topic, value, options, options === NO_OPTIONS, nowMs, added)
       this.#adder.sendBefore(request.topic)
       if (signal === undefined || signal === null) {
-        const tail = this.#session.publishToTail(request, newBatchPromises, nowMs)
+        const tail = this.#driver.session.publishToTail(request, newBatchPromises, nowMs)
         if (tail !== undefined) {
-          if (producer.isFlushDue(request)) this.#flushSoon()
+          if (producer.isFlushDue(request)) this.#driver.flushSoon()
           return tail.next()
         }
       }
@@ -414,7 +306,7 @@ export class GomqClient {
     third: PublishOptions | undefined,
     added: Headers | null,
   ): Promise<PublishAllResult> {
-    const clock = new RunClock(() => this.#clock.nowMs())
+    const clock = new RunClock(() => this.#driver.clock.nowMs())
     const pace = {
       bufferSpace: () => this.#bufferSpace(BULK_BUFFER_SHARE),
       handleWait: () => clock.handleWait(),
@@ -488,11 +380,15 @@ export class GomqClient {
   ): Promise<Subscription | GroupSubscription> {
     if (options !== null && 'group' in Object(options)) {
       const { group } = options as GroupOptions
-      return this.#join(filters, options as GroupOptions, this.#hookedDeliveries(filters, { group, isWorker: false }))
+      return this.#consumers.join(
+        filters,
+        options as GroupOptions,
+        this.#hookedDeliveries(filters, { group, isWorker: false }),
+      )
     }
     const request = subscribeRequest(filters, options, this.#options.isAlwaysDurable)
     const source = { group: undefined, subscription: request.name ?? undefined, isWorker: false }
-    return this.#subscribe(request, options, this.#hookedDeliveries(request.filters, source))
+    return this.#consumers.subscribe(request, options, this.#hookedDeliveries(request.filters, source))
   }
 
   /**
@@ -562,10 +458,10 @@ export class GomqClient {
     handler: unknown,
     kinds?: () => string[] | undefined,
   ): Worker<T> {
-    this.#assertOpen()
+    this.#driver.assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
     const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
-    const join = (how: GroupOptions) => this.#join<T>(filters, how, undefined, consumer, kinds)
+    const join = (how: GroupOptions) => this.#consumers.join<T>(filters, how, undefined, consumer, kinds)
     return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 
@@ -678,7 +574,7 @@ export class GomqClient {
   /** @internal */
   get [internal.fencePort](): FencePort {
     return {
-      connack: () => this.#session.connack,
+      connack: () => this.#driver.session.connack,
       newToken: () => randomIdentity(systemRandom),
       ask: (inquiry) => this.#inquire(inquiry),
       transaction: (fence, onStored) =>
@@ -759,12 +655,7 @@ export class GomqClient {
    * @throws GomqError INVALID_ARGUMENT  there is no such event
    */
   on<E extends keyof ClientEvents>(event: E, listener: ClientEvents[E]): () => void {
-    const remove = this.#listeners.add(event, listener)
-    this.#watchLag()
-    return () => {
-      remove()
-      this.#watchLag()
-    }
+    return this.#driver.on(event, listener)
   }
 
   /**
@@ -775,165 +666,16 @@ export class GomqClient {
   close(options: CloseOptions = {}): Promise<void> {
     try {
       const { timeoutMs } = checkOptions(options, CLOSE_RULES)
-      this.#closing ??= this.#drain(timeoutMs ?? this.#options.publishTimeoutMs)
+      if (!this.#driver.isClosed) this.#adder.sendAll()
+      return this.#driver.close(timeoutMs ?? this.#options.publishTimeoutMs)
     } catch (error) {
       return Promise.reject(error)
     }
-    return this.#closing
   }
 
   /** Closes the client at the end of an `await using` block. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
-  }
-
-  async #drain(timeoutMs: number): Promise<void> {
-    let stopTimer!: () => void
-    const timeUp = new Promise<void>((resolve) => (stopTimer = after(timeoutMs, resolve)))
-    this.#adder.sendAll()
-    // A job that began now could not finish, and its attempt would count.
-    this.#session.stopGroups()
-    this.#flush(true)
-    const idle = async () => {
-      if (!this.#session.isIdle && this.#fatal === null)
-        await Promise.race([timeUp, new Promise<void>((resolve) => (this.#whenIdle = resolve))])
-    }
-    await idle()
-    if (this.#heldQuestions.size > 0) await Promise.race([timeUp, Promise.all(this.#heldQuestions)])
-    const lastWord = new Promise<void>((resolve) => this.#session.askLastWord(resolve, this.#clock.nowMs()))
-    await Promise.race([timeUp, lastWord])
-    // A handler that was still running may have acknowledged a message.
-    await idle()
-    stopTimer()
-    await this.#finish(closedError(), null)
-  }
-
-  /** The calls that wait fail. A shared client tries again for the next call, because a module may have exported it. */
-  #handleFirstRefusal(error: GomqError): void {
-    if (!this.#isLazy || this.#closing !== undefined) return void this.#finish(error, error)
-    // A health check has no other way to tell why.
-    if (this.#isUnused) warnOnce(error.message, error.message)
-    this.#link.rest()
-    this.#session.end(error, error)
-    this.#fatal = null
-    this.#isUnused = true
-  }
-
-  /** Ends the session and closes the connection. Calling it again does nothing. */
-  #finish(error: GomqError, reason: GomqError | null): Promise<void> {
-    this.#closing ??= Promise.resolve()
-    this.#isFinished = true
-    clearInterval(this.#ticker)
-    clearTimeout(this.#gathering)
-    this.#session.end(error, reason)
-    this.#whenIdle?.()
-    return this.#link.close(error)
-  }
-
-  async #subscribe(
-    request: SubscriptionRequest,
-    options: SubscribeOptions,
-    hooks?: HookedDeliveries,
-  ): Promise<Subscription> {
-    this.#assertOpen()
-    const { signal } = options
-    if (signal?.aborted) throw abortError(signal, 'subscribe')
-    const owner: SubscriptionOwner = {
-      flushSoon: () => this.#acks.flushSoon(),
-      flushLater: () => this.#acks.flushLater(),
-      unsubscribe: (state, forget) => this.#unsubscribe(state, forget),
-      publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
-      handleLag: (subscription, lagRecords) => this.#listeners.tell('lag', { subscription, lagRecords }),
-      handleMissed: (subscription, from, to) => this.#listeners.tellMissed({ subscription, from, to }, request.name),
-      parsesJson: Boolean(options.parseJson),
-      handleDropped: (subscription, count, isExact) =>
-        this.#listeners.tellDropped({ subscription, count, isExact }, request.name),
-      handleRewound: (subscription, from, to) => this.#listeners.tell('rewound', { subscription, from, to }),
-      handleStalled: (subscription, unackedRanges) => this.#listeners.tell('stalled', { subscription, unackedRanges }),
-    }
-    const subscription = new Subscription(owner, request.qos, options.ack === 'auto', hooks)
-    let state!: SubscriptionState
-    const standing = new Promise<SubscriptionState>((resolve, reject) => {
-      state = this.#session.subscribe(
-        request,
-        subscription[internal.listener],
-        { resolve, reject },
-        this.#clock.nowMs(),
-      )
-      subscription[internal.attach](state)
-    })
-    const leave = () => void this.#unsubscribe(state, false).catch(() => {})
-    return untilAborted(subscription, standing, signal, leave)
-  }
-
-  async #join<T>(
-    filters: string | readonly string[],
-    options: GroupOptions,
-    hooks?: HookedDeliveries,
-    consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
-    kinds?: () => string[] | undefined,
-  ): Promise<GroupSubscription<T>> {
-    const request = {
-      ...groupRequest(filters, options),
-      consumer,
-      process: thisProcess(),
-      get kinds() {
-        return kinds?.()
-      },
-    }
-    this.#assertOpen()
-    const { signal } = options
-    if (signal?.aborted) throw abortError(signal, 'subscribe')
-    const leave = (membership: Membership) =>
-      new Promise<void>((resolve, reject) => this.#session.leave(membership, { resolve, reject }, this.#clock.nowMs()))
-    const subscription = new GroupSubscription<T>(
-      {
-        ...this.#groupPort,
-        parsesJson: Boolean(options.parseJson),
-        messageBytesMax: () => this.#encoder.messageBytesMax,
-        flushSoon: () => this.#acks.flushSoon(),
-        flushAfterTurn: () => this.#acks.flushAfterTurn(),
-        flushNow: () => {
-          this.#flush(false)
-          this.#link.write()
-        },
-        isFlushDue: () => this.#flushIsDue,
-        leave,
-        publish: (topic, value, how, answered) => this.#publishHooked(topic, value, how, answered),
-        handleWindow: (group, isFull, openMessages) =>
-          this.#listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
-        // The released type of the event names only `Subscription`, and widening it would break programs.
-        handleMissed: (group, from, to) =>
-          this.#listeners.tellMissed({ subscription: group as never, from, to, group: options.group }, options.group),
-        handleSettings: (...news) => {
-          if (isOfQueue(request.group)) this.#settingWarnings.handleJoined(request.group, request.settings, ...news)
-        },
-        // A program that asks for new messages needs no event.
-        handlePassedOver: (group, offset) => {
-          if (options.from !== 'new') this.#listeners.tellPassedOver({ subscription: group, offset }, options.group)
-        },
-      },
-      options.ack === 'auto',
-      hooks,
-    )
-    let membership!: Membership
-    const joining = new Promise<Membership>((resolve, reject) => {
-      membership = this.#session.join(
-        request,
-        subscription[internal.listener],
-        { resolve, reject },
-        this.#clock.nowMs(),
-      )
-      subscription[internal.attach](membership)
-    })
-    await untilAborted(subscription, joining, signal, () => void leave(membership))
-    const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}
-    if (topics.includes(deadLetterTopic))
-      warnOnce(
-        `dead letters of ${options.group}`,
-        `the group ${JSON.stringify(options.group)} gets no message of ${JSON.stringify(deadLetterTopic)}, because that is its deadLetterTopic; read that topic with another group`,
-      )
-    return subscription
   }
 
   #addJob(group: string, topic: string | TypedTopic<StandardSchema>, value: unknown, given: JobOptions): Promise<Job> {
@@ -985,11 +727,11 @@ export class GomqClient {
     timeoutMs?: number,
   ): Promise<Transacted> {
     return new Promise((answer, fail) => {
-      this.#assertOpen()
+      this.#driver.assertOpen()
       const reject = (cause: unknown) => {
         if (lacksRoom(cause)) followUps.handleRefused()
         // A refused login is the reason why nothing was sent.
-        const error = (this.#session.connack === undefined && this.#fatal) || cause
+        const error = this.#driver.loginRefusal ?? cause
         const isOfQueues = jobs?.[0]?.settings !== undefined && jobs.every((each) => each && isOfQueue(each.group))
         fail(isOfQueues ? asQueueError(error) : error)
       }
@@ -997,19 +739,15 @@ export class GomqClient {
         for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
       }
       const resolve = (packet: Transacted) => answer(this.#settingWarnings.handleAnswer(packet))
-      const nowMs = this.#clock.nowMs()
-      this.#session.transact(
-        batches,
-        done,
-        { resolve, reject },
-        nowMs,
-        ids,
-        jobs,
-        timeoutMs,
-        fence,
-        withLongTopics,
-        running && { ...running, promoted: promoted && (() => promoted(running.priority)), orderNames, handleNoRoom },
-      )
+      const nowMs = this.#driver.clock.nowMs()
+      const followUp = running && {
+        ...running,
+        promoted: promoted && (() => promoted(running.priority)),
+        orderNames,
+        handleNoRoom,
+      }
+      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp }
+      this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)
     })
   }
 
@@ -1031,7 +769,7 @@ export class GomqClient {
 
   /** What every hook is told about the client. */
   #caller(): { readonly clientId: string; readonly server: ServerAddress } {
-    const { host, port } = this.#link.address
+    const { host, port } = this.#driver.link.address
     return { clientId: this.clientId, server: { host, port } }
   }
 
@@ -1056,55 +794,25 @@ export class GomqClient {
     return new HookedDeliveries(hooks, () => ({ ...this.#caller(), filters, ...source }))
   }
 
-  #unsubscribe(state: SubscriptionState, forget: boolean): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.#session.unsubscribe(state, forget, { resolve, reject }, this.#clock.nowMs())
-    })
-  }
-
   #encode(
     topic: string,
     value: unknown,
     options: PublishOptions,
     isChecked: boolean = false,
-    nowMs: number = this.#clock.nowMs(),
+    nowMs: number = this.#driver.clock.nowMs(),
     added: Headers | null = null,
     job?: JobRequest,
   ): PublishRequest {
-    this.#assertOpen()
-    return this.#encoder.encode(topic, value, options, this.#clock.wallMs(nowMs), isChecked, added, job)
+    this.#driver.assertOpen()
+    return this.#driver.encoder.encode(topic, value, options, this.#driver.clock.wallMs(nowMs), isChecked, added, job)
   }
 
-  async #inquire(inquiry: Inquiry, timeoutMs = this.#options.requestTimeoutMs): Promise<InquiryAnswer> {
-    this.#assertOpen()
-    const bytes = ('update' in inquiry && inquiry.update?.value?.bytes.byteLength) || 0
-    const { messageBytesMax } = this.#encoder
-    // The broker would close the connection for a frame that is too large.
-    if (bytes > messageBytesMax)
-      throw new GomqError('MESSAGE_TOO_LARGE', `the value has ${bytes} bytes; the limit is ${messageBytesMax}`)
-    const adding = this.#pendingAdds.before(inquiry)
-    const leftMs = adding === undefined ? timeoutMs : await this.#waitForAdds(adding, timeoutMs)
-    if (this.#isFinished) throw closedError()
-    // A first sign-in may have been refused meanwhile.
-    if (this.#isUnused) this.#connectLazily(true)
-    return new Promise((resolve, fail) => {
-      const reject = (error: unknown) => fail('group' in inquiry ? errorOfGroup(inquiry.group, error) : error)
-      this.#session.inquire(inquiry, { resolve, reject }, this.#clock.nowMs(), leftMs)
-    })
-  }
-
-  /** Uses only half of the time, so that slow adds cannot make a question fail. @returns the ms that are left */
-  async #waitForAdds(adding: Promise<unknown>, timeoutMs: number): Promise<number> {
-    const sinceMs = this.#clock.nowMs()
-    const held = atMost(timeoutMs / 2, adding)
-    this.#heldQuestions.add(held)
-    await held
-    this.#heldQuestions.delete(held)
-    return Math.ceil(timeoutMs - Math.min(this.#clock.nowMs() - sinceMs, timeoutMs / 2))
+  #inquire(inquiry: Inquiry, timeoutMs = this.#options.requestTimeoutMs): Promise<InquiryAnswer> {
+    return this.#driver.inquire(inquiry, timeoutMs, this.#pendingAdds.before(inquiry))
   }
 
   #bufferSpace(share: number): Promise<void> | undefined {
-    const { producer } = this.#session
+    const { producer } = this.#driver.session
     if (producer.hasBufferSpace(share)) return undefined
     return new Promise((resolve, reject) => producer.waitForBufferSpace(share, { resolve, reject }))
   }
@@ -1123,98 +831,10 @@ export class GomqClient {
   }
 
   #send(request: PublishRequest, waiter: Waiter<PublishAck>, nowMs: number): void {
-    if (this.#session.publish(request, waiter, nowMs)) this.#flushSoon()
+    if (this.#driver.session.publish(request, waiter, nowMs)) this.#driver.flushSoon()
   }
-
-  /** Schedules a microtask that sends everything that is waiting by then. */
-  #flushSoon(): void {
-    if (this.#flushIsDue) return
-    this.#flushIsDue = true
-    queueMicrotask(() => {
-      this.#flushIsDue = false
-      // `close` waits for acknowledgements, so they must be sent without delay.
-      this.#flush(this.#closing !== undefined)
-      if (this.#whenIdle !== null && this.#session.isIdle) this.#whenIdle()
-    })
-  }
-
-  #flush(isAckTime: boolean): void {
-    const isGathering = this.#session.flush(this.#clock.nowMs(), isAckTime)
-    if (!isGathering || this.#gathering !== undefined) return
-    this.#gathering = setTimeout(() => {
-      this.#gathering = undefined
-      this.#flush(true)
-    }, ACKS_GATHER_MS)
-  }
-
-  #watchLag(): void {
-    this.#session.watchLag(this.#listeners.has('lag'), this.#clock.nowMs())
-  }
-
-  #startTicks(): void {
-    this.#tickMs = this.#clock.nowMs()
-    // A connection keeps the process alive; the timer need not.
-    this.#ticker = setInterval(() => this.#tick(), TICK_MS).unref()
-  }
-
-  #tick(): void {
-    const nowMs = this.#clock.nowMs()
-    const stillMs = nowMs - this.#tickMs - TICK_MS
-    this.#tickMs = nowMs
-    if (stillMs >= STILL_MS_MIN) this.#session.handleStoodStill(stillMs)
-    // After the machine has slept, the connection may be dead although the socket reported nothing.
-    const wallMs = this.#clock.wallMs(nowMs)
-    if (this.#clock.look()) this.#session.handleSlept(nowMs, this.#clock.wallMs(nowMs) - wallMs)
-    this.#session.handleTick(nowMs)
-    this.#flushSoon()
-  }
-
-  /** Called before each call that needs the broker. @throws GomqError  the client has ended */
-  #assertOpen(): void {
-    if (this.#fatal !== null) throw this.#fatal
-    if (this.#closing !== undefined) throw closedError()
-    if (this.#isUnused) this.#connectLazily(true)
-  }
-
-  /** Calls wait for this connection as for any later one. Their timeouts would not tell what is wrong. */
-  #connectLazily(isForCall: boolean): void {
-    this.#isUnused = !isForCall
-    this.#link.holdProcess(isForCall)
-    if (this.#isLazy) return this.#link.wake()
-    this.#isLazy = true
-    // The broker checks its own limit, which the client does not know yet.
-    this.#encoder.messageBytesMax = MESSAGE_BYTES_LIMIT
-    this.#startTicks()
-    this.#link.start(({ message }) => warnOnce(message, `${message}; the client keeps trying, and its calls wait`))
-  }
-}
-
-/**
- * Resolves with the subscription when the broker has confirmed it. If `signal` fires, before that or later, the
- * subscription ends.
- *
- * @param leave  ends the subscription
- * @throws GomqError ABORTED, or why the broker refused it
- */
-async function untilAborted<S extends Subscription | GroupSubscription>(
-  subscription: S,
-  standing: Promise<unknown>,
-  signal: AbortSignal | null | undefined,
-  leave: () => void,
-): Promise<S> {
-  await withSignal(standing, signal, 'subscribe', leave)
-  if (signal) {
-    // The signal may have fired after the broker's answer.
-    if (signal.aborted) leave()
-    subscription[internal.onEnd](onAbort(signal, leave))
-  }
-  return subscription
 }
 
 function groupsOf(jobs: TransactionContent['jobs']): Set<string> {
   return new Set(jobs?.flatMap((each) => each?.group ?? []))
-}
-
-function closedError(): GomqError {
-  return new GomqError('CLOSED', 'the client is closed; connect again')
 }

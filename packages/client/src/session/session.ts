@@ -270,29 +270,19 @@ export class ClientSession {
     return membership
   }
 
-  /** See {@link Transactions.transact}. */
+  /** See {@link Transactions.transact}. The released signature has the options one by one, beginning with `ids`. */
   transact(
     batches: readonly Uint8Array[],
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    ids?: TransactOptions['ids'],
-    jobs?: TransactOptions['jobs'],
-    timeoutMs?: number,
-    fence?: number,
-    withLongTopics?: TransactOptions['withLongTopics'],
-    followUp?: TransactOptions['followUp'],
+    options?: TransactOptions | TransactOptions['ids'],
+    ...positional: PositionalOptions
   ): void {
     this.#nowMs = nowMs
     if (done.length > 0) this.#memberships.flushProgress()
-    this.#transactions.transact(batches, done, waiter, nowMs, {
-      ids,
-      jobs,
-      timeoutMs,
-      fence,
-      withLongTopics,
-      followUp,
-    })
+    const named = options == null || Array.isArray(options) ? byName(options, ...positional) : options
+    this.#transactions.transact(batches, done, waiter, nowMs, named)
   }
 
   /** See {@link Inquiries.ask}. */
@@ -544,4 +534,17 @@ export class ClientSession {
 
 function unexpected(packet: Packet): GomqError {
   return new GomqError('PROTOCOL_ERROR', `the broker sent packet type ${packet.type}, which is not allowed here`)
+}
+
+type PositionalOptions = [
+  jobs?: TransactOptions['jobs'],
+  timeoutMs?: number | undefined,
+  fence?: number | undefined,
+  withLongTopics?: TransactOptions['withLongTopics'],
+  followUp?: TransactOptions['followUp'],
+]
+
+function byName(ids: TransactOptions['ids'], ...positional: PositionalOptions): TransactOptions {
+  const [jobs, timeoutMs, fence, withLongTopics, followUp] = positional
+  return { ids, jobs, timeoutMs, fence, withLongTopics, followUp }
 }

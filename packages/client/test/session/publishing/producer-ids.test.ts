@@ -51,6 +51,15 @@ test('a transaction without acknowledgements is sent again only to a broker that
   }
 })
 
+test('a transaction takes its options by name, or one by one as released', () => {
+  const pair = connectedPair({ features: ['groups', 'jobs', ...NEW.features] })
+  const options = { ids: [null], jobs: [null, null], fence: 7 }
+  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, options)
+  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, options.ids, options.jobs, undefined, 7)
+  pair.session.transact([], [], new Outcome<unknown>(), pair.nowMs, undefined, undefined, undefined, 8)
+  expect(pair.take()).toMatchObject([options, options, { fence: 8 }])
+})
+
 describe.each([
   ['this version', NEW],
   ['0.3.0', OLD],

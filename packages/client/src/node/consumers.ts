@@ -1,0 +1,172 @@
+import { isOfQueue } from '@gomq/protocol/internal'
+import type { Membership } from '../session/groups/membership.js'
+import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
+import { abortError, onAbort, withSignal } from './abort.js'
+import type { ClientDriver } from './client-driver.js'
+import type { GroupPort } from './groups/group.js'
+import { type GroupOptions, groupRequest } from './groups/group-options.js'
+import { GroupSubscription } from './groups/group-subscription.js'
+import { thisProcess } from './groups/this-process.js'
+import type { HookedDeliveries } from './hooks.js'
+import * as internal from './member-keys.js'
+import { warnOnce } from './options/option-rules.js'
+import type { SubscribeOptions } from './options/options.js'
+import type { SettingWarnings } from './queues/setting-warnings.js'
+import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
+
+/** What subscriptions need from their client, besides its connection. */
+export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
+  readonly groups: GroupPort
+  readonly settingWarnings: SettingWarnings
+}
+
+/** Opens the subscriptions and group memberships of a client, and passes their events to its listeners. */
+export class Consumers {
+  readonly #driver: ClientDriver
+  readonly #port: ConsumersPort
+
+  constructor(driver: ClientDriver, port: ConsumersPort) {
+    this.#driver = driver
+    this.#port = port
+  }
+
+  async subscribe(
+    request: SubscriptionRequest,
+    options: SubscribeOptions,
+    hooks?: HookedDeliveries,
+  ): Promise<Subscription> {
+    this.#driver.assertOpen()
+    const { signal } = options
+    if (signal?.aborted) throw abortError(signal, 'subscribe')
+    const owner: SubscriptionOwner = {
+      flushSoon: () => this.#driver.acks.flushSoon(),
+      flushLater: () => this.#driver.acks.flushLater(),
+      unsubscribe: (state, forget) => this.#unsubscribe(state, forget),
+      publish: this.#port.publish,
+      handleLag: (subscription, lagRecords) => this.#driver.listeners.tell('lag', { subscription, lagRecords }),
+      handleMissed: (subscription, from, to) =>
+        this.#driver.listeners.tellMissed({ subscription, from, to }, request.name),
+      parsesJson: Boolean(options.parseJson),
+      handleDropped: (subscription, count, isExact) =>
+        this.#driver.listeners.tellDropped({ subscription, count, isExact }, request.name),
+      handleRewound: (subscription, from, to) => this.#driver.listeners.tell('rewound', { subscription, from, to }),
+      handleStalled: (subscription, unackedRanges) =>
+        this.#driver.listeners.tell('stalled', { subscription, unackedRanges }),
+    }
+    const subscription = new Subscription(owner, request.qos, options.ack === 'auto', hooks)
+    let state!: SubscriptionState
+    const standing = new Promise<SubscriptionState>((resolve, reject) => {
+      state = this.#driver.session.subscribe(
+        request,
+        subscription[internal.listener],
+        { resolve, reject },
+        this.#driver.clock.nowMs(),
+      )
+      subscription[internal.attach](state)
+    })
+    const leave = () => void this.#unsubscribe(state, false).catch(() => {})
+    return untilAborted(subscription, standing, signal, leave)
+  }
+
+  async join<T>(
+    filters: string | readonly string[],
+    options: GroupOptions,
+    hooks?: HookedDeliveries,
+    consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
+    kinds?: () => string[] | undefined,
+  ): Promise<GroupSubscription<T>> {
+    const request = {
+      ...groupRequest(filters, options),
+      consumer,
+      process: thisProcess(),
+      get kinds() {
+        return kinds?.()
+      },
+    }
+    this.#driver.assertOpen()
+    const { signal } = options
+    if (signal?.aborted) throw abortError(signal, 'subscribe')
+    const leave = (membership: Membership) =>
+      new Promise<void>((resolve, reject) =>
+        this.#driver.session.leave(membership, { resolve, reject }, this.#driver.clock.nowMs()),
+      )
+    const subscription = new GroupSubscription<T>(
+      {
+        ...this.#port.groups,
+        parsesJson: Boolean(options.parseJson),
+        messageBytesMax: () => this.#driver.encoder.messageBytesMax,
+        flushSoon: () => this.#driver.acks.flushSoon(),
+        flushAfterTurn: () => this.#driver.acks.flushAfterTurn(),
+        flushNow: () => this.#driver.flushNow(),
+        isFlushDue: () => this.#driver.isFlushDue,
+        leave,
+        publish: this.#port.publish,
+        handleWindow: (group, isFull, openMessages) =>
+          this.#driver.listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),
+        // The released type of the event names only `Subscription`, and widening it would break programs.
+        handleMissed: (group, from, to) =>
+          this.#driver.listeners.tellMissed(
+            { subscription: group as never, from, to, group: options.group },
+            options.group,
+          ),
+        handleSettings: (...news) => {
+          if (isOfQueue(request.group))
+            this.#port.settingWarnings.handleJoined(request.group, request.settings, ...news)
+        },
+        // A program that asks for new messages needs no event.
+        handlePassedOver: (group, offset) => {
+          if (options.from !== 'new')
+            this.#driver.listeners.tellPassedOver({ subscription: group, offset }, options.group)
+        },
+      },
+      options.ack === 'auto',
+      hooks,
+    )
+    let membership!: Membership
+    const joining = new Promise<Membership>((resolve, reject) => {
+      membership = this.#driver.session.join(
+        request,
+        subscription[internal.listener],
+        { resolve, reject },
+        this.#driver.clock.nowMs(),
+      )
+      subscription[internal.attach](membership)
+    })
+    await untilAborted(subscription, joining, signal, () => void leave(membership))
+    const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}
+    if (topics.includes(deadLetterTopic))
+      warnOnce(
+        `dead letters of ${options.group}`,
+        `the group ${JSON.stringify(options.group)} gets no message of ${JSON.stringify(deadLetterTopic)}, because that is its deadLetterTopic; read that topic with another group`,
+      )
+    return subscription
+  }
+
+  #unsubscribe(state: SubscriptionState, forget: boolean): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#driver.session.unsubscribe(state, forget, { resolve, reject }, this.#driver.clock.nowMs())
+    })
+  }
+}
+
+/**
+ * Resolves with the subscription when the broker has confirmed it. If `signal` fires, before that or later, the
+ * subscription ends.
+ *
+ * @param leave  ends the subscription
+ * @throws GomqError ABORTED, or why the broker refused it
+ */
+async function untilAborted<S extends Subscription | GroupSubscription>(
+  subscription: S,
+  standing: Promise<unknown>,
+  signal: AbortSignal | null | undefined,
+  leave: () => void,
+): Promise<S> {
+  await withSignal(standing, signal, 'subscribe', leave)
+  if (signal) {
+    // The signal may have fired after the broker's answer.
+    if (signal.aborted) leave()
+    subscription[internal.onEnd](onAbort(signal, leave))
+  }
+  return subscription
+}
