@@ -29,6 +29,8 @@ x-member: &member
 services:
   gomq:
     <<: [*broker, *build]
+    # For: docker exec -it gomq gomqctl queues
+    container_name: gomq
     # The profile that .env chooses.
     profiles: [single]
     environment:

@@ -1,10 +1,11 @@
+import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type ConnectOptions, connect, type GomqClient } from '@gomq/client'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { blocksOf, commandsOf } from '../../support/installing/doc-blocks.js'
 import { readPage } from '../../support/installing/doc-pages.js'
 import { finish } from '../../support/installing/packed-project.js'
@@ -73,6 +74,18 @@ test(
   },
   FIRST_MESSAGE_MS_MAX,
 )
+
+test("the README's lines subscribe and publish in the container", async () => {
+  const [sub, pub] = readPage('README.md').match(/^docker exec .*/gm)!
+  // `-it` needs a terminal.
+  const inTerminal = (command: string) => ['--quiet', '--return', '--command', command, '/dev/null']
+  await compose('up', '--detach')
+  const subscriber = spawn('script', inTerminal(sub))
+  onTestFinished(() => void subscriber.kill())
+  let printed = ''
+  subscriber.stdout.on('data', (chunk) => (printed += chunk))
+  await expect.poll(() => run('script', ...inTerminal(pub!)).then(() => printed)).toContain('hello world')
+})
 
 test('the container of docs/operating/security.md has an administrator, and its broker asks for the password', async () => {
   await compose('build')
