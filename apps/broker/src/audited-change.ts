@@ -33,7 +33,10 @@ export function logChange(log: BrokerLog, who: object, input: Fields, answer: Fi
   const count = COUNT_FIELDS.map((field) => answer[field]).find((each) => typeof each === 'number')
   log.info(
     {
-      ...{ audit: 'changed', ...who, name, ...(queue === undefined ? { group } : { queue }) },
+      audit: 'changed',
+      ...who,
+      name,
+      ...(queue === undefined ? { group } : { queue }),
       filter: conditions.length > 0 ? Object.fromEntries(conditions) : undefined,
       count: isOne === undefined ? count : Number(isOne),
     },

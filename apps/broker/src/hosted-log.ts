@@ -108,7 +108,8 @@ export class HostedLog {
       ...this.#cleaning?.scrubs.stats,
       ...(this.#archiver && archiveStats(this.#archiver)),
       ...(this.#options.cluster !== undefined && clusterStats(this.#replication.status, this.#log, this.#roles)),
-      ...{ logStartOffset, highWatermark },
+      logStartOffset,
+      highWatermark,
     }
   }
 
@@ -176,7 +177,11 @@ export class HostedLog {
     const { cleaner, scheduler, log: brokerLog, cleanIntervalMs: intervalMs, segmentBytes } = this.#options
     if (cleaner === undefined) return
     this.#cleaning = new CleaningTurns({
-      ...{ cleaner, scheduler, brokerLog, intervalMs, segmentBytes },
+      cleaner,
+      scheduler,
+      brokerLog,
+      intervalMs,
+      segmentBytes,
       log: this.#log,
       snapshots: this.#snapshots,
       archive: this.#archiver,

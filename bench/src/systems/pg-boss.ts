@@ -36,7 +36,9 @@ export const pgBoss: System = {
     const boss = await open(address)
     const refuse = () => Promise.reject(new Error('pg-boss runs only the workload add'))
     return {
-      ...{ publishAll: refuse, publish: refuse, consume: refuse },
+      publishAll: refuse,
+      publish: refuse,
+      consume: refuse,
       service: {
         add: (order) => boss.send(GROUP, order),
         async work(handler, concurrency) {

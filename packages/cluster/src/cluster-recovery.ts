@@ -122,7 +122,11 @@ export async function appointCopy(
   const mark = view.copies.find((copy) => isSameReplica(copy, self))
   // The higher mark makes this directory count as the broker's newest copy, even if it lacks records.
   return {
-    ...{ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling: false },
+    clusterUuid,
+    epoch,
+    coordinatorId,
+    coordinatorRevision,
+    isFilling: false,
     mark: { count: 1 + Math.max(mark?.count ?? 0, record?.mark?.count ?? 0), run: '' },
   }
 }

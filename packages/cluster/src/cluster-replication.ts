@@ -118,7 +118,11 @@ export class ClusterReplication implements Replication {
     const { id, replicas, log, coordinator, ownOutage } = this.#options
     const failedSinceMs = this.#rounds?.failedSinceMs
     return {
-      ...{ id, replicas, log, replica: this.#replica, coordinatorTrouble: coordinator.trouble },
+      id,
+      replicas,
+      log,
+      replica: this.#replica,
+      coordinatorTrouble: coordinator.trouble,
       coordinatorFailedMs: failedSinceMs === undefined ? undefined : this.#nowMs() - failedSinceMs,
       ownOutage: ownOutage?.(),
       bootstrapId: this.#options.bootstrap?.id,

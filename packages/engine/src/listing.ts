@@ -381,7 +381,8 @@ export class Listing {
   risks(): { readonly filter: string; readonly before: Offset; governs(topic: string): boolean }[] {
     const { policies } = this.#context.state
     return this.#groups.losses.forecast.map(({ filter, before }) => ({
-      ...{ filter, before },
+      filter,
+      before,
       governs: (topic) => policies.for(topic)?.filter === filter,
     }))
   }

@@ -99,8 +99,14 @@ export class ArchiveWatch {
     try {
       const fs = new SimDisk(new SeededRandom(1)).mount()
       const { logEndOffset } = await restoreArchive({
-        ...{ fs, directory: 'data', crc32: world.crc32, random: world.random, nowMs: clock.nowMs() },
-        ...{ log: await this.#logOf(moment), to: {}, recordErasures: async () => [] },
+        fs,
+        directory: 'data',
+        crc32: world.crc32,
+        random: world.random,
+        nowMs: clock.nowMs(),
+        log: await this.#logOf(moment),
+        to: {},
+        recordErasures: async () => [],
         inflate: () => invariant(false, 'no batch of a run is compressed') as never,
       })
       if (logEndOffset < moment.archivedTo)

@@ -96,7 +96,10 @@ export class BrokerLife {
     })
     const snapshots = snapshotStore({ fs: this.fs, directory: 'data', crc32 })
     const planted = {
-      ...{ plant, id, log, isLeading: () => this.isLeading },
+      plant,
+      id,
+      log,
+      isLeading: () => this.isLeading,
       epoch: () => replication.status.epoch,
       replicas: () => this.#ports.replicas(),
     }

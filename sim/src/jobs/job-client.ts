@@ -60,7 +60,10 @@ export class JobClient {
     })
     const idsOf = (jobs: readonly Job[]) => jobs.map(({ id }) => id)
     const described = batches.map((jobs) => ({
-      ...{ group, ids: idsOf(jobs), names: null, after: jobs[0]!.after.length > 0 ? idsOf(jobs[0]!.after) : null },
+      group,
+      ids: idsOf(jobs),
+      names: null,
+      after: jobs[0]!.after.length > 0 ? idsOf(jobs[0]!.after) : null,
       ...(isOfQueue(group) ? { keepMs: 0, settings } : { keepMs: FOR_EVER_MS }),
       columns: hasColumns
         ? {

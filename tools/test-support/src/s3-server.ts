@@ -86,8 +86,11 @@ export class S3Server {
     return {
       args: ['server', 'data', '--quiet', '--address', address],
       env: {
-        ...{ MINIO_ROOT_USER: ACCESS_KEY, MINIO_ROOT_PASSWORD: SECRET_KEY, MINIO_SITE_REGION: 'us-east-1' },
-        ...{ MINIO_UPDATE: 'off', MINIO_BROWSER: 'off' },
+        MINIO_ROOT_USER: ACCESS_KEY,
+        MINIO_ROOT_PASSWORD: SECRET_KEY,
+        MINIO_SITE_REGION: 'us-east-1',
+        MINIO_UPDATE: 'off',
+        MINIO_BROWSER: 'off',
       },
       isReady: async () => (await fetch(`http://${address}/minio/health/cluster`)).ok,
     }

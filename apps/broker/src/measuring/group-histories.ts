@@ -87,9 +87,14 @@ function newHistory(): History {
 export function sumsOf(counts: GroupView['counts'] | undefined, jobs: JobTotals | undefined): Sums {
   const { done = 0, failed = 0, workMs = 0 } = counts ?? {}
   return {
-    ...{ done, failed, workMs, added: jobs?.added ?? 0 },
-    ...{ waits: jobs?.waited.count ?? 0, waitMs: 1000 * (jobs?.waited.sum ?? 0) },
-    ...{ runs: jobs?.ran.count ?? 0, runMs: 1000 * (jobs?.ran.sum ?? 0) },
+    done,
+    failed,
+    workMs,
+    added: jobs?.added ?? 0,
+    waits: jobs?.waited.count ?? 0,
+    waitMs: 1000 * (jobs?.waited.sum ?? 0),
+    runs: jobs?.ran.count ?? 0,
+    runMs: 1000 * (jobs?.ran.sum ?? 0),
   }
 }
 
@@ -103,7 +108,11 @@ export function ratesOf(
   const mean = (sum: keyof Sums, count: keyof Sums) =>
     grown(count) > 0 ? rounded(grown(sum) / grown(count)) : undefined
   return {
-    ...{ addedPerSec: perSec('added'), donePerSec: perSec('done'), failedPerSec: perSec('failed') },
-    ...{ workMs: mean('workMs', 'done'), waitMs: mean('waitMs', 'waits'), runMs: mean('runMs', 'runs') },
+    addedPerSec: perSec('added'),
+    donePerSec: perSec('done'),
+    failedPerSec: perSec('failed'),
+    workMs: mean('workMs', 'done'),
+    waitMs: mean('waitMs', 'waits'),
+    runMs: mean('runMs', 'runs'),
   }
 }

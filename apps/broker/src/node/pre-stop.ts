@@ -36,8 +36,13 @@ async function wait(configuration: Configuration, log: BrokerLog): Promise<StopV
     await certificatesOf(configuration, log),
   )
   return await waitToStop({
-    ...{ id, address: replicationAddress(configuration), timeoutMs, leaseMs },
-    ...{ coordinator: newCoordinator(), transport, clock },
+    id,
+    address: replicationAddress(configuration),
+    timeoutMs,
+    leaseMs,
+    coordinator: newCoordinator(),
+    transport,
+    clock,
     onWaiting: (reason) => log.info({ reason }, 'the broker should not stop yet'),
   })
 }

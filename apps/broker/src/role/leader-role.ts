@@ -244,6 +244,13 @@ export function makeLeaderRole(
   }
   return new LeaderRole({
     ...events,
-    ...{ engine, log, scheduler, brokerLog, authentication, unsyncedBytesMax, memory, countedTopics },
+    engine,
+    log,
+    scheduler,
+    brokerLog,
+    authentication,
+    unsyncedBytesMax,
+    memory,
+    countedTopics,
   })
 }

@@ -15,7 +15,12 @@ export function archiverOf(
 ): Archiver | undefined {
   const { archive, brokerId, crc32, inflate, random, scheduler, cluster, log: notes } = options
   return archive?.({
-    ...{ log, brokerId, crc32, inflate, random, notes },
+    log,
+    brokerId,
+    crc32,
+    inflate,
+    random,
+    notes,
     redact: redactedBatch,
     redactEntry: redactedEntry,
     snapshots: snapshotStore(options),
@@ -34,6 +39,8 @@ export function archiveStats({ progress }: Archiver): Record<string, number> {
     ...(lagMs !== undefined && { archiveLagSeconds: Math.floor(lagMs / 1000) }),
     ...(archivedTo !== undefined && { archivedTo }),
     ...(bytes !== undefined && { archiveBytes: bytes }),
-    ...{ isArchiveFailing: Number(error !== undefined), archiveFailures: failures, archiveGaps: gaps },
+    isArchiveFailing: Number(error !== undefined),
+    archiveFailures: failures,
+    archiveGaps: gaps,
   }
 }

@@ -94,7 +94,9 @@ export class CleaningTurns {
     this.#intervalMs = Math.min(intervalMs, withinMs / 8)
     const expired = new ExpiredRetained(log, options.scheduler, () => this.#isStopped)
     this.scrubs = new Scrubs({
-      ...{ ...options, withinMs, appliedOffset },
+      ...options,
+      withinMs,
+      appliedOffset,
       forgetExpired: () => expired.forget(options.committedState()),
       hasRemoved: async () => {
         const rules = await this.#cleaningRules(appliedOffset())

@@ -83,11 +83,17 @@ function lookOf(style: CSSStyleDeclaration, options: PlotOptions): Omit<UPlot.Op
     },
     axes: [
       {
-        ...{ ...axis, size: 20, space: 72, grid: { show: false } },
+        ...axis,
+        size: 20,
+        space: 72,
+        grid: { show: false },
         values: (_plot, times, _axis, _space, stepMs) => times.map((timeMs) => tickText(timeMs, stepMs)),
       },
       {
-        ...{ ...axis, size: 68, space: 1, grid: { width: 1, stroke: () => colour('line') } },
+        ...axis,
+        size: 68,
+        space: 1,
+        grid: { width: 1, stroke: () => colour('line') },
         splits: (_plot, _axis, _least, most) => gridUpTo(most),
         values: (_plot, values) => values.map((value) => (value === 0 ? '0' : scale.textOf(value))),
       },

@@ -27,7 +27,8 @@ const LONG_WAIT_MS = 60_000
 export function healthOf(queue: QueueFacts, troubles: readonly Trouble[], nowMs: number): Health {
   const { isPaused, waits = [], counts, recent } = queue
   const because = (level: Level, label: Health['label'], wait: QueueWaitInfo | undefined, otherwise = ''): Health => ({
-    ...{ level, label },
+    level,
+    label,
     reason: wait ? waitText(wait) + longRunText(wait, waits, nowMs) : otherwise,
   })
   const waitFor = (reason: JobWaitInfo['reason']) => waits.find((wait) => wait.reason === reason)

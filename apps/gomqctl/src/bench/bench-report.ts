@@ -262,8 +262,13 @@ function latencyOf<Name extends string>(
   if (all.count === 0) return {}
   const at = (percent: number) => all.percentileMs(percent)
   const report: LatencyReport = {
-    ...{ count: all.count, p50: at(50), p90: at(90), p99: at(99) },
-    ...{ 'p99.9': at(99.9), 'p99.99': at(99.99), max: all.maxMs },
+    count: all.count,
+    p50: at(50),
+    p90: at(90),
+    p99: at(99),
+    'p99.9': at(99.9),
+    'p99.99': at(99.99),
+    max: all.maxMs,
   }
   return { [name]: report } as { readonly [N in Name]?: LatencyReport }
 }

@@ -39,7 +39,10 @@ function readPlanOf(flags: BenchFlags, { topic, qos }: Pick<GlobalOptions, 'topi
   return {
     kind: 'sub',
     filters: topic,
-    ...{ from, qos, consumers, messages },
+    from,
+    qos,
+    consumers,
+    messages,
     durationMs: isUnbounded && from === 'new' ? DURATION_MS_DEFAULT : duration,
     // The warm-up is a share of the run, so a run of unknown length has none.
     warmupShare: isUnbounded && from !== 'new' ? 0 : warmup,
@@ -69,7 +72,9 @@ function loadPlanOf(
     filter: topics === 1 ? topic : `${topic}/+`,
     qos: globals.qos,
     sizeBytes: size,
-    ...{ producers, window, durationMs },
+    producers,
+    window,
+    durationMs,
     consumers: kind === 'pub' ? 0 : flags.consumers,
     ratePerSec: rate,
     isPrecise: flags.precise ?? false,

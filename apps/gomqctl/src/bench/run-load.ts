@@ -126,7 +126,11 @@ function producerOf(mq: GomqClient, plan: LoadPlan, producer: number, startMs: n
   const { run, topics, qos, window, producers, ratePerSec, warmupShare, durationMs } = plan
   const messages = plan.messages === undefined ? undefined : shareOf(plan.messages, producer, producers)
   const task = {
-    ...{ run, producer, topics, qos, window },
+    run,
+    producer,
+    topics,
+    qos,
+    window,
     payload: randomBytes(plan.sizeBytes),
     isStamped: plan.consumers > 0,
     messagesMax: messages ?? Number.POSITIVE_INFINITY,

@@ -131,7 +131,9 @@ async function bench(kind: BenchKind, flags: BenchFlags, globals: GlobalOptions)
   using _ = new RefusedOutOfTurn(process)
   await using clients = new BenchClients(globals, notes)
   const context: BenchContext = {
-    ...{ clients, interruption, now },
+    clients,
+    interruption,
+    now,
     clientIdPrefix: globals.clientId ?? `bench-${plan.kind === 'sub' ? '' : runName(plan.run)}`,
     watch: (look) => new BenchMonitor(look, new Progress(process.stderr), process.stderr, flags.interval, now),
   }

@@ -33,8 +33,12 @@ const WORDS: Readonly<Record<string, string>> = { 'in work': 'running', 'in work
 /** The same for a queue. Null: the row is only about the group behind it. */
 const QUEUE_WORDS: Readonly<Record<string, string | null>> = {
   ...WORDS,
-  ...{ lag: 'queued', members: 'workers', 'dead-letter topic': 'dead jobs copied to' },
-  ...{ position: null, 'mqtt errors': null, 'order by': null },
+  lag: 'queued',
+  members: 'workers',
+  'dead-letter topic': 'dead jobs copied to',
+  position: null,
+  'mqtt errors': null,
+  'order by': null,
 }
 
 /** The age of the oldest message that a group has not delivered. Scripts get the number of seconds. */

@@ -113,8 +113,21 @@ Then it enqueues up to 1,000 in each call.
       const target = queue === undefined ? { group: given[0], topic: given[1] } : { queue }
       const { key, unique, keep: keepMs, ttl: ttlMs, delay: delayMs, at: deliverAt, after, onChildFailure } = options
       const shared = {
-        ...{ key, unique, uniqueWhile, keepMs, ttlMs, delayMs, deliverAt, after, onChildFailure },
-        ...{ kind, priority, tenant, maxAttempts, retry, attemptTimeoutMs: options.attemptTimeout },
+        key,
+        unique,
+        uniqueWhile,
+        keepMs,
+        ttlMs,
+        delayMs,
+        deliverAt,
+        after,
+        onChildFailure,
+        kind,
+        priority,
+        tenant,
+        maxAttempts,
+        retry,
+        attemptTimeoutMs: options.attemptTimeout,
       }
       const portions = options.lines
         ? addLines(

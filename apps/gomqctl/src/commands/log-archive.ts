@@ -137,7 +137,14 @@ export async function restoreFromArchive(
   let lineMs = nowMs
   const { timeMs, ...restored } = await withProgress((showBar) =>
     restoreArchive({
-      ...{ log, to, directory, fs: nodeFileSystem(), crc32, inflate, random: systemRandom, nowMs },
+      log,
+      to,
+      directory,
+      fs: nodeFileSystem(),
+      crc32,
+      inflate,
+      random: systemRandom,
+      nowMs,
       redact: redactedBatch,
       recordErasures: async (ranges) =>
         lateErasureBatches((await loadState(directory, () => true)).state, ranges, nowMs, crc32),

@@ -23,8 +23,15 @@ export async function backup(
   if (keep !== undefined) {
     const next = await withProgress((onProgress) =>
       backUpNext({
-        ...{ fs, directory, series: target, keep, isVerified: verify },
-        ...{ crc32, random: systemRandom, nowMs: Date.now(), onProgress },
+        fs,
+        directory,
+        series: target,
+        keep,
+        isVerified: verify,
+        crc32,
+        random: systemRandom,
+        nowMs: Date.now(),
+        onProgress,
       }),
     )
     const { manifest, sharedBytes, previous, damaged, removed } = next

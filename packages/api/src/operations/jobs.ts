@@ -156,7 +156,10 @@ export const addJobs: Operation<NewJobs, { readonly jobs: readonly AddedJob[] },
     queue: required(queueName('The queue, created if needed.')),
     jobs: required({
       schema: {
-        ...{ type: 'array', minItems: 1, maxItems: TRANSACTION_BATCHES_MAX, items: bodySchema(JOB_FIELDS) },
+        type: 'array',
+        minItems: 1,
+        maxItems: TRANSACTION_BATCHES_MAX,
+        items: bodySchema(JOB_FIELDS),
         description: `1 to ${TRANSACTION_BATCHES_MAX} jobs, each with the fields of \`POST /v1/jobs\`. The size limit of one job applies to their total.`,
       },
       parse: (value, name) =>

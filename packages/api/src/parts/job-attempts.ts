@@ -20,7 +20,12 @@ export interface JobAttempt {
 export function attemptsOf(job: JobInfo): JobAttempt[] {
   const attempts = (job.failures ?? []).map(
     ({ attempt, at, clientId, startedAt = null, error, details, ...process }): JobAttempt => ({
-      ...{ attempt, startedAt, finishedAt: at, error, details, logs: [] },
+      attempt,
+      startedAt,
+      finishedAt: at,
+      error,
+      details,
+      logs: [],
       worker: clientId ? workerText(clientId, process) : null,
     }),
   )
@@ -31,7 +36,10 @@ export function attemptsOf(job: JobInfo): JobAttempt[] {
     attempts.push({
       attempt: state === 'inWork' || state === 'done' ? job.attempt : Math.max(job.attempt, (last?.attempt ?? 0) + 1),
       worker: worker ? workerText(worker, job) : null,
-      ...{ startedAt: begunAt, finishedAt: state === 'done' ? job.at : null, error: null, logs: [] },
+      startedAt: begunAt,
+      finishedAt: state === 'done' ? job.at : null,
+      error: null,
+      logs: [],
     })
   const forgotten: JobAttempt[] = []
   for (const { attempt, at, text } of job.logs ?? []) {

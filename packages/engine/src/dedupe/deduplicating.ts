@@ -149,7 +149,11 @@ export class Deduplicating {
     )
     const hasDuplicates = duplicates[0]!.length > 0
     const answer: PubackPacket = {
-      ...{ type: PacketType.PUBACK, requestId, baseOffset: baseOffsets[0]!, epoch, durability },
+      type: PacketType.PUBACK,
+      requestId,
+      baseOffset: baseOffsets[0]!,
+      epoch,
+      durability,
       ...(hasDuplicates && { duplicates: duplicates[0] }),
     }
     const acknowledge = () => {

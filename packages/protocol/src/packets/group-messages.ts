@@ -84,8 +84,12 @@ const listed: Field<ListedMessage> = {
       refuseField(where, listed.description, value)
     const [clientId, remote, error] = texts.map((one) => (typeof one === 'string' ? one : null))
     return {
-      ...{ offset: offset as Offset, attempts: attempts as number, atMs: atMs as number },
-      ...{ clientId: clientId ?? null, remote: remote ?? null, error: error ?? null },
+      offset: offset as Offset,
+      attempts: attempts as number,
+      atMs: atMs as number,
+      clientId: clientId ?? null,
+      remote: remote ?? null,
+      error: error ?? null,
     }
   },
 }

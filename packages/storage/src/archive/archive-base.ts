@@ -73,7 +73,10 @@ export async function readBase(log: ArchivedLog, key: string): Promise<ArchiveBa
   if (elements === undefined) throw badObject(log.store, key, 'missing')
   const [storeId, createdAtMs, logStartOffset, snapshotNeededFrom, state, rows] = elements
   const segments = rows.map(([baseOffset, endOffset, generation, epochs, parts]) => ({
-    ...{ baseOffset, endOffset, generation, epochStarts: epochStartsOf(epochs) },
+    baseOffset,
+    endOffset,
+    generation,
+    epochStarts: epochStartsOf(epochs),
     parts: parts.map(([key, bytes, from, to]) => ({ key, bytes, from, to })),
   }))
   const snapshot = state

@@ -66,7 +66,10 @@ async function partsBefore(log: ArchivedLog, oldest: ArchivedObject): Promise<Ar
   const parts = segments.flatMap(({ parts }) => parts).filter(({ from }) => from < oldest.from)
   // What lies between two parts was cleaned away, and is no gap.
   return parts.map((part, i) => ({
-    ...{ ...part, to: parts[i + 1]?.from ?? oldest.from },
-    ...{ firstTimeMs: 0, lastTimeMs: oldest.firstTimeMs, isThinned: true },
+    ...part,
+    to: parts[i + 1]?.from ?? oldest.from,
+    firstTimeMs: 0,
+    lastTimeMs: oldest.firstTimeMs,
+    isThinned: true,
   }))
 }

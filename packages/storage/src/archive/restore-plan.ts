@@ -10,8 +10,11 @@ export interface Moment {
 
 /** The start of every log. A restore from here needs all objects. */
 export const EMPTY_BASE: ListedBase = {
-  ...{ key: '', bytes: 0 },
-  ...{ endOffset: 0 as Offset, timeMs: Number.NEGATIVE_INFINITY, batchesFrom: 0 as Offset },
+  key: '',
+  bytes: 0,
+  endOffset: 0 as Offset,
+  timeMs: Number.NEGATIVE_INFINITY,
+  batchesFrom: 0 as Offset,
 }
 
 /** Whether a log that ends at `endOffset`, with a batch of `timeMs`, has nothing from the moment on. */

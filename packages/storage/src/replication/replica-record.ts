@@ -97,7 +97,11 @@ export async function readReplicaRecord(
   const value = valueOfVersion(record, VERSION, 'the replica record') as Elements
   const [clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling, highWatermark, count, run, isBehind] = value
   return {
-    ...{ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling },
+    clusterUuid,
+    epoch,
+    coordinatorId,
+    coordinatorRevision,
+    isFilling,
     ...(typeof highWatermark === 'number' && { highWatermark }),
     ...(typeof count === 'number' && { mark: { count, run: run ?? '' } }),
     ...(isBehind === true && { isBehind }),

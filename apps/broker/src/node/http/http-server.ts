@@ -106,7 +106,10 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const handlers = adminHandlers(options)
   const sqs = options.hasSqs
     ? new SqsRoutes(server, {
-        ...{ broker, handlers, log, secret: options.sqsSecret },
+        broker,
+        handlers,
+        log,
+        secret: options.sqsSecret,
         callerOf: (request, reply) => callerOf(request, reply, held, waiting),
         takeBodies: (scope) => takeTextBodies(scope, bodyBytesMax, held),
       })

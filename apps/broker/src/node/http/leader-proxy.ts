@@ -144,7 +144,11 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
   // This broker's guard has checked Host and Origin. They would not match the leader's address.
   const { origin: _, ...headers } = endToEnd(request.headers)
   const upstream = httpRequest({
-    ...{ host, port, agent, method: request.method, path: request.url },
+    host,
+    port,
+    agent,
+    method: request.method,
+    path: request.url,
     headers: {
       ...headers,
       host: where,

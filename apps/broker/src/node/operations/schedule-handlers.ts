@@ -135,7 +135,10 @@ function scheduleOf(broker: Broker, name: string, isVisible: (schedule: Schedule
 function lastRunsOf(broker: Broker, { name, message }: Schedule, requester: Requester) {
   const seesJobs = requester.maySee(topicOf(message))
   return broker.listing.scheduleRuns(name).map(({ dueMs, outcome, endedMs, offset, jobId }) => ({
-    ...{ dueAt: dueMs, outcome, endedAt: endedMs && Math.floor(endedMs), offset },
+    dueAt: dueMs,
+    outcome,
+    endedAt: endedMs && Math.floor(endedMs),
+    offset,
     jobId: (seesJobs && jobId) || null,
   }))
 }

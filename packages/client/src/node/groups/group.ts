@@ -229,8 +229,11 @@ export class Group {
   async inWork(options: GroupListOptions = {}): Promise<MessageInWork[]> {
     const messages = await this.#list('in work', options)
     return messages.map(({ offset, attempts, atMs, clientId, remote }) => ({
-      ...{ offset, attempt: attempts, since: new Date(atMs) },
-      ...{ clientId: clientId ?? '', remote: remote ?? '' },
+      offset,
+      attempt: attempts,
+      since: new Date(atMs),
+      clientId: clientId ?? '',
+      remote: remote ?? '',
     }))
   }
 

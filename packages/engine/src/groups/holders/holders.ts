@@ -62,7 +62,8 @@ export class Holders {
     this.#port = port
     this.absent = new AbsentMembers(takeover, stored, settings.ackTimeoutMs)
     const rosterPort = {
-      ...{ name, needRecord },
+      name,
+      needRecord,
       nowMs: () => context.delivery.nowMs,
       hasAbsent: () => this.absent.entries.size > 0,
       handleStored: (members: readonly Member[]) => {

@@ -119,7 +119,8 @@ export class Leases {
       attempts.handleReleased(offset)
       handleEnded(offset, {
         ...(endsInLetter ? { reason: 'requeued', dueMs: nowMs } : { reason: 'returned', dueMs: FIXED_DUE_MS.returned }),
-        ...{ failures: attempts.failuresOf(offset), followsCrash: attempts.hasCrashed(offset) },
+        failures: attempts.failuresOf(offset),
+        followsCrash: attempts.hasCrashed(offset),
         interruptions: attempts.interruptionsOf(offset),
       })
     }

@@ -35,8 +35,14 @@ export class Notices {
   send(member: Member, news: Pick<JoinedPacket, RangeList | 'passedOver' | 'recalled'> = {}): void {
     if (member.isSubscriber || member.isRequest) return
     this.#context.send(member.connection.id, {
-      ...{ type: PacketType.JOINED, requestId: 0, subscriptionId: member.id, settings: this.#settings() },
-      ...{ isKept: member.key !== undefined, lost: null, mayFetchAhead: this.mayFetchAhead, ...news },
+      type: PacketType.JOINED,
+      requestId: 0,
+      subscriptionId: member.id,
+      settings: this.#settings(),
+      isKept: member.key !== undefined,
+      lost: null,
+      mayFetchAhead: this.mayFetchAhead,
+      ...news,
     })
   }
 

@@ -222,7 +222,10 @@ export class MessageStates {
     const parts = { ...port, group, ready: this.ready, attempts: this.attempts, jobs: this.jobs }
     this.places = new Places({ ...parts, hasUnfinished, handleReleased: (offset) => this.#handleReleased(offset) })
     this.progress = new MessageProgress({
-      ...{ ...parts, notes: this.#notes, leases: this.leases, places: this.places },
+      ...parts,
+      notes: this.#notes,
+      leases: this.leases,
+      places: this.places,
       hasFailuresToNote: () => !this.#failed.isEmpty,
       resumeLater: () => this.#resumeLater(),
     })

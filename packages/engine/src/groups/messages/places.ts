@@ -290,7 +290,12 @@ export class Places {
       handleFree: (name) => backlogs.handleFree(name),
     })
     const backlogs: KeyBacklogs = new KeyBacklogs({
-      ...{ backlogs: ready.backlogs, reader: ready.reader, order, nameAt, isCrowded, handleReleased },
+      backlogs: ready.backlogs,
+      reader: ready.reader,
+      order,
+      nameAt,
+      isCrowded,
+      handleReleased,
       keyOf: (name) => this.#keyOf(name),
     })
     const unknown = new UnknownKeys()

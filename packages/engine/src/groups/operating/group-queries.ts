@@ -85,7 +85,9 @@ export class GroupQueries {
         this.#listing.inWorkOf(name, from, countMax).map(({ attempt, sinceMs, ...message }) => ({
           ...message,
           ...(!isShown && message.remote !== remote && nobody),
-          ...{ attempts: attempt, atMs: sinceMs, error: null },
+          attempts: attempt,
+          atMs: sinceMs,
+          error: null,
         })),
       )
     }
@@ -96,7 +98,10 @@ export class GroupQueries {
     readVisible(this.#reads, principal, unsure, offsetAt, (seen) =>
       then(
         waiting.map(({ offset, attempts, dueMs, error }) => ({
-          ...{ offset, attempts, atMs: dueMs, ...nobody },
+          offset,
+          attempts,
+          atMs: dueMs,
+          ...nobody,
           error: seesAll || seen.has(offset) ? error : null,
         })),
       ),

@@ -43,8 +43,12 @@ export class Taker extends Member {
     const connection = new Connection(NO_CONNECTION, { remote, user: user || undefined }, nowMs)
     connection.clientId = sessionKeyOf(user || null, CLIENT_ID)
     super(connection, {
-      ...{ subscriptionId: 0, settings: {}, process, kinds: credit?.kinds },
-      ...{ creditMessages: credit?.messages ?? 0, creditBytes: credit?.bytes ?? 0 },
+      subscriptionId: 0,
+      settings: {},
+      process,
+      kinds: credit?.kinds,
+      creditMessages: credit?.messages ?? 0,
+      creditBytes: credit?.bytes ?? 0,
     })
     this.servedMs = nowMs
     this.#credit = credit

@@ -167,8 +167,14 @@ export class JobAdding {
     this.#groups.of(group).makeQueue({}, undefined, nowMs)
     const jobKind = { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
-      ...{ kind: 'jobsAdded', jobKind, stage: 'queued' },
-      ...{ offset: this.#context.queue.logEndOffset, atMs: nowMs, ids: [id], names: null, wait: undefined },
+      kind: 'jobsAdded',
+      jobKind,
+      stage: 'queued',
+      offset: this.#context.queue.logEndOffset,
+      atMs: nowMs,
+      ids: [id],
+      names: null,
+      wait: undefined,
     }
     return { record, handleCommitted: this.#context.jobs.expect(record) }
   }

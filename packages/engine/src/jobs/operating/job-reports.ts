@@ -35,7 +35,15 @@ const NOTHING = { atMs: null, progress: null, error: null, code: null }
 
 /** Stands for a child that is unknown although its parent still holds its children. Its id is empty. */
 export const MISSING_CHILD: ListedJob = {
-  ...{ ...NOTHING, id: '', group: '', topic: '', offset: 0, state: 'cancelled', attempt: 0, result: null, children: 0 },
+  ...NOTHING,
+  id: '',
+  group: '',
+  topic: '',
+  offset: 0,
+  state: 'cancelled',
+  attempt: 0,
+  result: null,
+  children: 0,
   error: 'it was erased, or its dedupeId was that of a message that is no job',
   version: '',
 }
@@ -71,8 +79,17 @@ export class JobReports {
     const progress = state === 'inWork' && told?.attempt === attempt ? told : undefined
     const step = progress === undefined ? '' : `${this.#context.options.epoch}.${progress.number}`
     const listed = {
-      ...{ id: jobs.idOf(key)!, group, topic, offset, state, attempt, atMs },
-      ...{ progress: progress?.value ?? null, result: null, error: null, code: null },
+      id: jobs.idOf(key)!,
+      group,
+      topic,
+      offset,
+      state,
+      attempt,
+      atMs,
+      progress: progress?.value ?? null,
+      result: null,
+      error: null,
+      code: null,
       children: job.wait?.after.length ?? 0,
       version: `${state} ${attempt} ${step}`,
     }

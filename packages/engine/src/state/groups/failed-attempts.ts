@@ -192,8 +192,12 @@ export function fromStoredDeliveries(stored: StoredDeliveries): FailedDelivery[]
   for (let i = 0; i < numbers.length; i += 6) {
     const [offset, attempt, atMs, clientId, error, kind] = numbers.slice(i, i + 6) as DeliveryNumbers
     failed.push({
-      ...{ offset, attempt, atMs },
-      ...{ clientId: texts[clientId]!, error: texts[error]!, isWithheld: kind === 1 },
+      offset,
+      attempt,
+      atMs,
+      clientId: texts[clientId]!,
+      error: texts[error]!,
+      isWithheld: kind === 1,
       ...(kind === 2 && { isCancelled: true }),
     })
   }

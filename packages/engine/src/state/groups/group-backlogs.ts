@@ -75,7 +75,10 @@ export class GroupBacklogs implements Feature {
       level: TENANTS_LEVEL,
       toBody: ({ name, reach, changed, dropped }) => [name, reach, changed.map(backlogFields), dropped],
       fromBody: ([name, reach, changed, dropped]) => ({
-        ...{ kind: 'backlogs', name, reach, dropped },
+        kind: 'backlogs',
+        name,
+        reach,
+        dropped,
         changed: (changed as never[][]).map(fromBacklogFields),
       }),
     },

@@ -311,9 +311,12 @@ export class Groups implements Feature {
 
   #noMessages(): Pick<Group, 'open' | 'waiting' | 'dead' | 'failed' | 'reasons' | 'cancelled'> {
     return {
-      ...{ open: new ScatteredOffsets(), failed: new FailedAttempts(this.errorMemory, this.#inheritance) },
-      ...{ reasons: new WaitReasons(), cancelled: new CancelledRanges() },
-      ...{ waiting: new PinningMap(this.#pins), dead: new PinningMap(this.#pins) },
+      open: new ScatteredOffsets(),
+      failed: new FailedAttempts(this.errorMemory, this.#inheritance),
+      reasons: new WaitReasons(),
+      cancelled: new CancelledRanges(),
+      waiting: new PinningMap(this.#pins),
+      dead: new PinningMap(this.#pins),
     }
   }
 

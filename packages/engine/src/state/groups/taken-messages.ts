@@ -75,7 +75,10 @@ export class TakenMessages implements Feature {
         storedEnds(ended),
       ],
       fromBody: ([name, salt, begun, ended]) => ({
-        ...{ kind: 'leases', name, salt, ended: endsIn(ended) },
+        kind: 'leases',
+        name,
+        salt,
+        ended: endsIn(ended),
         begun: (begun as [number, string, string, number, number[]][]).map(
           ([number, user, remote, sinceMs, offsets]) => [{ number, user, remote, sinceMs }, offsets],
         ),

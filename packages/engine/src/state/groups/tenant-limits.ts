@@ -37,7 +37,11 @@ const FORMATS: RecordFormats<TenantRecord> = {
       isPaused,
     ],
     fromBody: ([name, tenant, inWorkMax, rate, isPaused]) => ({
-      ...{ kind: 'tenantLimits', name, tenant, inWorkMax, isPaused },
+      kind: 'tenantLimits',
+      name,
+      tenant,
+      inWorkMax,
+      isPaused,
       rate: rate === null ? null : fromRateField(rate),
     }),
   },

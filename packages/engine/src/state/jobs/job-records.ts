@@ -240,7 +240,10 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
     level: JOBS_LEVEL,
     toBody: ({ group, before, isDeleted, isPurged }) => [group, before, isDeleted, ...(isPurged ? [true] : [])],
     fromBody: ([group, before, isDeleted, isPurged]) => ({
-      ...{ kind: 'jobsDropped', group, before, isDeleted },
+      kind: 'jobsDropped',
+      group,
+      before,
+      isDeleted,
       ...(isPurged === true && { isPurged }),
     }),
   },

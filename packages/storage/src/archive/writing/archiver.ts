@@ -107,12 +107,16 @@ export class Archiver {
       archivedTo === undefined ? term?.beganAtMs : Math.max(log.timeBefore(archivedTo), archivedAtMs ?? 0)
     const isLevel = archivedTo !== undefined && archivedTo >= log.highWatermark
     return {
-      ...{ address: store.address, logId: term?.copy?.archived.logId, archivedTo },
+      address: store.address,
+      logId: term?.copy?.archived.logId,
+      archivedTo,
       archivedAtMs,
       lagMs: behindSinceMs === undefined ? undefined : isLevel ? 0 : Math.max(0, nowMs() - behindSinceMs),
       baseAtMs: term?.copy?.base?.timeMs,
       bytes: term?.copy?.storedBytes,
-      ...{ error: this.#errors.copying ?? this.#errors.upkeep, failures: this.#failures, gaps: this.#gaps },
+      error: this.#errors.copying ?? this.#errors.upkeep,
+      failures: this.#failures,
+      gaps: this.#gaps,
     }
   }
 

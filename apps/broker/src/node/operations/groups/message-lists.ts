@@ -46,8 +46,10 @@ export function messageListHandlers(
       })
   return {
     listInProgress: listed('in work', ({ clientId, remote, atMs, attempts }) => ({
-      ...{ clientId, remote },
-      ...{ since: atMs, attempt: attempts },
+      clientId,
+      remote,
+      since: atMs,
+      attempt: attempts,
     })),
     listWaiting: listed('waiting', ({ attempts, atMs, error }) => ({ attempts, dueAt: atMs, error })),
     listDeadLetters: (input, caller) => {

@@ -60,7 +60,8 @@ export async function purgedWork(
   const { name: group } = view
   const queue = queueOf(group) ?? null
   const result = (count: number, running: number, isExact: boolean) => ({
-    ...{ purged: count, isExact },
+    purged: count,
+    isExact,
     unfinished: count === 0 ? [] : [{ group, queue, count, running }],
   })
   if (queue !== null) {

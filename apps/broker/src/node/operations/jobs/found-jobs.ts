@@ -70,7 +70,9 @@ function foundJob({ id, state, group, topic }: ListedJob, name: string | null): 
 function messageOf({ listing }: Broker, { job: { topic, offset, atMs }, message }: JobDetails): FoundMessage {
   const record = message === null ? undefined : decoded(() => storedRecords(message).record(0))
   return {
-    ...{ topic, offset, storedAt: message === null ? Math.floor(atMs ?? 0) : appendTimeMsOf(message) },
+    topic,
+    offset,
+    storedAt: message === null ? Math.floor(atMs ?? 0) : appendTimeMsOf(message),
     deliverAt: listing.delayedUntil(offset) ?? null,
     key: record?.key == null ? null : textOrBase64(record.key),
     preview: record === undefined ? null : previewOf(searchedText(record)),

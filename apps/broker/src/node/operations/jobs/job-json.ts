@@ -22,9 +22,19 @@ export function wholeJobJson(details: JobDetails, nowMs: number): JobInfo {
   const endMs = job.state === 'inWork' ? nowMs : job.state === 'done' || job.state === 'dead' ? job.atMs : null
   const durationMs = begunMs === null || endMs === null ? null : Math.max(0, Math.floor(endMs - begunMs))
   return {
-    ...{ ...jobJson(job), queue: queueOf(job.group) ?? null, kind, tenant, priority, name },
+    ...jobJson(job),
+    queue: queueOf(job.group) ?? null,
+    kind,
+    tenant,
+    priority,
+    name,
     ...(message !== null && contentJson(message)),
-    ...{ begunAt: begunMs, durationMs, worker, lastProgress: valueJson(job.progress), cancelledBy, mayChange },
+    begunAt: begunMs,
+    durationMs,
+    worker,
+    lastProgress: valueJson(job.progress),
+    cancelledBy,
+    mayChange,
     ...partsOfProcess(details.process),
     ...(details.maxAttempts != null && { maxAttempts: details.maxAttempts }),
     ...(details.isStopping && { isStopping: true }),
@@ -47,7 +57,9 @@ function contentJson(batch: Uint8Array): Partial<JobInfo> {
   const { value, encoding, key, headers: all, timestamp } = messageJson(batch, storedRecords(batch), 0)
   const { [JOB_HEADER]: _, ...headers } = all ?? {}
   return {
-    ...{ value, encoding, addedAt: timestamp },
+    value,
+    encoding,
+    addedAt: timestamp,
     ...(key !== undefined && { key }),
     ...(Object.keys(headers).length > 0 && { headers }),
   }

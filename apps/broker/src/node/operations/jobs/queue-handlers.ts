@@ -282,9 +282,14 @@ function filterOf(
     )
   }
   return {
-    ...{ states: [...states], kind: kind ?? null, tenant: tenant ?? null },
-    ...{ sinceMs: since as number | undefined, untilMs: until as number | undefined },
-    ...{ isNewestFirst: false, after, limit: LISTED_JOBS_MAX },
+    states: [...states],
+    kind: kind ?? null,
+    tenant: tenant ?? null,
+    sinceMs: since as number | undefined,
+    untilMs: until as number | undefined,
+    isNewestFirst: false,
+    after,
+    limit: LISTED_JOBS_MAX,
     ...((error ?? errorKind) !== undefined && { hasError }),
   }
 }

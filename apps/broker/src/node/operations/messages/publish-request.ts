@@ -120,7 +120,11 @@ export function publishRequestOf(fields: Parsed<typeof PUBLISH_FIELDS>, messageB
   const retain = fields.retain === true || fields.retain === 1
   const dedupe = dedupeFrom(fields)
   return {
-    ...{ topic: fields.topic, qos: fields.qos ?? 1, retain, ttlMs: fields.ttlMs ?? 0, messages: [content] },
+    topic: fields.topic,
+    qos: fields.qos ?? 1,
+    retain,
+    ttlMs: fields.ttlMs ?? 0,
+    messages: [content],
     delay: delayFrom(fields as DelayOptions),
     ...(dedupe !== undefined && { dedupe }),
   }

@@ -22,8 +22,16 @@ export function* withNumbers(
   const { listing } = broker
   const { isAdministrator } = requester
   const none = (): Sums => ({
-    ...{ topics: 0, messages: 0, isExact: census.isComplete, bytes: 0, perMinute: 0, lastAt: null },
-    ...{ policies: [], unlimitedTopics: 0, consumers: 0, groups: [] },
+    topics: 0,
+    messages: 0,
+    isExact: census.isComplete,
+    bytes: 0,
+    perMinute: 0,
+    lastAt: null,
+    policies: [],
+    unlimitedTopics: 0,
+    consumers: 0,
+    groups: [],
   })
   const byName = new Map(levels.map((level) => [level.name, { level, own: none(), below: none() }]))
 

@@ -56,15 +56,23 @@ export interface BrokerRule extends TroubleRule<BrokerFacts> {
 /** The rules about the broker, the worst first. */
 export const BROKER_RULES: readonly BrokerRule[] = [
   {
-    ...{ kind: 'noPublishes', alert: 'GomqNothingStored', subject: 'cluster', isCritical: true },
+    kind: 'noPublishes',
+    alert: 'GomqNothingStored',
+    subject: 'cluster',
+    isCritical: true,
     textOf: ({ outage, stats }) => outage !== undefined && !stats['isDiskLow'] && outage.reason,
   },
   {
-    ...{ kind: 'diskFull', alert: 'GomqPublishesRefused', subject: 'disk', isCritical: true },
+    kind: 'diskFull',
+    alert: 'GomqPublishesRefused',
+    subject: 'disk',
+    isCritical: true,
     textOf: ({ outage, stats }) => stats['isDiskLow'] === 1 && (outage?.reason ?? 'the disk is nearly full'),
   },
   {
-    ...{ kind: 'cluster', alert: 'GomqCopyMissing', subject: 'cluster' },
+    kind: 'cluster',
+    alert: 'GomqCopyMissing',
+    subject: 'cluster',
     textOf: ({ outage, cluster: { trouble, replicas, brokers } }) => {
       if (outage === undefined && trouble !== undefined) return trouble
       const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
@@ -74,72 +82,102 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     },
   },
   {
-    ...{ kind: 'clockAhead', alert: 'GomqClockAhead', subject: 'broker' },
+    kind: 'clockAhead',
+    alert: 'GomqClockAhead',
+    subject: 'broker',
     textOf: ({ stats: { clockAheadSec = 0 } }) =>
       clockAheadSec > 60 &&
       `the broker's clock is ${spanText(1000 * clockAheadSec)} ahead of its machine's, so schedules and jobs with a set time run early; it needs ${spanText(4000 * clockAheadSec)} to correct itself`,
   },
   {
-    ...{ kind: 'etcdAlarm', alert: 'GomqEtcdAlarm', subject: 'cluster' },
+    kind: 'etcdAlarm',
+    alert: 'GomqEtcdAlarm',
+    subject: 'cluster',
     textOf: ({ cluster: { etcd } }) =>
       !!etcd?.alarms.length && `an alarm of etcd (${etcd.alarms.join(', ')}) prevents the election of a new leader`,
   },
   {
-    ...{ kind: 'etcdMemberDown', alert: 'GomqEtcdMemberDown', subject: 'cluster' },
+    kind: 'etcdMemberDown',
+    alert: 'GomqEtcdMemberDown',
+    subject: 'cluster',
     textOf: ({ cluster: { etcd } }) =>
       !!etcd?.down.length &&
       `no answer from ${etcd.down.length} of ${etcd.members} members of etcd (${etcd.down.join(', ')}); without a majority all publishes stop`,
   },
   {
-    ...{ kind: 'diskFullSoon', alert: 'GomqDiskFullSoon', subject: 'disk', forMs: 30 * MINUTE_MS },
+    kind: 'diskFullSoon',
+    alert: 'GomqDiskFullSoon',
+    subject: 'disk',
+    forMs: 30 * MINUTE_MS,
     textOf: ({ stats }) => lastsText(stats, 0, DAY_MS),
   },
   {
-    ...{ kind: 'diskLastsDays', alert: 'GomqDiskLastsDays', subject: 'disk', forMs: 6 * HOUR_MS },
+    kind: 'diskLastsDays',
+    alert: 'GomqDiskLastsDays',
+    subject: 'disk',
+    forMs: 6 * HOUR_MS,
     textOf: ({ stats }) => lastsText(stats, DAY_MS, 14 * DAY_MS),
   },
   {
-    ...{ kind: 'archive', alert: 'GomqArchiveBehind', subject: 'archive' },
+    kind: 'archive',
+    alert: 'GomqArchiveBehind',
+    subject: 'archive',
     textOf: ({ archiveError, stats: { archiveLagSeconds = 0 } }) =>
       archiveError !== undefined
         ? `the archive fails: ${archiveError}`
         : archiveLagSeconds > 120 && `the archive is ${spanText(1000 * archiveLagSeconds)} behind`,
   },
   {
-    ...{ kind: 'jobsNearLimit', alert: 'GomqJobsNearLimit', subject: 'broker' },
+    kind: 'jobsNearLimit',
+    alert: 'GomqJobsNearLimit',
+    subject: 'broker',
     textOf: ({ stats: { lastingJobs = 0, jobsMax = Number.POSITIVE_INFINITY } }) =>
       lastingJobs / jobsMax >= NEAR_SHARE &&
       `${counted(lastingJobs, 'job')} are unfinished or dead; at ${countText(jobsMax)} new ones are refused`,
   },
   {
-    ...{ kind: 'idsNearLimit', alert: 'GomqIdsNearLimit', subject: 'broker' },
+    kind: 'idsNearLimit',
+    alert: 'GomqIdsNearLimit',
+    subject: 'broker',
     textOf: ({ stats: { dedupeIds = 0, dedupeIdsMax = Number.POSITIVE_INFINITY } }) =>
       dedupeIds / dedupeIdsMax >= NEAR_SHARE &&
       `the broker remembers ${counted(dedupeIds, 'message id')}; at ${countText(dedupeIdsMax)} new ones are refused`,
   },
   {
-    ...{ kind: 'memoryNearLimit', alert: 'GomqMemoryNearLimit', subject: 'broker' },
+    kind: 'memoryNearLimit',
+    alert: 'GomqMemoryNearLimit',
+    subject: 'broker',
     textOf: ({ stats: { memoryFill = 0 } }) =>
       memoryFill >= NEAR_SHARE &&
       `clients have filled ${Math.floor(100 * memoryFill)} % of the memory for a table; at 100 % new entries are refused`,
   },
   {
-    ...{ kind: 'certificate', alert: 'GomqCertificateExpires', subject: 'broker' },
+    kind: 'certificate',
+    alert: 'GomqCertificateExpires',
+    subject: 'broker',
     textOf: ({ certificateEndMs: endMs = Number.POSITIVE_INFINITY, nowMs }) =>
       endMs - nowMs < 7 * DAY_MS &&
       `the certificate of the broker ${endMs > nowMs ? `expires in ${spanText(endMs - nowMs)}` : 'has expired'}`,
   },
   {
-    ...{ kind: 'scrubOverdue', alert: 'GomqScrubOverdue', subject: 'disk', forMs: 30 * MINUTE_MS },
+    kind: 'scrubOverdue',
+    alert: 'GomqScrubOverdue',
+    subject: 'disk',
+    forMs: 30 * MINUTE_MS,
     textOf: ({ stats }) => stats['isScrubOverdue'] === 1 && 'the files may hold removed messages past their deadline',
   },
   {
-    ...{ kind: 'publishSlow', alert: 'GomqPublishSlow', subject: 'broker', forMs: 10 * MINUTE_MS },
+    kind: 'publishSlow',
+    alert: 'GomqPublishSlow',
+    subject: 'broker',
+    forMs: 10 * MINUTE_MS,
     textOf: ({ publishes: { all, slow } }) =>
       slow > 0.01 * all && `${countText(slow)} of the last ${countText(all)} publishes took over half a second`,
   },
   {
-    ...{ kind: 'subscriptionExpired', alert: 'GomqSubscriptionExpired', subject: 'broker' },
+    kind: 'subscriptionExpired',
+    alert: 'GomqSubscriptionExpired',
+    subject: 'broker',
     textOf: ({ expired }) =>
       expired > 0 && `${counted(expired, 'durable subscription')} expired with unacknowledged messages`,
   },
@@ -147,7 +185,8 @@ export const BROKER_RULES: readonly BrokerRule[] = [
 
 /** The rule for jobs that no worker can get. It is the only one that also applies to a group which does not exist. */
 export const UNREAD: TroubleRule<{ readonly view?: object; readonly jobs: JobsView | undefined }> = {
-  ...{ kind: 'unread', alert: 'GomqJobsUnread' },
+  kind: 'unread',
+  alert: 'GomqJobsUnread',
   textOf: ({ view, jobs }) =>
     jobs?.unreadTopic !== undefined &&
     (view === undefined
@@ -158,29 +197,35 @@ export const UNREAD: TroubleRule<{ readonly view?: object; readonly jobs: JobsVi
 /** The rules about a group, the worst first. Their texts follow the name of the group. */
 export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
   {
-    ...{ kind: 'missed', alert: 'GomqGroupMissedMessages', isCritical: true },
+    kind: 'missed',
+    alert: 'GomqGroupMissedMessages',
+    isCritical: true,
     textOf: ({ view: { missed }, nowMs }) =>
       missed !== undefined &&
       nowMs - missed.atMs < HOUR_MS &&
       `has missed ${counted(missed.count, 'message')}, which a policy removed`,
   },
   {
-    ...{ kind: 'atRisk', alert: 'GomqGroupAtRisk' },
+    kind: 'atRisk',
+    alert: 'GomqGroupAtRisk',
     textOf: ({ isAtRisk }) => isAtRisk && 'is so far behind that a policy may remove its messages',
   },
   {
-    ...{ kind: 'dead', alert: 'GomqDeadLetters' },
+    kind: 'dead',
+    alert: 'GomqDeadLetters',
     textOf: ({ view: { name, dead } }) =>
       dead > 0 && `has ${counted(dead, isOfQueue(name) ? 'dead job' : 'dead letter')}`,
   },
   {
-    ...{ kind: 'windowFull', alert: 'GomqGroupStuck' },
+    kind: 'windowFull',
+    alert: 'GomqGroupStuck',
     textOf: ({ view }) =>
       view.isWindowFull && !view.isPaused && `has so many unfinished ${nounOf(view)}s that it delivers no new ones`,
   },
   { kind: 'failing', alert: 'GomqGroupFailing', textOf: failingText },
   {
-    ...{ kind: 'noWorker', alert: 'GomqGroupStuck' },
+    kind: 'noWorker',
+    alert: 'GomqGroupStuck',
     textOf: (group) =>
       group.view.members.length === 0 &&
       // An HTTP or SQS worker is no member between two polls.
@@ -189,23 +234,27 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
       andWaiting(`has no ${isOfQueue(group.view.name) || group.jobs ? 'worker' : 'consumer'}`, group),
   },
   {
-    ...{ kind: 'unhandled', alert: 'GomqJobsUnhandled' },
+    kind: 'unhandled',
+    alert: 'GomqJobsUnhandled',
     textOf: ({ waits = [] }) =>
       unhandledJobs(waits) > 0 &&
       `has ${waits[0]!.isExact ? '' : 'about '}${counted(unhandledJobs(waits), 'job')} whose kind no worker handles`,
   },
   UNREAD,
   {
-    ...{ kind: 'paused', alert: 'GomqGroupPaused' },
+    kind: 'paused',
+    alert: 'GomqGroupPaused',
     textOf: (group) => group.view.isPaused && andWaiting('is paused', group),
   },
   {
-    ...{ kind: 'longRun', alert: 'GomqJobRunsLong' },
+    kind: 'longRun',
+    alert: 'GomqJobRunsLong',
     textOf: ({ view, inWorkSec }) =>
       inWorkSec > 3600 && `has a ${nounOf(view)} that has been running for ${spanText(1000 * inWorkSec)}`,
   },
   {
-    ...{ kind: 'behind', alert: 'GomqGroupBehind' },
+    kind: 'behind',
+    alert: 'GomqGroupBehind',
     textOf: ({ view, lagMin, lagSec, waits: [oldest] = [] }) =>
       lagSec > 300 &&
       (lagMin > 0 || oldest !== undefined) &&

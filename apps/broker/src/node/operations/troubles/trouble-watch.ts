@@ -118,7 +118,10 @@ export class TroubleWatch {
     const seconds = clientMeasures?.publishTimes.seconds
     const recent = (name: string, total = 0) => this.#publishes.of(name, total, nowMs)
     return {
-      ...{ nowMs, stats, outage, cluster },
+      nowMs,
+      stats,
+      outage,
+      cluster,
       archiveError: archive?.progress.error,
       certificateEndMs: this.#certificates?.endMs,
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
