@@ -112,6 +112,15 @@ test('jobs with alternating limits share one call in their order, except on thei
   expect(calls).toEqual(['012345', ...'012345'])
 })
 
+test('after a batch has outlasted a limit, the jobs with that limit get their own calls', async () => {
+  const { queue, batch } = await alternating(10)
+  await queue.addAll([0, 1, 2, 3, 4, 5].map((value) => ({ value, attemptTimeoutMs: value % 2 ? undefined : 1 })))
+  const sizes: number[] = []
+  const handler = (jobs: QueueJob[]) => sizes.push(jobs.length) === 1 && untilAborted(jobs[0]!)
+  queue.work(handler, { batch }).on('failed', () => {})
+  await expect.poll(() => sizes).toEqual([6, 1, 1, 1, 1, 1, 1])
+})
+
 test.for([
   ['returns', () => {}, { done: 4 }],
   ['throws', () => Promise.reject(new Error('aborted')), { done: 1, queued: 3 }],

@@ -1,7 +1,7 @@
 import type { GomqError } from '@gomq/protocol'
 import type { GroupMessage } from '../groups/group-message.js'
 import { startLimit } from './handler-calls.js'
-import { isLastAttempt, isRetry } from './last-attempt.js'
+import { isLastAttempt, runsOnce } from './last-attempt.js'
 
 /** A batch is divided into at most so many calls for each time limit that occurs in it. */
 const CALLS_PER_LIMIT_MAX = 2
@@ -11,16 +11,26 @@ type LimitOf<T> = (job: GroupMessage<T>) => number
 
 /**
  * Divides a batch where the time limit changes, so that a slow job does not use up the shorter time of another. If the
- * limits alternate too often, the batch stays whole, unless a job is on its last retry. The order always stays.
+ * limits alternate too often, jobs with different limits share a call, except those that could die of it or would
+ * probably be late. The order always stays.
+ *
+ * @param previousMs  how long the worker's previous batch took
  */
-export function splitByLimit<T>(jobs: GroupMessage<T>[], limitOf: LimitOf<T>): GroupMessage<T>[][] {
-  const limits = jobs.map(limitOf)
-  const calls: GroupMessage<T>[][] = []
-  for (const [i, job] of jobs.entries())
-    if (limits[i] === limits[i - 1]) calls.at(-1)!.push(job)
-    else calls.push([job])
-  const areFew = calls.length <= CALLS_PER_LIMIT_MAX * new Set(limits).size
-  return areFew || jobs.some((job) => isRetry(job) && isLastAttempt(job)) ? calls : [jobs]
+export function splitByLimit<T>(jobs: GroupMessage<T>[], limitOf: LimitOf<T>, previousMs: number): GroupMessage<T>[][] {
+  const calls = runsOf(jobs, limitOf)
+  if (calls.length <= CALLS_PER_LIMIT_MAX * new Set(jobs.map(limitOf)).size) return calls
+  const isAtRisk = (job: GroupMessage<T>) => isLastAttempt(job) || runsOnce(job) || limitOf(job) <= previousMs
+  return runsOf(calls, (call) => (call.some(isAtRisk) ? call : 'shared')).map((run) => run.flat())
+}
+
+/** Groups neighbours that have the same key. */
+function runsOf<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[][] {
+  const keys = items.map(keyOf)
+  const runs: Item[][] = []
+  for (const [i, item] of items.entries())
+    if (i > 0 && keys[i] === keys[i - 1]) runs.at(-1)!.push(item)
+    else runs.push([item])
+  return runs
 }
 
 /**

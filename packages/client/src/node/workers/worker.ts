@@ -134,6 +134,8 @@ export class Worker<T = unknown> {
   #runningCount = 0
   /** The parts of divided batches that have not begun. Any loop takes the oldest, because they start in order. */
   readonly #batches: GroupMessage<T>[][] = []
+  /** How long the previous batch took, with all its parts. */
+  #batchMs = 0
   /** Number of outcomes whose events wait for the broker. */
   #storingCount = 0
   /** Set when the worker has joined. */
@@ -451,10 +453,14 @@ export class Worker<T = unknown> {
       if (gathered.length === 0 || this.#givesBack(gathered, loop)) return
       this.#stopTimer?.()
       this.#runningCount++
-      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) => splitByLimit(call, this.#timeoutMsOf))
+      const [usual, ...suspects] = callsFor(gathered, batch.size).map((call) =>
+        splitByLimit(call, this.#timeoutMsOf, this.#batchMs),
+      )
+      const startMs = performance.now()
       this.#batches.push(...usual!)
       while (this.#batches.length > 0) await this.#workOnBatch(subscription, this.#batches.shift()!, loop * batch.size)
       for (const call of suspects.flat()) await this.#workOnBatch(subscription, call, loop * batch.size)
+      this.#batchMs = performance.now() - startMs
       this.#runningCount--
       this.#expectDrained()
     }

@@ -1,0 +1,17 @@
+import type { GroupMessage } from '../../src/node/groups/group-message.js'
+import { held } from '../../src/node/member-keys.js'
+
+/** What the broker says about an attempt; by default the first of three. */
+export interface AttemptFacts {
+  readonly attempt?: number
+  readonly maxAttempts?: number
+  readonly maxInterruptions?: number
+  readonly isNearlyFull?: boolean
+}
+
+/** A job that has only its value and the facts of its attempt. */
+export function attemptedJob<T>(value: T, facts: AttemptFacts = {}): GroupMessage<T> {
+  const { attempt = 1, isNearlyFull, ...limits } = facts
+  const handout = { attempt, isNearlyFull, membership: { settings: { maxAttempts: 3, ...limits } } }
+  return { value, attempt, [held]: { handout } } as unknown as GroupMessage<T>
+}
