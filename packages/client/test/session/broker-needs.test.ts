@@ -9,6 +9,8 @@ import { Outcome } from '../harness/messages.js'
 const SETTINGS: [word: string, feature: string, settings: GroupSettingsPart][] = [
   ['rate', TENANTS_FEATURE, { rate: { count: 1, perMs: 1_000 } }],
   ['mqttErrors', TENANTS_FEATURE, { mqttErrors: 'retry' }],
+  ['tenants', TENANTS_FEATURE, { tenants: { by: 'key' } }],
+  ['keep', QUEUES_FEATURE, { keep: { done: { count: 1 } } }],
   ['burst', QUEUES_FEATURE, { rate: { count: 9, perMs: 1_000, burst: 2 } }],
   ['maxInterruptions', JOB_ROWS_FEATURE, { maxInterruptions: 0 }],
   ['perMs', QUEUE_CALLS_FEATURE, { rate: { count: 1, perMs: 86_400_000 } }],

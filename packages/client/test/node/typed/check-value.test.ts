@@ -33,3 +33,8 @@ test('a payload that arrives unchanged is checked once, and the caller gets what
   expect(() => checkValue('orders', schema, { id: 7 })).toThrow('broken schema')
   expect(validate).toHaveBeenCalledOnce()
 })
+
+test('a refusal lists the issues of one form, and not what the other form throws', async () => {
+  const schema = z.custom((set) => (set as Set<number>).has(1))
+  await expect(checkValue('orders', schema, new Set([2]))).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+})
