@@ -19,7 +19,7 @@ jobs:
       # The tests install Bun, Deno, Helm and the programs of Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
       # As root they install the other programs, and make namespaces for pods. Each night has other seeds.
-      - run: sudo env "PATH=$PATH" "GOMQ_SEED=${GITHUB_RUN_NUMBER}000" npm run test:nightly
+      - run: sudo env "PATH=$PATH" "GOMQ_FIRST_SEED=${GITHUB_RUN_NUMBER}000" npm run test:nightly
   # Users install the newest version of a library, whatever our lockfile says.
   newest-libraries:
     runs-on: ubuntu-latest

@@ -11,6 +11,7 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { RawPeer } from '../support/clients/raw-peer.js'
 import { readAll } from '../support/clients/read-all.js'
@@ -18,7 +19,7 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const ROUNDS = process.env['GOMQ_LONG'] ? 200 : 20
 const PUBLISHES = 50
-const seed = Number(process.env['GOMQ_SEED'] ?? 91_009)
+const [seed] = seedsOf(91_009)
 const QOS = 2
 const NAMES = ['left', 'right'] as const
 

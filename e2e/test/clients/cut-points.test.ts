@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { Deliveries, ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { Ledger, NOTHING_WRONG } from '../support/audits/ledger.js'
@@ -11,7 +12,7 @@ import { type Cut, FrameProxy } from '../support/faults/frame-proxy.js'
 import { fateOf } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const seed = Number(process.env['GOMQ_SEED'] ?? 52_009)
+const [seed] = seedsOf(52_009)
 /** A long campaign can be split into several runs, each with a seed of its own. */
 const longRepeats = Number(process.env['GOMQ_REPEATS'] ?? 100)
 const TOPICS = 2

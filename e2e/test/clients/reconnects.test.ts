@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError } from '@gomq/client'
 import { PacketType } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { Deliveries } from '../support/audits/deliveries.js'
 import { Ledger } from '../support/audits/ledger.js'
@@ -10,7 +11,7 @@ import { FrameProxy } from '../support/faults/frame-proxy.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const ROUNDS = process.env['GOMQ_LONG'] ? 1000 : 50
-const seed = Number(process.env['GOMQ_SEED'] ?? 71_003)
+const [seed] = seedsOf(71_003)
 const RECONNECT = { minMs: 1, maxMs: 20 }
 const REQUEST_TIMEOUT_MS = 1_000
 const SETTLED_WITHIN_MS = 60_000

@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError, type Subscription } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const TAKE_OVERS = process.env['GOMQ_LONG'] ? 1000 : 50
-const seed = Number(process.env['GOMQ_SEED'] ?? 31_007)
+const [seed] = seedsOf(31_007)
 const CLIENT_ID = 'double'
 /** Longer than the delayed wills below. */
 const QUIET_MS = 1_500

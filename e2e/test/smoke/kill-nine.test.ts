@@ -1,4 +1,5 @@
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { NOTHING_WRONG } from '../support/audits/ledger.js'
@@ -6,7 +7,7 @@ import { isLong } from '../support/campaign.js'
 import { killUnderLoad } from '../support/loads/killed-load.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
-const seed = Number(process.env['GOMQ_SEED'] ?? 20_261)
+const [seed] = seedsOf(20_261)
 
 test.each([
   { qos: 1, rounds: isLong ? 200 : 4, compressions: ['none', 'none', 'none'] },

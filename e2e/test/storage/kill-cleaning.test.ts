@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { cleaningReport, logStartOf, putPolicy, segmentNames } from '../support/audits/cleaning-report.js'
 import { Deliveries, ONCE_IN_ORDER } from '../support/audits/deliveries.js'
@@ -17,7 +18,7 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 const ROUNDS = Number(process.env['GOMQ_ROUNDS'] ?? (isLong ? 200 : 3))
 /** The test runs more rounds until this many messages are acknowledged. */
 const ACKED_MIN = ROUNDS * (isLong ? 5_000 : 500)
-const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
+const [seed] = seedsOf(20_262)
 const MAX_COUNT = 500
 const RETAINED = 10
 /** The cleaner keeps or removes whole batches, so a batch that extends above the floor stays. */

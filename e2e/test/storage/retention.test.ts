@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { cleaningReport, logStartOf, putPolicy, segmentNames } from '../support/audits/cleaning-report.js'
 import { floorOf, type Reading, StoredTruth } from '../support/audits/stored-truth.js'
@@ -13,7 +14,7 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 import { until } from '../support/until.js'
 
-const seed = Number(process.env['GOMQ_SEED'] ?? 20_264)
+const [seed] = seedsOf(20_264)
 /** How long readers, appends and the cleaner run concurrently. */
 const RACE_MS = isLong ? 120_000 : 3_000
 const KIB = 1024

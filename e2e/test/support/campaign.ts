@@ -1,9 +1,11 @@
+import { seedsOf } from '@gomq/test-support/testing'
+
 /**
  * Whether this is a long campaign, in which each fault is repeated as often as its test specifies. A campaign has the
  * machine to itself, so only a campaign may compare a duration with an upper bound.
  */
 export const isLong = process.env['GOMQ_LONG'] !== undefined
-export const seed = Number(process.env['GOMQ_SEED'] ?? 20_262)
+export const [seed] = seedsOf(20_262)
 /** Time limit of a test that tries its fault many times in a campaign. */
 export const LONG_MS = isLong ? 3_600_000 : 1_200_000
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { settle } from '../../src/node/settle.js'
 import { simulate } from '../../src/simulation.js'
 
-const first = Number(process.env['GOMQ_SEED'] ?? 100)
+const first = Number(process.env['GOMQ_FIRST_SEED'] ?? 100)
 
 describe.for([
   { brokers: 1, hasQueue: false, seeds: 20 },

@@ -1,16 +1,17 @@
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { type Counts, ErasureProgram } from './support/erasure-program.js'
 
 // Brokers publish, work, clean, erase, crash and are restored, with an archive whose limits are small.
 //
-//   GOMQ_LONG=1                  500 seeds
-//   GOMQ_SEED=7 GOMQ_ROUNDS=1    only this seed, with all its steps if it fails
+//   GOMQ_LONG=1    500 seeds
+//   GOMQ_SEED=7    only this seed, with all its steps if it fails
 
-const { GOMQ_LONG, GOMQ_SEED, GOMQ_ROUNDS } = process.env
+const { GOMQ_LONG, GOMQ_ROUNDS } = process.env
 const ROUNDS = Number(GOMQ_ROUNDS ?? (GOMQ_LONG ? 500 : 20))
 /** Seeds that have found a fault. */
-const FOUND_SEEDS = GOMQ_SEED === undefined ? [82, 112, 135, 155, 287] : []
-const SEEDS = new Set([...Array.from({ length: ROUNDS }, (_, i) => Number(GOMQ_SEED ?? 1) + i), ...FOUND_SEEDS])
+const FOUND_SEEDS = [82, 112, 135, 155, 287]
+const SEEDS = seedsOf(1, ROUNDS, FOUND_SEEDS)
 
 /** What must have happened, so that a pass means something. */
 const COVERED = [
@@ -28,12 +29,12 @@ test('a restore equals the broker at that moment less what was erased, and no er
     await program.run().catch((error: Error) => {
       failed.push(seed)
       console.error(`GOMQ_SEED=${seed}: ${error.message}`)
-      if (SEEDS.size > 1) return
+      if (SEEDS.length > 1) return
       console.error(program.trace.join('\n'))
       throw error
     })
   }
-  if (GOMQ_LONG) console.log(`${SEEDS.size} seeds, ${failed.length} failed`, counts)
+  if (GOMQ_LONG) console.log(`${SEEDS.length} seeds, ${failed.length} failed`, counts)
   expect(failed).toEqual([])
-  if (SEEDS.size >= 20) expect(COVERED.filter((event) => counts[event] === undefined)).toEqual([])
+  if (SEEDS.length >= 20) expect(COVERED.filter((event) => counts[event] === undefined)).toEqual([])
 })

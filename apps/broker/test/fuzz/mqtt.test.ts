@@ -1,10 +1,11 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import type { MqttWire } from '@gomq/test-support/mqtt'
+import { seedsOf } from '@gomq/test-support/testing'
 import mqtt, { type Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
 import { MqttBroker } from '../harness/mqtt-broker.js'
 
-const SEED = Number(process.env['GOMQ_SEED'] ?? 7)
+const [SEED] = seedsOf(7)
 const CLIENTS = process.env['GOMQ_LONG'] === undefined ? 200 : 20_000
 
 /** Limit on how much memory may grow while clients send invalid input. */

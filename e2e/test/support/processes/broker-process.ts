@@ -20,7 +20,13 @@ const MESSAGE_TO_SIGNAL = `data:text/javascript,process.on('message', (signal) =
  * Variables of the tests, which a broker does not get. It would warn about them, and after that warning release 0.2.0
  * cannot load etcd3 through a link.
  */
-const OF_TESTS = { GOMQ_LONG: undefined, GOMQ_SEED: undefined, GOMQ_ROUNDS: undefined, GOMQ_WRITE_RELEASE: undefined }
+const OF_TESTS = {
+  GOMQ_LONG: undefined,
+  GOMQ_SEED: undefined,
+  GOMQ_FIRST_SEED: undefined,
+  GOMQ_ROUNDS: undefined,
+  GOMQ_WRITE_RELEASE: undefined,
+}
 
 /** Options of a broker that a test starts. */
 export interface BrokerProcessOptions {

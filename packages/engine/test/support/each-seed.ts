@@ -1,10 +1,8 @@
-/**
- * Runs a random program for `count` seeds, beginning with GOMQ_SEED or 1. The error of a program that fails names its
- * seed.
- */
+import { seedsOf } from '@gomq/test-support/testing'
+
+/** Runs a random program for `count` seeds. The error of a program that fails names its seed. */
 export function eachSeed(count: number, run: (seed: number) => void): void {
-  const first = Number(process.env['GOMQ_SEED'] ?? 1)
-  for (let seed = first; seed < first + count; seed++) {
+  for (const seed of seedsOf(1, count)) {
     try {
       run(seed)
     } catch (error) {

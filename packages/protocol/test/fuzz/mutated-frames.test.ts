@@ -1,11 +1,12 @@
 import { decodePacket, encodeFrame, FrameSplitter, GomqError, InvariantError, type Packet } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { describe, expect, test } from 'vitest'
 import { samplePackets } from '../sample-packets.js'
 
 /** A million frames with `GOMQ_LONG=1`, otherwise fewer. */
 const FRAMES = process.env['GOMQ_LONG'] ? 1_000_000 : 30_000
-const SEED = Number(process.env['GOMQ_SEED'] ?? 20_260_101)
+const [SEED] = seedsOf(20_260_101)
 
 const valid = samplePackets.map(([, packet]) => encodeFrame(packet).subarray(4))
 

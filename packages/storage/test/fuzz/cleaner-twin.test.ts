@@ -17,6 +17,7 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { type Cleaner, createCleaner } from '../../src/cleaning/cleaner.js'
 import { LocalCleaningWork } from '../../src/cleaning/cleaning-work.js'
@@ -26,26 +27,25 @@ import { SimDisk } from '../../src/testing/sim-disk.js'
 import { openSimLog, settle } from '../support/open-sim-log.js'
 import { RetentionTwin, sameKey, type TwinRecord } from '../support/retention-twin.js'
 
-const SEEDS = process.env['GOMQ_LONG'] ? 5000 : 30
-const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
+const SEEDS = seedsOf(1, process.env['GOMQ_LONG'] ? 5000 : 30)
 const STEPS = 50
 const SEGMENT_BYTES = 2500
 const TOPICS = ['a/1', 'a/2', 'b/1', 'b', 'c/x/y']
 const FILTERS = ['#', 'a/#', 'a/+', 'a/1', 'b/#', 'b', '+/1', 'c/+/y']
 
-test(`a cleaner keeps every byte of the records that must stay, and removes the others (${SEEDS} programs)`, {
+test(`a cleaner keeps every byte of the records that must stay, and removes the others (${SEEDS.length} programs)`, {
   timeout: 3_600_000,
 }, async () => {
   const counts: Counts = { turns: 0, dropped: 0, rewritten: 0, gone: 0, holes: 0, floors: 0, tombstones: 0 }
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+  for (const seed of SEEDS) {
     try {
       await new Program(seed, counts).run()
     } catch (error) {
       throw new Error(`GOMQ_SEED=${seed}: ${error instanceof Error ? error.stack : String(error)}`, { cause: error })
     }
   }
-  console.log(`cleaning: ${SEEDS} programs, ${JSON.stringify(counts)}`)
-  for (const count of Object.values(counts)) expect(count).toBeGreaterThan(SEEDS / 10)
+  console.log(`cleaning: ${SEEDS.length} programs, ${JSON.stringify(counts)}`)
+  if (SEEDS.length >= 20) for (const count of Object.values(counts)) expect(count).toBeGreaterThan(SEEDS.length / 10)
 })
 
 type Counts = Record<'turns' | 'dropped' | 'rewritten' | 'gone' | 'holes' | 'floors' | 'tombstones', number>

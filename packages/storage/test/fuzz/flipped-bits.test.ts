@@ -1,6 +1,7 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { repairDirectory } from '../../src/inspection/repair.js'
 import { verifyDirectory } from '../../src/inspection/verification.js'
@@ -33,7 +34,7 @@ test(`after any of ${FLIPS} flipped bits in any file the log is refused or repai
 }, async () => {
   const { files, contents } = await cleanedLog()
   expect([...files.keys()].some((path) => /\.1\.log$/.test(path))).toBe(true)
-  const random = new SeededRandom(Number(process.env['GOMQ_SEED'] ?? 17))
+  const random = new SeededRandom(seedsOf(17)[0])
   const paths = [...files.keys()]
   const counts: Record<string, number> = {}
   const count = (what: string) => {

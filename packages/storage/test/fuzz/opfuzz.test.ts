@@ -1,3 +1,4 @@
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { type CleaningCounts, CleaningProgram } from './support/cleaning-program.js'
 import { type Counts, FOUND_CLEANING_SEEDS, FOUND_SEEDS, SegmentProgram } from './support/segment-program.js'
@@ -7,7 +8,6 @@ const LONG = process.env['GOMQ_LONG']
 const PROGRAMS = LONG ? Number(process.env['GOMQ_PROGRAMS'] ?? 20_000) : undefined
 const SEGMENT_PROGRAMS = PROGRAMS ?? 120
 const CLEANING_PROGRAMS = PROGRAMS ?? 100
-const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
 const TIMEOUT_MS = 36_000_000
 const FAILURES_MAX = 10
 
@@ -22,8 +22,9 @@ test(`a log on a disk that loses unsynced data keeps everything acknowledged and
   timeout: TIMEOUT_MS,
 }, async () => {
   const counts: Counts = { crashes: 0, insideOperations: 0, truncations: 0, cleanings: 0, advances: 0 }
-  const seeds = seedsWith([...FOUND_SEEDS, ...FOUND_CLEANING_SEEDS], SEGMENT_PROGRAMS)
+  const seeds = seedsOf(1, SEGMENT_PROGRAMS, [...FOUND_SEEDS, ...FOUND_CLEANING_SEEDS])
   await runAll(seeds, (seed) => new SegmentProgram(seed, counts).run())
+  if (seeds.length < SEGMENT_PROGRAMS) return
   expect(counts.insideOperations).toBeGreaterThan(SEGMENT_PROGRAMS / 4)
   expect(counts.cleanings).toBeGreaterThan(SEGMENT_PROGRAMS / 4)
   console.log(`opfuzz: ${seeds.length} programs of the log, ${JSON.stringify(counts)}`)
@@ -49,17 +50,13 @@ test(`a log with changing policies, cleanings and snapshots on a disk that fails
     policies: 0,
     floors: 0,
   }
-  const seeds = seedsWith(FOUND_PROGRAMS, CLEANING_PROGRAMS)
+  const seeds = seedsOf(1, CLEANING_PROGRAMS, FOUND_PROGRAMS)
   await runAll(seeds, (seed) => new CleaningProgram(seed, counts).run()).finally(() =>
     console.log(`opfuzz: ${seeds.length} programs of everything, ${JSON.stringify(counts)}`),
   )
-  if (CLEANING_PROGRAMS >= 100)
+  if (seeds.length >= 100)
     for (const count of Object.values(counts)) expect(count).toBeGreaterThan(CLEANING_PROGRAMS / 50)
 })
-
-function seedsWith(found: readonly number[], programs: number): number[] {
-  return [...new Set([...found, ...Array.from({ length: programs }, (_, i) => FIRST_SEED + i)])]
-}
 
 /** Runs all programs. A long run reports several failing seeds, a short one stops at the first. */
 async function runAll(seeds: readonly number[], run: (seed: number) => Promise<void>): Promise<void> {

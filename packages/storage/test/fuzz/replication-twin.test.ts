@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { baseOffsetOf, continuesUnit, markUnitContinues, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import { expect, test } from 'vitest'
 import { writeCleaned } from '../support/clean-segments.js'
 import { settle } from '../support/open-sim-log.js'
@@ -9,8 +10,7 @@ import { ReplicaLink } from '../support/replica-link.js'
 import { epochsOf, known, ReplicaNode } from '../support/replica-node.js'
 import { stampedBatch } from '../support/stamped-batch.js'
 
-const SEEDS = process.env['GOMQ_LONG'] ? 10_000 : 20
-const FIRST_SEED = Number(process.env['GOMQ_SEED'] ?? 1)
+const SEEDS = seedsOf(1, process.env['GOMQ_LONG'] ? 10_000 : 20)
 const STEPS = 120
 
 interface Counts {
@@ -21,19 +21,19 @@ interface Counts {
   cleanings: number
 }
 
-test(`two logs that crash at any moment always become equal again (${SEEDS} programs)`, {
+test(`two logs that crash at any moment always become equal again (${SEEDS.length} programs)`, {
   timeout: 3_600_000,
 }, async () => {
   const counts: Counts = { crashes: 0, pieces: 0, resets: 0, takeovers: 0, cleanings: 0 }
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+  for (const seed of SEEDS) {
     try {
       await new Program(seed, counts).run()
     } catch (error) {
       throw new Error(`GOMQ_SEED=${seed}: ${error instanceof Error ? error.stack : String(error)}`, { cause: error })
     }
   }
-  for (const count of Object.values(counts)) expect(count).toBeGreaterThan(SEEDS / 4)
-  console.log(`replication twin: ${SEEDS} programs, ${JSON.stringify(counts)}`)
+  if (SEEDS.length >= 20) for (const count of Object.values(counts)) expect(count).toBeGreaterThan(SEEDS.length / 4)
+  console.log(`replication twin: ${SEEDS.length} programs, ${JSON.stringify(counts)}`)
 })
 
 class Program {

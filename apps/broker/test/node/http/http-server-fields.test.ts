@@ -1,5 +1,6 @@
 import { GomqError, validateTopicName } from '@gomq/protocol'
 import { hostileText, SeededRandom } from '@gomq/protocol/testing'
+import { seedsOf } from '@gomq/test-support/testing'
 import type { FastifyInstance } from 'fastify'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
@@ -7,7 +8,7 @@ import { createHttpServer } from '../../../src/node/http/http-server.js'
 import { startBroker } from '../../harness/broker-process.js'
 
 const REQUESTS = process.env['GOMQ_LONG'] === '1' ? 1_000_000 : 3_000
-const SEED = Number(process.env['GOMQ_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
+const [SEED] = seedsOf(Math.floor(Math.random() * 2 ** 31))
 
 /** The error code from the protocol's own check, or undefined if it passes. */
 function codeOf(check: () => void): string | undefined {
