@@ -6,9 +6,15 @@ import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, St
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 
 /** Where a broker may choose, the model follows it. Returns what the broker has of a job; undefined: nothing. */
-export type Choice = (
-  id: number,
-) => { readonly state: JobState; readonly offset: number; readonly error?: string | null } | undefined
+export type Choice = (id: number) => BrokerJob | undefined
+
+interface BrokerJob {
+  readonly state: JobState
+  readonly offset: number
+  readonly error?: string | null
+  /** Of its dead letter; undefined: it is not dead, or is beyond `keep.dead`. */
+  readonly letterOffset: number | undefined
+}
 
 const NEVER = Number.POSITIVE_INFINITY
 
@@ -131,7 +137,8 @@ export class ModelQueue implements QueueCalls {
   }
 
   #shareLine(a: Row, b: Row): boolean {
-    return a.priority === b.priority && this.#shareTenant(a, b)
+    const wereApart = a.key !== undefined && a.hadFairShare && b.hadFairShare && a.tenant !== b.tenant
+    return a.priority === b.priority && this.#shareTenant(a, b) && !wereApart
   }
 
   /** A worker begins one of {@link next}. @returns the number of the attempt */
@@ -257,6 +264,7 @@ export class ModelQueue implements QueueCalls {
   /** The job waits as if it were added now. */
   #requeue(row: Row, delayMs: number): void {
     Object.assign(row, { delayMs, dueMs: this.now.ms + delayMs, queued: undefined, movedMs: this.now.ms })
+    row.hadFairShare = false
     Object.assign(row, { interruptions: 0, isUnheard: false, hadRun: row.hadRun || row.hasRun, hasRun: false })
     if (row.state !== 'blocked') this.#wait(row, delayMs, 0)
   }
@@ -280,6 +288,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   configure(settings: Settings): void {
+    if (this.settings.tenants) for (const row of this.rows) row.hadFairShare = row.queued !== undefined
     this.settings = settings
   }
 
@@ -310,11 +319,13 @@ export class ModelQueue implements QueueCalls {
 
   /** Takes all steps that are due. */
   catchUp(): void {
+    const open = this.rows.filter(isOpen)
     for (const row of this.rows) {
       if (row.state === 'delayed' || (row.state === 'blocked' && !this.#waitsForChild(row))) this.#wait(row)
       if (this.isDoomed(row)) this.#failByChild(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
     }
+    this.#orderDeaths(open.filter(({ state }) => state === 'dead'))
     this.#forgetRemoved()
     this.#keepDead()
     this.#keepDone()
@@ -335,6 +346,13 @@ export class ModelQueue implements QueueCalls {
       this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
   }
 
+  /** The broker chooses the order of jobs that die together, and so the ones that `keep.dead` keeps. */
+  #orderDeaths(rows: readonly Row[]): void {
+    const letterOf = ({ id }: Row) => this.#choice(id)?.letterOffset ?? -1
+    for (const row of rows.toSorted((a, b) => letterOf(a) - letterOf(b)))
+      row.ended = { ...this.now, number: ++this.#ends }
+  }
+
   #keepDead(): void {
     const { dead } = this.settings.keep
     const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded
@@ -353,7 +371,9 @@ export class ModelQueue implements QueueCalls {
         kept.length > done.count && kept.filter(({ ended }) => ended!.turn >= row.ended!.turn).length > done.count
       if (row.wasSurplus && this.#mayForget(row) && this.#choice(row.id) === undefined) this.#forget(row)
     }
-    for (const row of this.#surplus(isCounted, done.count, ({ keepMs }) => keepMs ?? done.ms))
+    // A job that has lost its place stays until it is a second old, and pushes out no other meanwhile.
+    const hasPlace = (row: Row) => isCounted(row) && (!row.wasSurplus || this.#mayForget(row))
+    for (const row of this.#surplus(hasPlace, done.count, ({ keepMs }) => keepMs ?? done.ms))
       if (this.#mayForget(row)) this.#forget(row)
   }
 

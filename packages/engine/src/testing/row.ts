@@ -24,6 +24,8 @@ export interface Row extends NewJob {
   hasRun?: boolean
   /** Whether it had run before an update gave it a new place. */
   hadRun?: boolean
+  /** Whether it had its place under fair shares. Ending them gives a key's jobs of different tenants no order. */
+  hadFairShare?: boolean
   lines?: string[]
   /** Whether its flow was removed. It stays while its handler runs. */
   isRemoved?: boolean

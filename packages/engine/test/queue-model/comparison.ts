@@ -47,7 +47,7 @@ class Comparison {
     this.#engine = new EngineQueue(settings, hasTinyLimits ? TINY_LIMITS : {})
     this.#model = new ModelQueue(settings, (id) => {
       const job = answerOf(() => this.#engine.listed(id))
-      return typeof job === 'string' ? undefined : job
+      return typeof job === 'string' ? undefined : { ...job, letterOffset: this.#engine.letterOffsetOf(job) }
     })
   }
 

@@ -321,6 +321,10 @@ export class EngineQueue implements QueueCalls {
     return this.#askJob('result', { id: idOf(id) }).jobs[0]!
   }
 
+  letterOffsetOf({ offset }: ListedJob): number | undefined {
+    return this.bench.state.groups.get(QUEUE)!.dead.get(offset)
+  }
+
   /** With the model's ids and clock. */
   waitOf(id: number): {
     reason: JobWaitReason

@@ -136,3 +136,44 @@ const whileWaiting = add({ unique: 'a', uniqueWhile: 'waiting' })
 
 test('a retried job holds its name while it waits, although a newer one with that name runs', () =>
   run({}, whileWaiting, giveUp, whileWaiting, start, retry, whileWaiting))
+
+const fairShares = { tenants: { inWorkMax: 0 } }
+const endFairShares: Deed = { does: 'configure', settings: { tenants: false } }
+const ofTenant = (tenant: string): JobPlan => ({ key: 'a', tenant })
+
+test.for<[string, Deed[]]>([
+  ['retrying', [fail, wait]],
+  ['queued', [start, start, wait, settle]],
+])('when fair shares end, a %s job keeps the turn of its key, and new jobs come last (seed 1733)', ([, before]) =>
+  run(
+    fairShares,
+    { does: 'pause', isPaused: true, tenant: 'a' },
+    ...[
+      add(...['a', 'b', 'b', 'a', 'b'].map(ofTenant)),
+      ...before,
+      { does: 'pause', isPaused: false, tenant: 'a' } as const,
+    ],
+    ...[endFairShares, add(ofTenant('b'), ofTenant('a'))],
+  ),
+)
+
+const failsWith = (child: number, more: JobPlan = {}): JobPlan => ({ after: [child], onChildFailure: 'fail', ...more })
+
+test.for<[string, Deed[]]>([
+  [
+    'the first waits for another parent (seeds 1043, 1772)',
+    [add({}, failsWith(0), failsWith(1), failsWith(0)), giveUp],
+  ],
+  ['the second is queued first (seed 1583)', [add({}, {}, failsWith(1), failsWith(0)), giveUp, giveUp]],
+  ['the second has a higher priority (seed 1614)', [add({}, failsWith(0), failsWith(0, { priority: 3 })), giveUp]],
+])('keep.dead keeps the parent that fails last, if %s', ([, deeds]) =>
+  run({ keep: { done: KEEP_ALL, dead: { ...KEEP_ALL, count: 1 } } }, ...deeds, start, wait),
+)
+
+test('a job that has just lost its place in keep does not push out an older one (seed 1120)', () =>
+  run(
+    { keep: { done: { ...KEEP_ALL, count: 1 }, dead: KEEP_ALL } },
+    ...[add({}, { after: [0] }), finish, giveUp, wait],
+    ...[add({}, {}), finish, finish, add({ after: [3] })],
+    { does: 'changeAll', action: 'remove', filter: { states: ['dead'] } },
+  ))
