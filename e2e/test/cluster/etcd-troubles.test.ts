@@ -16,10 +16,12 @@ const LONGER_THAN_LEASE_MS = LEASE_MS + 1_000
 
 skipWithoutEtcd()
 
-test('a broker ignores a web proxy in its environment when it connects to etcd', async () => {
+test('a broker ignores a web proxy in its environment when it connects and signs in to etcd', async () => {
   await using etcd = await EtcdProcess.start()
+  await etcd.requireUser('secret')
+  const login = { GOMQ_ETCD_USER: 'root', GOMQ_ETCD_PASSWORD: 'secret' }
   const nowhere = 'http://127.0.0.1:1'
-  await using broker = await startMember(etcd, { http_proxy: nowhere, https_proxy: nowhere })
+  await using broker = await startMember(etcd, { ...login, no_proxy: '', http_proxy: nowhere, https_proxy: nowhere })
   await expect.poll(() => clusterOf(broker)).toMatchObject({ role: 'leader', trouble: null })
 })
 

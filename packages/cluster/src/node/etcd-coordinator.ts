@@ -22,6 +22,7 @@ import type {
 } from '../coordinator.js'
 import { EtcdKeys, encodeValue } from './etcd-keys.js'
 import { EtcdMonitor, type MemberReport } from './etcd-monitor.js'
+import { replaceSignIn } from './etcd-sign-in.js'
 import { allowAddress } from './etcd-tls.js'
 import { describeTrouble } from './etcd-trouble.js'
 
@@ -301,7 +302,18 @@ export class EtcdCoordinator implements Coordinator {
     }
     const client = new Etcd3(options)
     allowAddress(client, host)
+    if (auth !== undefined && signsIn) replaceSignIn(client, () => this.#signIn(host, auth.username, auth.password))
     return client
+  }
+
+  /** @returns a token */
+  async #signIn(host: string, name: string, password: string): Promise<string> {
+    const anonymous = this.#connect(host, false)
+    try {
+      return (await anonymous.auth.authenticate({ name, password })).token
+    } finally {
+      anonymous.close()
+    }
   }
 
   /** The list of alarms goes through etcd's log, so a member that is cut off or whose disk hangs gives none. */
