@@ -1,11 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { EtcdCoordinator } from '@gomq/cluster/node'
 import { freePort } from '@gomq/test-support'
 import { expect, test, vi } from 'vitest'
+import { CertificateAuthority } from '../support/clients/certificates.js'
 import { gomqctlProcess } from '../support/clients/gomqctl.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 import { EtcdProcess, skipWithoutEtcd } from '../support/processes/etcd-process.js'
@@ -82,7 +83,26 @@ test('when etcd requires a user, the operator learns it', async () => {
     .toMatch(/^etcd at \S+ refuses: .*; its authentication is on: .* --etcd-user/)
 })
 
-// The next two tests mostly wait, so they run concurrently.
+// The next tests mostly wait, so they run concurrently.
+test.concurrent('a broker uses a renewed certificate for etcd without a restart', async (context) => {
+  using authority = new CertificateAuthority()
+  const server = authority.issue('etcd', { hosts: ['127.0.0.1'] })
+  const [own, renewed] = [authority.issue('expired', { fromDays: -2, untilDays: -1 }), authority.issue('renewed')]
+  const url = `https://127.0.0.1:${await freePort()}`
+  const tls = ['--cert-file', server.cert, '--key-file', server.key, '--trusted-ca-file', authority.ca]
+  await using _etcd = await EtcdProcess.start([...tls, '--client-cert-auth'], [url])
+  await using broker = await startMember(
+    { url },
+    { GOMQ_ETCD_CA: authority.ca, GOMQ_ETCD_CERT: own.cert, GOMQ_ETCD_KEY: own.key },
+  )
+  await context.expect.poll(() => broker.stderr).toMatch(/--etcd-cert has expired.*etcd does not do what/s)
+  for (const file of ['cert', 'key'] as const) copyFileSync(renewed[file], own[file])
+  await context.expect.poll(() => clusterOf(broker)).toMatchObject({ role: 'leader', trouble: null })
+  await context.expect
+    .poll(async () => (await fetch(`${broker.httpUrl}/metrics`)).text())
+    .toContain('\ngomq_etcd_members_down 0')
+})
+
 test.concurrent('a leader signs in to etcd again and continues to lead when authentication is turned on and when users are added, with JWTs', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'gomq-jwt-'))
   context.onTestFinished(() => rmSync(directory, { recursive: true }))
@@ -119,7 +139,10 @@ test.concurrent('etcd accepts the pings on a connection that is otherwise silent
   complaints.mockRestore()
 })
 
-async function startMember(etcd: EtcdProcess, env: Readonly<Record<string, string>> = {}): Promise<BrokerProcess> {
+async function startMember(
+  etcd: Pick<EtcdProcess, 'url'>,
+  env: Readonly<Record<string, string>> = {},
+): Promise<BrokerProcess> {
   const args = [
     '--lease-ms',
     String(LEASE_MS),

@@ -32,7 +32,8 @@ import { listenOn } from './sockets/listen-on.js'
 import { OpenConnections } from './sockets/open-connections.js'
 import { ChartRecorder } from './status/chart-recorder.js'
 import { StatusTopics } from './status/status-topics.js'
-import { certificatesOf, type ServerCertificates } from './tls/server-certificates.js'
+import type { CertificateFiles } from './tls/certificate-files.js'
+import { certificatesOf } from './tls/server-certificates.js'
 import { withTls } from './tls/tls-handshake.js'
 import { DeclaredUsers } from './users/declared-users.js'
 import { makeFirstAdministrator } from './users/first-administrator.js'
@@ -61,7 +62,7 @@ export class BrokerProcess {
   readonly #configuration: Configuration
   readonly #log: Logger
   readonly #descriptors: DescriptorWait
-  readonly #certificates: ServerCertificates | undefined
+  readonly #certificates: readonly CertificateFiles[]
   #stopping: Promise<void> | undefined
   #declared: DeclaredUsers | undefined
   readonly #charts: ChartRecorder
@@ -76,7 +77,7 @@ export class BrokerProcess {
     configuration: Configuration,
     log: Logger,
     descriptors: DescriptorWait,
-    certificates: ServerCertificates | undefined,
+    certificates: readonly CertificateFiles[],
   ) {
     this.broker = broker
     this.#clients = clients
@@ -245,9 +246,9 @@ export class BrokerProcess {
       configuration,
       log,
       descriptors,
-      certificates,
+      [certificates, cluster?.etcdCertificates].filter((files) => files !== undefined),
     )
-    certificates?.watch()
+    for (const files of started.#certificates) files.watch()
     try {
       if (adminPasswordFile !== undefined)
         started.#stopMaking = await makeFirstAdministrator({
@@ -296,7 +297,7 @@ export class BrokerProcess {
 
   /** Whether {@link tcp}, {@link mqtt} and {@link http} use TLS. */
   get isSecure(): boolean {
-    return this.#certificates !== undefined
+    return this.#configuration.tlsCert !== undefined
   }
 
   /**
@@ -321,7 +322,7 @@ export class BrokerProcess {
 
   /** Reads the certificates and the declared users again. */
   async renew(): Promise<void> {
-    await Promise.all([this.#certificates?.renew(), this.#declared?.renew()])
+    await Promise.all([...this.#certificates.map((files) => files.renew()), this.#declared?.renew()])
   }
 
   /**
@@ -350,7 +351,7 @@ export class BrokerProcess {
 
   /** Ends all periodic tasks. */
   #endRounds(): void {
-    this.#certificates?.close()
+    for (const files of this.#certificates) files.close()
     this.#status.close()
     this.#charts.close()
     this.#stopMaking()

@@ -4,7 +4,8 @@ import type { BrokerLog } from '../broker-log.js'
 import { NodeScheduler } from './clock/node-scheduler.js'
 import type { Configuration } from './configuration/configuration.js'
 import { formatEndpoint } from './configuration/values.js'
-import { readCredentials, type ServerCertificates } from './tls/server-certificates.js'
+import { CertificateFiles, readCredentials } from './tls/certificate-files.js'
+import type { ServerCertificates } from './tls/server-certificates.js'
 
 /** The means by which a process reaches etcd and the brokers of its cluster. */
 export interface ClusterPorts {
@@ -13,6 +14,8 @@ export interface ClusterPorts {
   /** It does not listen yet. */
   readonly transport: TcpTransport
   readonly clock: Clock
+  /** They are not watched yet. */
+  readonly etcdCertificates: CertificateFiles | undefined
   /** Connects to etcd. */
   newCoordinator(): EtcdCoordinator
 }
@@ -27,7 +30,7 @@ export async function clusterPorts(
   certificates: ServerCertificates | undefined,
 ): Promise<ClusterPorts> {
   const { etcd, cluster, replication, clusterSecret, replicationTls, etcdUser, etcdPassword } = configuration
-  const etcdTls = await etcdCredentials(configuration)
+  const etcdCertificates = await etcdCertificatesOf(configuration, log)
   const { EtcdCoordinator, TcpTransport } = await import('@gomq/cluster/node')
   const scheduler = new NodeScheduler()
   const tls: LinkTls | undefined =
@@ -37,6 +40,7 @@ export async function clusterPorts(
   const shared = { cluster, secrets: clusterSecret.length === 0 ? [''] : [...clusterSecret], tls }
   return {
     shared,
+    etcdCertificates,
     transport: new TcpTransport({
       ...shared,
       listen: replication,
@@ -53,7 +57,7 @@ export async function clusterPorts(
         endpoints: etcd,
         cluster,
         ...(etcdUser !== undefined && { auth: { username: etcdUser, password: etcdPassword } }),
-        ...(etcdTls && { tls: etcdTls }),
+        ...(etcdCertificates && { currentTls: () => etcdCertificates.current }),
         onTrouble: (reason) =>
           reason === undefined
             ? log.info({}, 'etcd does again what the broker asks for')
@@ -67,8 +71,8 @@ export function replicationAddress({ replication, advertiseReplication }: Config
   return formatEndpoint(advertiseReplication ?? replication)
 }
 
-async function etcdCredentials({ etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration) {
+async function etcdCertificatesOf({ etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration, log: BrokerLog) {
   if (ca === undefined && cert === undefined && key === undefined) return undefined
-  const credentials = await readCredentials({ ca, cert, key }, 'etcd')
-  return Object.fromEntries(Object.entries(credentials).map(([name, pem]) => [name, Buffer.from(pem)]))
+  const read = () => readCredentials({ ca, cert, key }, 'etcd')
+  return new CertificateFiles('etcd', await read(), read, log)
 }

@@ -8,7 +8,7 @@ import type { ClusterMembership } from '../broker-options.js'
 import { memoryPlan } from '../memory-plan.js'
 import { nativeProtocol } from '../protocols/native/native-protocol.js'
 import type { Protocol } from '../protocols/protocol.js'
-import { clusterPorts, replicationAddress } from './cluster-ports.js'
+import { type ClusterPorts, clusterPorts, replicationAddress } from './cluster-ports.js'
 import type { Configuration } from './configuration/configuration.js'
 import { formatEndpoint } from './configuration/values.js'
 import { ClientForwarder, type ClientForwarderOptions } from './forwarding/client-forwarder.js'
@@ -18,7 +18,7 @@ import type { ServerCertificates } from './tls/server-certificates.js'
 import { GOMQ_VERSION } from './version.js'
 
 /** The parts that connect a broker to its cluster. */
-export interface ClusterParts {
+export interface ClusterParts extends Pick<ClusterPorts, 'etcdCertificates'> {
   readonly membership: ClusterMembership
   /**
    * Accepts clients forwarded by other brokers, and forwards this broker's clients while another broker leads.
@@ -44,7 +44,11 @@ export async function joinCluster(
   certificates: ServerCertificates | undefined,
 ): Promise<ClusterParts> {
   const { clusterSecret, dataDir: directory, nodeId: id, leaseMs, recoverAt, bootstrapNode } = configuration
-  const { shared, transport, clock, newCoordinator } = await clusterPorts(configuration, log, certificates)
+  const { shared, transport, clock, newCoordinator, etcdCertificates } = await clusterPorts(
+    configuration,
+    log,
+    certificates,
+  )
   const { ClientLinks } = await import('@gomq/cluster/node')
   const { ClusterReplication } = await import('@gomq/cluster')
   const place = { fs, directory, crc32 }
@@ -108,6 +112,7 @@ export async function joinCluster(
   }
   return {
     membership,
+    etcdCertificates,
     forwardClients: ({ broker, connections, protocol, log }) => {
       const links = new ClientLinks(shared)
       const { outputBytesMax } = memoryPlan(configuration.memoryBytes)

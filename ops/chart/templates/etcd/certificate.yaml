@@ -19,7 +19,7 @@ spec:
     - {{ $name }}-{{ . }}.{{ $name }}.{{ $.Release.Namespace }}.svc
     {{- end }}
     - localhost
-  # As long as the authority: the brokers read their certificate for etcd only when they start.
+  # As long as the authority: brokers before 0.8.0 read their certificate for etcd only when they start.
   duration: 175200h
   usages: [digital signature, server auth, client auth]
   privateKey: { algorithm: ECDSA, rotationPolicy: Always }

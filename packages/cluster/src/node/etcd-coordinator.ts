@@ -1,4 +1,4 @@
-import { type Epoch, GomqError } from '@gomq/protocol'
+import { type Epoch, GomqError, type TlsCredentials } from '@gomq/protocol'
 import {
   Etcd3,
   EtcdLeaseInvalidError,
@@ -47,6 +47,8 @@ export interface EtcdOptions {
   readonly auth?: { readonly username: string; readonly password: string }
   /** In PEM, for https. */
   readonly tls?: { readonly ca?: Buffer; readonly cert?: Buffer; readonly key?: Buffer }
+  /** Replaces `tls`, for certificates that are renewed. When it returns another object, the client connects again. */
+  currentTls?(): TlsCredentials
   /** Called with the cause when calls begin to fail, and with undefined when all calls work again. */
   onTrouble?(trouble: string | undefined): void
 }
@@ -89,6 +91,8 @@ export class EtcdCoordinator implements Coordinator {
   readonly #timeoutMs: number
   /** Errors of the last failed calls, by kind. A successful call removes the entry of its kind. */
   readonly #failures = new Map<CallKind, unknown>()
+  /** What `currentTls` returned when the clients were created. */
+  #tls: TlsCredentials | undefined
   #current = 0
   #isClosed = false
   #monitor: EtcdMonitor | undefined
@@ -98,6 +102,7 @@ export class EtcdCoordinator implements Coordinator {
   constructor(options: EtcdOptions) {
     this.#options = options
     this.#timeoutMs = options.requestTimeoutMs ?? 1_500
+    this.#tls = options.currentTls?.()
     this.#keys = new EtcdKeys(options.cluster)
     this.#endpoints = options.endpoints.map((url) => ({ url, client: this.#connect(url), heardMs: performance.now() }))
   }
@@ -273,7 +278,8 @@ export class EtcdCoordinator implements Coordinator {
   }
 
   #connect(host: string, signsIn: boolean = true): Etcd3 {
-    const { auth, tls } = this.#options
+    const { auth } = this.#options
+    const tls = this.#tls ?? this.#options.tls
     const options: IOptions = {
       hosts: host,
       faultHandling: { global: ONCE, host: () => ONCE },
@@ -294,9 +300,9 @@ export class EtcdCoordinator implements Coordinator {
       ...(auth !== undefined && signsIn && { auth: { ...auth } }),
       ...(tls !== undefined && {
         credentials: {
-          rootCertificate: tls.ca!,
-          ...(tls.key !== undefined && { privateKey: tls.key }),
-          ...(tls.cert !== undefined && { certChain: tls.cert }),
+          rootCertificate: (tls.ca === undefined ? undefined : Buffer.from(tls.ca))!,
+          ...(tls.key !== undefined && { privateKey: Buffer.from(tls.key) }),
+          ...(tls.cert !== undefined && { certChain: Buffer.from(tls.cert) }),
         },
       }),
     }
@@ -378,6 +384,7 @@ export class EtcdCoordinator implements Coordinator {
 
   /** Makes a call with a timeout of its own. The deadlines of gRPC rely on the wall clock, which may jump. */
   async #once<T>(kind: CallKind, call: (client: Etcd3) => Promise<T>): Promise<T> {
+    this.#useRenewedTls()
     const mine = this.#current
     const endpoint = this.#endpoints[mine]!
     let { client } = endpoint
@@ -417,7 +424,7 @@ export class EtcdCoordinator implements Coordinator {
 
   /**
    * Returns a new client if a call was rejected because of authentication. The call may be repeated once with the new
-   * client. Other calls of the old client can still finish.
+   * client.
    * @returns undefined if a new client would not help
    */
   #signedInAnew(endpoint: Endpoint, refused: Etcd3, error: unknown): Etcd3 | undefined {
@@ -425,11 +432,22 @@ export class EtcdCoordinator implements Coordinator {
     const mustSignIn = MUST_SIGN_IN.test(said)
     if (this.#options.auth === undefined || this.#isClosed || !(mustSignIn || MUST_NOT_SIGN_IN.test(said)))
       return undefined
-    if (endpoint.client === refused) {
-      setTimeout(() => refused.close(), this.#timeoutMs)
-      endpoint.client = this.#connect(endpoint.url, mustSignIn)
-    }
+    if (endpoint.client === refused) this.#replaceClient(endpoint, mustSignIn)
     return endpoint.client
+  }
+
+  #useRenewedTls(): void {
+    const tls = this.#options.currentTls?.()
+    if (tls === this.#tls || this.#isClosed) return
+    this.#tls = tls
+    for (const endpoint of this.#endpoints) this.#replaceClient(endpoint, true)
+  }
+
+  /** Calls of the old client can still finish. */
+  #replaceClient(endpoint: Endpoint, signsIn: boolean): void {
+    const old = endpoint.client
+    setTimeout(() => old.close(), this.#timeoutMs)
+    endpoint.client = this.#connect(endpoint.url, signsIn)
   }
 
   /**
