@@ -19,7 +19,7 @@ export interface ReplicationParts {
   /** The outage that this broker would have as the leader, because its disk is full; undefined if it has room. */
   ownOutage(): Outage | undefined
   /** Moves the log end above all offsets that other copies of the log may have used; see `ClusterRecovery`. */
-  skipOffsets(epoch: Epoch): Promise<void>
+  skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>
   /** Runs `work` while no cleaning or snapshot is running. Needed to empty the log or to install a snapshot. */
   quietly<T>(work: () => Promise<T>): Promise<T>
 }

@@ -154,10 +154,10 @@ export class HostedLog {
     this.#roles = roles
     await roles.loaded()
     const quietly: ReplicationParts['quietly'] = (work) => this.#quietly(work)
-    const skipOffsets = (epoch: Epoch) =>
-      quietly(() => skipOffsetsOf({ fs, directory, crc32, log, roles, nowMs: scheduler.nowMs() }, epoch)).then(() =>
-        snapshots.look(),
-      )
+    const skipOffsets = (epoch: Epoch, isLossless?: boolean) =>
+      quietly(() =>
+        skipOffsetsOf({ fs, directory, crc32, log, roles, nowMs: scheduler.nowMs() }, epoch, isLossless),
+      ).then(() => snapshots.look())
     const ownOutage = () => this.#disk.outage
     const parts = { log, handler: roles, appliedOffset: () => roles.appliedOffset, ownOutage, quietly, skipOffsets }
     const levels = { featureLevelMax: this.featureLevelMax, featureLevelAllowed: this.#featureLevelAllowed }

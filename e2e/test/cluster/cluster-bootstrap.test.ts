@@ -17,7 +17,7 @@ async function publish(urls: string[], text: string): Promise<void> {
   await client.publish('orders', text, { qos: 1 })
 }
 
-test('a single broker becomes a cluster with its messages', async () => {
+test('a single broker becomes a cluster with its messages, and no reader is told of a loss', async () => {
   const dataDirectory = temporaryDirectory()
   await using single = await BrokerProcess.start({ dataDirectory })
   await publish([single.url], 'alone')
@@ -25,7 +25,11 @@ test('a single broker becomes a cluster with its messages', async () => {
   await using cluster = await ClusterProcesses.start({ args: BOOTSTRAP, dataDirectories: [dataDirectory] })
   await publish(cluster.urls, 'together')
   await cluster.brokers[0]!.kill()
-  expect(await readAll((await cluster.leader()).url, 'orders')).toEqual(['alone', 'together'])
+  await using mq = await connect((await cluster.leader()).url)
+  const heard: unknown[] = []
+  mq.on('missed', ({ to }) => heard.push(to))
+  for await (const { text } of await mq.subscribe('orders', { from: { offset: 0 }, untilEnd: true })) heard.push(text)
+  expect(heard).toEqual(['alone', 'together'])
 })
 
 test("a single broker refuses a member's data directory, and starts on a restored backup of it", async () => {

@@ -7,8 +7,11 @@ import { includesReplica, isSameReplica } from './core/same-replica.js'
 export interface ClusterBootstrap {
   /** Id of that broker; the same at all brokers. */
   readonly id: string
-  /** Makes the log continue above every offset that was ever used, as in a recovery. */
-  skipOffsets(epoch: Epoch): Promise<void>
+  /**
+   * Makes the log continue above every offset that was ever used, as in a recovery.
+   * @param isLossless  whether the log replaces no earlier cluster
+   */
+  skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>
   /** Called when the cluster has begun with the records of this broker's log. */
   onDone(): void
 }
@@ -35,7 +38,7 @@ export async function bootstrapCluster(
     const cluster = view.cluster && { ...view.cluster, uuid: options.newUuid() }
     const appointed = await appointCopy(options, record, { ...view, cluster })
     if (appointed === undefined) return 'the cluster has changed meanwhile'
-    await bootstrap.skipOffsets(appointed.epoch)
+    await bootstrap.skipOffsets(appointed.epoch, view.cluster === undefined)
     // Last, because a log that belongs to the cluster is not bootstrapped again.
     await records.save(appointed)
   } catch (error) {

@@ -18,7 +18,7 @@ export interface ClusterRecoveryOptions {
   readonly records: ReplicaRecordStore
   readonly word: RecoveryWord
   /** See {@link ClusterRecovery.skipOffsets}. */
-  skipOffsets(epoch: Epoch): Promise<void>
+  skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>
   /** Creates an identity for a cluster that begins with the log of a single broker. */
   newUuid(): string
 }
@@ -32,7 +32,7 @@ export interface ClusterRecovery {
    * begins at the log's end, and never has a leader. The promise settles when the change and a snapshot of the state at
    * the log's end are on disk. Other brokers need that snapshot to copy this log.
    */
-  skipOffsets(epoch: Epoch): Promise<void>
+  skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>
   /** Called with whether a recovery was necessary. */
   onDone(wasNeeded: boolean): void
 }
@@ -87,7 +87,7 @@ export async function recoverCluster(options: ClusterRecoveryOptions): Promise<b
   const appointed = await appointCopy(options, record, view)
   if (appointed === undefined) throw refusal('the cluster has changed meanwhile')
   await records.save(appointed)
-  await options.skipOffsets(appointed.epoch)
+  await options.skipOffsets(appointed.epoch, isOfNone && view.cluster === undefined)
   return true
 }
 

@@ -1,5 +1,4 @@
 import {
-  type Epoch,
   FEATURE_LEVEL_MAX,
   GomqError,
   type Offset,
@@ -254,7 +253,7 @@ export class ClusterReplication implements Replication {
   async #recover(): Promise<void> {
     const { recovery } = this.#options
     if (recovery === undefined) return
-    const skipOffsets = (epoch: Epoch) => recovery.skipOffsets(epoch)
+    const skipOffsets = recovery.skipOffsets.bind(recovery)
     const newUuid = () => this.#newUuid()
     recovery.onDone(await recoverCluster({ ...this.#options, word: recovery.word, skipOffsets, newUuid }))
   }

@@ -5,4 +5,5 @@ export type { ByteRange, ListedObject, ListOptions, ObjectStore } from './archiv
 export { readLogOrigin } from './inspection/log-origin.js'
 export { EXPIRY_MARGIN_MS } from './limits.js'
 export { streamSnapshot } from './replication/snapshot-stream.js'
+export { offsetWithoutLoss } from './skipped-offsets.js'
 export { readNewestSnapshot, removeRejectedSnapshots } from './snapshot.js'

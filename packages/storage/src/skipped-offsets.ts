@@ -15,7 +15,12 @@ import { scanSegment } from './segment/segment-scan.js'
 export interface SkippedOffsets {
   readonly from: Offset
   readonly to: Offset
+  /** Set if the log lost nothing here: a new cluster took it over from a single broker. */
+  readonly isLossless?: true
 }
+
+/** The length of a range is a multiple of this if, and only if, the range is lossless. */
+const LOSSLESS_UNIT = 2 ** 24
 
 /** Start of 2026, ms since 1970. No log is older. */
 const FIRST_LOG_MS = 1_767_225_600_000
@@ -38,7 +43,18 @@ const OFFSETS_PER_MS_MAX = 5_000
 export function offsetAfterLoss(logEndOffset: Offset, nowMs: number): Offset {
   const byTime = Math.floor(nowMs - FIRST_LOG_MS) * OFFSETS_PER_MS_MAX
   const isPlausible = byTime <= Number.MAX_SAFE_INTEGER / 2
-  return Math.max(isPlausible ? byTime : 0, logEndOffset + SKIPPED_OFFSETS_MIN) as Offset
+  const next = Math.max(isPlausible ? byTime : 0, logEndOffset + SKIPPED_OFFSETS_MIN)
+  return (next + Number(isLossless(logEndOffset, next))) as Offset
+}
+
+/** Like {@link offsetAfterLoss}, for a log that has lost nothing. It is at most four seconds' worth of offsets higher. */
+export function offsetWithoutLoss(logEndOffset: Offset, nowMs: number): Offset {
+  const units = Math.ceil((offsetAfterLoss(logEndOffset, nowMs) - logEndOffset) / LOSSLESS_UNIT)
+  return (logEndOffset + units * LOSSLESS_UNIT) as Offset
+}
+
+function isLossless(from: number, to: number): boolean {
+  return (to - from) % LOSSLESS_UNIT === 0
 }
 
 /**
@@ -93,6 +109,6 @@ export function skippedOffsetsOf(
 ): SkippedOffsets[] {
   const skipped: SkippedOffsets[] = []
   for (const { baseOffset: from, endOffset: to } of segments)
-    if (to - from > SEGMENT_SPAN_MAX) skipped.push({ from, to })
+    if (to - from > SEGMENT_SPAN_MAX) skipped.push({ from, to, ...(isLossless(from, to) && { isLossless: true }) })
   return skipped
 }

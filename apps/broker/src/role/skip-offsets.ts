@@ -1,5 +1,6 @@
 import type { Crc32, Epoch } from '@gomq/protocol'
 import { type FileSystem, type Log, offsetAfterLoss, replicaLog, writeSnapshot } from '@gomq/storage'
+import { offsetWithoutLoss } from '@gomq/storage/internal'
 import type { Roles } from './roles.js'
 
 /**
@@ -19,10 +20,11 @@ export async function skipOffsets(
     readonly nowMs: number
   },
   epoch: Epoch,
+  isLossless = false,
 ): Promise<void> {
   const { fs, directory, crc32, log, roles, nowMs } = parts
   const startOffset = log.logEndOffset
-  const endOffset = offsetAfterLoss(startOffset, nowMs)
+  const endOffset = (isLossless ? offsetWithoutLoss : offsetAfterLoss)(startOffset, nowMs)
   const entries = await roles.wholeState()
   await writeSnapshot({ fs, directory, crc32, beginOffset: endOffset, endOffset: () => endOffset, entries })
   const skipped = await replicaLog(log).receiveCleaned({ endOffset, epochStarts: [{ epoch, startOffset }] })

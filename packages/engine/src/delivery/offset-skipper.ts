@@ -20,7 +20,7 @@ export class OffsetSkipper {
   constructor(outbox: Outbox, policies: Policies, skipped: readonly SkippedOffsets[]) {
     this.#outbox = outbox
     this.#policies = policies
-    this.#skipped = skipped
+    this.#skipped = skipped.filter(({ isLossless }) => !isLossless)
   }
 
   /**

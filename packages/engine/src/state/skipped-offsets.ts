@@ -7,6 +7,8 @@ import type { Durability, Offset } from '@gomq/protocol'
 export interface SkippedOffsets {
   readonly from: Offset
   readonly to: Offset
+  /** Set if it is known that the log lost nothing here. */
+  readonly isLossless?: true
 }
 
 /** Number of skipped offsets from `from` to `to` (exclusive). */
