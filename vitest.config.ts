@@ -6,7 +6,8 @@ import { PROGRAMS_PATH } from './tools/test-support/src/programs.js'
 import { summaryReporter } from './tools/test-support/src/summary-reporter.js'
 import { TIERS, tierOf } from './tools/test-support/src/tiers.js'
 
-// A mode that names a tier has the files of that tier. Any other mode has all files.
+// A mode that names a tier has the files of that tier. The mode `package` has those of the quick tier, and any
+// other mode has all files. Outside a tier, unit and contract tests run from source.
 
 process.env['PATH'] = PROGRAMS_PATH
 
@@ -111,17 +112,19 @@ const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.spl
 
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
+  const selected = mode === 'package' ? 'quick' : tier
   const testsOf = (...homes: string[]) =>
     homes
       .flatMap((home) => pathsIn(`${home}/test`, true))
-      .filter((path) => path.endsWith('.test.ts') && (tier === undefined || tierOf(path) === tier))
+      .filter((path) => path.endsWith('.test.ts') && (selected === undefined || tierOf(path) === selected))
   // Keeps the transformed sources between runs.
   const experimental = { fsModuleCache: tier === undefined }
   return {
     test: {
       experimental,
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
-      maxWorkers: 4,
+      // Turbo already tests several packages at once.
+      maxWorkers: process.env['TURBO_HASH'] === undefined ? 4 : 1,
       sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [

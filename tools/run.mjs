@@ -8,6 +8,7 @@ import { constants, tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
+import { needsBuild } from './needs-build.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const [command = '', ...args] = process.argv.slice(2)
@@ -54,6 +55,10 @@ const commands = {
     const { NODE_FLAGS } = await import('../apps/broker/dist/node/node-flags.js')
     become([...NODE_FLAGS, join(root, 'apps/broker/bin/gomq.js'), ...args], env)
   },
+  dev: () => {
+    install()
+    become([fileOf('turbo'), 'watch', 'dev', '--filter=@gomq/broker', '--ui=stream'], env)
+  },
   demo: () => {
     build(['--filter=@gomq/example-orders', '--filter=gomqctl'])
     become([join(root, 'examples/orders/dist/demo/main.js'), ...args], env)
@@ -70,14 +75,22 @@ const commands = {
     return check()
   },
   test: async () => {
-    build([])
     // Runs only the files that the arguments name, of any tier, without the other checks.
-    if (args.length > 0) return runTests([], [])
+    if (args.length > 0) {
+      prepareNamedTests()
+      return runTests([], [])
+    }
+    build([])
     await Promise.all([check(), installPrograms('quick')])
     await runTests(
       ['--mode=quick'],
       ['passed: style, types, unused code', "not run: 'npm run test:full' and 'npm run test:nightly'"],
     )
+  },
+  'test:watch': () => {
+    prepareNamedTests()
+    const files = args.length > 0 ? args : ['--mode=package', '--changed']
+    become([fileOf('vitest'), 'watch', '--project=unit', '--project=contract', ...files], env)
   },
   'test:full': () => runTier('full'),
   'test:nightly': () => runTier('nightly'),
@@ -200,6 +213,14 @@ async function check() {
     show()
     finish(file, hint, await ended)
   }
+}
+
+/** Installs and builds what the test files in the arguments need. */
+function prepareNamedTests() {
+  // Turbo has built the dependencies of its task, and other tasks are reading them.
+  if (env.TURBO_HASH !== undefined) return
+  if (needsBuild(args, root)) build([])
+  else install()
 }
 
 async function runTier(tier) {
