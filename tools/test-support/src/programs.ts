@@ -47,12 +47,12 @@ export type ProgramName =
 export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   etcd: { debian: 'etcd-server', conda: 'etcd', tier: 'quick' },
   etcdctl: { debian: 'etcd-client', conda: 'etcd' },
-  chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium', tier: 'quick' },
+  chromium: { files: ['chromium', 'google-chrome'], debian: 'chromium' },
   strace: { debian: 'strace' },
   ip: { debian: 'iproute2', tier: 'nightly' },
   mosquitto: { debian: 'mosquitto' },
   mosquitto_sub: { debian: 'mosquitto-clients' },
-  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python', tier: 'quick' },
+  python3: { probe: ['-c', 'import urllib.request'], debian: 'python3', conda: 'python' },
   paho: { files: ['python3'], probe: ['-c', 'import paho.mqtt.client'], debian: 'python3-paho-mqtt' },
   celery: {
     files: ['python3'],

@@ -5,6 +5,7 @@ test.for([
   ['packages/storage/test/writing/full-disk.test.ts', 'quick'],
   ['e2e/test/contract/queues/queues.test.ts', 'quick'],
   ['e2e/test/smoke/kill-nine.test.ts', 'quick'],
+  ['e2e/test/contract/full/full-broker.test.ts', 'full'],
   ['sim/test/full/cluster.test.ts', 'full'],
   ['packages/storage/test/fuzz/opfuzz.test.ts', 'full'],
   ['packages/postgres/test/outbox.test.ts', 'full'],
