@@ -150,8 +150,8 @@ export default defineConfig(({ mode }) => {
             experimental,
             include: testsOf('e2e').filter(isContract),
             unstubEnvs: true,
-            // The broker is in the test's process, so it is never slower than the test.
-            expect: { poll: { timeout: 20_000 } },
+            // The broker is in the test's process. It is slower than the test only while Vitest transforms its source.
+            ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),
           },
         },
         {
