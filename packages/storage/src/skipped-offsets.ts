@@ -47,7 +47,7 @@ export function offsetAfterLoss(logEndOffset: Offset, nowMs: number): Offset {
   return (next + Number(isLossless(logEndOffset, next))) as Offset
 }
 
-/** Like {@link offsetAfterLoss}, for a log that has lost nothing. It is at most four seconds' worth of offsets higher. */
+/** Like {@link offsetAfterLoss}, for a log that has lost nothing. It is slightly higher. */
 export function offsetWithoutLoss(logEndOffset: Offset, nowMs: number): Offset {
   const units = Math.ceil((offsetAfterLoss(logEndOffset, nowMs) - logEndOffset) / LOSSLESS_UNIT)
   return (logEndOffset + units * LOSSLESS_UNIT) as Offset
