@@ -7,6 +7,7 @@ import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
+import type { Charge } from './groups/charge.js'
 import type { JobPort } from './groups/job-port.js'
 import type { JobTable } from './jobs/job-table.js'
 import type { MemoryBudget } from './memory/memory-budget.js'
@@ -45,8 +46,8 @@ export interface EngineContext {
    * Whether retention has removed the batch of the topic, or will remove it when all pending records have committed.
    */
   isRemoved(topic: string, batch: Uint8Array): boolean
-  /** Sends a packet to a connection. Does nothing if it has closed. */
-  send(connectionId: number, packet: EngineAnswer): void
+  /** Sends a packet to a connection. Does nothing if it has closed. @param charge  must be stored first */
+  send(connectionId: number, packet: EngineAnswer, charge?: Charge): void
   /** Passes an unlogged batch to the groups of its topic. */
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */

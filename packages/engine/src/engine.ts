@@ -31,6 +31,7 @@ import type { EngineOptions } from './engine-options.js'
 import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
+import { HeldPackets } from './groups/held-packets.js'
 import { Joining } from './groups/members/joining.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
@@ -134,6 +135,9 @@ export class Engine extends DeprecatedEngineMethods {
     const events = new QueueEvents(() => this.#context)
     const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox, events)
     const updatedReads = new UpdatedReads(state, options, this.#reads)
+    const held = new HeldPackets((connectionId, packet) => {
+      if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
+    })
     this.#context = {
       options,
       authorizer,
@@ -172,9 +176,7 @@ export class Engine extends DeprecatedEngineMethods {
         handleDone: (connection, request, answer) => this.#context.tellEnded(connection, request, undefined, answer),
       }),
       needFeatureLevel: (level, what, nowMs) => needFeatureLevel(this.#context, level, what, nowMs),
-      send: (connectionId, packet) => {
-        if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
-      },
+      send: (connectionId, packet, charge) => held.send(connectionId, packet, charge),
       tellEnded: ({ identity, clientId, remote }, request, error, answer) => {
         if (state.users.count === 0) return
         outbox.requestEnded?.({ user: identity.user ?? undefined, clientId, remote }, request, error, answer)

@@ -327,7 +327,7 @@ export const GROUP_REPEATED_KEYS_MAX = 10_000
 export const GROUP_BACKLOGS_MAX = 100_000
 
 /**
- * Number of tenants of a group whose last delivery still counts for their rate. With more, the group reads no further.
+ * Number of tenants of a group whose last delivery still counts for their rate. Further tenants with a rate wait.
  */
 export const TENANT_RATES_MAX = 500_000
 

@@ -1,4 +1,5 @@
 import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
+import { Charge } from './charge.js'
 import type { RateLimiter } from './rate-limiter.js'
 
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
@@ -7,11 +8,20 @@ export class BurstNotes {
   readonly #group: string
   readonly #needRecord: () => void
   readonly #noted = new Map<string | null, RateLimiter>()
+  /** The charge of the next record, if it has one. */
+  #next: Charge | undefined
+  /** The same for each pending record. */
+  readonly #pending: (Charge | undefined)[] = []
 
   constructor(spent: SpentRates, group: string, needRecord: () => void) {
     this.#spent = spent
     this.#group = group
     this.#needRecord = needRecord
+  }
+
+  /** The latest charge that is not stored yet. */
+  get unstored(): Charge | undefined {
+    return this.#next ?? this.#pending.findLast(Boolean)
   }
 
   /** See {@link SpentRates.of}. */
@@ -24,17 +34,25 @@ export class BurstNotes {
     return this.#spent.allOf(this.#group)
   }
 
-  /** Must be called when the limiter has counted handouts. @param tenant  null: it is that of the group */
-  note(tenant: string | null, limiter: RateLimiter): void {
+  /** Must be called when the limiter counts handouts. @param tenant  null: it is that of the group */
+  note(tenant: string | null, limiter: RateLimiter): Charge {
     this.#noted.set(tenant, limiter)
     this.#needRecord()
+    return (this.#next ??= new Charge())
   }
 
-  /** The record of the handouts since the last call, if there are any. */
+  /** Must be called for each progress record. @returns the handouts since the last call, if there are any */
   takeRecords(): SpentRecord[] {
+    this.#pending.push(this.#next)
+    this.#next = undefined
     if (this.#noted.size === 0) return []
     const all = Array.from(this.#noted, ([tenant, limiter]): SpentRate => [tenant, ...limiter.takeRuns()])
     this.#noted.clear()
     return [{ kind: 'ratesSpent', name: this.#group, rates: all.filter(([, , runs]) => runs.length > 0) }]
+  }
+
+  /** Must be called when a progress record has committed. */
+  handleWritten(nowMs: number): void {
+    this.#pending.shift()?.handleStored(nowMs)
   }
 }

@@ -367,6 +367,7 @@ export class ConsumerGroups {
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
   handleWritten(work: GroupWork): void {
+    work.rates.bursts.handleWritten(this.#context.delivery.nowMs)
     work.holders.roster.handleWritten()
     work.noteMemory()
     if (work.isWindowFull) this.handOutLater(work)

@@ -14,7 +14,6 @@ import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import { countOf, shifted } from '../flat-ranges.js'
 import { ROUND_MESSAGES_MAX } from '../limits.js'
-import type { Outbox } from '../outbox.js'
 import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
@@ -24,12 +23,16 @@ import { Taker } from './taking/taker.js'
 import { Round } from './tenants/round.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
 
+interface HandoutOutbox {
+  send(connectionId: number, packet: HandoutPacket): void
+}
+
 /**
  * Sends messages to members. If possible, a batch is sent as a whole. Otherwise its records are cut out without
  * decoding them.
  */
 export class Dispatcher {
-  readonly #outbox: Pick<Outbox, 'send'>
+  readonly #outbox: HandoutOutbox
   readonly #authorizer: Authorizer
   readonly #readable: ReadableBatches | undefined
   readonly #memberSet: MemberSet
@@ -38,7 +41,7 @@ export class Dispatcher {
   #unloggedCount = 0
 
   constructor(
-    outbox: Pick<Outbox, 'send'>,
+    outbox: HandoutOutbox,
     authorizer: Authorizer,
     readable: ReadableBatches | undefined,
     memberSet: MemberSet,

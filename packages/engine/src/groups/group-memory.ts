@@ -10,14 +10,17 @@ interface Named {
 }
 
 /**
- * What a group takes of the memory that groups share. Unfinished messages and backlogs are two parts: a group that has
- * many backlogs must still hand out their messages.
+ * What a group takes of the memory that groups share. Unfinished messages, backlogs and rates are separate parts: a
+ * group that has many backlogs or quotas must still hand out their messages.
  */
 export class GroupMemory {
+  /** For the rates of its tenants. */
+  readonly rates: MemoryPart
   readonly #unfinished: MemoryPart
   readonly #backlogs: MemoryPart
 
   constructor(memory: SharedMemory) {
+    this.rates = new MemoryPart(memory)
     this.#unfinished = new MemoryPart(memory)
     this.#backlogs = new MemoryPart(memory)
   }
@@ -33,16 +36,17 @@ export class GroupMemory {
     return this.#unfinished.fill
   }
 
-  /** Notes the backlogs and rates. @returns from 1 on, the group must begin no further backlog */
-  fillOfBacklogs(backlogs: Named, rates: { readonly bytes: number }): number {
+  /** Notes the backlogs. @returns from 1 on, the group must begin no further backlog */
+  fillOfBacklogs(backlogs: Named): number {
     // The committed state has the name of a backlog again.
     const names = 4 * backlogs.nameLength
-    this.#backlogs.bytes = backlogs.size * BACKLOG_BYTES + rates.bytes + names
+    this.#backlogs.bytes = backlogs.size * BACKLOG_BYTES + names
     return this.#backlogs.fill
   }
 
   /** Called when the group is deleted. */
   release(): void {
+    this.rates.bytes = 0
     this.#unfinished.bytes = 0
     this.#backlogs.bytes = 0
   }

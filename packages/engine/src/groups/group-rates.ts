@@ -3,6 +3,8 @@ import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf } from '../flat-ranges.js'
 import type { Group } from '../state/groups/groups.js'
 import { BurstNotes } from './burst-notes.js'
+import type { Charge } from './charge.js'
+import type { GroupMemory } from './group-memory.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
@@ -16,7 +18,13 @@ export class GroupRates {
   #settings: GroupSettings
 
   /** @param inheritedMs  until this time an earlier leader may have handed out messages */
-  constructor({ state }: EngineContext, { name, settings }: Group, inheritedMs: number, needRecord: () => void) {
+  constructor(
+    { state }: EngineContext,
+    { name, settings }: Group,
+    inheritedMs: number,
+    memory: GroupMemory,
+    needRecord: () => void,
+  ) {
     const [count, perMs, burst] = rateOf(settings)
     this.#inheritedMs = inheritedMs
     this.#settings = settings
@@ -28,7 +36,7 @@ export class GroupRates {
       burst,
       this.bursts.storedOf(null),
     )
-    this.ofTenants = new TenantRates(inheritedMs, this.bursts)
+    this.ofTenants = new TenantRates(inheritedMs, this.bursts, memory.rates)
   }
 
   /** Until this time an earlier leader may have used up the group's rate. */
@@ -44,8 +52,12 @@ export class GroupRates {
 
   /** Counts messages that are handed out for the group's rate. */
   take(count: number, nowMs: number): void {
-    this.ofGroup.take(count, nowMs)
-    if (isStored(this.#settings.rate)) this.bursts.note(null, this.ofGroup)
+    this.ofGroup.take(count, nowMs, this.charge())
+  }
+
+  /** What must be stored before the current handout may leave the broker. Its tenants must have counted it. */
+  charge(): Charge | undefined {
+    return isStored(this.#settings.rate) ? this.bursts.note(null, this.ofGroup) : this.bursts.unstored
   }
 
   /** Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. */
@@ -56,13 +68,6 @@ export class GroupRates {
       const tenant = tenants?.nameOf(offset)
       if (tenant !== undefined) this.ofTenants.refund(tenant, handedMs)
     }
-  }
-
-  /** Counts a message that an earlier leader may have handed out without recording it. */
-  takeInherited(nowMs: number): void {
-    if (!isStored(this.#settings.rate)) return
-    this.ofGroup.takeInherited(nowMs)
-    this.bursts.note(null, this.ofGroup)
   }
 }
 

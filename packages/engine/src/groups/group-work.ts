@@ -172,7 +172,7 @@ export class GroupWork {
       port.handleProgress(this)
       port.wake(this)
     }
-    this.rates = new GroupRates(context, group, this.inheritedMs, needRecord)
+    this.rates = new GroupRates(context, group, this.inheritedMs, this.memory, needRecord)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.holders.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
@@ -182,7 +182,8 @@ export class GroupWork {
     const parts = { context, memberSet: this.#memberSet, leases: this.#leases, messages, needRecord, handOutLater }
     this.holders = new Holders({ ...parts, group: () => this.#group, taken: () => this.taken }, inherited)
     this.#dispatcher = new Dispatcher(
-      context.options.outbox,
+      // Unlogged messages have the handout 0, and no rate counts them.
+      { send: (to, packet) => context.send(to, packet, packet.handout === 0 ? undefined : this.rates.charge()) },
       context.authorizer,
       readable,
       this.#memberSet,
@@ -231,7 +232,6 @@ export class GroupWork {
       pauses: this.pauses,
       roster: this.holders.roster,
       absent: this.holders.absent,
-      handleUnrecorded: () => this.rates.takeInherited(context.delivery.nowMs),
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
@@ -696,7 +696,7 @@ export class GroupWork {
   }
 
   #backlogsFill(): number {
-    return this.memory.fillOfBacklogs(this.#messages.ready.backlogs.table, this.rates.ofTenants)
+    return this.memory.fillOfBacklogs(this.#messages.ready.backlogs.table)
   }
 
   #isCrowded(): boolean {

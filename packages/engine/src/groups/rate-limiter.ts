@@ -1,5 +1,6 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
+import type { Charge } from './charge.js'
 
 const SECOND_MS = 1000
 
@@ -8,6 +9,9 @@ const ENTRIES_MAX = 1000
 
 /** The same for a quota, whose tenants stay in memory for days. */
 const QUOTA_ENTRIES_MAX = 100
+
+/** The same while the memory for rates is full. */
+const COARSE_ENTRIES_MAX = 4
 
 /**
  * After a pause, the share of this many milliseconds may be handed out at once. Two ticks of the engine may be this
@@ -33,6 +37,15 @@ export function isStored(rate: Rate | undefined): boolean {
   return rate !== undefined && (rate.burst !== undefined || isQuota(rate))
 }
 
+/** Handouts that share an entry. */
+interface Run {
+  readonly firstMs: number
+  atMs: number
+  count: number
+  /** What the last of them waited for. They count from the moment in which they leave the broker. */
+  charge?: Charge | undefined
+}
+
 /** Limits the messages that are handed out in any stretch of time, and spreads them evenly. */
 export class RateLimiter {
   #count = 0
@@ -45,11 +58,10 @@ export class RateLimiter {
   #left = 1
   #countedMs: number
   /** Times and counts of the handouts within the last period, in order. */
-  #passed: { readonly firstMs: number; atMs: number; count: number }[] = []
+  #passed: Run[] = []
   #passedCount = 0
   /** How many of the last entries of `#passed` have changed since {@link takeRuns}. */
   #changedCount = 0
-  #inheritedCount = 0
 
   /**
    * @param count    messages in `perMs`; 0: no limit
@@ -95,22 +107,40 @@ export class RateLimiter {
   leftAt(nowMs: number): number {
     if (this.#count === 0) return Number.POSITIVE_INFINITY
     this.#grow(nowMs)
-    while (this.#passed.length > 0 && this.#passed[0]!.atMs <= nowMs - this.#perMs)
+    while (this.#passed.length > 0 && this.#endMsOf(this.#passed[0]!, nowMs) <= nowMs)
       this.#passedCount -= this.#passed.shift()!.count
     return Math.floor(Math.min(this.#left, this.#count - this.#passedCount))
   }
 
   /** When the next message may be handed out, if none may be now. */
   nextMsFrom(nowMs: number): number {
-    const freeMs = this.#passedCount < this.#count ? nowMs : this.#passed[0]!.atMs + this.#perMs
+    const freeMs = this.#passedCount < this.#count ? nowMs : this.#endMsOf(this.#passed[0]!, nowMs)
     return Math.max(freeMs, nowMs + Math.ceil(((1 - this.#left) * this.#perMs) / this.#count))
   }
 
-  /** Must be called when `count` messages are handed out. */
-  take(count: number, nowMs: number): void {
+  /** Until when the last handout counts, as far as that is known now; 0: it waited for no charge. */
+  chargedUntilMs(nowMs: number): number {
+    const last = this.#passed.at(-1)
+    return last?.charge === undefined ? 0 : this.#endMsOf(last, nowMs)
+  }
+
+  /** Must be called when `count` messages are handed out. @param isCoarse  whether memory is short */
+  take(count: number, nowMs: number, charge?: Charge, isCoarse = false): void {
     if (this.#count === 0 || count === 0) return
     this.#left -= count
-    this.#pass(count, nowMs)
+    this.#passedCount += count
+    const last = this.#passed.at(-1)
+    const entriesMax = !this.#isQuota ? ENTRIES_MAX : isCoarse ? COARSE_ENTRIES_MAX : QUOTA_ENTRIES_MAX
+    const isNew = last === undefined || nowMs - last.firstMs >= this.#perMs / entriesMax
+    if (isNew || this.#changedCount === 0) this.#changedCount++
+    if (isNew) {
+      // Frees the charge, which takes more memory than its entry.
+      if (last?.charge?.storedMs !== undefined) [last.atMs, last.charge] = [last.charge.storedMs, undefined]
+      return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count, charge })
+    }
+    last.count += count
+    last.atMs = nowMs
+    last.charge = charge
   }
 
   /** Gives a quota back what messages took at `handedMs` that never started. @returns whether they had counted */
@@ -123,13 +153,6 @@ export class RateLimiter {
     this.#left = Math.min(this.#burst, this.#left + count)
     this.#changedCount = Math.max(this.#changedCount, this.#passed.length - at)
     return true
-  }
-
-  /** Counts a message that an earlier leader may have handed out without a record; at most one burst in all. */
-  takeInherited(nowMs: number): void {
-    if (++this.#inheritedCount > this.#burst) return
-    if (!this.#isQuota) this.#pass(1, nowMs)
-    else if (this.leftAt(nowMs) >= 1) this.take(1, nowMs)
   }
 
   /** The period, and the runs of handouts that have changed since the last call, as in `SpentRate`. */
@@ -148,14 +171,7 @@ export class RateLimiter {
     this.#countedMs = nowMs
   }
 
-  #pass(count: number, nowMs: number): void {
-    const last = this.#passed.at(-1)
-    const isNew =
-      last === undefined || nowMs - last.firstMs >= this.#perMs / (this.#isQuota ? QUOTA_ENTRIES_MAX : ENTRIES_MAX)
-    this.#passedCount += count
-    if (isNew || this.#changedCount === 0) this.#changedCount++
-    if (isNew) return void this.#passed.push({ firstMs: nowMs, atMs: nowMs, count })
-    last.count += count
-    last.atMs = nowMs
+  #endMsOf({ atMs, charge }: Run, nowMs: number): number {
+    return (charge === undefined ? atMs : (charge.storedMs ?? nowMs)) + this.#perMs
   }
 }

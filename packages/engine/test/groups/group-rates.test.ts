@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { BurstNotes } from '../../src/groups/burst-notes.js'
 import { TenantRates } from '../../src/groups/tenants/tenant-rates.js'
 import { SpentRates } from '../../src/state/groups/spent-rates.js'
+import { MemoryPart, SharedMemory } from '../../src/state/shared-memory.js'
 import { QUEUE, QueueBench, queueJob } from '../support/queue-bench.js'
 
 const HOUR_MS = 3_600_000
@@ -62,21 +63,34 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     expect(bench.run()).toBe(5)
   })
 
-  test('counts a start that a crash has kept from the log, but none that it would have refused', () => {
-    const bench = new Bench(under({ count: 1, perMs }))
-    for (const [id, hours] of [
-      [1, 0],
-      [2, 23],
-    ] as const) {
-      bench.work(id, { settings: {}, messages: 0 }, QUEUE)
-      bench.credit(id, 1)
-      while (bench.reads.length > 0) bench.answerRead()
-      expect(bench.takeHanded(id)).toHaveLength(2 - id)
-      bench.restart(hours).run()
-      bench.pass(40_000)
-      expect(bench.run()).toBe(0)
+  test('is stored before a job leaves the broker, so a crash costs only the jobs that have left', () => {
+    const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
+    bench.work(1, { settings: {}, messages: 1 }, QUEUE)
+    bench.pass(50)
+    expect(bench.takeHanded(1)).toHaveLength(1)
+    bench.credit(1, 2)
+    while (bench.reads.length > 0) bench.answerRead()
+    expect(bench.takeHanded(1)).toEqual([])
+    const early = bench.restart(0).run()
+    bench.pass(40_000)
+    expect([early + bench.run(), bench.restart(23).run()]).toEqual([4, 0])
+  })
+
+  test('counts a job from the end of a slow commit', () => {
+    const bench = new Bench(under({ count: 2, perMs, burst: 2 }))
+    bench.work(1, { settings: {}, messages: 0 }, QUEUE)
+    bench.credit(1, 2)
+    while (bench.reads.length > 0) bench.answerRead()
+    bench.nowMs += HOUR_MS
+    bench.pass(50)
+    bench.settle(1, bench.takeHanded(1))
+    bench.leave(1)
+    const runAfter = (hours: number) => {
+      bench.nowMs += hours * HOUR_MS
+      bench.pass(50)
+      return bench.run()
     }
-    expect(bench.restart(1).run()).toBe(1)
+    expect([runAfter(23.5), runAfter(1)]).toEqual([0, 2])
   })
 
   test.for([
@@ -115,16 +129,31 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
 test("a tenant's quota takes bounded memory, which the next leader counts too, until its period is over", () => {
   const spent = new SpentRates()
   const notes = new BurstNotes(spent, QUEUE, () => undefined)
-  const rates = new TenantRates(Number.NEGATIVE_INFINITY, notes)
+  const [memory, nextMemory] = [new MemoryPart(new SharedMemory()), new MemoryPart(new SharedMemory())]
+  const rates = new TenantRates(Number.NEGATIVE_INFINITY, notes, memory)
   for (let nowMs = 0; nowMs < 2 * perMs; nowMs += 60_000) {
     rates.take('acme', { count: 1_000_000, perMs }, nowMs)
     rates.take(`brief ${nowMs}`, { count: 2, perMs: 1_000, burst: 2 }, nowMs)
-    rates.handleTick(nowMs + 1_000)
     for (const record of notes.takeRecords()) spent.apply(record)
+    notes.handleWritten(nowMs)
+    rates.handleTick(nowMs + 1_000)
   }
-  const next = new TenantRates(2 * perMs, notes)
+  const next = new TenantRates(2 * perMs, notes, nextMemory)
   next.handleTick(2 * perMs)
-  expect([next.bytes, Math.ceil(rates.bytes / 1000), spent.of(QUEUE, 'brief 0')]).toEqual([rates.bytes, 14, []])
+  expect([nextMemory.bytes, Math.ceil(memory.bytes / 1000), spent.of(QUEUE, 'brief 0')]).toEqual([memory.bytes, 14, []])
   next.handleTick(3 * perMs)
-  expect([next.bytes, next.nextMs]).toEqual([0, undefined])
+  expect([nextMemory.bytes, next.nextMs]).toEqual([0, undefined])
+})
+
+test('a known tenant takes little more memory once that is full', () => {
+  const memory = new MemoryPart(new SharedMemory(0))
+  const rates = new TenantRates(
+    Number.NEGATIVE_INFINITY,
+    new BurstNotes(new SpentRates(), QUEUE, () => undefined),
+    memory,
+  )
+  for (let i = 0; rates.hasRoomFor(`t${i}`); i++) rates.take(`t${i}`, { count: 100, perMs }, 0)
+  const { bytes } = memory
+  for (let hour = 0; hour < 24; hour++) rates.take('t0', { count: 100, perMs }, hour * HOUR_MS)
+  expect([rates.hasRoomFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
 })

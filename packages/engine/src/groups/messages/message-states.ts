@@ -58,7 +58,7 @@ type ForChoosing = 'settings' | 'topics' | 'rates' | 'isChanging' | 'isWindowFul
 /** What {@link MessageStates} needs from the group. */
 export interface MessageStatesPort
   extends Pick<ReadyQueuePort, ForReading | ForChoosing>,
-    Pick<PlacesPort, 'inheritedEnd' | 'handleUnrecorded' | 'isCrowded'>,
+    Pick<PlacesPort, 'inheritedEnd' | 'isCrowded'>,
     MessageExpiryPort {
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
@@ -628,11 +628,10 @@ export class MessageStates {
     const { attempts } = this
     this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     const tenant = this.ready.tenantQueues?.tenantOfAgain(offset)
-    const isCounted = this.#isWithAbsent(offset) || !this.#port.absent.isUnsure(this.#port.context.delivery.nowMs)
     // The member has seen `attempt - 1` failures. The log may count fewer, or one more if the message has a lease. So a
     // count of up to `attempt` is accepted.
     if (attempt < 1 || attempts.failuresOf(offset) > attempt || !this.#takeOut(offset)) return false
-    this.places.enter(offset, isCounted)
+    this.places.enter(offset)
     if (tenant !== undefined) this.ready.tenantQueues!.inWork.learn(offset, tenant.name)
     this.#givenBack.delete(offset)
     attempts.handleClaimed(offset, attempt)
@@ -674,7 +673,7 @@ export class MessageStates {
     this.leases.end(offset, offset + 1, this.#port.context.delivery.nowMs)
     if (this.#isWithAbsent(offset) || !this.#takeOut(offset)) return false
     this.heldBack.add(offset, false)
-    this.places.enter(offset, false)
+    this.places.enter(offset)
     return true
   }
 

@@ -21,8 +21,6 @@ export interface PlacesPort extends Pick<ReadyQueuePort, 'reads' | 'settings' | 
   readonly readable: ReadableBatches | undefined
   /** An earlier leader may have handed out the messages below this offset; 0: there was none. */
   readonly inheritedEnd: number
-  /** Called for each message that an earlier leader may have handed out without counting it for the rate. */
-  handleUnrecorded(): void
   /** Whether so many messages are unfinished that keys should get backlogs, and the log can hold these. */
   isCrowded(): boolean
   /** Called for a message that has left the backlog of its key. */
@@ -90,18 +88,10 @@ export class Places {
     return !this.isOrdered && this.#admission.admitsAll(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
-  /**
-   * Gives a message its places that is in work, and was not handed out here.
-   * @param isCounted  whether the rates have counted it
-   */
-  enter(offset: number, isCounted = true): void {
-    const tenants = this.#port.ready.tenantQueues?.inWork
-    if (!isCounted) {
-      this.#port.handleUnrecorded()
-      tenants?.unrecorded.add(offset)
-    }
+  /** Gives a message its places that is in work, and was not handed out here. */
+  enter(offset: number): void {
     this.#keys?.order.start(offset, offset + 1)
-    tenants?.start(offset, offset + 1)
+    this.#port.ready.tenantQueues?.inWork.start(offset, offset + 1)
     this.#admission.start(offset)
   }
 

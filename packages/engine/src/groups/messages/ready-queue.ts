@@ -1,12 +1,6 @@
 import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import {
-  GROUP_BACKLOGS_MAX,
-  GROUP_CLAIMED_MAX,
-  READ_BYTES_MAX,
-  SPARSE_READ_BYTES_MAX,
-  TENANT_RATES_MAX,
-} from '../../limits.js'
+import { GROUP_BACKLOGS_MAX, GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
@@ -110,7 +104,7 @@ export class ReadyQueue {
     return this.#tenantQueues !== undefined && this.#levels.some((level) => this.#hasUnsorted(level))
   }
 
-  /** Whether a group with tenants reads no new messages, because it cannot remember more backlogs and rates. */
+  /** Whether a group with tenants reads no new messages, because it cannot remember more backlogs. */
   get isFullOfTenants(): boolean {
     return this.#tenantQueues !== undefined && this.#hasManyTenants(false)
   }
@@ -416,7 +410,7 @@ export class ReadyQueue {
     const waiting = this.#backlogs.table.sizeOf('tenant')
     // Members that return must get their messages, so a forced read ignores the memory.
     if (!isForced && this.#port.backlogsFill() >= 1) return true
-    return waiting >= share * GROUP_BACKLOGS_MAX || this.#port.rates.size >= share * TENANT_RATES_MAX
+    return waiting >= share * GROUP_BACKLOGS_MAX
   }
 
   #readAgain(level: PriorityLevel): void {

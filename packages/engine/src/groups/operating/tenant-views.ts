@@ -63,12 +63,14 @@ export function* tenantViews(
     const limits = own.get(name)
     const { inWorkMax, rate, isPaused } = limitsOf(settings, limits)
     const pausedUntilMs = work.pauses.untilMsOf(name)
+    // Released clients refuse an unknown reason, so a wait for the memory of a rate is listed as `rate`.
+    const hold = (free && tenants.holdOf(tenant!)?.reason) ?? 'consumer'
     yield {
       name,
       inWork: tenant?.inWork ?? 0,
       queued: all?.count ?? 0,
       oldestOffset: all?.first,
-      waitsFor: all === undefined ? null : free === undefined ? 'key' : (tenants.holdOf(tenant!)?.reason ?? 'consumer'),
+      waitsFor: all === undefined ? null : free === undefined ? 'key' : hold === 'memory' ? 'rate' : hold,
       inWorkMax,
       rate: rate ?? null,
       isPaused,

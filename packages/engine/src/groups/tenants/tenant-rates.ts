@@ -1,7 +1,9 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
 import { Deadlines } from '../../deadlines.js'
+import { TENANT_RATES_MAX } from '../../limits.js'
 import type { SpentRate } from '../../state/groups/spent-rates.js'
+import type { MemoryPart } from '../../state/shared-memory.js'
 import type { BurstNotes } from '../burst-notes.js'
 import { isStored, RateLimiter, restMsOf, takeoverMsOf } from '../rate-limiter.js'
 
@@ -17,13 +19,14 @@ export class TenantRates {
   readonly #bursts: BurstNotes
   readonly #limiters = new Map<string, { readonly limiter: RateLimiter; bytes: number }>()
   readonly #rested = new Deadlines<string>()
-  #bytes = 0
+  readonly #memory: MemoryPart
   /** The stored rates whose memory is not counted yet, and when the next of them are. */
   #unloaded: ReturnType<BurstNotes['stored']>
   #loadMs = 0
 
   /** @param inheritedMs  until this time an earlier leader may have delivered; minus infinity: there was none */
-  constructor(inheritedMs: number, bursts: BurstNotes) {
+  constructor(inheritedMs: number, bursts: BurstNotes, memory: MemoryPart) {
+    this.#memory = memory
     this.#bursts = bursts
     this.#unloaded = bursts.stored()
     this.#inheritedMs = inheritedMs
@@ -33,9 +36,9 @@ export class TenantRates {
     return this.#limiters.size
   }
 
-  /** The memory of all remembered tenants. */
-  get bytes(): number {
-    return this.#bytes
+  /** Whether there is no memory for another tenant. */
+  get isFull(): boolean {
+    return this.#memory.fill >= 1 || this.#limiters.size >= TENANT_RATES_MAX
   }
 
   /** When {@link handleTick} must be called; undefined: no tenant is remembered. */
@@ -52,13 +55,16 @@ export class TenantRates {
     return limiter.leftAt(nowMs) < 1 ? limiter.nextMsFrom(nowMs) : nowMs
   }
 
-  /** Counts a delivery. @param isInherited  see {@link RateLimiter.takeInherited} */
-  take(tenant: string, rate: Rate, nowMs: number, isInherited = false): void {
+  /** Whether a delivery to the tenant could be counted. */
+  hasRoomFor(tenant: string): boolean {
+    return this.#limiters.has(tenant) || !this.isFull
+  }
+
+  /** Counts a delivery. */
+  take(tenant: string, rate: Rate, nowMs: number): void {
     const limiter = this.#limiterOf(tenant, rate, nowMs)
     limiter.leftAt(nowMs)
-    if (isInherited) limiter.takeInherited(nowMs)
-    else limiter.take(1, nowMs)
-    if (isStored(rate)) this.#bursts.note(tenant, limiter)
+    limiter.take(1, nowMs, isStored(rate) ? this.#bursts.note(tenant, limiter) : undefined, this.isFull)
     this.#keep(tenant, rate, nowMs + (isStored(rate) ? rate.perMs : restMsOf(rate)))
   }
 
@@ -70,8 +76,10 @@ export class TenantRates {
 
   handleTick(nowMs: number): void {
     for (let tenant = this.#rested.takeDue(nowMs); tenant !== undefined; tenant = this.#rested.takeDue(nowMs)) {
-      this.#bytes -= this.#limiters.get(tenant)!.bytes
-      this.#limiters.delete(tenant)
+      const { limiter, bytes } = this.#limiters.get(tenant)!
+      const untilMs = limiter.chargedUntilMs(nowMs)
+      if (untilMs > nowMs) this.#rested.set(tenant, untilMs)
+      else if (this.#limiters.delete(tenant)) this.#memory.bytes -= bytes
     }
     for (let i = 0; i < LOADED_AT_ONCE && this.#unloaded !== undefined; i++) {
       const { done, value } = this.#unloaded.next()
@@ -104,7 +112,7 @@ export class TenantRates {
     const known = this.#limiters.get(tenant)!
     const ofQuota = isQuota(rate) ? QUOTA_BYTES + ENTRY_BYTES * known.limiter.entryCount : 0
     const bytes = TENANT_BYTES + 2 * tenant.length + ofQuota
-    this.#bytes += bytes - known.bytes
+    this.#memory.bytes += bytes - known.bytes
     known.bytes = bytes
     this.#rested.set(tenant, untilMs)
   }

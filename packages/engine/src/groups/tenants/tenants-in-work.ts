@@ -28,8 +28,6 @@ export class TenantsInWork {
   readonly #stuck = new Set<number>()
   /** When the pauses end that were asked for with unread messages. */
   readonly #pauses = new Map<number, number>()
-  /** The unread messages for {@link Tenants.handleUnrecorded}. */
-  readonly unrecorded: Set<number> = new Set()
 
   constructor(tenants: Tenants, port: TenantsInWorkPort) {
     this.#tenants = tenants
@@ -116,7 +114,6 @@ export class TenantsInWork {
   learn(offset: number, name: string): void {
     const untilMs = this.#pauses.get(offset)
     if (this.#pauses.delete(offset)) this.#port.pause(name, untilMs!)
-    if (this.unrecorded.delete(offset)) this.#tenants.handleUnrecorded(name)
     if (!this.#unknown.has(offset)) return
     for (const set of [this.#unknown, this.unread]) set.remove(offset, offset + 1)
     const tenant = this.#tenants.of(name)

@@ -3,7 +3,6 @@ import { Deadlines } from '../../deadlines.js'
 import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits } from '../../state/groups/tenant-limits.js'
 import type { Backlog } from '../backlogs/backlogs.js'
-import { isStored } from '../rate-limiter.js'
 import type { TenantRates } from './tenant-rates.js'
 
 /** A rank is `inWork` times this value, plus `turn` modulo this value. Even the largest rank fits into 53 bits. */
@@ -64,12 +63,16 @@ export interface TenantLimits {
 
 /** Why a tenant gets no message now. */
 export interface Hold {
-  readonly reason: 'pause' | 'limit' | 'rate'
-  /** Infinity: until a message ends, or an operator changes something. */
+  readonly reason: 'pause' | 'limit' | 'rate' | 'memory'
+  /** Infinity: until a message ends, memory is free, or an operator changes something. */
   readonly untilMs: number
 }
 
 const AT_LIMIT: Hold = { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
+const NO_MEMORY: Hold = { reason: 'memory', untilMs: Number.POSITIVE_INFINITY }
+
+/** Any group may free the memory for rates. It is checked at this interval, for so many waiting tenants at a time. */
+const [MEMORY_LOOK_MS, ADMITTED_AT_ONCE] = [100, 100]
 
 /** What {@link Tenants} needs from the group. */
 export interface TenantsPort {
@@ -97,6 +100,9 @@ export class Tenants {
   readonly #byName = new Map<string, Tenant>()
   /** When the holds of tenants end. */
   readonly #reviews = new Deadlines<Tenant>()
+  /** The tenants that wait for memory for their rate, the longest wait first. */
+  readonly #withoutMemory = new Set<Tenant>()
+  #lookMs = 0
   #turn = 0
   /** The turn of the tenants that were served in this cycle. A new tenant ends the cycle, so that none passes it. */
   #cycle = -1
@@ -109,7 +115,8 @@ export class Tenants {
 
   /** When {@link handleTick} must be called; undefined: not before something changes. */
   get nextMs(): number | undefined {
-    return this.#reviews.nextMs
+    const { nextMs } = this.#reviews
+    return this.#withoutMemory.size === 0 ? nextMs : Math.min(nextMs ?? this.#lookMs, this.#lookMs)
   }
 
   values(): IterableIterator<Tenant> {
@@ -150,14 +157,6 @@ export class Tenants {
     this.count(tenant, 1)
   }
 
-  /** Counts a message for its tenant's rate that an earlier leader may have handed out without a record. */
-  handleUnrecorded(name: string): void {
-    const tenant = this.of(name)
-    const { rate } = this.#limitsOf(tenant)
-    if (rate !== undefined && isStored(rate)) this.#port.rates.take(name, rate, this.#port.nowMs(), true)
-    this.review(tenant)
-  }
-
   /** Changes the number of a tenant's messages in work. */
   count(tenant: Tenant, change: 1 | -1): void {
     tenant.inWork += change
@@ -170,6 +169,12 @@ export class Tenants {
   handleTick(): void {
     const nowMs = this.#port.nowMs()
     for (let due = this.#reviews.takeDue(nowMs); due !== undefined; due = this.#reviews.takeDue(nowMs)) this.review(due)
+    this.#lookMs = nowMs + MEMORY_LOOK_MS
+    let left = this.#port.rates.isFull ? 0 : ADMITTED_AT_ONCE
+    for (const tenant of this.#withoutMemory) {
+      if (left-- === 0) break
+      this.review(tenant)
+    }
   }
 
   /** How many more messages the tenant may have in work. */
@@ -183,8 +188,10 @@ export class Tenants {
     const pausedUntilMs = isPaused ? Number.POSITIVE_INFINITY : this.#port.pausedUntilMsOf(tenant.name)
     if (pausedUntilMs > nowMs) return { reason: 'pause', untilMs: pausedUntilMs }
     if (inWorkMax > 0 && tenant.inWork >= inWorkMax) return AT_LIMIT
-    const untilMs = rate === undefined ? nowMs : this.#port.rates.nextMsOf(tenant.name, rate, nowMs)
-    return untilMs > nowMs ? { reason: 'rate', untilMs } : undefined
+    if (rate === undefined) return undefined
+    const untilMs = this.#port.rates.nextMsOf(tenant.name, rate, nowMs)
+    if (untilMs > nowMs) return { reason: 'rate', untilMs }
+    return this.#port.rates.hasRoomFor(tenant.name) ? undefined : NO_MEMORY
   }
 
   /** Must be called when a tenant's messages, limits or pause have changed. */
@@ -195,6 +202,8 @@ export class Tenants {
     const waits = this.#rank(tenant, hold !== undefined)
     if (waits && hold !== undefined && hold.untilMs < Number.POSITIVE_INFINITY) this.#reviews.set(tenant, hold.untilMs)
     else this.#reviews.delete(tenant)
+    if (waits && hold === NO_MEMORY) this.#withoutMemory.add(tenant)
+    else this.#withoutMemory.delete(tenant)
   }
 
   /** @returns whether a message of the tenant waits */

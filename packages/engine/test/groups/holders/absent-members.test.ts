@@ -206,7 +206,9 @@ const rate = { count: 4, perMs: 60_000, burst: 4 }
 describe.each([{ rate }, { tenants: { by, rate } }])('the burst of %j is not granted again', (settings) => {
   test.each(['stored', 'claimed', 'held back'])('if its jobs are %s', (how) => {
     const bench = new Bench(settings, ...numbers(1, 9).map((number) => queueJob(number)))
-    const done = bench.fetch(1, 9)
+    expect(bench.fetch(1, 9)).toEqual([])
+    bench.commitAll()
+    const done = bench.takeHanded(1)
     expect(done).toHaveLength(4)
     if (how === 'stored') bench.settle(1, done)
     for (let i = 0; i < 2; i++) {

@@ -237,11 +237,11 @@ test('no tenant is credited with the jobs of tenants that are not in the sample'
   expect([tenants! > 1000, totalOf(bench)]).toEqual([true, 4000])
 })
 
-test('a queue without memory for more quotas says so, and goes on when they have ended', () => {
+test.for(['ended', 'removed'])('without memory for quotas, only new tenants wait, until the quotas are %s', (how) => {
   const perMs = 86_400_000
   const bench = new QueueBench({ budgetBytes: 800_000 })
   bench.silentMs = 0
-  const tenants = { by: { topicLevel: tenantLevelOf(QUEUE) }, rate: { count: 10, perMs } }
+  const tenants = { by: { topicLevel: tenantLevelOf(QUEUE) }, rate: { count: 10, perMs, burst: 10 } }
   bench.work(1, { settings: { tenants }, messages: 1000 }, QUEUE)
   let number = 0
   while (++number < 300) {
@@ -251,7 +251,10 @@ test('a queue without memory for more quotas says so, and goes on when they have
     bench.settle(1, handed)
   }
   expect(waitsOf(bench)).toMatchObject([{ reason: 'memory', tenant: `t${number}` }])
-  bench.nowMs += perMs
+  bench.add(queueJob(1000, {}, { tenant: 't1' }))
+  expect(bench.takeHanded(1)).toHaveLength(1)
+  if (how === 'ended') bench.nowMs += perMs
+  else bench.command(({ groups }, nowMs) => groups.put(QUEUE, { tenants: { by: tenants.by } }, undefined, nowMs))
   bench.pass(100)
   expect(bench.takeHanded(1)).toHaveLength(1)
 })

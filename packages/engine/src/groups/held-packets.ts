@@ -1,0 +1,43 @@
+import type { EngineAnswer } from '@gomq/protocol'
+import { PacketType } from '@gomq/protocol'
+import type { Charge } from './charge.js'
+
+/** A member relies on the order of these packets: a recall must follow its handout, and precede a later answer. */
+const ORDERED: ReadonlySet<unknown> = new Set([
+  PacketType.HANDOUT,
+  PacketType.JOINED,
+  PacketType.SETTLED,
+  PacketType.UNSUBACK,
+])
+
+/**
+ * Holds handouts until their {@link Charge} is stored, and the packets of groups behind them. To a member that is
+ * the same as a slow network. Its credit limits what is held.
+ */
+export class HeldPackets {
+  readonly #send: (connectionId: number, packet: EngineAnswer) => void
+  readonly #byConnection = new Map<number, { readonly charge: Charge; readonly packets: EngineAnswer[] }[]>()
+
+  constructor(send: (connectionId: number, packet: EngineAnswer) => void) {
+    this.#send = send
+  }
+
+  /** @param charge  one that is not stored yet */
+  send(connectionId: number, packet: EngineAnswer, charge?: Charge): void {
+    const held = this.#byConnection.get(connectionId)
+    const last = held?.at(-1)
+    if (charge !== undefined && charge !== last?.charge) {
+      if (held === undefined) this.#byConnection.set(connectionId, [{ charge, packets: [packet] }])
+      else held.push({ charge, packets: [packet] })
+      charge.onStored(() => this.#release(connectionId))
+    } else if (last !== undefined && ORDERED.has(packet.type)) last.packets.push(packet)
+    else this.#send(connectionId, packet)
+  }
+
+  #release(connectionId: number): void {
+    const held = this.#byConnection.get(connectionId) ?? []
+    while (held[0]?.charge.storedMs !== undefined)
+      for (const packet of held.shift()!.packets) this.#send(connectionId, packet)
+    if (held.length === 0) this.#byConnection.delete(connectionId)
+  }
+}

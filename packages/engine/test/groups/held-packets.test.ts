@@ -1,0 +1,23 @@
+import { PacketType } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { Charge } from '../../src/groups/charge.js'
+import { HeldPackets } from '../../src/groups/held-packets.js'
+
+test("the packets of a connection's groups keep their order behind a handout that waits for its charge", () => {
+  const sent: unknown[] = []
+  const held = new HeldPackets((_, packet) => sent.push('requestId' in packet && packet.requestId))
+  let requestId = 0
+  const send = (to: number, type: keyof typeof PacketType, charge?: Charge) =>
+    held.send(to, { type: PacketType[type], requestId: ++requestId } as never, charge)
+  const [first, second] = [new Charge(), new Charge()]
+  send(1, 'HANDOUT', first)
+  for (const type of ['JOINED', 'SETTLED', 'HANDOUT', 'UNSUBACK', 'PINGRESP'] as const) send(1, type)
+  send(1, 'HANDOUT', second)
+  send(2, 'HANDOUT')
+  expect(sent.splice(0)).toEqual([6, 8])
+  first.handleStored(0)
+  expect(sent.splice(0)).toEqual([1, 2, 3, 4, 5])
+  second.handleStored(0)
+  send(1, 'HANDOUT')
+  expect(sent).toEqual([7, 9])
+})
