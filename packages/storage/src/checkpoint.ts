@@ -1,4 +1,5 @@
 import { type Crc32, type Epoch, GomqError, type LogRun, type Offset } from '@gomq/protocol'
+import type { StoredTombstones } from './cleaning/tombstone-history.js'
 import { type FileSystem, readFile, replaceFile } from './file-system.js'
 import { encodeSealed, optionalElements, readSealed, valueOfVersion } from './format/sealed-record.js'
 
@@ -19,6 +20,7 @@ type Elements = [
   (Offset | null)?,
   (boolean | null)?,
   (string | number)[]?,
+  StoredTombstones?,
 ]
 
 /**
@@ -56,6 +58,8 @@ export interface Checkpoint {
    * by versions that did not record runs.
    */
   readonly runs?: readonly LogRun[]
+  /** What compaction has removed; unknown if left out. Stored only with `runs`, which must not be nil in the file. */
+  readonly tombstones?: StoredTombstones
 }
 
 /**
@@ -77,7 +81,8 @@ export async function readCheckpoint(fs: FileSystem, directory: string, crc32: C
     )
   }
   const elements = valueOfVersion(record, VERSION, 'the checkpoint') as Elements
-  const [storeId, syncedOffset, epoch, logStartOffset, snapshotNeededFrom, receivingTo, isEmptying, runs] = elements
+  const [storeId, syncedOffset, epoch, logStartOffset, snapshotNeededFrom, receivingTo, isEmptying, runs, tombstones] =
+    elements
   return {
     storeId,
     syncedOffset,
@@ -87,6 +92,7 @@ export async function readCheckpoint(fs: FileSystem, directory: string, crc32: C
     ...(receivingTo !== undefined && receivingTo !== null && { receivingTo }),
     ...(isEmptying === true && { isEmptying }),
     ...(runs !== undefined && { runs: runsOf(runs) }),
+    ...(tombstones !== undefined && { tombstones }),
   }
 }
 
@@ -100,7 +106,8 @@ export function writeCheckpoint(
   const { storeId, syncedOffset, epoch, logStartOffset } = checkpoint
   const runs = checkpoint.runs?.flatMap(({ id, startOffset }) => [id, startOffset])
   const isEmptying = checkpoint.isEmptying === true || undefined
-  const more = optionalElements([checkpoint.snapshotNeededFrom, checkpoint.receivingTo, isEmptying, runs])
+  const tombstones = runs && checkpoint.tombstones
+  const more = optionalElements([checkpoint.snapshotNeededFrom, checkpoint.receivingTo, isEmptying, runs, tombstones])
   const value = [storeId, syncedOffset, epoch, logStartOffset, ...more]
   const bytes = encodeSealed(MAGIC, VERSION, value, crc32)
   return replaceFile(fs, directory, NAME, (file) => file.writev([bytes], 0))

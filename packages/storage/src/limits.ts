@@ -288,3 +288,12 @@ export const FULL_DISK_GRACE_MS = 2_000
  * range includes complete batch headers.
  */
 export const BACKUP_END_BYTES: number = 64 * 1024
+
+/** Times of compaction passes that a log remembers. Keeps the checkpoint small; tombstones stay longer if it is low. */
+export const VALUE_REMOVALS_MAX = 128
+
+/**
+ * Size to which compaction may grow a segment by decompressing its batches: 2 GiB. An index cannot address more than
+ * 4 GiB.
+ */
+export const DECOMPRESSED_SEGMENT_BYTES_MAX: number = 2 ** 31

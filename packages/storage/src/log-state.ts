@@ -1,5 +1,6 @@
 import { appendTimeMsOf, baseOffsetOf, epochOf, invariant, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Checkpoint } from './checkpoint.js'
+import { TombstoneHistory } from './cleaning/tombstone-history.js'
 import { EpochStarts } from './epoch-starts.js'
 import type { Segment } from './segment/segment.js'
 
@@ -31,6 +32,7 @@ export class LogState {
   #promisedStartOffset: Offset
   #isStartInDoubt = false
   #snapshotNeededFrom: Offset
+  #tombstones: TombstoneHistory
 
   /**
    * Creates the state of a log that was just recovered: all of it is on disk, and nothing is known to be committed.
@@ -38,7 +40,7 @@ export class LogState {
    */
   constructor(
     segments: readonly Segment[],
-    checkpoint?: Pick<Checkpoint, 'epoch' | 'snapshotNeededFrom' | 'receivingTo'>,
+    checkpoint?: Pick<Checkpoint, 'epoch' | 'snapshotNeededFrom' | 'receivingTo' | 'tombstones'>,
   ) {
     this.#segments = segments
     this.#promisedStartOffset = this.logStartOffset
@@ -50,6 +52,9 @@ export class LogState {
     // The last cleaned segment came from the leader just before a crash, so `snapshotNeededFrom` may not cover it yet.
     if (checkpoint?.receivingTo === cleanedTo)
       this.#snapshotNeededFrom = Math.max(this.#snapshotNeededFrom, cleanedTo) as Offset
+    this.#tombstones = new TombstoneHistory(checkpoint?.tombstones)
+    if (cleanedTo > 0 && (checkpoint?.tombstones === undefined || checkpoint.receivingTo === cleanedTo))
+      this.#tombstones.handleCleanedElsewhere(this.logStartOffset, this.#snapshotNeededFrom)
     const end = this.active.endOffset
     this.#highWatermark = this.logStartOffset
     this.#syncedOffset = end
@@ -97,6 +102,9 @@ export class LogState {
   get promisedSnapshotNeed(): Offset | undefined {
     const hasGaps = this.#snapshotNeededFrom > 0 || this.#segments.some((segment) => segment.generation > 0)
     return hasGaps ? this.#snapshotNeededFrom : undefined
+  }
+  get tombstones(): TombstoneHistory {
+    return this.#tombstones
   }
   get highWatermark(): Offset {
     return this.#highWatermark
@@ -264,6 +272,7 @@ export class LogState {
     const kept = this.active.baseOffset === end ? this.#segments.slice(0, -1) : this.#segments
     this.#segments = [...kept, cleaned, active]
     const to = active.baseOffset
+    this.#tombstones.handleCleanedElsewhere(end, to)
     this.#set({ syncedOffset: to, writtenOffset: to, logEndOffset: to })
     for (const { epoch, startOffset } of cleaned.summary.epochStarts) this.epochs.add(epoch, startOffset)
     this.#lastAppendTimeMs = Math.max(this.#lastAppendTimeMs, cleaned.summary.lastTimeMs)
@@ -276,6 +285,7 @@ export class LogState {
     this.#segments = [active]
     this.#promisedStartOffset = at
     this.#snapshotNeededFrom = at
+    this.#tombstones = new TombstoneHistory()
     this.#lastAppendTimeMs = 0
     this.epochs.truncate(0 as Offset)
     this.#set({ highWatermark: at, syncedOffset: at, writtenOffset: at, logEndOffset: at })

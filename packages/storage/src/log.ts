@@ -13,6 +13,7 @@ import {
   recordCountOf,
 } from '@gomq/protocol'
 import type { Checkpoint } from './checkpoint.js'
+import type { TombstoneHistory } from './cleaning/tombstone-history.js'
 import { type CountedRecords, countRecords } from './deprecated.js'
 import type { EpochEnd } from './epoch-starts.js'
 import type { DirectoryLock, Fence } from './file-system.js'
@@ -163,6 +164,10 @@ export class Log {
    */
   get snapshotNeededFrom(): Offset {
     return this.#state.snapshotNeededFrom
+  }
+  /** What compaction has removed. The cleaner adds to it, and {@link requireSnapshotFrom} stores it. */
+  get tombstones(): TombstoneHistory {
+    return this.#state.tombstones
   }
 
   /** Offset ranges that the log skipped, because an earlier copy of this log may have used them; oldest first. */

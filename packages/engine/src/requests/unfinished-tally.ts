@@ -7,6 +7,7 @@ import {
   type Offset,
   PolicyTable,
   presentRanges,
+  readableBatch,
   topicOf,
 } from '@gomq/protocol'
 import { isJobEnd } from '@gomq/protocol/internal'
@@ -109,7 +110,10 @@ export class UnfinishedTally {
         }
       })
     }
-    for (const groups of compacted?.add(batch, groupsAt, delivery.nowMs) ?? []) {
+    if (compacted === undefined) return
+    const { inflate, crc32 } = this.#context.options
+    const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+    for (const groups of compacted.add(readable, groupsAt, delivery.nowMs)) {
       for (const group of groups) this.#count(group, false)
       yield
     }

@@ -38,7 +38,7 @@ export interface RetentionPolicy {
   /** Whether only the last message of each topic and key is kept. Messages without a key are all kept. */
   readonly isCompacted: boolean
   /**
-   * How long a tombstone (a key with an empty value) of a compacted topic is kept at least, in ms after the append;
+   * How long a tombstone (a key with an empty value) of a compacted topic is kept at least, in ms after its values;
    * from 0.
    */
   readonly tombstoneMs: number

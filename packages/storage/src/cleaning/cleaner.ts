@@ -13,8 +13,10 @@ import type { Log } from '../log.js'
 import type { CleanedSegment } from '../segment/cleaned-segment-writer.js'
 import type { SegmentView } from '../segment/segment.js'
 import { type CleaningWork, LocalCleaningWork, type SurveyResult } from './cleaning-work.js'
+import type { Removals } from './compaction.js'
 import type { SegmentDamage } from './damaged-segments.js'
 import { type CleaningRules, RuleBook, type SurveyRules } from './rules.js'
+import { TombstoneHistory } from './tombstone-history.js'
 
 /** The part of a `Log` that a cleaner uses. */
 export type CleanableLog = Pick<
@@ -27,7 +29,7 @@ export type CleanableLog = Pick<
   | 'advanceStart'
   | 'requireSnapshotFrom'
 > &
-  Partial<Pick<Log, 'fence'>>
+  Partial<Pick<Log, 'fence' | 'tombstones'>>
 
 /** The result of one cleaning turn. */
 export interface CleaningResult {
@@ -85,7 +87,7 @@ export interface Cleaner {
 export interface CleanerOptions {
   readonly fs: FileSystem
   readonly crc32: Crc32
-  /** Needed to remove single messages from compressed batches. */
+  /** Needed to compact compressed batches, and to remove single messages from them. */
   readonly inflate?: Inflate
   /** Compresses a batch again after messages were erased from it. Without it, the batch is stored uncompressed. */
   readonly deflate?: Deflate
@@ -122,6 +124,10 @@ export class LogCleaner implements Cleaner {
   readonly #segmentBytes: number
   /** How far `#work` has read the log after the sealed segments, and with which filters. Undefined: it starts again. */
   #open: { readonly baseOffset: Offset; readonly nextOffset: Offset; readonly filters: string } | undefined
+  /** The history of the log at the last call. A log gets a new one when it is emptied. */
+  #tombstones = new TombstoneHistory()
+  /** Number of erased messages that the log's history covers. */
+  #erasedCount = 0
 
   /** @param segmentBytes  largest size of a merged segment */
   constructor(work: CleaningWork, segmentBytes: number) {
@@ -131,7 +137,7 @@ export class LogCleaner implements Cleaner {
 
   async survey(log: CleanableLog, rules: SurveyRules): Promise<SurveyResult> {
     const segments = committedSegments(log)
-    await this.#work.begin({ segments, rules })
+    await this.#begin(log, segments, rules)
     const baseOffset = segments.at(-1)?.endOffset ?? log.logStartOffset
     const { filters } = new RuleBook(rules)
     const known = this.#open
@@ -148,8 +154,10 @@ export class LogCleaner implements Cleaner {
   }
 
   async clean(log: CleanableLog, rules: CleaningRules, budgetBytes: number): Promise<CleaningResult> {
-    const turn = new Turn(log, this.#work, rules)
-    await this.#work.begin({ segments: committedSegments(log), rules })
+    const turn = new Turn(log, this.#work, rules, log.tombstones ?? this.#tombstones)
+    turn.tombstones.handleTurn(rules.nowMs)
+    await this.#begin(log, committedSegments(log), rules)
+    await this.#compactErased(turn, rules)
     const plan = await this.#work.plan({ segments: turn.segments, budgetBytes, segmentBytes: this.#segmentBytes })
     if (plan.dropTo !== undefined) await turn.drop(plan.dropTo, plan.dropped)
     for (const segments of plan.groups) {
@@ -164,12 +172,23 @@ export class LogCleaner implements Cleaner {
 
   async hasRemoved(log: CleanableLog, rules: CleaningRules): Promise<boolean> {
     const segments = committedSegments(log)
-    await this.#work.begin({ segments, rules: { ...rules, isScrub: true } })
+    await this.#begin(log, segments, { ...rules, isScrub: true })
     const baseOffset = segments.at(-1)?.endOffset ?? log.logStartOffset
     this.#open = undefined
     await this.#work.addOpen({ baseOffset, isAnew: true, heads: new Uint8Array(0) })
     await this.#addOpen(log, baseOffset, baseOffset, log.highWatermark)
     return (rules.erasedAt ?? 0) > baseOffset || this.#work.hasRemoved()
+  }
+
+  async #begin(log: CleanableLog, segments: readonly SegmentView[], rules: SurveyRules | CleaningRules): Promise<void> {
+    const { tombstones = this.#tombstones } = log
+    if (tombstones !== this.#tombstones) {
+      await this.#work.forget()
+      this.#tombstones = tombstones
+      this.#open = undefined
+      this.#erasedCount = 0
+    }
+    await this.#work.begin({ segments, rules })
   }
 
   /** Sends header and topic of each batch in [from, to) to `#work`, except for control batches. */
@@ -184,14 +203,35 @@ export class LogCleaner implements Cleaner {
     }
   }
 
+  /**
+   * Treats erased messages of compacted topics as tombstones. An erasure names only the older values that the leader
+   * still had. This log may have more, which must go while their key is known.
+   */
+  async #compactErased(turn: Turn, { rules, erased = new Float64Array(0) }: CleaningRules): Promise<void> {
+    if (!rules.some(({ policy }) => policy.isCompacted)) return
+    const end = turn.segments.at(-1)?.endOffset ?? 0
+    let count = 0
+    for (let i = 0; erased[i]! < end; i += 2) count += Math.min(erased[i + 1]!, end) - erased[i]!
+    if (count === this.#erasedCount) return
+    const to = await this.#work.findErasedKeys({ segments: turn.segments })
+    if (to !== undefined) {
+      while (await this.#compact(turn, to));
+      await turn.announce({ tombstonesTo: to })
+    }
+    this.#erasedCount = count
+  }
+
   /** @returns whether a pass was due */
-  async #compact(turn: Turn): Promise<boolean> {
+  async #compact(turn: Turn, neededTo?: Offset): Promise<boolean> {
     const { segments } = turn
     let isWhole = false
     try {
-      if (!(await this.#work.beginCompaction({ segments }))) return false
+      if (!(await this.#work.beginCompaction({ segments, holds: turn.tombstones.holds, neededTo }))) return false
       await turn.prepare()
       for (const segment of segments) {
+        const removals = await this.#work.examine({ segment })
+        if (removals === undefined) continue
+        await turn.announce(removals)
         const cleaned = await this.#work.compact({ segment })
         if (cleaned !== undefined) await turn.replace([segment], cleaned)
       }
@@ -205,6 +245,7 @@ export class LogCleaner implements Cleaner {
 
 /** Changes the log in one cleaning turn, and adds up the results. */
 class Turn {
+  readonly tombstones: TombstoneHistory
   readonly #log: CleanableLog
   readonly #work: CleaningWork
   readonly #cleanableTo: Offset
@@ -214,7 +255,8 @@ class Turn {
   #segmentsRewritten = 0
   rewrittenBytes = 0
 
-  constructor(log: CleanableLog, work: CleaningWork, rules: CleaningRules) {
+  constructor(log: CleanableLog, work: CleaningWork, rules: CleaningRules, tombstones: TombstoneHistory) {
+    this.tombstones = tombstones
     this.#log = log
     this.#work = work
     this.#cleanableTo = Math.min(rules.cleanableTo, log.highWatermark) as Offset
@@ -240,6 +282,13 @@ class Turn {
     if (this.#isPrepared) return
     await this.#log.requireSnapshotFrom(this.#cleanableTo)
     this.#isPrepared = true
+  }
+
+  /** Writes to the checkpoint what compaction is about to remove. */
+  async announce({ replacedFrom, tombstonesTo }: Removals): Promise<void> {
+    if (replacedFrom !== undefined) this.tombstones.handleValuesRemoved(replacedFrom)
+    if (tombstonesTo !== undefined) this.tombstones.handleTombstonesRemoved(tombstonesTo)
+    await this.#log.requireSnapshotFrom(this.#cleanableTo)
   }
 
   async drop(to: Offset, segments: readonly SegmentView[]): Promise<void> {

@@ -2,15 +2,17 @@ import { invariant, type Offset, tableStartOf } from '@gomq/protocol'
 import { COMPACTION_KEY_BYTES_LIMIT } from '../limits.js'
 import type { CleanedSegment } from '../segment/cleaned-segment-writer.js'
 import { folderOfSegment, removeSegments, type SegmentView, segmentFromName } from '../segment/segment.js'
-import type { WalkContext } from './batch-reader.js'
-import { CompactionPass } from './compaction.js'
+import { BatchReader, type WalkContext } from './batch-reader.js'
+import { CompactionPass, type Removals } from './compaction.js'
 import { DamagedSegments, type SegmentDamage } from './damaged-segments.js'
+import { erasedKeysEnd } from './erased-keys.js'
 import { type PolicySurvey, type SurveyedPart, surveyFloors } from './floors.js'
 import { type CleaningPlan, planCleaning, type WeighedSegment } from './planning.js'
-import { compactSegment, rewriteSegments } from './rewriting.js'
+import { examineSegment, type Living, rewriteSegments } from './rewriting.js'
 import { type CleaningRules, RuleBook, type SurveyRules } from './rules.js'
 import { SegmentDigest } from './segment-digest.js'
 import { SegmentLedger } from './segment-ledger.js'
+import type { TombstoneHolds } from './tombstone-history.js'
 
 /**
  * The batches after the last sealed and committed segment. {@link CleaningWork} cannot read them from files, so the log
@@ -56,11 +58,15 @@ export interface CleaningWork {
     readonly segments: readonly SegmentView[]
     readonly rules: SurveyRules | CleaningRules
   }): Promise<void>
+  /** Forgets all segments, because the log was emptied. New files may have the names of old ones. */
+  forget(): Promise<void>
   /** Adds new batches of the open part. May be called several times. */
   addOpen(open: OpenPart): Promise<void>
   survey(): Promise<SurveyResult>
   /** Whether a scrub has work in the sealed segments or in the open part. The rules must be those of a scrub. */
   hasRemoved(): Promise<boolean>
+  /** The end of the erased messages that compacted topics still hold; undefined if there are none. */
+  findErasedKeys(request: { readonly segments: readonly SegmentView[] }): Promise<Offset | undefined>
   /**
    * Plans which segments to drop and which to rewrite.
    * @param request.segments  the segments that may be cleaned, from the log's start on
@@ -76,13 +82,18 @@ export interface CleaningWork {
    */
   rewrite(request: { readonly segments: readonly SegmentView[] }): Promise<CleanedSegment | undefined>
   /**
-   * Begins a compaction pass if one is due, and returns whether it did. Then {@link compact} must be called for each of
+   * Begins a compaction pass if one is due, and returns whether it did. Then {@link examine} must be called for each of
    * the segments, in order.
    */
-  beginCompaction(request: { readonly segments: readonly SegmentView[] }): Promise<boolean>
-  /**
-   * Compacts a segment. Returns undefined, and writes nothing, if there is nothing to remove or the segment is damaged.
-   */
+  beginCompaction(request: {
+    readonly segments: readonly SegmentView[]
+    readonly holds: TombstoneHolds
+    /** If set, a pass is due exactly if the log is not compacted up to this offset. */
+    readonly neededTo?: Offset | undefined
+  }): Promise<boolean>
+  /** Finds what the pass removes from a segment; undefined if there is nothing or the segment is damaged. */
+  examine(request: { readonly segment: SegmentView }): Promise<Removals | undefined>
+  /** Compacts the segment that was just examined. Returns undefined, and writes nothing, if it is damaged. */
   compact(request: { readonly segment: SegmentView }): Promise<CleanedSegment | undefined>
   /**
    * Ends the pass.
@@ -106,13 +117,14 @@ export class LocalCleaningWork implements CleaningWork {
   #open: SegmentDigest = new SegmentDigest()
   #openOffset = 0 as Offset
   #pass: CompactionPass | undefined
+  #examined: Living | undefined
   /** Everything below this offset was compacted with the filters in {@link #compactedFilters}. */
   #compactedTo = 0 as Offset
   #compactedFilters = ''
   /** From then on a scrub compacts even without new data, to remove tombstones; ms since 1970. */
   #nextTombstoneMs = Number.POSITIVE_INFINITY
-  /** Whether a pass has left records below {@link #compactedTo} only because they were pinned. */
-  #hasLeftPinned = false
+  /** Whether a pass has left records below {@link #compactedTo} that a later one may remove. */
+  #hasLeftovers = false
   /** Number of passes in this turn that have reached the end of the segments. */
   #passesToEnd = 0
   #hasLooked = false
@@ -134,13 +146,19 @@ export class LocalCleaningWork implements CleaningWork {
     this.#ledger.begin(segments, this.#book)
     this.#damaged.keep(segments)
     const filters = JSON.stringify(rules.rules.map(({ policy }) => [policy.filter, policy.isCompacted]))
-    if (filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftPinned)) {
+    if (filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftovers)) {
       this.#compactedTo = 0 as Offset
-      this.#hasLeftPinned = false
+      this.#hasLeftovers = false
     }
     this.#passesToEnd = 0
     this.#compactedFilters = filters
     await this.#removeStrays()
+  }
+
+  async forget(): Promise<void> {
+    this.#ledger.begin([], this.#book)
+    this.#damaged.keep([])
+    this.#compactedTo = 0 as Offset
   }
 
   async addOpen({ baseOffset, isAnew, heads }: OpenPart): Promise<void> {
@@ -186,6 +204,20 @@ export class LocalCleaningWork implements CleaningWork {
     return this.#damaged.despite(() => this.#isCompactionDue(this.#segments))
   }
 
+  async findErasedKeys({ segments }: Parameters<CleaningWork['findErasedKeys']>[0]): Promise<Offset | undefined> {
+    const book = this.#book
+    for (const segment of this.#sound(segments).reverse()) {
+      if (book.erasedWithin(segment.baseOffset, segment.endOffset) === 0) continue
+      const end = await this.#damaged.until(async () => {
+        const rules = [...(await this.#ledger.totals(segment, book)).keys()]
+        if (!rules.some((rule) => book.isCompacted(rule))) return undefined
+        return BatchReader.over(this.#context, segment, (reader) => erasedKeysEnd(reader, book))
+      })
+      if (end !== undefined) return end
+    }
+    return undefined
+  }
+
   async plan({ segments, budgetBytes, segmentBytes }: Parameters<CleaningWork['plan']>[0]): Promise<CleaningPlan> {
     const weighed: WeighedSegment[] = []
     for (const segment of segments) weighed.push({ ...(await this.#weigh(segment)), isDiskLow: this.#book.isDiskLow })
@@ -196,34 +228,55 @@ export class LocalCleaningWork implements CleaningWork {
     return this.#damaged.until(() => rewriteSegments(this.#context, segments, this.#book))
   }
 
-  async beginCompaction({ segments }: Parameters<CleaningWork['beginCompaction']>[0]): Promise<boolean> {
+  async beginCompaction({
+    segments,
+    holds,
+    neededTo,
+  }: Parameters<CleaningWork['beginCompaction']>[0]): Promise<boolean> {
     const book = this.#book
-    if (!(await this.#damaged.despite(() => this.#isCompactionDue(segments)))) return false
+    const isDue =
+      neededTo === undefined
+        ? await this.#damaged.despite(() => this.#isCompactionDue(segments))
+        : this.#compactedTo < Math.min(neededTo, this.#sound(segments).at(-1)?.endOffset ?? 0)
+    if (!isDue) return false
     this.#pass = await this.#damaged.despite(() =>
-      CompactionPass.learn(this.#context, this.#sound(segments), book, this.#compactedTo, this.#keyBytesMax),
+      CompactionPass.learn(this.#context, this.#sound(segments), book, holds, this.#compactedTo, this.#keyBytesMax),
     )
-    if (this.#pass.to >= (this.#sound(segments).at(-1)?.endOffset ?? 0)) this.#passesToEnd++
+    if (neededTo === undefined && this.#pass.to >= (this.#sound(segments).at(-1)?.endOffset ?? 0)) this.#passesToEnd++
     for (const segment of segments) if (this.#damaged.has(segment)) this.#pass.handleDamaged(segment)
     return true
   }
 
-  async compact({ segment }: Parameters<CleaningWork['compact']>[0]): Promise<CleanedSegment | undefined> {
+  examine({ segment }: Parameters<CleaningWork['examine']>[0]): Promise<Removals | undefined> {
+    return this.#inPass(segment, async (pass) => {
+      this.#examined = await examineSegment(this.#context, segment, this.#book, pass)
+      const removals = pass.takeRemovals()
+      return this.#examined && removals
+    })
+  }
+
+  compact({ segment }: Parameters<CleaningWork['compact']>[0]): Promise<CleanedSegment | undefined> {
+    return this.#inPass(segment, () => rewriteSegments(this.#context, [segment], this.#book, this.#examined))
+  }
+
+  async #inPass<T>(segment: SegmentView, work: (pass: CompactionPass) => Promise<T>): Promise<T | undefined> {
     const pass = this.#pass
     invariant(pass !== undefined, 'a segment is compacted outside a pass')
     if (this.#damaged.has(segment)) return undefined
-    const cleaned = await this.#damaged.until(() => compactSegment(this.#context, segment, this.#book, pass))
+    const result = await this.#damaged.until(() => work(pass))
     // A damaged segment is not rewritten, so it keeps records that the pass expects to be removed.
     if (this.#damaged.has(segment)) pass.handleDamaged(segment)
-    return cleaned
+    return result
   }
 
   async endCompaction({ isWhole }: Parameters<CleaningWork['endCompaction']>[0]): Promise<void> {
     const pass = this.#pass
     this.#pass = undefined
+    this.#examined = undefined
     if (!isWhole || pass === undefined) return
     this.#compactedTo = pass.to
     this.#nextTombstoneMs = pass.nextTombstoneMs
-    this.#hasLeftPinned ||= pass.hasPinned
+    this.#hasLeftovers ||= pass.hasLeftovers
   }
 
   async damages(): Promise<readonly SegmentDamage[]> {

@@ -8,7 +8,9 @@ import {
   GomqError,
   type Offset,
   presentRanges,
+  readableBatch,
   recordBytesOf,
+  recordCountOf,
   recordsStartOf,
   topicOf,
 } from '@gomq/protocol'
@@ -17,6 +19,15 @@ import { BatchReader, type WalkContext } from './batch-reader.js'
 import { LatestKeys } from './latest-keys.js'
 import { factsOf, isDeadBatch, livesForPins } from './liveness.js'
 import type { RuleBook } from './rules.js'
+import type { TombstoneHolds } from './tombstone-history.js'
+
+/** What a pass removes. The log's `TombstoneHistory` must have it before the files change. */
+export interface Removals {
+  /** The lowest offset of a record that replaces a removed one. */
+  replacedFrom?: Offset
+  /** The offset after the last removed tombstone. */
+  tombstonesTo?: Offset
+}
 
 /**
  * One compaction pass over the cleanable part of the log. First it learns the offset of the last record of each key.
@@ -30,15 +41,17 @@ import type { RuleBook } from './rules.js'
  *
  * Keys that occur only below `from` are already compacted, so the pass does not learn them. It does learn the keys of
  * tombstones there that are old enough to be removed. A tombstone is removed only in a pass that finds no older record
- * of its key: a reader that has just read the old value must still get the tombstone.
+ * of its key, and its time counts from the removal of that record: a reader that has just read the old value must still
+ * get the tombstone.
  */
 export class CompactionPass {
+  readonly #context: WalkContext
+  readonly #holds: TombstoneHolds
   readonly #book: RuleBook
   readonly #keys: LatestKeys
-  readonly #to: Offset
-  /**
-   * Topics with compressed batches. The keys in those batches are unknown, so all later tombstones of the topic stay.
-   */
+  #to: Offset
+  #removals: Removals = {}
+  /** Topics with compressed batches, if the context has no `inflate`. All later tombstones of such a topic stay. */
   readonly #unseen = new Set<string>()
   /**
    * Base offset of the first damaged segment. It may contain older records of any key, so all tombstones above it stay.
@@ -46,11 +59,13 @@ export class CompactionPass {
   #damagedFrom = Number.POSITIVE_INFINITY
   /** When a later pass can remove the first tombstone that this one leaves, ms since 1970. */
   nextTombstoneMs: number = Number.POSITIVE_INFINITY
-  /** Whether a record stays only because it is pinned. */
-  hasPinned: boolean = false
+  /** Whether a record stays only because it is pinned, or there is no room to decompress its batch. */
+  hasLeftovers: boolean = false
 
-  private constructor(book: RuleBook, keys: LatestKeys, to: Offset) {
+  private constructor(context: WalkContext, book: RuleBook, holds: TombstoneHolds, keys: LatestKeys, to: Offset) {
+    this.#context = context
     this.#book = book
+    this.#holds = holds
     this.#keys = keys
     this.#to = to
   }
@@ -66,15 +81,24 @@ export class CompactionPass {
     context: WalkContext,
     segments: readonly SegmentView[],
     book: RuleBook,
+    holds: TombstoneHolds,
     from: Offset,
     keyBytesMax: number,
   ): Promise<CompactionPass> {
-    const keys = new LatestKeys(keyBytesMax)
+    const pass = new CompactionPass(context, book, holds, new LatestKeys(keyBytesMax), from)
     for (const segment of segments) {
-      const to = await BatchReader.over(context, segment, (reader) => learnSegment(reader, book, from, keys))
-      if (to !== undefined) return new CompactionPass(book, keys, to)
+      const fullAt = await BatchReader.over(context, segment, (reader) => pass.#learnSegment(reader, from))
+      pass.#to = fullAt ?? segment.endOffset
+      if (fullAt !== undefined) break
     }
-    return new CompactionPass(book, keys, segments.at(-1)?.endOffset ?? from)
+    return pass
+  }
+
+  /** What {@link livingIn} has found dead since the last call. */
+  takeRemovals(): Removals {
+    const removals = this.#removals
+    this.#removals = {}
+    return removals
   }
 
   /** When the pass has ended, everything below this offset is compacted. */
@@ -90,23 +114,24 @@ export class CompactionPass {
   /**
    * Finds the live records of a batch. Must be called once for each live batch of the log, in order.
    *
-   * @param batch  the whole batch
-   * @returns the indexes of the live records; undefined if all remaining records are live
+   * @param stored  the whole batch
+   * @returns 1 at the index of each live record; undefined if all remaining records are live
    */
-  livingIn(batch: Uint8Array): ReadonlySet<number> | undefined {
-    if (baseOffsetOf(batch) >= this.#to || !isCompacted(batch, this.#book)) return undefined
+  livingIn(stored: Uint8Array): Uint8Array | undefined {
+    if (baseOffsetOf(stored) >= this.#to || !isCompacted(stored, this.#book)) return undefined
+    const batch = this.#readable(stored)
     if (isCompressed(batch)) {
       this.#unseen.add(topicOf(batch))
       return undefined
     }
     const topic = topicOf(batch)
     const isForPins = livesForPins(factsOf(batch, this.#book), this.#book)
-    const living = new Set<number>()
+    const living = new Uint8Array(recordCountOf(batch))
     let dead = 0
     visitRecords(batch, (index, record) => {
       const isOver = isForPins && !this.#book.isPinned((baseOffsetOf(batch) + index) as Offset)
       if (isOver || (record !== undefined && this.#isDead(topic, record, batch, index))) dead++
-      else living.add(index)
+      else living[index] = 1
     })
     return dead === 0 ? undefined : living
   }
@@ -118,48 +143,68 @@ export class CompactionPass {
     const latest = this.#keys.latest(topic, key)
     if (latest !== undefined && latest > offset) {
       this.#keys.markOlder(topic, key)
-      return this.#isUnpinned(offset)
+      if (!this.#isUnpinned(offset)) return false
+      this.#removals.replacedFrom = Math.min(latest, this.#removals.replacedFrom ?? latest) as Offset
+      return true
     }
     if (record.value.byteLength > 0 || offset >= this.#damagedFrom || this.#unseen.has(topic)) return false
-    if (latest === offset && isRipe(record, batch, this.#book) && !this.#keys.hasOlder(topic, key))
-      return this.#isUnpinned(offset)
-    this.nextTombstoneMs = Math.min(this.nextTombstoneMs, ripeAtMs(batch, this.#book))
-    return false
+    if (latest !== offset || !this.#isRipe(record, batch, offset) || this.#keys.hasOlder(topic, key)) {
+      this.nextTombstoneMs = Math.min(this.nextTombstoneMs, this.#ripeAtMs(batch, offset))
+      return false
+    }
+    if (!this.#isUnpinned(offset)) return false
+    this.#removals.tombstonesTo = (offset + 1) as Offset
+    return true
   }
 
   #isUnpinned(offset: Offset): boolean {
     const isPinned = this.#book.isPinned(offset)
-    this.hasPinned ||= isPinned
+    this.hasLeftovers ||= isPinned
     return !isPinned
   }
-}
 
-/** @returns undefined if the whole segment was read; if `keys` became full, the end offset of the last batch read */
-async function learnSegment(
-  reader: BatchReader,
-  book: RuleBook,
-  from: Offset,
-  keys: LatestKeys,
-): Promise<Offset | undefined> {
-  for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
-    const facts = factsOf(head, book)
-    if (!isCompacted(head, book) || isCompressed(head) || isDeadBatch(facts, book)) continue
-    const isForPins = livesForPins(facts, book)
-    const isLearnt = facts.baseOffset >= from
-    if (!isLearnt && keys.isHalfFull) continue
-    const batch = await reader.batch()
-    const topic = topicOf(batch)
-    visitRecords(batch, (index, record) => {
-      const offset = (facts.baseOffset + index) as Offset
-      if (record === undefined || record.key === null || (isForPins && !book.isPinned(offset))) return
-      // Below `from`, only old tombstones add a key. A later record of such a key must be added too, or the tombstone
-      // would count as the key's last record.
-      const isKnown = !isLearnt && keys.latest(topic, record.key) !== undefined
-      if (isLearnt || isKnown || isRipe(record, batch, book)) keys.add(topic, record.key, offset)
-    })
-    if (isLearnt && keys.isFull) return facts.endOffset
+  /** @returns undefined if the whole segment was read; if the memory became full, the end of the last batch read */
+  async #learnSegment(reader: BatchReader, from: Offset): Promise<Offset | undefined> {
+    const [book, keys] = [this.#book, this.#keys]
+    for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
+      const facts = factsOf(head, book)
+      if (!book.isCompacted(facts.rule) || isDeadBatch(facts, book)) continue
+      const isLearnt = facts.baseOffset >= from
+      if (!isLearnt && keys.isHalfFull) continue
+      const batch = this.#readable(await reader.batch())
+      if (isCompressed(batch)) continue
+      const isForPins = livesForPins(factsOf(batch, book), book)
+      const topic = topicOf(batch)
+      visitRecords(batch, (index, record) => {
+        const offset = (facts.baseOffset + index) as Offset
+        if (record === undefined || record.key === null || (isForPins && !book.isPinned(offset))) return
+        // Below `from`, only old tombstones add a key. A later record of such a key must be added too, or the tombstone
+        // would count as the key's last record.
+        const isKnown = !isLearnt && keys.latest(topic, record.key) !== undefined
+        if (isLearnt || isKnown || this.#isRipe(record, batch, offset)) keys.add(topic, record.key, offset)
+      })
+      if (isLearnt && keys.isFull) return facts.endOffset
+    }
+    return undefined
   }
-  return undefined
+
+  /** Decompresses a batch, which takes at most 1 MiB. */
+  #readable(batch: Uint8Array): Uint8Array {
+    const { inflate, crc32 } = this.#context
+    return inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+  }
+
+  /** Whether the record is a tombstone that readers and other brokers have had the time to get. */
+  #isRipe({ value }: DecodedRecord, batch: Uint8Array, offset: Offset): boolean {
+    return value.byteLength === 0 && offset < this.#holds.keptFrom && this.#ripeAtMs(batch, offset) <= this.#book.nowMs
+  }
+
+  #ripeAtMs(batch: Uint8Array, offset: Offset): number {
+    const book = this.#book
+    const [, removedAtMs] = this.#holds.valueRemovals.findLast(([from]) => from <= offset) ?? [0, 0]
+    const sinceMs = Math.max(appendTimeMsOf(batch), removedAtMs ?? book.nowMs)
+    return sinceMs + book.rules[factsOf(batch, book).rule]!.policy.tombstoneMs
+  }
 }
 
 /** Calls `visit` for each remaining record of a batch. `record` is undefined if it cannot be decoded. */
@@ -182,15 +227,6 @@ function decoded(batch: Uint8Array, start: number, end: number): DecodedRecord |
     if (error instanceof GomqError && error.code === 'BAD_RECORD') return undefined
     throw error
   }
-}
-
-/** Whether the record is a tombstone that is old enough to be removed. */
-function isRipe(record: DecodedRecord, batch: Uint8Array, book: RuleBook): boolean {
-  return record.value.byteLength === 0 && ripeAtMs(batch, book) <= book.nowMs
-}
-
-function ripeAtMs(batch: Uint8Array, book: RuleBook): number {
-  return appendTimeMsOf(batch) + book.rules[factsOf(batch, book).rule]!.policy.tombstoneMs
 }
 
 function isCompacted(head: Uint8Array, book: RuleBook): boolean {

@@ -22,6 +22,7 @@ export async function resetLog(
     epoch: 0 as Epoch,
     logStartOffset: offset,
     snapshotNeededFrom: offset,
+    tombstones: [offset, []],
     isEmptying: true,
   })
   await files.close()

@@ -40,6 +40,7 @@ export interface MemberPiece {
  * @throws GomqError CORRUPT_BATCH        a stored batch is damaged
  */
 export async function readForMember(log: Log, from: Offset, bytesMax: number): Promise<MemberPiece> {
+  if (from < log.highWatermark) log.tombstones.handleCopied(from)
   const { batches, nextOffset, cleanedSegment } = await log.parts.reader.readWritten({ from, bytesMax })
   const [first] = batches
   invariant(first === undefined || baseOffsetOf(first) >= from, `a member's log ends at ${from}, inside a batch`)

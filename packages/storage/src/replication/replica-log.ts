@@ -1,4 +1,5 @@
 import type { Offset } from '@gomq/protocol'
+import type { RemovedTombstones } from '../cleaning/tombstone-history.js'
 import type { EpochStart } from '../format/epoch-start.js'
 import type { Log } from '../log.js'
 import { CleanedStretch, type StretchRange } from './cleaned-stretch.js'
@@ -21,6 +22,7 @@ export interface ReplicatedLog {
    * that begins here or later.
    */
   readonly snapshotNeededFrom: Offset
+  readonly removedTombstones?: RemovedTombstones
   /**
    * Appends a batch from a leader, see `Log.append`. The caller has verified both checksums. The log replaces the
    * synced offset in the header by its own. The batch is not copied, because the rest of its buffer consists of batches
@@ -75,6 +77,9 @@ export function replicaLog(log: Log): ReplicatedLog {
     },
     get snapshotNeededFrom() {
       return log.snapshotNeededFrom
+    },
+    get removedTombstones() {
+      return log.tombstones.removed
     },
     append: (batch) => log.append(batch, true),
     setHighWatermark: (offset) => log.setHighWatermark(offset),

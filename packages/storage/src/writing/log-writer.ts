@@ -439,7 +439,10 @@ export class LogWriter {
       syncedOffset,
       epoch: epochs.last,
       logStartOffset,
-      ...(promisedSnapshotNeed !== undefined && { snapshotNeededFrom: promisedSnapshotNeed }),
+      ...(promisedSnapshotNeed !== undefined && {
+        snapshotNeededFrom: promisedSnapshotNeed,
+        tombstones: this.#state.tombstones.stored,
+      }),
       ...announced,
     }
     await writeCheckpoint(fs, directory, checkpoint, crc32)

@@ -1,6 +1,8 @@
-import { crc32 } from '@gomq/protocol/node'
+import { offset } from '@gomq/protocol'
+import { crc32, inflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
+import { replicaLog } from '../../src/replication/replica-log.js'
 import { many, offsetsOf, start, upTo } from '../support/cleanable-log.js'
 
 describe('compaction', () => {
@@ -47,15 +49,17 @@ describe('compaction', () => {
     await put(many(20, (i) => ({ key: `k${i % 10}`, value: i < 10 ? 'value' : '' })))
     await put(many(30, (i) => ({ key: `other${i}` })))
     await clean(2000, 3)
+    await clean(2000, 3)
     expect(await left()).toEqual([3, ...upTo(20).slice(10)])
     await put(many(90, (i) => ({ key: `more${i}` })))
     await clean(9000, 3)
     expect(await left()).toEqual([3, 13])
     await put(many(180, (i) => ({ key: `yet more${i}` })))
     await clean(9000)
+    await clean(9000)
     expect(await left()).toEqual([13])
     await put(many(400, (i) => ({ key: `even more${i}` })))
-    await clean(9000)
+    await clean(14_000)
     expect(await left()).toEqual([])
   })
 
@@ -76,4 +80,86 @@ describe('compaction', () => {
     await createCleaner({ fs: disk.mount(), crc32 }).clean(log, rules({ isCompacted: true }), 1e9)
     expect((await offsetsOf(log)).filter((at) => at < 40)).toEqual([38, 39])
   })
+})
+
+type Started = Awaited<ReturnType<typeof start>>
+
+/** Scrubs with a new cleaner, and returns the remaining offsets of the topic `a`, which ends at `end`. */
+async function scrub({ disk, log, rules }: Started, end: number, changed: Parameters<Started['rules']>[2] = {}) {
+  const cleaner = createCleaner({ fs: disk.mount(), crc32, inflate, keyBytesMax: 2000 })
+  const policy = { filter: 'a', isCompacted: true, tombstoneMs: 5000 }
+  await cleaner.clean(log, rules(policy, 0, { isScrub: true, ...changed }), 1e9)
+  return (await offsetsOf(log)).filter((at) => at < end)
+}
+
+const OTHERS = many(40, () => ({ topic: 'other' }))
+
+describe('an old tombstone', () => {
+  async function withoutValue(): Promise<Started> {
+    const first = await start()
+    await first.put([{ key: 'ann' }, { key: 'ann', value: '' }, ...OTHERS])
+    expect(await scrub(first, 2, { nowMs: 100_000 })).toEqual([1])
+    first.disk.crash()
+    const second = await start(first.disk)
+    expect(await scrub(second, 2, { nowMs: 101_000 })).toEqual([1])
+    await second.log.close()
+    return start(first.disk)
+  }
+
+  test('stays for its time after its value was removed, and the log remembers its removal over a crash', async () => {
+    const started = await withoutValue()
+    expect(await scrub(started, 2, { nowMs: 105_999 })).toEqual([1])
+    expect(replicaLog(started.log).removedTombstones).toEqual({ to: 0, version: 0 })
+    expect(await scrub(started, 2, { nowMs: 106_000 })).toEqual([])
+    expect(replicaLog(started.log).removedTombstones).toEqual({ to: 2, version: 1 })
+    started.disk.crash()
+    expect((await start(started.disk)).log.tombstones.removed.to).toBe(2)
+  })
+
+  test('stays while another broker copies the log below it', async () => {
+    const started = await withoutValue()
+    await replicaLog(started.log).readForMember(offset(0), 1)
+    expect(await scrub(started, 2)).toEqual([1])
+    expect(await scrub(started, 2)).toEqual([])
+  })
+})
+
+test('an erased message takes the older values of its key along, and counts as a removed tombstone', async () => {
+  const started = await start()
+  await started.put([{ key: 'ann' }, ...many(60, (i) => ({ key: `k${i >> 1}` })), { key: 'ann' }, ...OTHERS])
+  const left = await scrub(started, 62, { erased: Float64Array.of(61, 62) })
+  expect(left).toEqual(upTo(30).map((i) => 2 * i + 2))
+  expect(started.log.tombstones.removed.to).toBe(62)
+})
+
+test('compressed batches are compacted, but do not grow on a nearly full disk', async () => {
+  const started = await start()
+  const value = 'text '.repeat(200)
+  await started.put(
+    many(15, (i) => ({ key: `k${i % 5}`, value, isCompressed: true })),
+    5,
+  )
+  await started.put(
+    [
+      { key: 'k0', value: '', isCompressed: true },
+      { key: 'k1', value: value + value },
+    ],
+    2,
+  )
+  await started.put(OTHERS)
+  expect(await scrub(started, 17, { isScrub: false, isDiskLow: true })).toEqual([10, 11, 12, 13, 14, 15, 16])
+  expect(await scrub(started, 17, { nowMs: 2e6 })).toEqual([12, 13, 14, 15, 16])
+  await scrub(started, 17, { nowMs: 2e6 })
+  expect(await scrub(started, 17, { nowMs: 3e6 })).toEqual([12, 13, 14, 16])
+})
+
+test('a cleaner forgets the segments of a log that was emptied', async () => {
+  const { disk, log, put, rules } = await start()
+  const cleaner = createCleaner({ fs: disk.mount(), crc32 })
+  for (const topic of ['b', 'a']) {
+    await replicaLog(log).reset(offset(0))
+    await put([...many(10, () => ({ topic, key: 'k' })), ...OTHERS])
+    await cleaner.clean(log, rules({ filter: 'a', isCompacted: true }), 1e9)
+  }
+  expect((await offsetsOf(log))[0]).toBe(9)
 })

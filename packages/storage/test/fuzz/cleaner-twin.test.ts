@@ -61,6 +61,10 @@ class Program {
   #policies: RetentionPolicy[] = []
   #before = new Map<string, number>()
   #cleanableTo = 0
+  /** When compaction removed each record. */
+  readonly #compactedAtMs = new Map<TwinRecord, number>()
+  /** The time of the turn after the last one that compacted anything; undefined until that turn. */
+  #settledAtMs: number | undefined = 0
 
   constructor(seed: number, counts: Counts) {
     this.#random = new SeededRandom(seed)
@@ -244,8 +248,14 @@ class Program {
       if (!twin.mayBeGone.has(offset) && after.get(offset) !== bytes) throw new Error(`${offset} was lost or changed`)
     for (const [offset, bytes] of after)
       if (before.get(offset) !== bytes) throw new Error(`${offset} came from nowhere`)
+    this.#settledAtMs ??= rules.nowMs
+    const compacted = twin.records.filter(
+      (one) => before.has(one.offset) && !after.has(one.offset) && !twin.isOver(one, rules),
+    )
+    for (const record of compacted) this.#compactedAtMs.set(record, rules.nowMs)
     this.#checkTombstones(before, after, rules)
     if (isFresh) await this.#checkThorough(after, removable, rules, end)
+    if (compacted.length > 0) this.#settledAtMs = undefined
     expect(result.logStartOffset).toBe(this.#log.logStartOffset)
     this.#counts.turns++
     this.#counts.dropped += result.segmentsDropped
@@ -266,6 +276,10 @@ class Program {
       if (records.some((other) => other.offset > record.offset && sameKey(other, record) && after.has(other.offset)))
         continue
       this.#counts.tombstones++
+      expect(this.#log.tombstones.removed.to).toBeGreaterThan(record.offset)
+      for (const [other, atMs] of this.#compactedAtMs)
+        if (other.offset < record.offset && !other.isTombstone && sameKey(other, record))
+          expect(this.#isWithinTombstoneMs(record, atMs, rules), `${record.offset} went too early`).toBe(false)
       const older = records.filter(
         (other) => other.offset < record.offset && sameKey(other, record) && other.isGood && after.has(other.offset),
       )
@@ -288,6 +302,7 @@ class Program {
         record.batch.end <= end &&
         this.#twin.isCompacted(record, rules) &&
         removable.has(record.offset) &&
+        !(record.isTombstone && this.#isWithinTombstoneMs(record, this.#settledAtMs!, rules)) &&
         after.has(record.offset)
       )
         throw new Error(`${record.offset} is still there`)
@@ -297,6 +312,10 @@ class Program {
     await work.begin({ segments, rules })
     const plan = await work.plan({ segments, budgetBytes: 1e9, segmentBytes: SEGMENT_BYTES })
     expect([plan.dropped, plan.groups]).toEqual([[], []])
+  }
+
+  #isWithinTombstoneMs({ topic }: TwinRecord, sinceMs: number, rules: CleaningRules): boolean {
+    return rules.nowMs < sinceMs + this.#twin.policyOf(topic, rules)!.policy.tombstoneMs
   }
 
   /** The bytes of every record in the log, by offset. */

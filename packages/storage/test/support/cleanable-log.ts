@@ -2,6 +2,7 @@ import {
   Attribute,
   BatchBuilder,
   baseOffsetOf,
+  deflatedBatch,
   epoch,
   offset,
   presentRanges,
@@ -10,7 +11,7 @@ import {
   type RetentionPolicy,
   stampLeader,
 } from '@gomq/protocol'
-import { crc32 } from '@gomq/protocol/node'
+import { crc32, deflate } from '@gomq/protocol/node'
 import type { CleaningRules } from '../../src/cleaning/rules.js'
 import type { Log } from '../../src/log.js'
 import type { SimDisk } from '../../src/testing/sim-disk.js'
@@ -26,6 +27,7 @@ export interface Put {
   value?: string
   control?: boolean
   ttlMs?: number
+  isCompressed?: boolean
 }
 
 /** Opens a log with small segments and no cache. `put` appends to it, and `rules` makes rules with one policy. */
@@ -39,7 +41,8 @@ export async function start(disk: SimDisk = simDisk()) {
       for (const { key = null, value = 'x'.repeat(40) } of records.slice(at, at + perBatch))
         builder.append({ timestampDeltaMs: 0, key, value, headers: null })
       const producer = { baseTimestampMs: 0, producerId: producerId(0), producerEpoch: 0, firstSequence: 0 }
-      const batch = builder.finish(producer, crc32)
+      const plain = builder.finish(producer, crc32)
+      const batch = records[at]!.isCompressed ? deflatedBatch(plain, deflate, crc32) : plain
       stampLeader(batch, log.logEndOffset, epoch(1), 1000 + log.logEndOffset)
       log.append(batch)
     }

@@ -31,7 +31,7 @@ export class CompactedMessages {
     groupsAt: ReadonlyMap<number, readonly string[]>,
     nowMs: number,
   ): Generator<readonly string[]> {
-    // The cleaner reads no keys of compressed or expired batches.
+    // The cleaner reads no keys of batches that have expired or cannot be decompressed.
     if (compressionOf(batch) !== Compression.NONE || isExpired(batch, nowMs)) return
     const topic = topicOf(batch)
     const isOld = appendTimeMsOf(batch) + this.#tombstoneMs <= nowMs

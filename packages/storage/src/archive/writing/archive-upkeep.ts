@@ -160,7 +160,10 @@ export class ArchiveUpkeep {
   async #sharedSegments(): Promise<readonly BaseSegment[]> {
     const listed = (await listBases(this.#copy.archived)).at(-1)
     const base = listed && (await this.#readBase(listed))
-    if (base?.storeId !== this.#source.log.storeId) return []
+    const { storeId, tombstones, epochStarts } = this.#source.log
+    if (base?.storeId !== storeId) return []
+    // Another leader may have rebuilt this log since. Then segments of the same name have other content.
+    if (tombstones.removed.to > base.endOffset && epochStarts.at(-1)!.startOffset >= base.endOffset) return []
     const stored = new Set((await listParts(this.#copy.archived)).map(({ key }) => key))
     return base.segments.filter(({ parts }) => parts.every(({ key }) => stored.has(key)))
   }

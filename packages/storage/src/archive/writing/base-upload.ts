@@ -34,6 +34,7 @@ export class BaseUpload {
   async run(): Promise<ArchiveBase> {
     const { log } = this.#source
     const batchesFrom = wholeFrom(log)
+    const { removed } = log.tombstones
     let segments: BaseSegment[] = []
     for (const segment of log.sealedSegments) {
       if (segment.endOffset > batchesFrom) break
@@ -42,6 +43,8 @@ export class BaseUpload {
       if (stored === undefined) segments = []
       else segments.push(stored)
     }
+    // A copied segment may hold a value whose tombstone was gone when its turn came. Unchanged segments are reused.
+    if (log.tombstones.removed !== removed) return this.run()
     const logStartOffset = segments[0]?.baseOffset ?? batchesFrom
     const { snapshotNeededFrom } = log
     const snapshot = await this.#putSnapshot()
@@ -61,6 +64,7 @@ export class BaseUpload {
     const { baseOffset, endOffset, generation, epochStarts } = segment
     const parts: BaseSegment['parts'][0][] = []
     for (let from = baseOffset; from < endOffset; ) {
+      log.tombstones.handleCopied(log.logStartOffset)
       const piece = await readPiece(log, from, endOffset, limits.objectBytes).catch((error) => {
         if (log.logStartOffset < endOffset) throw error
       })

@@ -1,0 +1,89 @@
+import type { Offset } from '@gomq/protocol'
+import { VALUE_REMOVALS_MAX } from '../limits.js'
+
+/**
+ * Values were removed that records from the offset `from` on had replaced. They were gone at `atMs`, ms since 1970,
+ * which is null until the next cleaning turn.
+ */
+export type ValueRemoval = readonly [from: Offset, atMs: number | null]
+
+/** A {@link TombstoneHistory} as the checkpoint stores it. */
+export type StoredTombstones = readonly [removedTo: Offset, valueRemovals: readonly ValueRemoval[]]
+
+/** What keeps tombstones in a compaction pass, besides their age. */
+export interface TombstoneHolds {
+  /** By ascending offset. A tombstone's time counts from the last entry at or below its offset. */
+  readonly valueRemovals: readonly ValueRemoval[]
+  /** Tombstones from this offset on stay, because the log is being copied. */
+  readonly keptFrom: number
+}
+
+/** The tombstones that a log has lost. */
+export interface RemovedTombstones {
+  /** All of them were below this offset. A copy that ends below it may hold keys that were deleted. */
+  readonly to: Offset
+  /** Rises with each removal in this process, even if `to` does not. */
+  readonly version: number
+}
+
+/** What compaction has removed from a log. Its files cannot show that, so each fact is stored before the removal. */
+export class TombstoneHistory {
+  #removed: RemovedTombstones
+  #valueRemovals: readonly ValueRemoval[]
+  #copiedFrom = Number.POSITIVE_INFINITY
+  #copiedBeforeTurnFrom = Number.POSITIVE_INFINITY
+
+  constructor([to, valueRemovals]: StoredTombstones = [0 as Offset, []]) {
+    this.#removed = { to, version: 0 }
+    this.#valueRemovals = valueRemovals
+  }
+
+  get stored(): StoredTombstones {
+    return [this.#removed.to, this.#valueRemovals]
+  }
+  get removed(): RemovedTombstones {
+    return this.#removed
+  }
+  get holds(): TombstoneHolds {
+    const from = Math.min(this.#copiedFrom, this.#copiedBeforeTurnFrom)
+    // Any new version would make a copy that is still below `to` begin again.
+    return { valueRemovals: this.#valueRemovals, keptFrom: from < this.#removed.to ? 0 : from }
+  }
+
+  /** Called when a cleaning turn begins. Only now is it certain that the removals of the last turn are over. */
+  handleTurn(nowMs: number): void {
+    const dated = this.#valueRemovals.map(([from, atMs]) => [from, atMs ?? nowMs] as const)
+    this.#valueRemovals = dated.length > VALUE_REMOVALS_MAX ? withClosestMerged(dated, nowMs) : dated
+    this.#copiedBeforeTurnFrom = this.#copiedFrom
+    this.#copiedFrom = Number.POSITIVE_INFINITY
+  }
+
+  /** Called before values are removed that records from `from` on have replaced. */
+  handleValuesRemoved(from: Offset): void {
+    const earlier = this.#valueRemovals.filter(([offset]) => offset < from)
+    this.#valueRemovals = earlier.at(-1)?.[1] === null ? earlier : [...earlier, [from, null]]
+  }
+
+  /** Called before tombstones below `to` are removed. */
+  handleTombstonesRemoved(to: Offset): void {
+    this.#removed = { to: Math.max(to, this.#removed.to) as Offset, version: this.#removed.version + 1 }
+  }
+
+  /** Assumes the worst of a range that another broker or an earlier release has cleaned. */
+  handleCleanedElsewhere(from: Offset, to: Offset): void {
+    this.handleValuesRemoved(from)
+    this.handleTombstonesRemoved(to)
+  }
+
+  /** Called when committed batches are read for a broker that catches up, or for the archive. */
+  handleCopied(from: Offset): void {
+    this.#copiedFrom = Math.min(this.#copiedFrom, from)
+  }
+}
+
+/** Gives one entry the later time of the next one, where that delays tombstones by the smallest share of their age. */
+function withClosestMerged(removals: readonly (readonly [Offset, number])[], nowMs: number): ValueRemoval[] {
+  const delays = removals.slice(2).map(([, atMs], i) => (atMs - removals[i]![1]) / Math.max(1, nowMs - removals[i]![1]))
+  const at = 1 + delays.indexOf(Math.min(...delays))
+  return removals.toSpliced(at, 2, [removals[at]![0], removals[at + 1]![1]])
+}
