@@ -55,6 +55,8 @@ export interface ReplicaLog {
    * here or later.
    */
   readonly snapshotNeededFrom: Offset
+  /** Compaction has removed tombstones below `to`; none by default. `version` changes with each removal. */
+  readonly removedTombstones?: { readonly to: Offset; readonly version: number }
   /** Appends a batch of the leader unchanged. It must follow the last one without a gap. */
   append(batch: Uint8Array): void
   /** The offset can only rise, up to `syncedOffset`. */

@@ -11,4 +11,5 @@ export type LogView = Pick<
   | 'logEndOffset'
   | 'epochStarts'
   | 'snapshotNeededFrom'
+  | 'removedTombstones'
 >

@@ -39,6 +39,10 @@ export class MemberProgress {
   /** Why no publish can commit; sent to the member with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
+  /** The version of the log's removed tombstones when the member's log was last known to need none of them. */
+  #tombstonesVersion: number | undefined
+  /** Whether this link only empties the member's log. */
+  #isEmptying = false
   #next: Offset = 0 as Offset
   #isReading = false
   #inFlight: { readonly end: Offset; readonly bytes: number }[] = []
@@ -178,6 +182,7 @@ export class MemberProgress {
     // nothing, and begins again.
     const hasLess = welcome.logEndOffset < this.#synced || alignment.offset < this.#synced
     if (hasLess && !counts) {
+      this.#tombstonesVersion = undefined
       this.#synced = 0 as Offset
       this.#hasConfirmed = false
     } else if (hasLess)
@@ -185,6 +190,17 @@ export class MemberProgress {
     if (counts && (alignment.kind === 'reset' || alignment.offset < this.#log.highWatermark))
       return `the log of ${welcome.id} fits only up to ${alignment.offset}, below what has committed, ${this.#log.highWatermark}, though it is in sync`
     const { kind, offset } = alignment
+    // A member that has committed more than `offset` gets the cut, which it refuses (R24).
+    const keepsRecords = kind === 'cut' && offset > welcome.logStartOffset && offset >= welcome.highWatermark
+    this.#isEmptying = !counts && keepsRecords && this.#missesTombstones(offset)
+    if (this.#isEmptying) {
+      // No member empties its log to an offset below its high watermark, unless it is being filled. So the log first
+      // moves up, and the next link moves it to the start.
+      this.#state = 'aligning'
+      this.send({ kind: 'reset', offset: this.#log.removedTombstones!.to })
+      return undefined
+    }
+    this.#tombstonesVersion = this.#log.removedTombstones?.version
     // The member can rebuild its state from its own log if it has applied everything below its log start, or if the log
     // is sent from offset 0. Otherwise it needs a snapshot.
     const hasState = kind === 'cut' ? welcome.appliedOffset >= welcome.logStartOffset : offset === 0
@@ -209,6 +225,10 @@ export class MemberProgress {
       return false
     }
     if (this.#state === 'aligning') {
+      if (this.#isEmptying) {
+        this.close()
+        return false
+      }
       if (this.#needsSnapshot) {
         this.#state = 'snapshot'
         this.#emit({ kind: 'openSnapshot', link: this.#link! })
@@ -240,13 +260,14 @@ export class MemberProgress {
 
   /**
    * Sends the member a piece of the log. If the cleaner has meanwhile removed control records that the member needs,
-   * the member needs a snapshot, and the link must be closed.
+   * the member needs a snapshot, and the link must be closed. So it must if the member has missed a tombstone.
    * @returns whether the link can continue
    */
   handleLogRead(piece: LogPiece): boolean {
     this.#isReading = false
     const { snapshotNeededFrom } = this.#log
     if (this.#next < snapshotNeededFrom && this.#snapshotBegin < snapshotNeededFrom) return false
+    if (this.#missesTombstones(this.#next)) return false
     const { batches, nextOffset, cleaned } = piece
     if (cleaned !== undefined) {
       this.#cleanedEnd = this.#cleanedUntil = cleaned.endOffset
@@ -299,6 +320,12 @@ export class MemberProgress {
   /** Sends a message over the link, if it is open. */
   send(message: ReplicaMessage): void {
     if (this.#link !== undefined) this.#emit({ kind: 'send', link: this.#link, message })
+  }
+
+  /** Whether a copy that ends at `offset` may hold a value whose tombstone this log can no longer send (R21). */
+  #missesTombstones(offset: Offset): boolean {
+    const removed = this.#log.removedTombstones
+    return removed !== undefined && offset < removed.to && removed.version !== this.#tombstonesVersion
   }
 
   #append(batches: readonly Uint8Array[]): void {
