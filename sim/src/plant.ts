@@ -43,7 +43,7 @@ export const PLANTS = [
  * own records before they are synced. A broker accepts leaders of older epochs. A candidate uses an outdated in-sync
  * set. The in-sync set shrinks to one copy. A new disk has the identity of the lost one. Logs are compared only by
  * their length, or cut at their high watermark. Every broker may be elected. The coordinator does not store the marks
- * of copies, so that an older copy can lead.
+ * of copies, so that an older copy can lead. A leader does not know that it has removed tombstones.
  */
 export const CLUSTER_PLANTS = [
   'early-confirmations',
@@ -56,6 +56,7 @@ export const CLUSTER_PLANTS = [
   'wide-truncation',
   'unclean-election',
   'forgotten-marks',
+  'forgotten-tombstones',
 ] as const
 
 /**

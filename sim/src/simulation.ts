@@ -11,6 +11,7 @@ import { Publisher } from './clients/publisher.js'
 import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
+import { LongAbsence } from './cluster/long-absence.js'
 import { Upgrade } from './cluster/upgrade.js'
 import { Witness } from './cluster/witness.js'
 import { isReminder } from './delays/reminder-value.js'
@@ -302,6 +303,8 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
     checkEnds(office.history, report)
     checkPublished(office.history, history.readBack, report)
   }
+  if (site instanceof Cluster && isGoverned && (plant === null || plant === 'forgotten-tombstones'))
+    await new LongAbsence(world, site, run).play()
   return result()
 }
 

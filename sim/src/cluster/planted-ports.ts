@@ -17,10 +17,11 @@ export interface Planted {
 
 /**
  * The log that a broker's replication uses, with the planted bug. Either a new disk has the identity of the lost disk,
- * or a leader reports written records as synced.
+ * or a leader forgets removed tombstones, or reports written records as synced.
  */
 export function plantedLog(replicated: ReplicaLog, { plant, id, log, isLeading }: Planted): ReplicaLog {
   if (plant === 'kept-identity') return Object.create(replicated, { storeId: { value: id } })
+  if (plant === 'forgotten-tombstones') return Object.create(replicated, { removedTombstones: { value: undefined } })
   if (plant !== 'unsynced-leader') return replicated
   const lies: PropertyDescriptorMap & ThisType<ReplicaLog> = {
     syncedOffset: { get: () => (isLeading() ? log.writtenOffset : log.syncedOffset) },
