@@ -56,6 +56,8 @@ export interface EngineOptions {
   /** Ranges of offsets that the log has skipped, ascending; none by default. */
   readonly skippedOffsets?: readonly SkippedOffsets[]
   readonly lastAppendTimeMs: number
+  /** No batch gets an earlier append time than this, ms since 1970; 0 by default. */
+  readonly appendTimeMsMin?: number
   /** Runs of the log, by which reconnecting clients recognize it; none by default. */
   readonly logRuns?: readonly LogRun[]
   readonly outbox: Outbox

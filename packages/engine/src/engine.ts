@@ -126,7 +126,8 @@ export class Engine extends DeprecatedEngineMethods {
 
   constructor(options: EngineOptions) {
     super()
-    const { outbox, crc32, inflate, epoch, logStartOffset, logEndOffset, lastAppendTimeMs } = options
+    const { outbox, crc32, inflate, epoch, logStartOffset, logEndOffset } = options
+    const lastAppendTimeMs = Math.max(options.lastAppendTimeMs, options.appendTimeMsMin ?? 0)
     const connections = new Connections()
     const state = options.state ?? new CommittedState()
     const turns = new Turns(outbox)

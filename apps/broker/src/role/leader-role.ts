@@ -221,6 +221,8 @@ export function makeLeaderRole(
     groupsBufferBytesMax: memory.groupsBufferBytesMax,
   }
   const { logStartOffset, logEndOffset, skippedOffsets, lastAppendTimeMs } = log
+  // A scrub may have removed the newest batches here. A follower that still has them accepts no earlier time.
+  const isEndCleaned = cluster !== undefined && logEndOffset > 0 && log.snapshotNeededFrom >= logEndOffset
   const engine: LeaderRoleOptions['engine'] = {
     brokerId,
     brokerVersion,
@@ -237,6 +239,7 @@ export function makeLeaderRole(
     logEndOffset,
     skippedOffsets,
     lastAppendTimeMs,
+    ...(isEndCleaned && { appendTimeMsMin: scheduler.nowMs() }),
     logRuns,
     state,
     readableLevel: () => events.readableLevel(),
