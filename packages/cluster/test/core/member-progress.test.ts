@@ -1,6 +1,6 @@
 import type { Offset } from '@gomq/protocol'
 import { expect, it, vi } from 'vitest'
-import { cluster } from './support/small-cluster.js'
+import { cluster } from '../support/small-cluster.js'
 
 /** A follower returns after it has missed some messages. `remove` makes the leader lose a tombstone among them. */
 async function returning() {
