@@ -80,6 +80,7 @@ test("the README's lines subscribe and publish in the container", async () => {
   // `-it` needs a terminal.
   const inTerminal = (command: string) => ['--quiet', '--return', '--command', command, '/dev/null']
   await compose('up', '--detach')
+  await (await connected([HOST_URLS[0]!])).close()
   const subscriber = spawn('script', inTerminal(sub))
   onTestFinished(() => void subscriber.kill())
   let printed = ''
