@@ -76,6 +76,8 @@ export interface BrokerOptions extends TableLimits {
   readonly notesBytesMax?: number | undefined
   /** Memory that the process may use; no limit by default. The limits of the tables follow from it. */
   readonly memoryBytes?: number | undefined
+  /** For an embedded broker: whether the group member with this key runs in the broker's process. */
+  readonly isLocalMember?: ((key: number) => boolean) | undefined
   /** For tests: limits that make small groups behave like large ones. */
   readonly groupLimits?: {
     readonly groupMessagesPerTurn?: number

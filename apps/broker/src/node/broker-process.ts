@@ -47,6 +47,8 @@ const GROUP_MODE = 0o640
 export interface BrokerParts {
   /** Whether the native port serves the admin API to this machine, although there is no HTTP address. */
   readonly hasAdmin?: boolean
+  /** For an embedded broker: whether the group member with this key runs in the broker's process. */
+  readonly isLocalMember?: ((key: number) => boolean) | undefined
   readonly fs?: FileSystem
   readonly authorizer?: Authorizer
   readonly scheduler?: Scheduler
@@ -177,6 +179,7 @@ export class BrokerProcess {
         ...(parts.droppedLogLines !== undefined && { droppedLogLines: parts.droppedLogLines() }),
       }),
       ...(parts.authorizer !== undefined && { authorizer: parts.authorizer }),
+      isLocalMember: parts.isLocalMember,
       authentication,
       onFailure,
     })

@@ -1,4 +1,4 @@
-import { setImmediate } from '@gomq/protocol/node/internal'
+import { localMembers, setImmediate } from '@gomq/protocol/node/internal'
 import { BrokerProcess } from './broker-process.js'
 import { loadConfiguration } from './configuration/load-configuration.js'
 import { type Endpoint, formatEndpoint } from './configuration/values.js'
@@ -61,7 +61,10 @@ export async function startBroker(options: EmbeddedBrokerOptions): Promise<Embed
     { environment: {}, readFile: () => '', memoryBytes: memoryLimit() },
   )
   const { log } = createStderrLogger(configuration)
-  const running = await BrokerProcess.start(configuration, log, onFailure, { hasAdmin: options.http === undefined })
+  const running = await BrokerProcess.start(configuration, log, onFailure, {
+    isLocalMember: (key) => localMembers().has(key),
+    hasAdmin: options.http === undefined,
+  })
   const urlOf = <E extends Endpoint | undefined>(scheme: string, endpoint: E) =>
     endpoint && `${scheme}${running.isSecure ? 's' : ''}://${formatEndpoint(endpoint)}`
   return {

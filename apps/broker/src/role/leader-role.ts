@@ -232,6 +232,8 @@ export function makeLeaderRole(
     random,
     nextRun: options.nextRun,
     readCron: options.readCron,
+    // In a cluster, a worker survives the end of its broker's leadership.
+    isLocalMember: cluster === undefined ? options.isLocalMember : undefined,
     isClockMoved: scheduler.isMoved,
     limits: { messageBytesMax, subscriptionsPerClientMax, ...tables, ...options.groupLimits },
     durability: cluster === undefined ? 'synced' : 'replicated',

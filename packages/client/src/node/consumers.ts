@@ -1,4 +1,5 @@
 import { isOfQueue } from '@gomq/protocol/internal'
+import { localMembers } from '@gomq/protocol/node/internal'
 import type { Membership } from '../session/groups/membership.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import { abortError, onAbort, withSignal } from './abort.js'
@@ -13,6 +14,8 @@ import { warnOnce } from './options/option-rules.js'
 import type { SubscribeOptions } from './options/options.js'
 import type { SettingWarnings } from './queues/setting-warnings.js'
 import { Subscription, type SubscriptionOwner } from './subscribing/subscription.js'
+
+const endedMembers = new FinalizationRegistry<number>((key) => localMembers().delete(key))
 
 /** What subscriptions need from their client, besides its connection. */
 export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
@@ -131,6 +134,8 @@ export class Consumers {
         this.#driver.clock.nowMs(),
       )
       subscription[internal.attach](membership)
+      localMembers().add(membership.key)
+      endedMembers.register(membership, membership.key)
     })
     await untilAborted(subscription, joining, signal, () => void leave(membership))
     const { filters: topics = [], deadLetterTopic = '' } = subscription.settings ?? {}

@@ -69,7 +69,7 @@ export class TcpTransport implements Transport {
           ),
         ),
       )
-      server.listen(port, host, resolve)
+      server.listen({ port, host, exclusive: true }, resolve)
     })
   }
 

@@ -1,4 +1,5 @@
 import type { EngineContext } from '../engine-context.js'
+import { holderRecordsAfterOutage } from '../groups/holders/outage-records.js'
 import type { Idling } from '../groups/idling.js'
 import { RECORDS_PER_BATCH, UPTIME_NOTE_MS_MAX, UPTIME_NOTE_MS_MIN } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -45,14 +46,14 @@ export class Uptime implements Timed {
    * @param onCommitted  called when all have committed
    */
   start(first: ControlRecord, nowMs: number, onCommitted: () => void): void {
-    const { queue, options } = this.#context
+    const { queue, options, state } = this.#context
     const fromMs = options.lastAppendTimeMs
     this.#startedMs = nowMs
     this.#nextMs = nowMs + UPTIME_NOTE_MS_MIN
-    const records =
-      nowMs - fromMs < OUTAGE_MS_MIN
-        ? []
-        : [...this.#sessions.recordsAfterOutage(fromMs, nowMs), ...this.#groups.recordsAfterOutage(fromMs, nowMs)]
+    const downMs = nowMs - fromMs < OUTAGE_MS_MIN ? 0 : Math.ceil(nowMs - fromMs)
+    const timers =
+      downMs === 0 ? [] : [this.#sessions, this.#groups].flatMap((each) => [...each.recordsAfterOutage(fromMs, nowMs)])
+    const records = [...timers, ...holderRecordsAfterOutage(state, fromMs, downMs)]
     if (records.length > 0) this.#append([first, ...records], fromMs)
     queue.appendControl([records.length > 0 ? NOTE : first], nowMs, onCommitted)
   }
@@ -74,17 +75,24 @@ export class Uptime implements Timed {
     const idle = this.#groups.takeRecords(nowMs, isWorth)
     if (idle.length > 0) return this.#append(idle, nowMs)
     const { firstExpiryMs } = this.#sessions
-    if (firstExpiryMs === undefined && !this.#groups.awaitsTopic(nowMs)) return
+    if (firstExpiryMs === undefined && !this.#groups.awaitsTopic(nowMs) && !this.#hasLeases()) return
     const leftMs = (firstExpiryMs ?? Number.POSITIVE_INFINITY) - nowMs
     if (isWorth(nowMs - this.#context.queue.lastAppendMs, leftMs)) this.#append([NOTE], nowMs)
+  }
+
+  /** Whether HTTP workers hold messages. Their leases can last for hours. */
+  #hasLeases(): boolean {
+    const { groups, taken } = this.#context.state
+    return [...groups.values()].some(({ name }) => taken.of(name)?.leases.size)
   }
 
   #append(records: readonly ControlRecord[], atMs: number): void {
     let batch: ControlRecord[] = []
     for (const [at, record] of records.entries()) {
       batch.push(record)
-      // The settings of a group may be large.
-      if (record.kind !== 'group' && batch.length < RECORDS_PER_BATCH && at < records.length - 1) continue
+      // The settings and the leases of a group may be large.
+      const isLarge = record.kind === 'group' || record.kind === 'groupProgress'
+      if (!isLarge && batch.length < RECORDS_PER_BATCH && at < records.length - 1) continue
       this.#context.queue.appendControl(batch, atMs)
       batch = []
     }

@@ -98,7 +98,7 @@ export class HttpEndpoints {
    * @throws Error  see {@link listen}
    */
   async listenPlain(endpoint: Endpoint): Promise<void> {
-    await this.#server.listen(endpoint)
+    await this.#server.listen({ ...endpoint, exclusive: true })
   }
 
   /** Makes the server ready for {@link take}, if it listens nowhere. */

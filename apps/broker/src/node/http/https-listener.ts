@@ -63,7 +63,7 @@ export class HttpsListener {
   listen(endpoint: Endpoint): Promise<void> {
     return new Promise((resolve, reject) => {
       this.server.once('error', reject)
-      this.server.listen(endpoint, () => {
+      this.server.listen({ ...endpoint, exclusive: true }, () => {
         this.server.off('error', reject)
         // The HTTP server may never listen itself. This event makes it track its connections anyway, which it needs for
         // time limits and to find idle connections.

@@ -48,7 +48,8 @@ export class TcpListener {
     const { flag, endpoint, log } = this.#options
     const server = this.#server
     await listenOn(flag, endpoint, async () => {
-      server.listen({ ...endpoint, backlog: BACKLOG })
+      // Under `node:cluster`, the brokers of all processes would otherwise share one port.
+      server.listen({ ...endpoint, exclusive: true, backlog: BACKLOG })
       await once(server, 'listening')
     })
     server.on('error', (error) => log.error({ err: error }, 'the TCP listener has an error'))

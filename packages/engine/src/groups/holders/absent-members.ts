@@ -19,6 +19,9 @@ export interface Takeover {
 /** The key that stands for the members of a leader that has stored no roster. */
 const ANYONE = -1
 
+/** How often a wait is stored. The next leader takes the time since the last record for downtime, and adds it. */
+const NOTES_PER_WAIT = 60
+
 /**
  * The members of earlier leaders that have not joined this one. At first the group is _unsure_, and hands out nothing.
  * If members are still absent at `returnUntilMs`, it holds back what they may have, and goes on with the rest.
@@ -30,6 +33,8 @@ export class AbsentMembers {
   readonly #takeover: Takeover | undefined
   readonly #keptMs: number
   #isHoldingBack = false
+  /** When the wait is stored again. */
+  #noteMs = Number.POSITIVE_INFINITY
   /** Messages that a returned member has given up. The earlier leader may have passed them on to an absent one. */
   readonly #givenUp = new Set<number>()
 
@@ -49,7 +54,8 @@ export class AbsentMembers {
   /** When {@link review} must be called; infinity: no member is awaited. */
   nextMs(nowMs: number): number {
     if (this.entries.size > 0 && nowMs < this.returnUntilMs) return this.returnUntilMs
-    for (const entry of this.entries.values()) if (nowMs < this.#untilMsOf(entry)) return this.#untilMsOf(entry)
+    for (const entry of this.entries.values())
+      if (nowMs < this.#untilMsOf(entry)) return Math.min(this.#untilMsOf(entry), this.#noteMs)
     return Number.POSITIVE_INFINITY
   }
 
@@ -87,6 +93,7 @@ export class AbsentMembers {
     const { nowMs } = clock
     if (!this.areAwaited(nowMs)) return this.#end(messages, roster)
     if (this.#isHoldingBack) {
+      if (nowMs >= this.#noteMs) this.#storeWait(roster, nowMs)
       for (const offset of this.#givenUp)
         if (messages.holdBack(offset) || !messages.leases.has(offset)) this.#givenUp.delete(offset)
     } else if (nowMs >= this.returnUntilMs && messages.ready.inheritUnrecorded())
@@ -106,7 +113,12 @@ export class AbsentMembers {
     for (const [offset] of group.waiting)
       yield void (messages.attempts.waitOf(offset)!.dueMs <= clock.nowMs && messages.holdBack(offset))
     this.#isHoldingBack = true
-    // The next leader must not begin the wait again.
+    this.#storeWait(roster, clock.nowMs)
+  }
+
+  /** The next leader must not begin the wait again. */
+  #storeWait(roster: Roster, nowMs: number): void {
+    this.#noteMs = nowMs + this.#keptMs / NOTES_PER_WAIT
     for (const [key, entry] of this.entries) roster.set(key, { ...entry, untilMs: this.#untilMsOf(entry) })
   }
 

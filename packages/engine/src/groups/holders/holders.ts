@@ -64,6 +64,7 @@ export class Holders {
     const rosterPort = {
       name,
       needRecord,
+      isLocal: context.options.isLocalMember,
       nowMs: () => context.delivery.nowMs,
       hasAbsent: () => this.absent.entries.size > 0,
       handleStored: (members: readonly Member[]) => {

@@ -1,7 +1,13 @@
 import { baseOffsetOf, nextOffsetOf, OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { GROUP_AHEAD_MIN, GROUP_CLAIMED_MAX } from '../../limits.js'
-import { type RosterEntry, type RosterRecord, type StoredRoster, storedMembers } from '../../state/groups/rosters.js'
+import {
+  ENDS_WITH_BROKER,
+  type RosterEntry,
+  type RosterRecord,
+  type StoredRoster,
+  storedMembers,
+} from '../../state/groups/rosters.js'
 import type { Member } from '../members/member.js'
 
 /** Milliseconds after which an `aheadMax` that is far too high is lowered. */
@@ -11,6 +17,8 @@ const LOWER_AFTER_MS = 10_000
 export interface RosterPort {
   readonly name: string
   nowMs(): number
+  /** See `EngineOptions.isLocalMember`. */
+  readonly isLocal?: ((key: number) => boolean) | undefined
   /** Whether members of an earlier leader are still awaited. */
   hasAbsent(): boolean
   /** Asks for a progress record. */
@@ -55,7 +63,7 @@ export class Roster {
   add(member: Member): void {
     const { key, firstHandout } = member
     if (key === undefined) return
-    const entry = { untilMs: 0, firstHandout }
+    const entry = { untilMs: this.#port.isLocal?.(key) ? ENDS_WITH_BROKER : 0, firstHandout }
     this.#isWhole ??= true
     this.set(key, entry)
     this.#connected.set(key, entry)

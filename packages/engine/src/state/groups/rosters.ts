@@ -2,6 +2,9 @@ import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 
+/** The `untilMs` of a connected member that runs in the process of its broker, and so cannot survive a crash. */
+export const ENDS_WITH_BROKER = 2
+
 /** What the next leader must know of a member. */
 export interface RosterEntry {
   /** When the member loses its messages unless it has joined again, ms since 1970; 0: it is connected. */

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest'
+import { texts } from '../../support/group-bench.js'
+import { TakingBench } from '../../support/taking-bench.js'
+
+class Bench extends TakingBench {
+  constructor(isLocalMember?: (key: number) => boolean) {
+    super({}, { groupReturnMs: 2_000, options: { isLocalMember } })
+    this.silentMs = 0
+    this.publishFrom('jobs/a', ['job'])
+  }
+
+  work(id: number): void {
+    this.join(id, 'g', { member: id, consumer: 'worker' })
+    this.commitAll()
+  }
+
+  /** Two outages, so that the second leader needs what the first has stored. */
+  stopForHours(): void {
+    for (let i = 0; i < 2; i++) {
+      this.engine.shutdown(this.nowMs)
+      this.commitAll()
+      this.nowMs += 3_600_000
+      this.crash()
+    }
+  }
+
+  /** What a new member gets in each of these spans of time. */
+  handedWithin(...spans: number[]): string[][] {
+    this.work(9)
+    return spans.map((ms) => {
+      this.pass(ms)
+      return texts(this.takeHanded(9))
+    })
+  }
+}
+
+test("a broker's downtime does not count against the time in which a member may return", () => {
+  const bench = new Bench()
+  bench.work(1)
+  bench.stopForHours()
+  expect(bench.handedWithin(29_000, 2_000)).toEqual([[], ['job']])
+})
+
+test("an HTTP worker keeps the rest of its lease over a broker's downtime, and no more", () => {
+  const bench = new Bench()
+  bench.takeNow({ leaseMs: 20_000 })
+  bench.pass(10_000)
+  bench.stopForHours()
+  expect(bench.handedWithin(9_000, 3_000)).toEqual([[], ['job']])
+})
+
+test('an HTTP worker can finish its message after an outage', () => {
+  const bench = new Bench()
+  const items = bench.takeNow({ leaseMs: 20_000 })
+  bench.stopForHours()
+  expect([bench.handedWithin(15_000), bench.finish(items)]).toEqual([[[]], ['ok']])
+})
+
+test.for([
+  [2, ['job']],
+  [1, []],
+] as const)('if %i of 2 workers have died with their embedded broker, it soon hands out %j', ([count, handed]) => {
+  let joins = 0
+  const bench = new Bench(() => ++joins > 2 - count)
+  bench.work(1)
+  bench.work(2)
+  bench.pass(5_000)
+  bench.crash()
+  expect(bench.handedWithin(1_900, 300)).toEqual([[], handed])
+})
