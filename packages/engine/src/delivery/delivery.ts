@@ -206,6 +206,8 @@ export class Delivery {
   pump(subscription: Subscription): void {
     this.holds.look(subscription, this.nowMs)
     if (subscription.state !== 'catchingUp' || subscription.readToken !== 0 || subscription.isSearching) return
+    // First, because this warns: a client with as many gaps grants no more credit.
+    const isFull = this.#isFull(subscription)
     if (subscription.connection.isBlocked || !subscription.hasCredit)
       return this.#offsetSkipper.sendMissed(subscription)
     this.#skipAhead(subscription)
@@ -214,7 +216,7 @@ export class Delivery {
       return this.searches.find(subscription, this.nowMs, () => this.pump(subscription))
     if (position >= this.#highWatermark) return this.#becomeTailing(subscription)
     const redelivers = position < resumeAt
-    if (!redelivers && this.#isFull(subscription)) return this.#offsetSkipper.sendMissed(subscription)
+    if (!redelivers && isFull) return this.#offsetSkipper.sendMissed(subscription)
     const token = this.#nextToken++
     subscription.readToken = token
     this.#reads.set(token, subscription)

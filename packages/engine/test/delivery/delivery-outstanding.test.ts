@@ -28,3 +28,15 @@ test('a SUBSCRIBE is answered with an error if its subscription is removed befor
     { type: PacketType.UNSUBACK, requestId: forgotten },
   ])
 })
+
+test('a stall is reported even if the acknowledgements arrive after the credit is used up', () => {
+  const bench = connected()
+  const count = 2 * OUTSTANDING_RANGES_MAX + 2_000
+  bench.subscribe(1, 1, ['a'], { name: 'd', messages: count })
+  for (let i = 0; i <= count; i += 1_000) bench.publishFrom('a', Array(1_000).fill('x'))
+  const ranges = bench.takeDelivered(1).flatMap(({ offset }, i) => (i % 2 === 0 ? [offset, offset + 1] : []))
+  expect([ranges.length, bench.stalls]).toEqual([count, []])
+  while (ranges.length > 0)
+    bench.request(1, { type: PacketType.ACK, requestId: 0, subscriptionId: 1, ranges: ranges.splice(0, 2_000) })
+  expect(bench.stalls).toEqual(['d'])
+})

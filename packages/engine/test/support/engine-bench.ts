@@ -122,6 +122,8 @@ export class EngineBench {
   readonly #options: Partial<EngineOptions> | undefined
   readonly #readableLevel: (() => ReadableLevel) | undefined
   readonly #groupMessagesPerTurn: number | undefined
+  /** The subscriptions of which the engine has warned that they get nothing more. */
+  readonly stalls: string[] = []
   readonly #groupReturnMs: number
   readonly #backlogLimits: BacklogLimits | undefined
   readonly #messageBytesMax: number
@@ -636,6 +638,7 @@ export class EngineBench {
         tableOverLimit: ({ option }) => void this.tableWarnings.push(option),
         jobsMeasured: (_, what, value) => void this.measures.push(`${what} ${value}`),
         idsNearLimit: (ids) => void this.idWarnings.push(ids),
+        stalled: (_, name) => void this.stalls.push(name),
         wake: () => void this.wakes++,
         wakeLater: () => {
           this.isLaterAsked = true
