@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
@@ -10,6 +11,7 @@ import type { Server, Usage } from '../systems/system.js'
 import { processesOfGroup, usageOf } from './process-usage.js'
 
 const READY_MS_MAX = 120_000
+const OUTPUT = 'bench-output'
 const STOP_MS_MAX = 20_000
 
 /** How to start a server in its own data directory. */
@@ -31,17 +33,17 @@ export interface Launch {
 /** A measured server. It has its own process group, and a data directory that is removed when it stops. */
 export class ServerProcess implements Server {
   readonly address: string
-  readonly #child: ChildProcess
+  #child: ChildProcess
+  readonly #launch: Launch
   readonly #directory: string
   readonly #pids: readonly number[]
-  readonly #isProfiled: boolean
 
-  private constructor(child: ChildProcess, address: string, directory: string, isProfiled: boolean) {
+  private constructor(child: ChildProcess, address: string, directory: string, launch: Launch) {
     this.#child = child
     this.address = address
     this.#directory = directory
     this.#pids = processesOfGroup(child.pid!)
-    this.#isProfiled = isProfiled
+    this.#launch = launch
   }
 
   /** @throws Error  if the server exits or is not ready in two minutes; the message has the end of its output */
@@ -50,19 +52,10 @@ export class ServerProcess implements Server {
     launchIn: (directory: string) => Launch | Promise<Launch>,
   ): Promise<ServerProcess> {
     const directory = mkdtempSync(join(workDirectory, 'data-'))
-    const { command, args, env, ready, addressOf, isProfiled = false } = await launchIn(directory)
-    const output = join(directory, 'bench-output')
-    const fd = openSync(output, 'a')
-    const child = spawn(command, args, {
-      stdio: ['ignore', fd, fd],
-      env: { ...process.env, ...env },
-      cwd: directory,
-      detached: true,
-    })
-    closeSync(fd)
-    const endGroup = () => killGroup(child, 'SIGKILL')
-    process.once('exit', endGroup)
-    child.once('exit', () => process.removeListener('exit', endGroup))
+    const launch = await launchIn(directory)
+    const { command, ready, addressOf } = launch
+    const output = join(directory, OUTPUT)
+    const child = spawnIn(directory, launch)
     let failure: string | undefined
     child.once('error', (error) => (failure = error.message))
     child.once('exit', (code, signal) => (failure ??= `it ended with ${signal ?? `code ${code}`}`))
@@ -70,11 +63,11 @@ export class ServerProcess implements Server {
     for (;;) {
       const address = typeof ready === 'number' ? await listening(ready) : ready.exec(readFileSync(output, 'utf8'))?.[1]
       if (failure === undefined && address !== undefined)
-        return new ServerProcess(child, addressOf?.(address) ?? address, directory, isProfiled)
+        return new ServerProcess(child, addressOf?.(address) ?? address, directory, launch)
       if (failure === undefined && performance.now() > endMs) failure = 'it does not come up'
       if (failure !== undefined) {
         const said = readFileSync(output, 'utf8').slice(-2000)
-        endGroup()
+        killGroup(child, 'SIGKILL')
         rmSync(directory, { recursive: true, force: true })
         throw new Error(`${command}: ${failure}\n${said}`)
       }
@@ -104,7 +97,7 @@ export class ServerProcess implements Server {
   }
 
   get profiler(): Server['profiler'] {
-    if (!this.#isProfiled) return undefined
+    if (!this.#launch.isProfiled) return undefined
     const toggle = () => void this.#child.kill(PROFILE_SIGNAL)
     return {
       start: toggle,
@@ -119,6 +112,12 @@ export class ServerProcess implements Server {
     return usageOf(this.#pids)
   }
 
+  async crash(): Promise<void> {
+    killGroup(this.#child, 'SIGKILL')
+    await once(this.#child, 'exit')
+    this.#child = spawnIn(this.#directory, this.#launch)
+  }
+
   async stop(): Promise<void> {
     const gone = new Promise((resolve) => this.#child.once('exit', resolve))
     const isGone = this.#child.exitCode !== null || this.#child.signalCode !== null
@@ -130,6 +129,20 @@ export class ServerProcess implements Server {
     }
     rmSync(this.#directory, { recursive: true, force: true, maxRetries: 3 })
   }
+}
+
+function spawnIn(directory: string, { command, args, env }: Launch): ChildProcess {
+  const fd = openSync(join(directory, OUTPUT), 'a')
+  const child = spawn(command, args, {
+    stdio: ['ignore', fd, fd],
+    env: { ...process.env, ...env },
+    cwd: directory,
+    detached: true,
+  })
+  closeSync(fd)
+  const endGroup = () => killGroup(child, 'SIGKILL')
+  process.once('exit', endGroup)
+  return child.once('exit', () => process.removeListener('exit', endGroup))
 }
 
 function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {

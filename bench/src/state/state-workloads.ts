@@ -7,6 +7,7 @@ import { jobs } from './jobs.js'
 import { memory } from './memory.js'
 import { pauses } from './pauses.js'
 import { queueLists } from './queue-lists.js'
+import { recovery } from './recovery.js'
 import { restart } from './restart.js'
 import { sessions } from './sessions.js'
 import { snapshotPauses } from './snapshot-pauses.js'
@@ -19,6 +20,7 @@ import { writeAmplification } from './write-amplification.js'
 /** Workloads about the broker's state. Each has its own table, and runs only if it is named. */
 export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) => Promise<Row[]>>> = {
   restart,
+  recovery,
   'backlog-start': backlogStart,
   'snapshot-pauses': snapshotPauses,
   pauses,

@@ -50,7 +50,7 @@ async function startCluster(workDirectory: string, isHidden: boolean): Promise<S
     const addresses = (await Promise.all(brokers)).map(({ address }) => address)
     const leader = await allInSync(httpPorts)
     group.address = isHidden ? addresses[(leader + 1) % BROKERS]! : addresses.join(',')
-    return group
+    return Object.assign(group, { crash: async () => (await brokers[leader]!).crash() })
   } catch (error) {
     await group.stop()
     throw error

@@ -56,6 +56,8 @@ export interface Server {
   readonly storedBytes?: number
   /** Profiles the server's event loop between the two calls; undefined unless the server was started for that. */
   readonly profiler?: { start(): void; stop(): Promise<LoopProfile> } | undefined
+  /** Kills the process, or a cluster's leader, and starts it again with its data. Does not wait until it is ready. */
+  crash?(): Promise<void>
   /** Ends the processes and removes their data. */
   stop(): Promise<void>
 }
