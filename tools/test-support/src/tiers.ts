@@ -1,3 +1,5 @@
+import { SLOW_FILES } from './slow-files.js'
+
 /** The tiers of tests, which `npm test`, `npm run test:full` and `npm run test:nightly` run. */
 export const TIERS = ['quick', 'full', 'nightly'] as const
 
@@ -14,5 +16,6 @@ const FOLDERS: readonly (readonly [RegExp, Tier])[] = [
 
 /** @param path  of a test file, from the root of the repository */
 export function tierOf(path: string): Tier {
+  if (SLOW_FILES.includes(path)) return 'full'
   return FOLDERS.find(([folder]) => folder.test(path))?.[1] ?? 'quick'
 }

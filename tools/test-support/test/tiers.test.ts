@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { SLOW_FILES } from '../src/slow-files.js'
 import { tierOf } from '../src/tiers.js'
 
 test.for([
@@ -12,3 +14,8 @@ test.for([
   ['e2e/test/released/released-data.test.ts', 'full'],
   ['e2e/test/nightly/installing/bundles.test.ts', 'nightly'],
 ])('%s is in the tier %s', ([path, tier]) => expect(tierOf(path!)).toBe(tier))
+
+test('each slow file exists, and runs in the full tier', () => {
+  const exists = (path: string) => existsSync(new URL(`../../../${path}`, import.meta.url))
+  expect(SLOW_FILES.filter((path) => !exists(path) || tierOf(path) !== 'full')).toEqual([])
+})
