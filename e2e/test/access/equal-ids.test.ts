@@ -11,7 +11,7 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { RawPeer } from '../support/clients/raw-peer.js'
 import { readAll } from '../support/clients/read-all.js'

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, GomqError, type Subscription } from '@gomq/client'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 

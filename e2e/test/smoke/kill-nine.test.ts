@@ -1,5 +1,5 @@
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { ONCE_IN_ORDER } from '../support/audits/deliveries.js'
 import { NOTHING_WRONG } from '../support/audits/ledger.js'

@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 
 /**
  * Whether this is a long campaign, in which each fault is repeated as often as its test specifies. A campaign has the

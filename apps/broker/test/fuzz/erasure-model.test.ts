@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { type Counts, ErasureProgram } from './support/erasure-program.js'
 

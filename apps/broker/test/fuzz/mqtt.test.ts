@@ -1,6 +1,6 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import type { MqttWire } from '@gomq/test-support/mqtt'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import mqtt, { type Packet } from 'mqtt-packet'
 import { expect, test } from 'vitest'
 import { MqttBroker } from '../harness/mqtt-broker.js'

@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { test } from 'vitest'
 import { drive } from './driver.js'
 import { programOf } from './steps.js'

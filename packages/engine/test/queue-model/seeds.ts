@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import fc from 'fast-check'
 import { test } from 'vitest'
 import { compare } from './comparison.js'

@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 
 /** Runs a random program for `count` seeds. The error of a program that fails names its seed. */
 export function eachSeed(count: number, run: (seed: number) => void): void {

@@ -1,6 +1,6 @@
 import { decodePacket, encodeFrame, FrameSplitter, GomqError, InvariantError, type Packet } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { describe, expect, test } from 'vitest'
 import { samplePackets } from '../sample-packets.js'
 

@@ -17,7 +17,7 @@ import {
 } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { type Cleaner, createCleaner } from '../../src/cleaning/cleaner.js'
 import { LocalCleaningWork } from '../../src/cleaning/cleaning-work.js'

@@ -1,7 +1,7 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { repairDirectory } from '../../src/inspection/repair.js'
 import { verifyDirectory } from '../../src/inspection/verification.js'

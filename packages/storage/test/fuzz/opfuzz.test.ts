@@ -1,4 +1,4 @@
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import { expect, test } from 'vitest'
 import { type CleaningCounts, CleaningProgram } from './support/cleaning-program.js'
 import { type Counts, FOUND_CLEANING_SEEDS, FOUND_SEEDS, SegmentProgram } from './support/segment-program.js'

@@ -5,7 +5,7 @@ import { oneTopic } from '../../../../apps/gomqctl/src/program/options.js'
 import { topicFilters } from '../../../../packages/api/src/field.js'
 import { validateTopicFilter, validateTopicName } from '../../../../packages/protocol/src/index.js'
 import { hostileText, SeededRandom } from '../../../../packages/protocol/src/testing/index.js'
-import { seedsOf } from '../../../test-support/src/golden-files.js'
+import { seedsOf } from '../../../test-support/src/seeds.js'
 
 const STRINGS = process.env['GOMQ_LONG'] === '1' ? 1_000_000 : 20_000
 const [SEED] = seedsOf(Math.floor(Math.random() * 2 ** 31))

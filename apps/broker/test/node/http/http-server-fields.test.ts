@@ -1,6 +1,6 @@
 import { GomqError, validateTopicName } from '@gomq/protocol'
 import { hostileText, SeededRandom } from '@gomq/protocol/testing'
-import { seedsOf } from '@gomq/test-support/testing'
+import { seedsOf } from '@gomq/test-support/seeds'
 import type { FastifyInstance } from 'fastify'
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'

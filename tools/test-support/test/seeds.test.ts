@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { seedsOf } from '../src/golden-files.js'
+import { seedsOf } from '../src/seeds.js'
 
 afterEach(() => void vi.unstubAllEnvs())
 
