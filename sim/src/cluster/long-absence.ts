@@ -40,6 +40,8 @@ export class LongAbsence {
       tombstoneMs: random.pick([0, 500, 2_000]),
     }
     await this.#call((broker) => broker.command(({ policies }, nowMs) => policies.put(policy, nowMs)))
+    // This raises the feature level for scrubs, which needs all brokers.
+    await this.#call((broker) => broker.scrub())
     await this.#write(10, 0.1)
     await this.#until('not all brokers are in sync', () => this.#cluster.isWell)
     const away = random.pick(machines)
