@@ -567,6 +567,9 @@ export class GroupWork {
     if (this.#port.isChanging(this) || messages.isLoading || !messages.places.readKeys()) return
     messages.readAhead()
     if (this.holders.absent.isUnsure(nowMs)) return
+    // A pause may end between two ticks, and the message that asked for it goes first.
+    const { nextDueMs = Number.POSITIVE_INFINITY } = messages
+    if (nextDueMs <= Math.min(nowMs, this.pauses.lastEndMs)) messages.takeDue(nowMs)
     this.#deadLetterWriter.resume(messages)
     if (this.#isPaused || nowMs < this.#resumesMs || this.#port.isErasing()) return
     const wants: Wants = {

@@ -275,3 +275,31 @@ describe('after a restart of the broker', () => {
     expect(attempts(bench.takeHanded(3))).toEqual(['b1', 'c1', 'd1', 'e1'])
   })
 })
+
+describe.each(['group', 'tenant'] as const)('a message that pauses its %s goes first afterwards', (pauses) => {
+  test.each(['at a tick', 'between ticks', 'after a restart', 'during a restart'])('if the pause ends %s', (when) => {
+    const bench = new GroupBench()
+    bench.features = ['jobs', 'tenants']
+    const join = { ...worker(1, pauses === 'tenant' ? { tenants: { by: 'key' } } : {}), messages: 0 }
+    bench.join(1, 'g', join)
+    bench.publishFrom('jobs/a', ['a', 'b'])
+    bench.credit(1, 1)
+    bench.commitAll()
+    const { handout, offset } = bench.takeHanded(1)[0]!
+    const endMs = bench.nowMs + 1_030
+    bench.packet(1, {
+      ...{ type: PacketType.SETTLE, requestId: 0, subscriptionId: 1, messages: [handout, offset, offset + 1] },
+      ...{ outcome: 'returned', delayMs: 1_030, reason: null, pauses },
+    })
+    bench.pass(500)
+    if (when === 'during a restart') bench.nowMs = endMs
+    if (when.endsWith('restart')) {
+      bench.crash()
+      bench.join(1, 'g', join)
+    }
+    if (when === 'between ticks') bench.nowMs = endMs
+    bench.credit(1, 1)
+    bench.pass(endMs + 1 - bench.nowMs)
+    expect(attempts(bench.takeHanded(1))).toEqual(['a1'])
+  })
+})

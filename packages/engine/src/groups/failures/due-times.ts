@@ -10,6 +10,7 @@ const LIST_LENGTH_MAX = 1024
 
 /** The due times of up to a million messages. Their offsets are stored in slots of a tenth of a second. */
 export class DueTimes {
+  /** By the time at which the slot is due. */
   readonly #offsets = new Map<number, number[] | ScatteredOffsets>()
   readonly #slots = new Deadlines<number>()
 
@@ -18,23 +19,26 @@ export class DueTimes {
     return this.#slots.nextMs
   }
 
-  /** Adds a message that is due at `dueMs`, or up to a tenth of a second later. */
-  add(offset: number, dueMs: number): void {
-    const slot = Math.ceil(dueMs / SLOT_MS)
+  /** Adds a message that is due at `dueMs`, or unless `isExact` up to a tenth of a second later. */
+  add(offset: number, dueMs: number, isExact = false): void {
+    const slot = isExact ? dueMs : slotOf(dueMs)
     const offsets = this.#offsets.get(slot)
     if (offsets === undefined) {
       this.#offsets.set(slot, [offset])
-      this.#slots.set(slot, slot * SLOT_MS)
+      this.#slots.set(slot, slot)
     } else if (!Array.isArray(offsets)) offsets.add(offset, offset + 1)
     else if (offsets.push(offset) > LIST_LENGTH_MAX) {
       this.#offsets.set(slot, new ScatteredOffsets())
-      for (const each of offsets) this.add(each, dueMs)
+      for (const each of offsets) this.add(each, slot, true)
     }
   }
 
   /** Removes a message that was due at `dueMs`. @returns whether it was there */
   delete(offset: number, dueMs: number): boolean {
-    const slot = Math.ceil(dueMs / SLOT_MS)
+    return this.#deleteFrom(slotOf(dueMs), offset) || this.#deleteFrom(dueMs, offset)
+  }
+
+  #deleteFrom(slot: number, offset: number): boolean {
     const offsets = this.#offsets.get(slot)
     if (Array.isArray(offsets) ? !offsets.includes(offset) : !offsets?.has(offset)) return false
     if (Array.isArray(offsets)) offsets.splice(offsets.indexOf(offset), 1)
@@ -47,7 +51,7 @@ export class DueTimes {
   takeDue(nowMs: number, countMax: number): number[] {
     const taken: number[] = []
     while (taken.length < countMax && this.nextMs !== undefined && this.nextMs <= nowMs) {
-      const slot = this.nextMs / SLOT_MS
+      const slot = this.nextMs
       const offsets = this.#offsets.get(slot)!
       const left = countMax - taken.length
       for (const offset of Array.isArray(offsets) ? offsets.splice(-left) : takeFirst(offsets, left)) taken.push(offset)
@@ -62,6 +66,10 @@ export class DueTimes {
     this.#offsets.delete(slot)
     this.#slots.delete(slot)
   }
+}
+
+function slotOf(dueMs: number): number {
+  return Math.ceil(dueMs / SLOT_MS) * SLOT_MS
 }
 
 function takeFirst(offsets: ScatteredOffsets, count: number): Iterable<number> {

@@ -689,7 +689,7 @@ export class MessageStates {
       this.places.leave(offset, offset + 1)
       if (this.isCancelled(offset)) this.finish([offset, offset + 1])
       else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.policy.limitsOf(offset))))
-        this.#dueTimes.add(offset, wait.dueMs)
+        this.#dueTimes.add(offset, wait.dueMs, this.#keepsPlace(wait))
       else this.ready.addGivenBack(offset, offset + 1)
       yield
     }
@@ -746,8 +746,8 @@ export class MessageStates {
         this.dying.add(offset, this.jobs.childFailureAt(offset) ?? this.policy.lastCauseOf(offset))
       else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
       // Until the next tick, messages of a lower priority would pass it.
-      else if (isFree && dueMs <= this.#port.context.delivery.nowMs) this.ready.addAgain(offset, offset + 1)
-      else this.#dueTimes.add(offset, dueMs)
+      else if (isFree && dueMs <= this.#port.context.delivery.nowMs) this.#handleDue(offset)
+      else this.#dueTimes.add(offset, dueMs, this.#keepsPlace(wait))
       if (reason === 'returned' || reason === 'redriven') this.#givenBack.set(offset, 0)
       if (hasCrashed(wait)) this.suspects.add([offset, offset + 1], 'begun')
       if (isLease(reason)) {
@@ -810,9 +810,16 @@ export class MessageStates {
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
     const [wait, limits] = [this.attempts.waitOf(offset), this.policy.limitsOf(offset)]
-    if (wait === undefined || !isSpent(wait, limits)) return this.ready.addAgain(offset, offset + 1)
-    const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
-    this.#giveUp(offset, cause ?? this.policy.lastCauseOf(offset) ?? spent)
+    if (wait !== undefined && isSpent(wait, limits)) {
+      const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
+      this.#giveUp(offset, cause ?? this.policy.lastCauseOf(offset) ?? spent)
+    } else if (wait !== undefined && this.#keepsPlace(wait)) this.ready.addGivenBack(offset, offset + 1)
+    else this.ready.addAgain(offset, offset + 1)
+  }
+
+  /** Whether a message is postponed for no longer than a pause lasts. No later one may pass it when the pause ends. */
+  #keepsPlace({ reason, dueMs }: Pick<Wait, 'reason' | 'dueMs'>): boolean {
+    return reason === 'postponed' && dueMs <= this.#port.pauses.lastEndMs
   }
 
   /** @returns whether the message is cancelled, and so is done now */
@@ -899,10 +906,11 @@ export class MessageStates {
       return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, wait)
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
     const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
-    this.#noteWait(offset, { ...wait, dueMs: atMs + waitMs })
+    const dueMs = atMs + waitMs
+    this.#noteWait(offset, { ...wait, dueMs })
     if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#notes.retrying.push([offset, count])
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
-    this.#dueTimes.add(offset, atMs + waitMs)
+    this.#dueTimes.add(offset, dueMs, this.#keepsPlace({ reason, dueMs }))
   }
 
   #noteFailure(failed: FailedDelivery): void {
