@@ -436,6 +436,12 @@ export const GROUP_AWAY_MS = 8_000
 export const GROUP_BUSY_MS = 2_500
 
 /**
+ * Most interruptions that a message survives because others shared them. It ends a search for the culprit that makes no
+ * progress. With 1,000 attempts, a message still has fewer starts than the log can count.
+ */
+export const SHARED_INTERRUPTIONS_MAX = 22
+
+/**
  * Number of messages that a client may claim when it joins a group again. Keeps one packet from blocking the event
  * loop.
  */

@@ -33,7 +33,15 @@ export function QueueStatus(props: {
   for (const wait of waits) {
     const oldest = wait.count === 1 ? 'This job' : 'The oldest'
     lines.push({
-      key: JSON.stringify([wait.reason, wait.tenant, wait.kind, wait.others, !wait.postponements, !wait.heldBy]),
+      key: JSON.stringify([
+        wait.reason,
+        wait.tenant,
+        wait.kind,
+        wait.others,
+        !wait.postponements,
+        !wait.heldBy,
+        wait.isIsolating,
+      ]),
       level: levelOf(wait, brokerNowMs()),
       text: (
         <>

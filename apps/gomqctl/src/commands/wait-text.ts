@@ -24,6 +24,7 @@ export function reasonCell(wait: (JobWaitInfo & Pick<QueueWaitInfo, 'others'>) |
   const { reason, tenant, kind, others, postponements } = wait
   if (kind !== undefined || others === 'kinds') return 'unhandled kind'
   if (postponements !== undefined) return 'postponed'
+  if (wait.isIsolating) return 'crash suspects'
   return `${(tenant ?? others) === undefined ? '' : 'tenant '}${LABELS[reason] ?? reason}`
 }
 

@@ -192,9 +192,7 @@ function* suspectsRunApart(model: Model): Iterable<Violation> {
     isRetriedSuspect(run) && run.attempt >= Math.max(...model.possible('maxAttempts', run.previous!.endMs, run.endMs))
   for (const [first, second] of overlapping(model.runs)) {
     if (first.worker !== second.worker || model.mayBeLost(first, second.beginMs)) continue
-    if (isRetriedSuspect(first) && isRetriedSuspect(second))
-      yield broken(3, `are both suspects, and ran together in ${first.worker}`, first.job, second.job)
-    else if (mustRunAlone(first) || mustRunAlone(second))
+    if (mustRunAlone(first) || mustRunAlone(second))
       yield broken(3, `ran together in ${first.worker}, one as a suspect on its last attempt`, first.job, second.job)
   }
 }

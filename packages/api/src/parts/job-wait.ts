@@ -19,6 +19,9 @@ const SHAPES: Shapes<JobWaitInfo> = {
   tenant: optional(string("Set if this tenant's pause, concurrency limit, rate limit or memory is the reason.")),
   kind: optional(string('With `noWorker`: the queue has workers, but none for this kind. Empty: the job has no kind.')),
   postponements: optional(count('With `delay` and `retry`: its handler has postponed the job, so many times in all.')),
+  isIsolating: optional(
+    boolean('With `busy`: workers run the suspects of a crash apart, to find the job that causes it.'),
+  ),
   heldBy: optional(string('The id of the job that it waits for.')),
   worker: optional(string('The worker that has the job, or that is lost.')),
   text: string('The reason for people, to follow "waits for".'),

@@ -60,12 +60,18 @@ export class Dispatcher {
    */
   give(member: Member, messages: MessageStates, source: Source, messagesMax: number, nowMs: number): number {
     const slice = source.slices[0]!
-    const isLastAttempt = slice.afterCrash === 'begun' && messages.policy.isLastStart(slice.firstOffset, slice.attempt)
-    const isSeparate = slice.afterCrash === 'begun' && member.separatesSuspects(isLastAttempt)
-    const room = Math.min(member.roomAt(nowMs), isSeparate ? 1 : messagesMax)
-    const hasKindAt = member.kinds && ((offset: number) => member.hasKind(messages.jobs.kindAt(offset)))
-    if (source instanceof TenantTurn) source.mayFollow = hasKindAt
-    const countMax = hasKindAt === undefined || source instanceof TenantTurn ? room : slice.countWhile(hasKindAt, room)
+    const { suspects } = messages
+    const limit = suspects.limitOf(slice.firstOffset)
+    const hint = limit === undefined ? slice.afterCrash : suspects.hintToSend(slice.firstOffset)
+    const isSeparate = limit !== undefined && member.separatesSuspects(suspects.isAtLastStart(slice.firstOffset))
+    const suspectsMax = isSeparate ? this.#memberSet.roomForSuspects(member, limit) : messagesMax
+    const room = Math.min(member.roomAt(nowMs), messagesMax, suspectsMax)
+    const mayFollow =
+      member.kinds === undefined && limit === undefined
+        ? undefined
+        : (offset: number) => member.hasKind(messages.jobs.kindAt(offset)) && suspects.limitOf(offset) === limit
+    if (source instanceof TenantTurn) source.mayFollow = mayFollow
+    const countMax = mayFollow === undefined || source instanceof TenantTurn ? room : slice.countWhile(mayFollow, room)
     const isReadable = compressionOf(slice.batch) === Compression.NONE || member.connection.readsDeflate
     const hidden = hiddenLetters(this.#authorizer, member.connection.identity, slice.batch)
     const isFirstAttempt = slice.attempt === 1 && slice.afterCrash === undefined && slice.interruptions === 0
@@ -93,9 +99,9 @@ export class Dispatcher {
     for (let i = 0; i < ranges.length; i += 2) member.creditBytes -= recordsBytesOf(batch, ranges[i]!, ranges[i + 1]!)
     const offsets = shifted(ranges, base)
     this.endRounds(messages.jobs)
-    if (isSeparate) member.handleSuspect(offsets[0]!, isLastAttempt)
+    if (isSeparate) member.handleSuspects(offsets, limit)
     if (!member.reportsStarts) messages.reportHeld({ begun: offsets, unbegun: [] })
-    const afterCrash = member.reportsStarts ? slice.afterCrash : undefined
+    const afterCrash = member.reportsStarts ? hint : undefined
     const interruptions = slice.interruptions || undefined
     const own = longTopicsOf(messages.jobs, offsets, slice.topic)
     const topics = own && member.connection.knowsLevel6 ? columnOf(own) : undefined

@@ -597,7 +597,7 @@ export class GroupWork {
       const { batch, count, firstOffset } = source.slices[0]!
       const { room } = this.holders.roster
       if (room < 1 || this.holders.roster.waitsForRecord(batch)) return
-      const need = needOf(source.slices[0]!, messages.jobs)
+      const need = needOf(source.slices[0]!, messages.jobs, messages.suspects)
       const member = this.#choice.nextFor(need, nowMs)
       if (member === undefined) {
         messages.setAside(source, need)
@@ -630,8 +630,15 @@ export class GroupWork {
     if (messages.places.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
     if (known && [...known.values()].some((tenant) => known.holdOf(tenant) !== undefined)) return false
-    const need = { topic, kind: messages.jobs.kindAt(offset), isSuspect: messages.suspects.has(offset) }
+    const need = { topic, kind: messages.jobs.kindAt(offset), suspectLimit: messages.suspects.limitOf(offset) }
     return !messages.places.otherJobOf(offset) && this.#choice.nextFor(need, nowMs) !== undefined
+  }
+
+  /** Whether the message is a suspect of a crash, and the ready members of its kind have too many others. */
+  waitsForSuspects(offset: number, kind: string): boolean {
+    const limit = this.#messages.suspects.limitOf(offset)
+    const isFit = (member: Member) => member.hasKind(kind) && this.#memberSet.roomForSuspects(member, limit) > 0
+    return limit !== undefined && this.#memberSet.nextAmong(isFit) === undefined
   }
 
   /** See {@link MemberWatch.isFrozen}. */
@@ -757,7 +764,7 @@ export class GroupWork {
    * @returns all its messages, as ascending half-open ranges
    */
   #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
-    const { begun, waiting, all } = this.#memberSet.lose(member)
+    const { begun, waiting, all, isShared } = this.#memberSet.lose(member)
     if (this.members.has(member)) this.holders.roster.add(member)
     else this.holders.roster.set(member.key, undefined)
     if (member.key !== undefined) this.holders.roster.recordFirst(all)
@@ -767,15 +774,14 @@ export class GroupWork {
     this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
     this.counts.failed += countOf(begun)
     this.#messages.jobs.handleLeft(begun)
-    if (member.reportsStarts) {
-      this.#messages.suspects.add(begun, 'begun')
-      this.#messages.suspects.add(waiting, 'unknown')
-    }
+    const { suspects } = this.#messages
+    if (member.reportsStarts) suspects.add(waiting, 'unknown')
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, {
       cause: this.#messages.policy.worded(cause),
       clientId,
       reason: 'lost',
+      crash: member.reportsStarts ? suspects.crashOf(offsetsOf(begun), isShared) : undefined,
       isFinal: false,
       delayMs: 0,
       atMs: nowMs,

@@ -32,23 +32,11 @@ describe('when a consumer is lost', () => {
     takeOver(bench, 'loop')
     const handed = bench.takeHanded(2)
     expect(attempts(handed)).toEqual(['a1', 'b2', 'c1', 'd2', 'e1'])
-    expect(handed.map(({ afterCrash }) => afterCrash)).toEqual(['unknown', 'begun', 'unknown', 'begun', 'unknown'])
+    expect(handed.map(({ afterCrash }) => afterCrash)).toEqual(Array(5).fill('unknown'))
   })
 
-  test('a worker gets the suspects one at a time, and the other messages at once', () => {
-    const { bench, held } = holding()
-    bench.sendBegin(1, held.slice(0, 3))
-    takeOver(bench)
-    const first = bench.takeHanded(2)
-    expect(attempts(first)).toEqual(['a2', 'd1', 'e1'])
-    bench.settle(2, first.slice(1))
-    expect(bench.takeHanded(2)).toEqual([])
-    bench.settle(2, first.slice(0, 1))
-    expect(attempts(bench.takeHanded(2))).toEqual(['b2'])
-  })
-
-  test('two workers of one client share one suspect, because they end together', () => {
-    const { bench, held } = holding()
+  test('two workers of one client share one suspect on its last attempt, because they end together', () => {
+    const { bench, held } = holding({ maxAttempts: 2 })
     bench.sendBegin(1, held)
     takeOver(bench)
     bench.sendJoin(2, 'g', { ...worker(3), subscriptionId: 2 })
@@ -89,7 +77,7 @@ describe('when a consumer is lost', () => {
       bench.credit(2, 1)
       bench.pass(10_000)
     }
-    expect(attempts(bench.takeHanded(2))).toEqual(['a2'])
+    expect(attempts(bench.takeHanded(2))).toEqual(['a2', 'b2'])
   })
 })
 

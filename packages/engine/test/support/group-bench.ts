@@ -134,7 +134,7 @@ export class GroupBench extends EngineBench {
     this.packet(connectionId, {
       type: PacketType.BEGIN,
       requestId: how === 'told' ? 0 : this.requestId(),
-      subscriptionId: 1,
+      subscriptionId: messages[0]?.subscriptionId ?? 1,
       messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
       isStored: how === 'stored',
     })

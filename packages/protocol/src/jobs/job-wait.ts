@@ -38,6 +38,8 @@ export interface JobWaitFacts {
   readonly kind?: string | undefined
   /** With `delay` and `retry`: its handler has postponed the job, so many times in all. */
   readonly postponements?: number | undefined
+  /** With `busy`: workers run the suspects of a crash apart, to find the job that causes it. */
+  readonly isIsolating?: boolean | undefined
   /** The id of the job that it waits for. */
   readonly heldBy?: string | undefined
   /** The worker that has the job, or that is lost. */

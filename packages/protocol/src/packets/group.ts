@@ -64,7 +64,8 @@ export type SettleOutcome = 'done' | 'retry' | 'dead' | 'returned'
 
 /**
  * What a lost member had done with a message that is handed out again. `begun`: its program had started on the message,
- * which may therefore have ended the process. `unknown`: the member had not reported a start.
+ * which may have ended the process, and the client should run it apart from others. `unknown`: the member had not
+ * reported a start, or the client need not set the message apart.
  */
 export type CrashHint = 'unknown' | 'begun'
 
@@ -117,9 +118,9 @@ export interface JoinPacket {
    */
   readonly done?: number[] | null | undefined
   /**
-   * How the program takes messages. If this is given, the member reports each start with BEGIN. A `worker` gets one
-   * suspect of a crash at a time. A `loop` may collect messages before it settles any, so its suspects are separated
-   * only on their last attempt. Missing or null: the member sends no BEGIN.
+   * How the program takes messages. If this is given, the member reports each start with BEGIN. A `worker` gets fewer
+   * suspects at a time after each repeated crash. A `loop` may collect messages before it settles any, so its suspects
+   * are separated only on their last attempt. Missing or null: the member sends no BEGIN.
    */
   readonly consumer?: 'loop' | 'worker' | null | undefined
   /**

@@ -55,9 +55,9 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   /** How many times a message is tried before it becomes a dead letter, 1 to 1,000; 10 by default. */
   readonly maxAttempts?: number
   /**
-   * How often a message runs again after its consumer was lost, 0 to 20. One more interruption makes it a dead letter.
-   * Interrupted attempts then do not count against `maxAttempts`. Without this setting they count as failed; `false`
-   * removes it.
+   * How often a message runs again after its consumer was lost, 0 to 20. One more interruption makes it a dead letter,
+   * but with 1 or more it may survive a loss that it shares with other messages. Interrupted attempts do not count
+   * against `maxAttempts`. Without this setting they count as failed; `false` removes it.
    */
   readonly maxInterruptions?: number | false
   /**

@@ -12,6 +12,8 @@ export interface Failure extends Cause {
   readonly letterCause?: string | undefined
   /** Why the message waits afterwards. The attempt counts unless it is `postponed` or `noRoom`. */
   readonly reason: Extract<WaitReason, 'retry' | 'postponed' | 'noRoom' | 'lost' | 'lapsed'>
+  /** Set if a member that reports its starts was lost. */
+  readonly crash?: Crash | undefined
   /** Whether a full broker has refused a job of the handler. */
   readonly lacksRoom?: boolean
   /** Whether there is no further attempt. */
@@ -19,6 +21,14 @@ export interface Failure extends Cause {
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */
   readonly delayMs: number | null
   readonly atMs: number
+}
+
+/** What was running when a member was lost. */
+export interface Crash {
+  /** Whether more than one message was. */
+  readonly isShared: boolean
+  /** How many were suspects already, by their number of failures. That tells the suspects of different crashes apart. */
+  readonly suspects: ReadonlyMap<number, number>
 }
 
 interface FailedTogether {

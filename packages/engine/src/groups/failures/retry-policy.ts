@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, diesOfInterruption, inQueueWords } from '@gomq/protocol/internal'
+import { type AttemptLimits, inQueueWords } from '@gomq/protocol/internal'
 import type { Group } from '../../state/groups/groups.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'
@@ -23,11 +23,6 @@ export class RetryPolicy {
   limitsOf(offset: number): AttemptLimits {
     const { maxAttempts, maxInterruptions } = this.#settings()
     return { maxAttempts: this.#jobs.traitsAt(offset)?.maxAttempts ?? maxAttempts, maxInterruptions }
-  }
-
-  /** Whether the message is dead if its member is lost in this attempt. */
-  isLastStart(offset: number, attempt: number): boolean {
-    return diesOfInterruption({ attempt, interruptions: this.#attempts.interruptionsOf(offset) }, this.limitsOf(offset))
   }
 
   /** One of the broker's own causes, in the words of this group or queue. */

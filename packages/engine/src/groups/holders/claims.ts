@@ -139,9 +139,9 @@ export class Claims {
           ? 'answered'
           : this.#decide(what, offset, attempt, member, hasRivals && handout < firstHandout)
         if (outcome === 'held' && what === 'given up') this.#port.absent.handleGivenUp(offset)
-        const isLast = messages.policy.isLastStart(offset, attempt)
-        if (outcome === 'held' && messages.suspects.has(offset) && member.separatesSuspects(isLast))
-          member.handleSuspect(offset, isLast)
+        const limit = outcome === 'held' ? messages.suspects.limitOf(offset) : undefined
+        if (limit !== undefined && member.separatesSuspects(messages.suspects.isAtLastStart(offset)))
+          member.handleSuspects([offset, offset + 1], limit)
         if (outcome === 'held') held.add(offset, offset + 1)
         else if (outcome === 'answered') member.handleAnswered(handout, offset)
         else {

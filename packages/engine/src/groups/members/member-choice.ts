@@ -14,8 +14,8 @@ export interface MemberChoicePort {
 
 /**
  * Chooses among the members that are fit for a message. A job goes only to a member that has its kind. Messages of a
- * topic that has left the group go only to members that name it. The members of a client have at most one suspect of a
- * crash.
+ * topic that has left the group go only to members that name it. A suspect of a crash goes only to a client that is
+ * below its limit.
  */
 export class MemberChoice {
   readonly #port: MemberChoicePort
@@ -27,23 +27,24 @@ export class MemberChoice {
   }
 
   /** The member that gets the next such messages; undefined: no member is fit for them now. */
-  nextFor({ topic, kind, isSuspect }: Need, nowMs: number): Member | undefined {
+  nextFor({ topic, kind, suspectLimit }: Need, nowMs: number): Member | undefined {
     const { memberSet } = this.#port
     const { next } = memberSet
     const isForAll = this.#isForAll(topic, nowMs)
-    if (next === undefined || (isForAll && !isSuspect && next.hasKind(kind))) return next
-    const busy = isSuspect
-      ? new Set([...memberSet.members].filter((each) => each.hasSuspect).map((each) => each.connection))
-      : undefined
+    if (next === undefined || (isForAll && suspectLimit === undefined && next.hasKind(kind))) return next
     return memberSet.nextAmong(
-      (member) => member.hasKind(kind) && (isForAll || member.takes(topic)) && !busy?.has(member.connection),
+      (member) =>
+        member.hasKind(kind) &&
+        (isForAll || member.takes(topic)) &&
+        memberSet.roomForSuspects(member, suspectLimit) > 0,
     )
   }
 
   /** How many such messages the member of {@link nextFor} could take. */
   wantedOf(need: Need, nowMs: number): number {
     const member = this.nextFor(need, nowMs)
-    return need.isSuspect && member?.separatesSuspects(false) ? 1 : (member?.creditMessages ?? 0)
+    if (!member?.separatesSuspects(false)) return member?.creditMessages ?? 0
+    return Math.min(member.creditMessages, this.#port.memberSet.roomForSuspects(member, need.suspectLimit))
   }
 
   /** The kinds of the ready members; undefined: one of them takes all, or they have more than `countMax`. */

@@ -1,6 +1,8 @@
 import { invariant, type OffsetRanges } from '@gomq/protocol'
+import type { Connection } from '../../connection.js'
 import { countOf } from '../../flat-ranges.js'
 import { Ranking } from '../../ranking.js'
+import { HeldSuspects } from './held-suspects.js'
 import type { Member } from './member.js'
 
 /**
@@ -22,6 +24,10 @@ export class MemberSet {
   readonly #byKey = new Map<number, Member>()
   /** Members that can take more messages. Some of their connections may have become blocked since. */
   readonly #ready = new Ranking<Member>()
+  /** The members of each connection, also those that are away. They share a process, so they crash together. */
+  readonly #byConnection = new WeakMap<Connection, readonly Member[]>()
+  /** The `lastHeardMs` that a connection had when one of its members was lost with running messages. */
+  readonly #lostAfterMs = new WeakMap<Connection, number>()
   #turn = 0
 
   /** Number of members that can take more messages. May be slightly too high. */
@@ -46,12 +52,23 @@ export class MemberSet {
     return next
   }
 
+  /** How many more suspects with this limit the member's client may get; undefined stands for other messages. */
+  roomForSuspects({ connection }: Member, limit: number | undefined): number {
+    if (limit === undefined) return Number.POSITIVE_INFINITY
+    return HeldSuspects.roomAmong(
+      this.#membersOf(connection).flatMap(({ suspects }) => suspects ?? []),
+      limit,
+    )
+  }
+
   withKey(key: number | null | undefined): Member | undefined {
     return key == null ? undefined : this.#byKey.get(key)
   }
 
   add(member: Member): void {
     this.members.add(member)
+    const others = this.#membersOf(member.connection).filter((each) => each !== member)
+    this.#byConnection.set(member.connection, [...others, member])
     if (member.key !== undefined) this.#byKey.set(member.key, member)
     this.#serve(member)
   }
@@ -127,12 +144,25 @@ export class MemberSet {
     return lost
   }
 
-  /** Takes all messages from a member that is lost. @returns as {@link Member.lose} */
-  lose(member: Member): ReturnType<Member['lose']> {
+  /**
+   * Takes all messages from a member that is lost.
+   * @returns as {@link Member.lose}, and whether its client was running more than one message
+   */
+  lose(member: Member): ReturnType<Member['lose']> & { readonly isShared: boolean } {
+    const { connection } = member
     this.inWork -= member.heldCount
     const lost = member.lose()
     this.update(member)
-    return lost
+    const isShared =
+      countOf(lost.begun) > 1 ||
+      this.#lostAfterMs.get(connection) === connection.lastHeardMs ||
+      this.#membersOf(connection).some(({ heldByStart }) => heldByStart.begun.length > 0)
+    if (lost.begun.length > 0) this.#lostAfterMs.set(connection, connection.lastHeardMs)
+    return { ...lost, isShared }
+  }
+
+  #membersOf(connection: Connection): Member[] {
+    return this.#byConnection.get(connection)?.filter((each) => this.members.has(each) || each.heldCount > 0) ?? []
   }
 
   #serve(member: Member): void {

@@ -1,10 +1,11 @@
 import { OffsetRanges, type SessionJoinPacket, topicMatches } from '@gomq/protocol'
 import type { Connection } from '../../connection.js'
-import { isWithin, offsetsOf, pairsOf } from '../../flat-ranges.js'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { rangeSetOf } from '../range-sets.js'
 import { BegunMessages } from './begun-messages.js'
 import { HeldMessages } from './held-messages.js'
+import { HeldSuspects } from './held-suspects.js'
 import { Pace } from './pace.js'
 
 /** Number of times that the group has taken a member's messages which the member remembers. */
@@ -75,13 +76,13 @@ export class Member {
   servedMs: number = 0
   /** When the member last settled messages, in ms. */
   settledMs: number = Number.NEGATIVE_INFINITY
+  /** Undefined until the member gets a suspect of a crash. */
+  suspects: HeldSuspects | undefined
   /** The handouts below this number are from an earlier connection. */
   readonly claimedBelow: number
   readonly #consumer: SessionJoinPacket['consumer']
   /** Undefined: the member does not report its starts. */
   readonly #begun: BegunMessages | undefined
-  /** The suspect of a crash that the member holds, and whether nothing else may run beside it. */
-  #suspect: { readonly offset: number; readonly isAlone: boolean } | undefined
   #held = new HeldMessages()
   #nextHandout = 1
   /**
@@ -128,7 +129,7 @@ export class Member {
   /** Whether the member can get messages now. */
   get isReady(): boolean {
     if (!this.isStored) return false
-    if (this.#suspect?.isAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
+    if (this.suspects?.isOneAlone || (this.pace !== undefined && this.heldCount >= this.pace.heldMax)) return false
     return this.isReceptive
   }
 
@@ -154,18 +155,15 @@ export class Member {
     return this.#consumer === 'worker' && this.connection.knowsLevel6 === true
   }
 
-  get hasSuspect(): boolean {
-    return this.#suspect !== undefined
-  }
-
-  /** Whether the member gets the suspects of a crash one at a time. */
+  /** Whether the limit of a suspect applies. A loop may wait for more messages before it settles any. */
   separatesSuspects(isLastAttempt: boolean): boolean {
     return this.#consumer === 'worker' || (this.#consumer === 'loop' && isLastAttempt)
   }
 
-  /** Must be called before the member gets a suspect that it separates from others. */
-  handleSuspect(offset: number, isAlone: boolean): void {
-    this.#suspect = { offset, isAlone }
+  /** Must be called before the member gets suspects that it separates from others. */
+  handleSuspects(ranges: readonly number[], limit: number): void {
+    this.suspects ??= new HeldSuspects()
+    this.suspects.add(ranges, limit)
   }
 
   /** Whether the member's program accepts the topic. */
@@ -271,7 +269,7 @@ export class Member {
   release(handout: number, from: number, to: number): number[] {
     const ranges = this.#held.remove(handout, from, to)
     this.#begun?.remove(ranges)
-    if (this.#suspect !== undefined && isWithin(ranges, this.#suspect.offset)) this.#suspect = undefined
+    this.suspects?.remove(ranges)
     return ranges
   }
 
@@ -315,7 +313,7 @@ export class Member {
     const ranges = this.held
     this.#held = new HeldMessages()
     this.#begun?.clear()
-    this.#suspect = undefined
+    this.suspects = undefined
     return ranges
   }
 

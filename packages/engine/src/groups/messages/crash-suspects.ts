@@ -1,15 +1,39 @@
 import type { CrashHint } from '@gomq/protocol'
+import { diesOfInterruption } from '@gomq/protocol/internal'
 import { pairsOf } from '../../flat-ranges.js'
+import { SHARED_INTERRUPTIONS_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
+import { dropOffsets, type Wait, withInterruption } from '../../state/groups/waits.js'
+import { OffsetNumbers } from '../../state/offset-numbers.js'
+import type { Attempts } from '../failures/attempts.js'
+import type { Crash } from '../failures/failure-queue.js'
+import type { RetryPolicy } from '../failures/retry-policy.js'
+
+/** The limit of a suspect beside which its member gets no message at all. */
+export const ALONE = 0
+
+const NO_LIMIT = Number.POSITIVE_INFINITY
 
 /**
  * The messages of members that were lost. One of them may have ended its process, and may do so again. A message stays
  * here until it is finished, or until a consumer has survived it.
+ *
+ * Each suspect has a _limit_: the most suspects that a client may hold while it has this one. One crash sets no limit,
+ * because most crashes have other causes. Each further one halves it (docs/decisions/0041).
  */
 export class CrashSuspects {
+  readonly #attempts: Attempts
+  readonly #policy: RetryPolicy
+  /** The limits of the suspects of repeated crashes. They are not stored: a new leader halves again. */
+  readonly #limits = new OffsetNumbers()
   readonly #byHint: Readonly<Record<CrashHint, ScatteredOffsets>> = {
     begun: new ScatteredOffsets(),
     unknown: new ScatteredOffsets(),
+  }
+
+  constructor(attempts: Attempts, policy: RetryPolicy) {
+    this.#attempts = attempts
+    this.#policy = policy
   }
 
   /** Undefined: no member was lost with the message. */
@@ -24,6 +48,54 @@ export class CrashSuspects {
     return this.hintOf(offset) === 'begun'
   }
 
+  /** {@link ALONE} if the next crash would make the message dead; undefined: it is not a suspect. */
+  limitOf(offset: number): number | undefined {
+    if (!this.has(offset)) return undefined
+    if (this.isAtLastStart(offset) && !this.#survivesSharedLoss(offset)) return ALONE
+    return this.#limits.get(offset) ?? NO_LIMIT
+  }
+
+  /** Whether the settings allow no further start if the next one is interrupted. Clients compute the same. */
+  isAtLastStart(offset: number): boolean {
+    const next = { attempt: this.#attempts.attemptOf(offset), interruptions: this.#attempts.interruptionsOf(offset) }
+    return diesOfInterruption(next, this.#policy.limitsOf(offset))
+  }
+
+  /** The hint for a suspect's client. With `begun` a client runs it apart, and at its last start alone. */
+  hintToSend(offset: number): CrashHint {
+    const limit = this.limitOf(offset)
+    return limit === ALONE || (limit !== NO_LIMIT && !this.isAtLastStart(offset)) ? 'begun' : 'unknown'
+  }
+
+  /** Describes the crash in which these messages were running. Must be called before their attempts count. */
+  crashOf(running: Iterable<number>, isShared: boolean): Crash {
+    const suspects = new Map<number, number>()
+    for (const offset of running) {
+      const failures = this.#attempts.failuresOf(offset)
+      if (this.#attempts.hasCrashed(offset)) suspects.set(failures, (suspects.get(failures) ?? 0) + 1)
+    }
+    return { isShared, suspects }
+  }
+
+  /**
+   * Makes a message a suspect of a crash.
+   * @param lost  its next wait, which counts the attempt but not the interruption
+   * @returns the wait to store
+   */
+  handleCrash(offset: number, lost: Wait, crash: Crash): Wait {
+    const isSpared = crash.isShared && this.isAtLastStart(offset) && this.#survivesSharedLoss(offset)
+    const wait = withInterruption(lost, this.#policy.limitsOf(offset))
+    this.add([offset, offset + 1], 'begun')
+    if (lost.followsCrash) this.halve(offset, crash)
+    return isSpared ? { ...wait, reason: 'requeued', followsCrash: true } : wait
+  }
+
+  /** Limits a suspect of a repeated crash to half of the suspects that have crashed with it. */
+  halve(offset: number, { suspects }: Crash): void {
+    const count = suspects.get(this.#attempts.failuresOf(offset)) ?? 1
+    this.#limits.set(offset, Math.ceil(Math.min(count, this.#limits.get(offset) ?? NO_LIMIT) / 2))
+  }
+
   /** @param ranges  half-open ranges of offsets */
   add(ranges: readonly number[], hint: CrashHint): void {
     for (const [from, to] of pairsOf(ranges)) this.#byHint[hint].add(from, to)
@@ -33,5 +105,12 @@ export class CrashSuspects {
     const { begun, unknown } = this.#byHint
     if (begun.count > 0) begun.remove(from, to)
     if (unknown.count > 0) unknown.remove(from, to)
+    dropOffsets(this.#limits, from, to)
+  }
+
+  /** Whether the message may go beyond `maxInterruptions`, because the halving has not singled it out yet. */
+  #survivesSharedLoss(offset: number): boolean {
+    if (!this.#policy.limitsOf(offset).maxInterruptions || this.#limits.get(offset) === 1) return false
+    return this.#attempts.interruptionsOf(offset) < SHARED_INTERRUPTIONS_MAX
   }
 }

@@ -22,7 +22,7 @@ import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
 import { Attempts } from '../failures/attempts.js'
 import { attemptsCause, CAUSES, type Cause } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
-import { type Failure, FailureQueue } from '../failures/failure-queue.js'
+import { type Crash, type Failure, FailureQueue } from '../failures/failure-queue.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import { RetryPolicy } from '../failures/retry-policy.js'
@@ -121,7 +121,7 @@ export class MessageStates {
   readonly progress: MessageProgress
   readonly policy: RetryPolicy
   readonly leases: Leases
-  readonly suspects: CrashSuspects = new CrashSuspects()
+  readonly suspects: CrashSuspects
   readonly inherited: InheritedLeases = new InheritedLeases()
   readonly heldBack: InheritedLeases = new InheritedLeases()
   readonly revoked: RevokedMessages = new RevokedMessages()
@@ -143,6 +143,8 @@ export class MessageStates {
   #hasMore = false
   /** The floors of the policies when the backlogs were last compared with them. */
   #floors: Floors | undefined
+  /** The log does not say which member had which message, so all that never return count as one crash. */
+  #inheritedCrash: Crash | undefined
 
   constructor(port: MessageStatesPort, group: Group) {
     const { context, readable, reads } = port
@@ -153,6 +155,7 @@ export class MessageStates {
     this.jobs = context.jobPort.of(group.name)
     this.#aside = new SetAside(this.jobs)
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
+    this.suspects = new CrashSuspects(this.attempts, this.policy)
     this.#expiry = new MessageExpiry(port, this.jobs)
     const hasUnfinished = (topic: string) =>
       port.topics().levelOf(topic) >= 0 || port.topics().isAway(topic, delivery.nowMs)
@@ -434,7 +437,9 @@ export class MessageStates {
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
   setAside(source: Source, need: Need): void {
     const slice = source.slices[0]!
-    const count = slice.countWhile((offset) => this.jobs.kindAt(offset) === need.kind)
+    const count = slice.countWhile(
+      (offset) => this.jobs.kindAt(offset) === need.kind && this.suspects.limitOf(offset) === need.suspectLimit,
+    )
     if ((this.places.isOrdered || count < slice.count) && this.#port.readable) slice.open(this.#port.readable)
     const { batch, topic } = slice
     const all = Number.MAX_SAFE_INTEGER
@@ -737,6 +742,7 @@ export class MessageStates {
   /** Puts the messages that the log lists as unfinished into their states. Yields after each. */
   *#recover(): Generator<void> {
     const { open, waiting } = this.#group
+    const crashedAgain: number[] = []
     for (const [from, to] of pairsOf(open.toArray())) yield this.ready.addGivenBack(from, to)
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
@@ -754,8 +760,12 @@ export class MessageStates {
         this.inherited.add(offset, reason === 'running')
         this.places.enter(offset)
       }
+      if (reason !== 'running' && wait.followsCrash && (reason === 'lost' || wait.interruptions > 1))
+        crashedAgain.push(offset)
       yield
     }
+    const crash = this.suspects.crashOf(crashedAgain, true)
+    for (const offset of crashedAgain) yield this.suspects.halve(offset, crash)
   }
 
   #loadMore(): void {
@@ -784,11 +794,15 @@ export class MessageStates {
   /** In work -> ready, dying or done. The member of an earlier leader has not returned before its lease ended. */
   #endInherited(offset: number): void {
     const isBegun = this.inherited.hasBegun(offset)
+    if (isBegun && this.#inheritedCrash === undefined) {
+      const { begun } = this.inherited
+      this.#inheritedCrash = this.suspects.crashOf(offsetsOf(begun), countOf(begun) > 1)
+    }
     this.inherited.delete(offset)
     this.places.leave(offset, offset + 1)
     if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
-    this.#noteWait(offset, withInterruption(wait, this.policy.limitsOf(offset)))
+    this.#noteWait(offset, isBegun ? this.suspects.handleCrash(offset, wait, this.#inheritedCrash!) : wait)
     if (isBegun) {
       const atMs = this.#port.context.delivery.nowMs
       this.#noteFailure({
@@ -801,7 +815,6 @@ export class MessageStates {
       })
       const isLast = isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset))
       if (!isLast && !this.attempts.isResumed(offset, wait.failures)) this.#notes.retrying.push([offset, wait.failures])
-      this.suspects.add([offset, offset + 1], 'begun')
     }
     this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
     this.#port.handleProgress()
@@ -901,7 +914,10 @@ export class MessageStates {
       const error = cause.slice(0, ERROR_LENGTH_MAX)
       this.#noteFailure({ offset, attempt: count, atMs, clientId, error, isWithheld, ...(details && { details }) })
     }
-    const wait = withInterruption({ reason, failures: count, dueMs: atMs, followsCrash, interruptions }, limits)
+    const ended = { reason, failures: count, dueMs: atMs, followsCrash, interruptions }
+    const wait = failure.crash
+      ? this.suspects.handleCrash(offset, ended, failure.crash)
+      : withInterruption(ended, limits)
     if (isFinal || (isSpent(wait, limits) && !isPostponed))
       return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, wait)
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry

@@ -9,7 +9,7 @@ import { MessageHolds } from './message-holds.js'
 import { currentWaitOf, type GroupNow, type MessageState, messageState } from './message-state.js'
 
 /** The state of the workers that have a kind. */
-type KindWorkers = 'missing' | 'busy' | 'free'
+type KindWorkers = 'missing' | 'busy' | 'isolating' | 'free'
 
 /** Why some messages of a group wait at one moment. It needs no record and no read. */
 export class MessageWaits implements WaitFacts {
@@ -76,6 +76,7 @@ export class MessageWaits implements WaitFacts {
     const own = known?.get(tenant ?? '')
     const hold = causeOfHold(own && known!.holdOf(own), tenant) ?? causeOfHold(work.hold)
     if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
+    if (workers === 'isolating' || work.waitsForSuspects(offset, kind)) return { reason: 'busy', isIsolating: true }
     if (isNew && own === undefined && work.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
     // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.
     if (isNew && work.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
@@ -106,6 +107,7 @@ export class MessageWaits implements WaitFacts {
 function workersOf(kind: string, work: GroupWork, nowMs: number): KindWorkers {
   const members = [...work.members].filter((member) => member.hasKind(kind))
   if (members.some((member) => member.isReady)) return 'free'
+  if (members.some((member) => member.suspects?.isOneAlone && !work.isFrozen(member, nowMs))) return 'isolating'
   const isAny =
     members.some((member) => !work.isFrozen(member, nowMs)) ||
     work.holders.recentTakers.hasKind(kind, nowMs) ||

@@ -24,8 +24,8 @@ export function countWaits(waits: readonly CountedWait[]): CountedWait[] {
   })
 }
 
-function causeOf({ reason, tenant, kind, postponements }: JobWaitFacts): string {
-  return `${reason} ${(tenant ?? kind ?? postponements) !== undefined}`
+function causeOf({ reason, tenant, kind, postponements, isIsolating }: JobWaitFacts): string {
+  return `${reason} ${(tenant ?? kind ?? postponements ?? isIsolating) !== undefined}`
 }
 
 function sumOf(waits: readonly CountedWait[]): CountedWait {

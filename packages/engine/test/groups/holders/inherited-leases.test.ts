@@ -55,7 +55,7 @@ describe.each(Object.entries(LIMITS))('%s', (_, settings) => {
     expect(first).toHaveLength(1)
     bench.settle(2, first)
     expect([...first, ...bench.takeHanded(2)].toSorted((a, b) => a.offset - b.offset)).toMatchObject([
-      { text: 'job 1', attempt: 2, afterCrash: 'begun' },
+      { text: 'job 1', attempt: 2, afterCrash: 'unknown' },
       { text: 'job 2', attempt: 1 },
     ])
   })
@@ -117,7 +117,7 @@ test('a worker that returns clears its own attempt of suspicion, and no earlier 
   bench.crash()
   bench.work(3, { settings: {} })
   bench.pass(3_000)
-  expect(bench.takeHanded(3)).toMatchObject([{ attempt: 2, afterCrash: 'begun' }])
+  expect(bench.takeHanded(3)).toMatchObject([{ attempt: 2, afterCrash: 'unknown' }])
 })
 
 test('a snapshot keeps the reasons, and the record of an older broker removes the reason that it replaces', () => {

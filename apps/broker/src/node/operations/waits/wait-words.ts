@@ -47,6 +47,11 @@ export function waitWords(
       text: `the end of a delay that a handler has asked for (postponed ${postponements === 1 ? 'once' : `${postponements} times`})`,
       advice: `Postponing uses no attempt, so it can go on for ever. Check what the handler waits for. To start that job now: gomqctl jobs run ${id}`,
     }
+  if (wait.isIsolating)
+    return {
+      text: 'the isolation of jobs that are suspected of crashing a worker',
+      advice: `Interrupted jobs run apart after a repeated crash, and alone on their last attempt, so that only the culprit dies. This ends when they have run; more workers shorten it. To see them: ${jobs('list', 'running,retrying')}`,
+    }
   const words: Record<JobWaitReason, Words> = {
     memory: isOfTenant
       ? [

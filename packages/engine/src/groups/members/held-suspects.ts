@@ -1,0 +1,33 @@
+import { offsetsOf } from '../../flat-ranges.js'
+import { ALONE } from '../messages/crash-suspects.js'
+
+/** The suspects of crashes that a member holds, with their limits; see `CrashSuspects`. */
+export class HeldSuspects {
+  /** No set is empty. */
+  readonly #byLimit = new Map<number, Set<number>>()
+
+  /** How many more suspects with this limit a client may get, whose members hold these. */
+  static roomAmong(all: readonly HeldSuspects[], limit: number): number {
+    const held = all.flatMap((each) => [...each.#byLimit])
+    const lowest = Math.min(limit, ...held.map(([own]) => own))
+    return held.reduce((room, [, offsets]) => room - offsets.size, lowest === ALONE ? 1 : lowest)
+  }
+
+  /** Whether the member must get no other message. */
+  get isOneAlone(): boolean {
+    return this.#byLimit.has(ALONE)
+  }
+
+  /** @param ranges  half-open ranges of offsets */
+  add(ranges: readonly number[], limit: number): void {
+    for (const offset of offsetsOf(ranges))
+      this.#byLimit.set(limit, (this.#byLimit.get(limit) ?? new Set<number>()).add(offset))
+  }
+
+  remove(ranges: readonly number[]): void {
+    for (const [limit, offsets] of this.#byLimit) {
+      for (const offset of offsetsOf(ranges)) offsets.delete(offset)
+      if (offsets.size === 0) this.#byLimit.delete(limit)
+    }
+  }
+}
