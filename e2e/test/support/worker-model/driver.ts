@@ -37,9 +37,9 @@ class Driver {
   readonly #story: string[] = []
 
   constructor(broker: TestBroker, mq: GomqClient, program: Program) {
-    const { inWorkMax, tenants, ratePerHour: count } = program
+    const { inWorkMax, tenants, maxInterruptions, ratePerHour: count } = program
     const keep = { done: KEEP_ALL, dead: KEEP_ALL }
-    const settings = { inWorkMax, tenants, maxAttempts: 5, retry: { delaysMs: [0] }, keep }
+    const settings = { inWorkMax, tenants, maxAttempts: 5, maxInterruptions, retry: { delaysMs: [0] }, keep }
     this.#broker = broker
     this.#program = program
     this.#queue = mq.queue(QUEUE, { ...settings, ...(count > 0 && { rate: { count, perMs: HOUR_MS, burst: count } }) })
@@ -85,6 +85,8 @@ class Driver {
       case 'cut':
         this.#referee.handleDisturbed()
         return this.#workers.get(step.place)?.cut()
+      case 'kill':
+        return this.#kill(step.place)
       case 'pause':
         return this.#pause(step.tenant, step.isUnheard)
       case 'postpone':
@@ -122,6 +124,17 @@ class Driver {
     this.#workers.set(place, worker)
   }
 
+  /** No job loses two workers, so none may be isolated: the new worker must fill all its slots. */
+  async #kill(place: number): Promise<void> {
+    await this.#compare()
+    const worker = this.#workers.get(place)
+    if (!worker || this.#referee.model.rows.some(({ id, losses }) => losses && worker.running.includes(id))) return
+    this.#workers.delete(place)
+    await worker.kill()
+    await this.#deploy(place, worker.plan)
+    this.#moveClock()
+  }
+
   async #pause(tenant: string | undefined, isUnheard: boolean): Promise<void> {
     const silent = isUnheard ? [...this.#workers.values()] : []
     this.#referee.handleDisturbed()
@@ -151,10 +164,14 @@ class Driver {
     }
   }
 
-  /** Ends what handlers have postponed, and renews the rate. */
   async #passHours(): Promise<void> {
-    const { model } = this.#referee
     await this.#compare()
+    this.#moveClock()
+  }
+
+  /** Ends what handlers have postponed and the wait for a killed worker, and renews the rate. */
+  #moveClock(): void {
+    const { model } = this.#referee
     for (const tenant of model.paused) model.pause(this.#lastingPauses.has(tenant), tenant)
     this.#referee.pass(2 * HOUR_MS)
     this.#broker.moveClock(2 * HOUR_MS)

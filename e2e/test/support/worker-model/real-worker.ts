@@ -17,7 +17,7 @@ export class RealWorker implements Player {
   readonly kinds: readonly string[]
   /** The jobs that run until a step ends them, each with the function that lets its handler go on. */
   readonly held: Map<QueueJob<Task>, () => void> = new Map()
-  readonly #plan: WorkerPlan
+  readonly plan: WorkerPlan
   readonly #referee: Referee
   /** The jobs that have started, and have no outcome yet. */
   readonly #running = new Set<QueueJob<Task>>()
@@ -31,12 +31,12 @@ export class RealWorker implements Player {
   constructor(name: string, plan: WorkerPlan, referee: Referee) {
     this.name = name
     this.kinds = plan.kinds
-    this.#plan = plan
+    this.plan = plan
     this.#referee = referee
   }
 
   get isFree(): boolean {
-    return this.#calls < this.#plan.concurrency
+    return this.#calls < this.plan.concurrency
   }
 
   /** Whether nothing will happen here without a new job or a step. */
@@ -45,7 +45,7 @@ export class RealWorker implements Player {
   }
 
   async start(url: string): Promise<void> {
-    const { concurrency, batchSize: size } = this.#plan
+    const { concurrency, batchSize: size } = this.plan
     this.#proxy = await FaultProxy.start(new URL(url).host)
     this.setSilent(false)
     this.#mq = await connect(`gomq://${this.#proxy.address}`, { requestTimeoutMs: 60_000 })
@@ -62,11 +62,24 @@ export class RealWorker implements Player {
   }
 
   setSilent(isSilent: boolean): void {
-    this.#proxy.treat(undefined, isSilent ? BLACK_HOLE : { fromTarget: { delayMs: this.#plan.latencyMs } })
+    this.#proxy.treat(undefined, isSilent ? BLACK_HOLE : { fromTarget: { delayMs: this.plan.latencyMs } })
   }
 
   cut(): void {
     this.#proxy.cut()
+  }
+
+  /** The ids of the jobs that have started, and have no outcome yet. */
+  get running(): number[] {
+    return Array.from(this.#running, ({ value }) => value.id)
+  }
+
+  /** Ends the worker without a word to the broker. It must be at rest. */
+  async kill(): Promise<void> {
+    this.#referee.handleKilled(this, this.running)
+    await this.#proxy[Symbol.asyncDispose]()
+    // Without a connection the client cannot close in good order.
+    await this.#mq.close({ timeoutMs: 1 }).catch(() => {})
   }
 
   /** Lets the handlers of all held jobs go on. */

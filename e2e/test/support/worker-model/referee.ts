@@ -22,6 +22,8 @@ export class Referee {
   readonly #ratePerHour: number
   /** Jobs that more than one worker could have fetched. Later ones may pass them. */
   readonly #shared = new Set<Row>()
+  /** Jobs that have not started since their worker was killed. */
+  readonly #interrupted = new Set<number>()
   /** `carried`: the most jobs that were delivered in an earlier hour, and have not started. */
   #hour = { starts: 0, carried: 0, mayWasteRate: false }
 
@@ -30,7 +32,7 @@ export class Referee {
     this.#ratePerHour = ratePerHour || Number.POSITIVE_INFINITY
   }
 
-  /** @returns whether this is the job's first run */
+  /** @returns whether this is the job's first run, or its first after a kill */
   handleStart(worker: Player, id: number, attempt: number): boolean {
     const row = this.#row(id)
     const { hasRun } = row
@@ -39,12 +41,21 @@ export class Referee {
     this.model.start(id)
     this.starts++
     this.#hour.starts++
-    return !hasRun
+    return this.#interrupted.delete(id) || !hasRun
   }
 
   handleClosed(worker: Player): void {
     for (const row of this.model.rows) if (this.#workersOf(row).length > 1) this.#shared.add(row)
     this.workers.delete(worker)
+  }
+
+  /** @param running  the ids of the worker's jobs. It keeps those that it has fetched for a while, too */
+  handleKilled(worker: Player, running: readonly number[]): void {
+    for (const row of this.model.rows) this.#shared.add(row)
+    for (const id of running) this.#interrupted.add(id)
+    this.model.loseWorker(running)
+    this.workers.delete(worker)
+    this.handleDisturbed()
   }
 
   /** A rate counts deliveries, and now some may end without a start. */

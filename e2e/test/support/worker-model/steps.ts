@@ -12,13 +12,14 @@ export interface Program {
   readonly inWorkMax: number
   readonly tenants: false | { readonly inWorkMax: number }
   readonly ratePerHour: number
+  readonly maxInterruptions: number | false
   readonly steps: readonly Step[]
 }
 
 /** What a handler does with a job: it takes so many ms, fails, or runs until a step ends it. */
 export type Work = number | 'fails' | 'holds'
 
-/** A job of a program. Only its first run does its `work`; later ones are quick. */
+/** A job of a program. Only its first run does its `work`, and the run after a kill; the others are quick. */
 export type PlannedJob = Pick<NewJob, 'id' | 'priority' | 'tenant' | 'key'> & {
   readonly kind: string
   readonly work: Work
@@ -39,6 +40,8 @@ export type Step =
   /** Closes the worker in this place, and starts the planned one. */
   | { readonly is: 'deploy'; readonly place: number; readonly plan?: WorkerPlan }
   | { readonly is: 'cut'; readonly place: number }
+  /** Kills the worker in this place at rest, and starts the same again. */
+  | { readonly is: 'kill'; readonly place: number }
   /** With `isUnheard` no worker hears of the pause before it has resolved. */
   | { readonly is: 'pause'; readonly tenant: string | undefined; readonly isUnheard: boolean }
   | { readonly is: 'postpone'; readonly whole: 'wholeGroup' | 'wholeTenant' | undefined }
@@ -83,6 +86,11 @@ export function programOf(seed: number): Program {
     is: 'postpone',
     whole: random.pick([undefined, 'wholeGroup', hasTenants ? 'wholeTenant' : 'wholeGroup'] as const),
   })
+  const kill = (): Step[] => [
+    { is: 'add', jobs: Array.from({ length: 4 }, () => ({ ...job(), work: 'holds' })) },
+    { is: 'kill', place: random.below(places) },
+    { is: 'compare' },
+  ]
   const weighted: [number, () => Step[]][] = [
     [2, () => [add(), run()]],
     [4, () => [{ is: 'release' }, run()]],
@@ -92,6 +100,7 @@ export function programOf(seed: number): Program {
     [2, () => [deploy()]],
     [1, () => [{ is: 'deploy', place: random.below(places + 1) }]],
     [2, () => [{ is: 'cut', place: random.below(places) }]],
+    [2, kill],
     [2, () => [{ is: 'compare' }]],
     [ratePerHour > 0 ? 6 : 1, () => [{ is: 'passHours' }, run()]],
   ]
@@ -100,6 +109,7 @@ export function programOf(seed: number): Program {
     inWorkMax: random.pick([0, 0, 0, 0, 3]),
     tenants: hasTenants ? { inWorkMax: random.pick([0, 0, 2]) } : false,
     ratePerHour,
+    maxInterruptions: random.pick([false, 1] as const),
     steps: [
       add(),
       ...Array.from({ length: places }, (_, place) => deploy(place)),

@@ -86,20 +86,31 @@ export class ModelQueue implements QueueCalls {
   /**
    * The jobs of which a free worker must get one.
    * @param chosen  the one that it has got
+   * @param beside  the jobs that run in the worker's other slots
    */
-  next(chosen: number | undefined): Row[] {
+  next(chosen: number | undefined, beside: readonly number[]): Row[] {
     // The broker chooses the order of a key's jobs that differ in priority or tenant. And while it stores a step of a
     // job, the jobs in line may pass the others.
     const isStoring = chosen !== undefined && this.#lastStep.turn === this.now.turn - 1
     const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && !this.#shareLine(a, b)
     const mayWait = (row: Row) =>
-      (isStoring && !isInLine(row)) || this.rows.some((other) => isWaiting(other) && isRival(row, other))
+      (isStoring && !isInLine(row)) ||
+      this.mayIsolate(row, beside) ||
+      this.rows.some((other) => isWaiting(other) && isRival(row, other))
     const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
     const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
     const fair = withLeast(urgent, (row) => this.#running(row).length)
     const inLine = fair.filter(isInLine)
     const passes = (row: Row, other: Row) => this.#shareTenant(row, other) && this.#isBefore(other, row)
     return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
+  }
+
+  /** Whether the search for a poison job may keep this job from a worker that runs the others. */
+  mayIsolate(row: Row, beside: readonly number[]): boolean {
+    const suspects = this.rows.filter(({ id, losses }) => losses && beside.includes(id))
+    const isIsolated = ({ losses = 0, attempt, isRunning, maxAttempts = this.settings.maxAttempts }: Row) =>
+      losses > 1 || (losses === 1 && !this.settings.maxInterruptions && attempt + Number(!isRunning) >= maxAttempts)
+    return suspects.length > 0 && [row, ...suspects].some(isIsolated)
   }
 
   /** The jobs that one worker must start before this one. */
@@ -187,13 +198,22 @@ export class ModelQueue implements QueueCalls {
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
   }
 
-  /** The job's worker has been away for too long. */
-  loseWorker(id: number): void {
-    const row = this.#row(id)
+  /** The worker of these jobs has been away for too long. */
+  loseWorker(ids: readonly number[]): void {
+    const rows = ids.map((id) => this.#row(id))
+    for (const row of rows) this.#interrupt(row, rows.length > 1)
+    this.#orderDeaths(rows.filter(({ state }) => state === 'dead'))
+  }
+
+  #interrupt(row: Row, isShared: boolean): void {
+    const { id } = row
+    row.losses = (row.losses ?? 0) + 1
     const { maxInterruptions = false } = this.settings
     if (maxInterruptions !== false) row.interruptions = (row.interruptions ?? 0) + 1
     const error = inQueueWords(CAUSES.notBack)
-    const isSpent = maxInterruptions !== false && row.interruptions! > maxInterruptions
+    // From the third loss on, the broker's halving may have singled the job out.
+    const isSpared = isShared && maxInterruptions && (row.losses < 3 || this.#choice(id)?.state === 'retrying')
+    const isSpent = maxInterruptions !== false && row.interruptions! > maxInterruptions && !isSpared
     this.settle(id, isSpent ? { is: 'dead', error } : { is: 'retry', error, delayMs: 0 })
     row.isUnheard = row.state === 'dead'
   }

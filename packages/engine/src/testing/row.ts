@@ -8,6 +8,8 @@ export interface Row extends NewJob {
   attempt: number
   /** How many of its attempts count against `maxInterruptions`. */
   interruptions?: number
+  /** How many workers were lost while they ran it. */
+  losses?: number
   /** Whether it has died without a worker, and no worker has heard of that. */
   isUnheard?: boolean
   /** It does not start before this time. */

@@ -191,6 +191,9 @@ class Comparison {
         return this.#both('purge')
       case 'startWorker':
         return this.#startWorker()
+      case 'addSlots':
+        if (!model.rows.some(isRunning)) this.#startWorker()
+        return this.#withJob(step.job, isRunning, (id) => this.#addSlots(id))
       case 'work':
       case 'settle':
         if (step.does === 'work') this.#startWorker()
@@ -213,7 +216,9 @@ class Comparison {
         return this.#wait()
       default:
         this.calls.push([step.does])
-        return step.does === 'crash' ? engine.crash() : engine.bench[step.does]()
+        return step.does === 'crash' || step.does === 'crashWithWorker'
+          ? engine[step.does]()
+          : engine.bench[step.does]()
     }
   }
 
@@ -252,6 +257,9 @@ class Comparison {
     const told = [reason, heldBy ?? tenant ?? []].flat().join(' ')
     const reasons = this.#model.reasonsOf(row, this.#engine.hasIdleWorker)
     if (this.#engine.hasKilledWorker && reasons.includes('noWorker')) reasons.push('lostWorker')
+    const running = this.#model.rows.filter(isRunning).map(({ id }) => id)
+    const beside = this.#engine.hasIdleWorker ? this.#engine.jobsOfIdleWorker : running
+    if (this.#model.mayIsolate(row, beside)) reasons.push('isolation')
     assert(reasons.includes(told), `job ${row.id} waits for ${told}, and not for one of [${reasons}]`)
     const times = this.#model.timesOf(row)
     const isRight = times.some((ms) => Math.abs(sinceMs - ms) < ROUND_MS / 2)
@@ -265,7 +273,7 @@ class Comparison {
     model.pass(0)
     if (!engine.hasIdleWorker) return
     const job = engine.begin()
-    const next = model.next(job?.id).map(({ id }) => id)
+    const next = model.next(job?.id, engine.jobsOfIdleWorker).map(({ id }) => id)
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
@@ -278,6 +286,20 @@ class Comparison {
     this.calls.push(['startWorker'])
     this.#engine.startWorker()
     this.#rest()
+  }
+
+  /** Gives a job's worker more slots. If one stays free, each job must name what keeps it from that slot. */
+  #addSlots(id: number): void {
+    const engine = this.#engine
+    this.#rest()
+    engine.stopIdleWorker()
+    for (let slots = 0; slots < 3 && !engine.hasIdleWorker; slots++) {
+      this.calls.push(['addSlot', id])
+      engine.addSlot(id)
+      this.#rest()
+    }
+    for (const row of this.#model.rows.filter(isOpen)) this.#compareWait(row)
+    engine.stopIdleWorker()
   }
 
   #update(id: number, update: Update): void {
@@ -300,9 +322,9 @@ class Comparison {
   #killWorker(id: number): void {
     this.#wait(ROUND_MS - GROUP_AWAY_MS)
     this.calls.push(['killWorker', id])
-    this.#engine.killWorker(id)
+    const ids = this.#engine.killWorker(id)
     this.#wait(GROUP_AWAY_MS)
-    this.#model.loseWorker(id)
+    this.#model.loseWorker(ids)
     this.#rest()
   }
 

@@ -58,7 +58,7 @@ const START_MS = 1_800_000_000_000
 /** The limits of an engine. Tiny ones let a few jobs do what otherwise takes thousands. */
 export type Limits = NonNullable<ConstructorParameters<typeof GroupBench>[0]>
 
-/** A worker with a concurrency of 1. */
+/** A slot of a worker. Those of one worker share a connection. */
 interface Worker {
   readonly connection: number
   readonly job: Handed
@@ -231,8 +231,36 @@ export class EngineQueue implements QueueCalls {
     this.bench.join(this.#idle, QUEUE, { settings: {}, member: this.#idle, consumer: 'worker', messages: 1 })
   }
 
+  /** Gives the worker of a job another slot, which makes it the idle worker. There must be no other. */
+  addSlot(id: number): void {
+    this.#idle = this.#workers.get(id)!.connection
+    this.bench.credit(this.#idle, 1)
+  }
+
+  /** The jobs that run in the other slots of the idle worker. */
+  get jobsOfIdleWorker(): number[] {
+    return this.#jobsOf(this.#idle)
+  }
+
+  #jobsOf(connection: number | undefined): number[] {
+    return [...this.#workers].filter(([, worker]) => worker.connection === connection).map(([id]) => id)
+  }
+
+  /** A worker that runs jobs only gives up its free slot. */
   stopIdleWorker(): void {
-    if (this.#idle !== undefined) this.bench.leave(this.#idle)
+    const [bench, idle] = [this.bench, this.#idle]
+    if (idle === undefined) return
+    if (this.jobsOfIdleWorker.length === 0) bench.leave(idle)
+    else {
+      bench.packet(idle, {
+        type: PacketType.CREDIT,
+        subscriptionId: 1,
+        messages: 0,
+        bytes: 0,
+        resetId: bench.requestId(),
+      })
+      this.#until(() => bench.takeSettled(idle)[0])
+    }
     this.#idle = undefined
   }
 
@@ -286,17 +314,19 @@ export class EngineQueue implements QueueCalls {
       results: result === null ? null : [{ offset, value: utf8(result), code: null, error: null }],
     })
     this.#until(() => this.bench.takeSettled(connection)[0])
-    this.bench.sendLeave(connection)
+    if (this.#jobsOf(connection).length === 0) this.bench.sendLeave(connection)
   }
 
-  /** The process of the job's worker dies. */
-  killWorker(id: number): void {
+  /** The process of the job's worker dies. @returns all jobs that it ran */
+  killWorker(id: number): number[] {
     const { connection } = this.#workers.get(id)!
-    this.#workers.delete(id)
+    const ids = this.#jobsOf(connection)
+    for (const each of ids) this.#workers.delete(each)
     // After a long silence the broker would take the process for busy.
     this.bench.silentMs = 0
     this.bench.lose(connection)
     this.hasKilledWorker = true
+    return ids
   }
 
   hearDeaths(): number[] {
@@ -327,7 +357,7 @@ export class EngineQueue implements QueueCalls {
 
   /** With the model's ids and clock. */
   waitOf(id: number): {
-    reason: JobWaitReason
+    reason: JobWaitReason | 'isolation'
     sinceMs: number
     heldBy: number | undefined
     tenant: string | undefined
@@ -335,8 +365,15 @@ export class EngineQueue implements QueueCalls {
     const { engine, nowMs } = this.bench
     // A real worker sends a packet each second.
     this.bench.silentMs = 0
-    const { reason, since, heldBy, tenant } = engine.listing.waits.ofJobs(QUEUE, [idOf(id)], nowMs).get(idOf(id))!
-    return { reason, tenant, sinceMs: since - START_MS, heldBy: heldBy ? Number.parseInt(heldBy, 16) : undefined }
+    const { reason, since, heldBy, tenant, isIsolating } = engine.listing.waits
+      .ofJobs(QUEUE, [idOf(id)], nowMs)
+      .get(idOf(id))!
+    return {
+      reason: isIsolating ? 'isolation' : reason,
+      tenant,
+      sinceMs: since - START_MS,
+      heldBy: heldBy ? Number.parseInt(heldBy, 16) : undefined,
+    }
   }
 
   status(id: number): Status {
@@ -418,25 +455,38 @@ export class EngineQueue implements QueueCalls {
 
   // The broker
 
-  /** The broker loses what has not committed. The caller and the workers come back, and idle ones leave. */
-  crash(): void {
+  /** A crash after which a worker without jobs is absent for so long that the broker holds back what it may have. */
+  crashWithWorker(): void {
+    const member = this.#nextConnection++
+    this.bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0 })
+    this.rest()
+    this.crash(2 * RETURN_MS)
+  }
+
+  /**
+   * The broker loses what has not committed. The caller and the workers come back, and idle ones leave.
+   * @param absentMs  how long the workers take for that
+   */
+  crash(absentMs = 0): void {
     const { bench } = this
     this.#idle = undefined
     bench.crash()
     bench.closed.clear()
     bench.connect(CALLER, 'caller', { features: FEATURES })
+    if (absentMs > 0) this.passTo(bench.nowMs + absentMs - START_MS)
     const busy = Array.from(this.#workers.values(), ({ connection }) => connection)
     for (const member of [...(bench.state.rosters.of(QUEUE)?.members.keys() ?? [])]) {
       if (member < 0 || busy.includes(member)) continue
       bench.join(member, QUEUE, { settings: {}, member, messages: 0 })
       bench.leave(member)
     }
-    for (const [id, { connection: member, job, progress }] of this.#workers) {
-      bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0, claims: [job] })
-      bench.sendBegin(member, [job])
-      // A broker has progress only in its memory until the attempt ends.
-      if (progress !== undefined) this.progress(id, progress)
+    for (const member of new Set(busy)) {
+      const claims = this.#jobsOf(member).map((id) => this.#workers.get(id)!.job)
+      bench.join(member, QUEUE, { settings: {}, member, consumer: 'worker', messages: 0, claims })
+      bench.sendBegin(member, claims)
     }
+    // A broker has progress only in its memory until the attempt ends.
+    for (const [id, { progress }] of this.#workers) if (progress !== undefined) this.progress(id, progress)
     this.passTo(bench.nowMs + RETURN_MS - START_MS)
   }
 

@@ -18,7 +18,7 @@ export type JobPlan = Omit<NewJob, 'id'>
 export type Deed =
   | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
   | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
-  | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild'; readonly job: number }
+  | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
@@ -26,7 +26,17 @@ export type Deed =
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
   | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
-  | { readonly does: 'startWorker' | 'hearDeaths' | 'purge' | 'wait' | 'crash' | 'snapshot' | 'clean' }
+  | {
+      readonly does:
+        | 'startWorker'
+        | 'hearDeaths'
+        | 'purge'
+        | 'wait'
+        | 'crash'
+        | 'crashWithWorker'
+        | 'snapshot'
+        | 'clean'
+    }
 
 /** One step of a program. */
 export type Step = Deed & {
@@ -194,6 +204,15 @@ const flowStep = weighted(
   [2, fc.oneof(stepOf('cancelFlow', { job }), stepOf('removeFlow', { job }), stepOf('removeChild', { job }))],
 )
 
+/** Steps in which workers have several slots, and many processes crash. */
+const crashStep = weighted(
+  [6, step],
+  [2, stepOf('add', { jobs })],
+  [4, stepOf('addSlots', { job })],
+  [2, stepOf('killWorker', { job })],
+  [1, stepOf('crashWithWorker')],
+)
+
 /** The options that a program may leave out. Options that belong together are one entry. */
 const LEFT_OUT = [
   ...['kind', 'priority', 'tenant', 'maxAttempts', 'retry', 'key', 'ttlMs', 'keepMs', 'after'].map((one) => [one]),
@@ -207,6 +226,7 @@ export const programs: fc.Arbitrary<Program> = record({
   steps: weighted(
     [3, fc.array(step, { maxLength: 80, size: 'max' })],
     [1, fc.array(flowStep, { maxLength: 50, size: 'max' })],
+    [2, fc.array(crashStep, { maxLength: 40, size: 'max' })],
   ),
   used: fc.subarray(LEFT_OUT),
   settings: record<Settings>({
