@@ -24,7 +24,10 @@ function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Find
   if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
     yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
   const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
-  if (run.attempt > maxAttempts + (history.plan.settings.maxInterruptions ?? 0))
+  const { maxInterruptions = 0 } = history.plan.settings
+  // A job survives the losses that it shares with others, until halving has singled it out.
+  const halvings = maxInterruptions > 0 ? Math.ceil(Math.log2(history.jobs.size)) : 0
+  if (run.attempt > maxAttempts + maxInterruptions + halvings)
     yield ['attempts are right', `exceeds ${maxAttempts} attempts`]
 }
 
