@@ -62,7 +62,8 @@ export class LongAbsence {
     const end = this.#cluster.serving?.highWatermark ?? 0
     const hasAll = () => machines.every(({ broker }) => broker !== undefined && broker.highWatermark >= end)
     if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell && hasAll()))) return
-    for (const { id, life } of machines) await this.#call(() => this.#compare(id, life!.log!))
+    // If a broker is down, the call rejects and is repeated.
+    for (const machine of machines) await this.#call(async () => this.#compare(machine.id, machine.life!.log!))
   }
 
   async #write(count: number, tombstoneShare: number): Promise<void> {
