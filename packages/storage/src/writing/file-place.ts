@@ -1,7 +1,8 @@
 import { GomqError } from '@gomq/protocol'
-import { type DirectoryLock, type FileHandle, isSystemError } from '../file-system.js'
+import { type DirectoryLock, type FileHandle, isSystemError, readFile } from '../file-system.js'
 import type { LogContext } from '../log-options.js'
 import { movedToNewFile } from '../log-recovery.js'
+import { REPLICA_RECORD } from '../replication/replica-record.js'
 import { type Segment, segmentName } from '../segment/segment.js'
 
 /**
@@ -47,15 +48,26 @@ export class FilePlace {
    * Creates the file at the segment's path again from the open file, which still has all bytes. A different file at
    * that path is renamed to `<name>.replaced`.
    *
+   * @param writeCheckpoint  records how far the log was synced
    * @returns the new file, open for writing
    * @throws GomqError DATA_DIR_LOCKED  another broker has the directory, or the directory is gone
    * @throws GomqError STORAGE_FAILED   the open file was truncated, or was replaced while there is no fence
    */
-  async restore(file: FileHandle, segment: Segment, bytes: number): Promise<FileHandle> {
-    const { fs, folder, onFileRestored } = this.#context
+  async restore(
+    file: FileHandle,
+    segment: Segment,
+    bytes: number,
+    writeCheckpoint: () => Promise<unknown>,
+  ): Promise<FileHandle> {
+    const { fs, directory, folder, onFileRestored } = this.#context
     const { path, baseOffset } = segment
     const foundBytes = await file.sizeBytes()
-    if (foundBytes < bytes) throw wasCut(path, foundBytes, bytes)
+    if (foundBytes < bytes) {
+      // The next start must not take the shorter log for the whole one. A broker of a cluster may start: its replica
+      // record shows the loss, and the leader sends the records again (R25).
+      if ((await readFile(fs, `${directory}/${REPLICA_RECORD}`)) === undefined) await writeCheckpoint()
+      throw wasCut(path, foundBytes, bytes)
+    }
     if (await this.#isTaken(path)) {
       // Without a fence this may be the file of a broker that has taken over.
       if (this.#lock.fence === undefined) throw wasReplaced(path)

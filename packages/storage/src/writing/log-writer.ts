@@ -423,10 +423,12 @@ export class LogWriter {
     const { active } = this.#state
     const { bytes } = active.index!
     if (this.#place.holds(this.#file, bytes)) return undefined
-    return this.#place.restore(this.#file, active, bytes).then((file) => {
-      this.#file = file
-      this.#zeroed.forget()
-    })
+    return this.#place
+      .restore(this.#file, active, bytes, () => this.checkpointIfRoom())
+      .then((file) => {
+        this.#file = file
+        this.#zeroed.forget()
+      })
   }
 
   async #writeCheckpoint(announced: Partial<Checkpoint>): Promise<void> {

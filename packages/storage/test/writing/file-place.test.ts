@@ -57,6 +57,22 @@ describe('the file of the active segment', () => {
     expect(failure()!.message).toMatch(/has 0 bytes and had \d+: another program has truncated it/)
   })
 
+  test.each([false, true])(
+    'truncated: the next start is refused, unless a cluster has the records: %s',
+    async (isMember) => {
+      if (isMember) disk.put('data/replica', Uint8Array.of(1))
+      const { log } = await openSimLog(disk, { fs: fencedFileSystem(disk.mount()) })
+      await storeBatches(log, 5)
+      const file = await disk.mount().open(ACTIVE, 'write')
+      await file.truncate(0)
+      await file.sync()
+      await log.close()
+      disk.crash()
+      if (isMember) expect((await openSimLog(disk)).log.logEndOffset).toBe(0)
+      else await expect(openSimLog(disk)).rejects.toThrow(/complete up to 10; data was lost.*gomqctl log repair/)
+    },
+  )
+
   test('removed with the whole directory: the broker has lost its lock', async () => {
     const { log, failure, synced } = await openSimLog(disk, { fs: fencedFileSystem(disk.mount()) })
     await storeBatches(log, 5)
