@@ -257,6 +257,20 @@ tests:
               summary: The certificate of b1 expires in 3d 0h 0m 0s.
               runbook: docs/operating/monitoring.md#gomqcertificateexpires
 
+  - name: a disk that hangs, and damage that is mended at once
+    interval: 1m
+    input_series:
+      - { series: 'gomq_disk_stalled{instance="b1"}', values: "1x5" }
+      - { series: 'gomq_damaged_segments{instance="b2"}', values: "0 0 1 0" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: GomqDiskFailing
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: b1 }
+            exp_annotations:
+              summary: The disk of b1 hangs, or its log is damaged.
+              runbook: docs/operating/monitoring.md#gomqdiskfailing
+
   - name: a clock that was ahead
     interval: 1m
     input_series:

@@ -29,6 +29,14 @@ groups:
           summary: The brokers of {{ $labels.job }} cannot store messages.
           runbook: docs/operating/monitoring.md#gomqnothingstored
 
+      - alert: GomqDiskFailing
+        expr: gomq_disk_stalled == 1 or gomq_damaged_segments > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The disk of {{ $labels.instance }} hangs, or its log is damaged.
+          runbook: docs/operating/monitoring.md#gomqdiskfailing
+
       - alert: GomqPublishesRefused
         expr: gomq_disk_low == 1
         for: 1m

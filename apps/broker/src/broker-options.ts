@@ -1,4 +1,5 @@
 import type { Outage, Replication, ReplicationHandler } from '@gomq/cluster'
+import type { WatchedLog } from '@gomq/cluster/internal'
 import type { Authorizer, NextRun, ReadCron } from '@gomq/engine'
 import type { TableLimits } from '@gomq/engine/internal'
 import type { Crc32, Epoch, Inflate, Offset, Random } from '@gomq/protocol'
@@ -16,7 +17,9 @@ export interface ReplicationParts {
   appliedOffset(): Offset
   /** The last request for a scrub that this broker has carried out; 0: none. */
   readonly scrubbedTo?: () => number
-  /** The outage that this broker would have as the leader, because its disk is full; undefined if it has room. */
+  /** @internal Whether the log can be written and read. */
+  readonly health?: WatchedLog
+  /** The outage that this broker would have as the leader, because its disk is full or hangs. */
   ownOutage(): Outage | undefined
   /** Moves the log end above all offsets that other copies of the log may have used; see `ClusterRecovery`. */
   skipOffsets(epoch: Epoch, isLossless?: boolean): Promise<void>

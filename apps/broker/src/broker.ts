@@ -104,6 +104,20 @@ export class Broker extends ReleasedCommands {
     return { publishes: 'refused', reason: `the broker is ${this.state} and takes no clients` }
   }
 
+  /** @internal Why this broker cannot write or read its log, and what to do; undefined if it can. */
+  get logFault(): string | undefined {
+    return this.#hosted.health.condition.fault
+  }
+
+  /**
+   * @internal Whether clients should stay away because of {@link logFault}. A leader with a damaged log that could not
+   * hand over is still the best place for them.
+   */
+  get isUnfit(): boolean {
+    const { fault, stalledMs } = this.#hosted.health.condition
+    return stalledMs > 0 || (fault !== undefined && this.state !== 'serving')
+  }
+
   /**
    * Whether this broker is still copying the log, and fewer than `replicas` brokers are in sync. Until it has caught
    * up, the loss of one more broker could stop publishes.

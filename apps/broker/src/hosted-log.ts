@@ -22,6 +22,7 @@ import { atMost, monotonicMsOf } from './scheduler.js'
 import { archiverOf, archiveStats } from './upkeep/archiving.js'
 import { CleaningTurns } from './upkeep/cleaning-turns.js'
 import { DiskSpace } from './upkeep/disk-space.js'
+import { LogHealth } from './upkeep/log-health.js'
 import { SnapshotWriter } from './upkeep/snapshot-writer.js'
 
 /** Events that a hosted log reports to its broker. */
@@ -46,6 +47,7 @@ export class HostedLog {
   #replication!: Replication
   #snapshots!: SnapshotWriter
   #disk!: DiskSpace
+  #health!: LogHealth
   #cleaning: CleaningTurns | undefined
   #archiver: Archiver | undefined
   #loader!: StateLoader
@@ -79,6 +81,10 @@ export class HostedLog {
     return this.#disk
   }
 
+  get health(): LogHealth {
+    return this.#health
+  }
+
   /** Undefined if this broker never removes anything. */
   get cleaning(): CleaningTurns | undefined {
     return this.#cleaning
@@ -104,6 +110,7 @@ export class HostedLog {
     return {
       ...this.#roles.stats,
       ...this.#disk.stats,
+      ...this.#health.stats,
       ...this.#cleaning?.stats,
       ...this.#cleaning?.scrubs.stats,
       ...(this.#archiver && archiveStats(this.#archiver)),
@@ -144,12 +151,20 @@ export class HostedLog {
     })
     this.#log = log
     this.#times = times
+    const health = new LogHealth({
+      log,
+      scheduler,
+      brokerLog,
+      isExcused: () => this.#disk.isFull || (this.#options.machineStats?.()['waitingFiles'] ?? 0) > 0,
+      betweenCleanings: (work) => this.#cleaning?.alone(() => work(this.#cleaning!.cleanableTo)) ?? work(0 as Offset),
+    })
+    this.#health = health
     const intervalBytes = this.#options.snapshotIntervalBytes
     const state = () => this.#roles.snapshotState()
     const snapshots = new SnapshotWriter({ fs, directory, crc32, scheduler, brokerLog, intervalBytes, state })
     this.#snapshots = snapshots
     const nowMs = () => monotonicMsOf(scheduler)
-    this.#loader = new StateLoader({ fs, directory, crc32, log, snapshots, brokerLog, nowMs })
+    this.#loader = new StateLoader({ fs, directory, crc32, log, reader: health, snapshots, brokerLog, nowMs })
     const roles = this.#makeRoles()
     this.#roles = roles
     await roles.loaded()
@@ -158,20 +173,21 @@ export class HostedLog {
       quietly(() =>
         skipOffsetsOf({ fs, directory, crc32, log, roles, nowMs: scheduler.nowMs() }, epoch, isLossless),
       ).then(() => snapshots.look())
-    const ownOutage = () => this.#disk.outage
+    const ownOutage = () => health.outage ?? this.#disk.outage
     const parts = { log, handler: roles, appliedOffset: () => roles.appliedOffset, ownOutage, quietly, skipOffsets }
     const levels = { featureLevelMax: this.featureLevelMax, featureLevelAllowed: this.#featureLevelAllowed }
     const about = { brokerId, version: this.#options.brokerVersion, ...levels, startedAtMs: scheduler.nowMs() }
     this.#replication =
-      cluster?.replicate({ ...parts, scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0 }) ??
+      cluster?.replicate({ ...parts, health, scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0 }) ??
       new SoloReplication({ ...parts, ...about })
     // Without a cluster, the recovery is logged when the broker serves.
     if (cluster !== undefined) this.#countRecovered()
   }
 
-  /** Starts the disk space checks, the archiving and the cleaning. */
+  /** Starts the checks of the disk, the archiving and the cleaning. */
   async startUpkeep(): Promise<void> {
     await this.#disk.start()
+    this.#health.start()
     this.#archiver = archiverOf(this.#options, this.#log, this.#roles, this.#replication)
     this.#archiver?.hurry()
     const { cleaner, scheduler, log: brokerLog, cleanIntervalMs: intervalMs, segmentBytes } = this.#options
@@ -191,6 +207,7 @@ export class HostedLog {
       mayRaiseFloors: () => this.#roles.isServing,
       policies: (run) => this.#command(({ policies }, nowMs) => run(policies, nowMs)),
       handleLogStart: (offset) => this.#roles.leaderRole?.handleLogStart(offset),
+      onDamage: (damage) => this.#health.handleDamage(damage),
       isDiskLow: () => this.#disk.noRoom !== undefined,
       spareBytes: () => this.#disk.spareBytes,
       moveOn: async () =>
@@ -207,6 +224,7 @@ export class HostedLog {
   async close(): Promise<void> {
     const { scheduler, cluster } = this.#options
     this.#log.hurry()
+    this.#health.stop()
     const cleaned = this.#cleaning?.stop()
     // The cleaning may be waiting for a commit. Without a majority, only the end of the leader role ends that wait.
     if (cluster === undefined) await cleaned
@@ -233,6 +251,7 @@ export class HostedLog {
   async crash(): Promise<void> {
     this.#hasFailed = true
     this.#disk.stop()
+    this.#health.stop()
     this.#archiver?.stop()
     const cleaned = this.#cleaning?.stop()
     // The cleaning may be waiting for an engine command. This call rejects the command, so that `cleaned` settles.
@@ -250,6 +269,7 @@ export class HostedLog {
   fail(refusal: GomqError, error: Error): void {
     this.#hasFailed = true
     this.#disk?.stop()
+    this.#health?.stop()
     this.#archiver?.stop()
     void this.#cleaning?.stop()
     this.#roles?.leaderRole?.end(refusal, null, error)
@@ -272,6 +292,7 @@ export class HostedLog {
   #makeRoles(): Roles {
     return new Roles({
       log: this.#log,
+      reader: this.#health,
       snapshots: this.#snapshots,
       isFilling: this.#options.cluster?.isFilling ?? false,
       clusterId: () => this.#replication.status.clusterUuid || undefined,
@@ -315,6 +336,7 @@ export class HostedLog {
   #makeLeaderRole(epoch: Epoch, state: CommittedState): LeaderRole {
     const events = {
       onAppended: (bytes: number) => this.#handleGrown(bytes, 1),
+      whenReadable: (from: Offset) => this.#health.whenReadable(from),
       mayAcknowledge: () => this.#replication.mayAcknowledge(),
       onFailure: (error: unknown) => this.#events.onFailure(error instanceof Error ? error : new Error(String(error))),
       readableLevel: () => this.#replication.readableLevel,

@@ -126,3 +126,19 @@ export const HTTP_CONNECTIONS_MAX = 2_000
  * would block all other clients for a second.
  */
 export const JOB_COMMANDS_PER_TURN = 32
+
+/** How often a broker looks whether its log can be written and read. */
+export const HEALTH_LOOK_MS = 500
+
+/** A disk hangs if a write or read has waited this long. Shorter waits are common on network volumes. */
+export const DISK_STALL_MS = 5000
+
+/** A broker tells its leader the longest of this many last waits for its disk, unless they are older than this. */
+export const DISK_WAITS_KEPT = 3
+export const DISK_WAITS_KEPT_MS = 600_000
+
+/** Longest pause between two attempts to mend the log. Each attempt may read whole segments. */
+export const MEND_PAUSE_MS_MAX = 60_000
+
+/** How long consumers wait for a handover or a copy after damage was found. Then they get the error. */
+export const MEND_WAIT_MS = 15_000

@@ -13,6 +13,7 @@ import { statusOf } from './cluster-status.js'
 import type { BrokerAddresses } from './cluster-view.js'
 import type { Coordinator } from './coordinator.js'
 import { CoordinatorRounds } from './coordinator-rounds.js'
+import { answerFetch, copySources, type WatchedLog } from './copy-fetch.js'
 import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
 import { leftInSyncSet } from './leaving.js'
@@ -57,6 +58,8 @@ export interface ClusterReplicationOptions {
   readonly bootstrap?: ClusterBootstrap | undefined
   /** Returns why this broker cannot accept publishes if it leads, regardless of the other brokers. */
   ownOutage?(): Outage | undefined
+  /** @internal Without it, a disk that hangs or is damaged causes no handover, and is not mended. */
+  readonly health?: WatchedLog | undefined
   /** Reports a problem for the operator; the broker continues. */
   onWarning?(reason: string): void
   readonly clock: Clock
@@ -224,6 +227,9 @@ export class ClusterReplication implements Replication {
     const bootstrapId = this.#options.bootstrap?.id
     const replica = new Replica({ id, replicas, bootstrapId, lagMs, restMs: leaseMs, run, appliedOffset }, log, record)
     this.#replica = replica
+    this.#options.health?.mendFrom(() =>
+      this.#isOver ? [] : copySources(replica.view, replica.self, this.#options.transport, clock),
+    )
     this.#rounds = new CoordinatorRounds({
       coordinator,
       clock,
@@ -286,6 +292,8 @@ export class ClusterReplication implements Replication {
   #handleTick(): void {
     if (this.#isOver) return
     this.#tick = this.#options.clock.schedule(TICK_MS, () => this.#handleTick())
+    const { health } = this.#options
+    if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
   }
 
@@ -349,7 +357,7 @@ export class ClusterReplication implements Replication {
         this.#opening.delete(item.link)
         return this.#links.get(item.link)?.close()
       case 'send':
-        return this.#links.get(item.link)?.send(this.#withScrubbedTo(item.message))
+        return this.#links.get(item.link)?.send(this.#withReports(item.message))
       case 'readLog':
         return this.#readFor(item.link, log.readForMember(item.from, item.bytesMax), (replica, piece) =>
           replica.leadership?.handleLogRead(item.link, piece),
@@ -441,9 +449,13 @@ export class ClusterReplication implements Replication {
     )
   }
 
-  #withScrubbedTo(message: ReplicaMessage): ReplicaMessage {
+  /** Adds to a confirmation what the leader should know of this broker's scrubs and disk. */
+  #withReports(message: ReplicaMessage): ReplicaMessage {
+    if (message.kind !== 'synced') return message
     const scrubbedTo = this.#options.scrubbedTo?.() ?? 0
-    return message.kind === 'synced' && scrubbedTo > 0 ? { ...message, scrubbedTo } : message
+    const { waitMs = 0, fault } = this.#options.health?.condition ?? {}
+    if (waitMs > 0 || fault !== undefined) return { ...message, scrubbedTo, disk: { waitMs, fault } }
+    return scrubbedTo > 0 ? { ...message, scrubbedTo } : message
   }
 
   #accept(link: Link): LinkHandler {
@@ -476,6 +488,11 @@ export class ClusterReplication implements Replication {
     this.#links.set(id, link)
     return {
       handleMessage: (message) => {
+        if (message.kind === 'fetch') {
+          const { log, health } = this.#options
+          const self = { clusterUuid: this.#replica!.records.current.clusterUuid, storeId: log.storeId }
+          return this.#await(answerFetch(link, message, self, health))
+        }
         if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
         this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))
       },

@@ -100,7 +100,10 @@ function absenceOf(brokers: readonly BrokerStatus[], view: ClusterView | undefin
 /** A warning for operators while publishes still commit. */
 function warningOf(replica: Replica | undefined): string | undefined {
   if (replica?.leadership === undefined) return replica?.trouble
-  const refusing = [...replica.leadership.members.values()].filter(({ refusal }) => refusal !== undefined)
+  const members = [...replica.leadership.members.values()]
+  const faulty = members.find(({ disk, isLinked }) => isLinked && disk?.fault !== undefined)
+  if (faulty !== undefined) return `on ${faulty.replica.id}, ${faulty.disk!.fault}`
+  const refusing = members.filter(({ refusal }) => refusal !== undefined)
   if (refusing.length === 0) return undefined
   return `not followed by ${refusing.map(({ replica: { id }, refusal }) => `${id}: ${refusal}`).join('; ')}; see what 'gomqctl cluster' says there, and docs/operating/backup.md, "in a cluster"`
 }

@@ -65,3 +65,9 @@ export const INBOX_MESSAGES_MAX = 16_384
  * How long a member may be silent while it truncates its log or installs a snapshot. After that its link is reopened.
  */
 export const BUSY_MS_MAX = 60_000
+
+/** A leader whose disk hangs hands over when it has waited this many times as long as the others lately have (R28). */
+export const STALL_FACTOR = 2
+
+/** How long a broker that is asked for a copy of damaged batches may be silent. Its disk may hang. */
+export const FETCH_SILENCE_MS = 5000

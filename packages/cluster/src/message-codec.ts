@@ -36,6 +36,8 @@ const TYPE = {
   cleanedEnd: 11,
   synced: 12,
   handover: 13,
+  fetch: 14,
+  fetched: 15,
 } as const satisfies Record<ReplicaMessage['kind'], number>
 
 /**
@@ -124,7 +126,18 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         kind: 'synced',
         offset: fields.offset('offset'),
         ...(!fields.isDone && { scrubbedTo: fields.number('scrub') }),
+        ...(!fields.isDone && { disk: { waitMs: fields.number('wait'), fault: fields.text('fault') || undefined } }),
       }
+    case TYPE.fetch:
+      return {
+        kind: 'fetch',
+        clusterUuid: fields.text('cluster'),
+        storeId: fields.text('store id'),
+        from: fields.offset('offset'),
+        bytesMax: fields.number('bytes'),
+      }
+    case TYPE.fetched:
+      return { kind: 'fetched', nextOffset: fields.offset('offset'), batches: splitBatches(body, crc32) }
     case TYPE.handover:
       return { kind: 'handover' }
     default:
@@ -159,7 +172,13 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
       return [message.endOffset, flat(message.epochStarts)]
     case 'reset':
       return [message.offset]
+    case 'fetch':
+      return [message.clusterUuid, message.storeId, message.from, message.bytesMax]
+    case 'fetched':
+      return [message.nextOffset]
     case 'synced':
+      if (message.disk !== undefined)
+        return [message.offset, message.scrubbedTo ?? 0, message.disk.waitMs, message.disk.fault ?? '']
       return message.scrubbedTo === undefined ? [message.offset] : [message.offset, message.scrubbedTo]
     case 'chunk':
     case 'cleanedBatches':
@@ -170,7 +189,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
 }
 
 function bodyOf(message: ReplicaMessage): readonly Uint8Array[] {
-  if (message.kind === 'append' || message.kind === 'cleanedBatches') return message.batches
+  if ('batches' in message) return message.batches
   return message.kind === 'chunk' ? [message.bytes] : []
 }
 

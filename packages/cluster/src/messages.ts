@@ -1,4 +1,5 @@
 import type { Epoch, Offset } from '@gomq/protocol'
+import type { DiskCondition } from './core/disk-condition.js'
 import type { EpochStart } from './replica-log.js'
 
 /** The reason why no publish is stored at the moment. */
@@ -67,8 +68,19 @@ export type ReplicaMessage =
   | { readonly kind: 'cleanedEnd' }
   /**
    * From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
-   * `scrubbedTo` names the last request for a scrub that the member has carried out; earlier releases ignore it.
+   * `scrubbedTo` names the last request for a scrub that the member has carried out. `disk` is left out while its
+   * disk is quick and sound. Earlier releases ignore both.
    */
-  | { readonly kind: 'synced'; readonly offset: Offset; readonly scrubbedTo?: number }
+  | { readonly kind: 'synced'; readonly offset: Offset; readonly scrubbedTo?: number; readonly disk?: DiskCondition }
   /** From the leader: it has resigned, so the member may try to become the leader at once. */
   | { readonly kind: 'handover' }
+  /** From any broker, as the only request on its link: it needs committed batches of this copy to mend its own (R28). */
+  | {
+      readonly kind: 'fetch'
+      readonly clusterUuid: string
+      readonly storeId: string
+      readonly from: Offset
+      readonly bytesMax: number
+    }
+  /** The answer. Batches below `nextOffset` that are missing were cleaned away. */
+  | { readonly kind: 'fetched'; readonly batches: readonly Uint8Array[]; readonly nextOffset: Offset }

@@ -40,6 +40,10 @@ const MESSAGES: readonly ReplicaMessage[] = [
   { kind: 'cleanedEnd' },
   { kind: 'synced', offset: offset(9) },
   { kind: 'handover' },
+  { kind: 'synced', offset: offset(9), scrubbedTo: 0, disk: { waitMs: 5000, fault: 'it hangs' } },
+  { kind: 'synced', offset: offset(9), scrubbedTo: 3, disk: { waitMs: 500, fault: undefined } },
+  { kind: 'fetch', clusterUuid: 'u', storeId: 's', from: offset(7), bytesMax: 100 },
+  { kind: 'fetched', nextOffset: offset(12), batches },
 ]
 
 function frameOf(message: ReplicaMessage): Uint8Array {
@@ -118,13 +122,14 @@ describe('messages between brokers', () => {
   })
 
   test('additional fields of a newer version are ignored', () => {
-    const frame = frameOf({ kind: 'synced', offset: offset(9), scrubbedTo: 7 })
-    // The head is a list of three elements. This adds a fourth.
-    const head = concatBytes([Uint8Array.of(0x94), frame.subarray(9), Uint8Array.of(1)])
+    const message = { kind: 'synced', offset: offset(9), scrubbedTo: 7, disk: { waitMs: 500 } } as const
+    const frame = frameOf(message)
+    // The head is a list of five elements. This adds a sixth.
+    const head = concatBytes([Uint8Array.of(0x96), frame.subarray(9), Uint8Array.of(1)])
     const front = new Uint8Array(8)
     writeU32(front, 0, head.byteLength)
     writeU32(front, 4, crc32(head))
     const longer = concatBytes([front, head])
-    expect(decodeMessage(longer, crc32)).toEqual({ kind: 'synced', offset: 9, scrubbedTo: 7 })
+    expect(decodeMessage(longer, crc32)).toEqual(message)
   })
 })

@@ -1,6 +1,7 @@
 import type { LogContext } from './log-options.js'
 import type { LogState } from './log-state.js'
 import type { ColdReads } from './reading/cold-reads.js'
+import type { LogDamage } from './reading/log-damage.js'
 import type { LogReader } from './reading/log-reader.js'
 import type { TailCache } from './reading/tail-cache.js'
 import type { IndexCache } from './segment/index-cache.js'
@@ -16,5 +17,6 @@ export interface LogParts {
   readonly files: SegmentFiles
   readonly writer: LogWriter
   readonly coldReads: ColdReads
+  readonly damage: LogDamage
   readonly reader: LogReader
 }

@@ -28,6 +28,7 @@ import { LogState } from './log-state.js'
 import { truncateLog } from './log-truncation.js'
 import { ColdReads } from './reading/cold-reads.js'
 import { ColdTopics } from './reading/cold-topics.js'
+import { LogDamage } from './reading/log-damage.js'
 import { LogReader, type ReadRequest, type ReadResult } from './reading/log-reader.js'
 import { replayLog } from './reading/log-replay.js'
 import { TailCache } from './reading/tail-cache.js'
@@ -74,8 +75,11 @@ export class Log {
     const state = new LogState(recovered.segments, checkpoint)
     const tail = new TailCache(context.tailCacheBytes)
     const files = new SegmentFiles(fs, context.openFilesMax)
+    const damage = new LogDamage(state)
     const indexes = new IndexCache(context.indexCacheBytes, (segment) =>
-      files.use(segment.path, (file) => loadIndex(fs, folder, segment, file, crc32)),
+      files
+        .use(segment.path, (file) => loadIndex(fs, folder, segment, file, crc32))
+        .catch((error) => damage.rethrow(segment, error)),
     )
     const coldReads = new ColdReads(COLD_READS_MAX)
     const forgetReaders = (path: string) => coldReads.alone(() => files.forget(path))
@@ -83,7 +87,7 @@ export class Log {
     this.#state = state
     this.#writer = writer
     this.#coldTopics = new ColdTopics(state, indexes)
-    const shared = { state, tail, indexes, files, coldReads }
+    const shared = { state, tail, indexes, files, coldReads, damage }
     const reader = new LogReader({ ...shared, crc32, checkAlive: () => this.#checkAlive() })
     this.#parts = { ...shared, context, writer, reader }
   }

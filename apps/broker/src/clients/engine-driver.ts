@@ -53,6 +53,8 @@ const SUSPENDED_LOOK_INTERVAL_MS = 20
 export interface EngineDriverOptions {
   readonly engine: Omit<EngineOptions, 'outbox'>
   readonly log: Log
+  /** Settles when a read that has found damage should be repeated; undefined if the engine is to get the error. */
+  readonly whenReadable?: ((from: Offset) => Promise<void> | undefined) | undefined
   readonly scheduler: Scheduler
   readonly brokerLog: BrokerLog
   /** See `BrokerOptions.authentication`. */
@@ -142,6 +144,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#outbox = new EngineOutbox({
       host: this,
       log: options.log,
+      whenReadable: options.whenReadable,
       scheduler: options.scheduler,
       brokerLog: options.brokerLog,
       pacedLog: this.#pacedLog,

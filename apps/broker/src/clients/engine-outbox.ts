@@ -20,6 +20,8 @@ import type { UnsyncedBytes } from './unsynced-bytes.js'
 export interface EngineOutboxParts {
   readonly host: EngineHost
   readonly log: Log
+  /** Settles when a read that has found damage should be repeated; undefined if the engine is to get the error. */
+  readonly whenReadable?: ((from: Offset) => Promise<void> | undefined) | undefined
   readonly scheduler: Scheduler
   readonly brokerLog: BrokerLog
   /** Rate-limited log for events that clients cause. */
@@ -96,7 +98,11 @@ export class EngineOutbox implements Outbox {
           if (output.isCrowded && isLarge(result.batches)) output.wait(again)
           else answer(result)
         }),
-      (error: unknown) => answer({ error, logStartOffset: log.logStartOffset }),
+      (error: unknown) => {
+        const readable = this.#parts.whenReadable?.(request.from)
+        if (readable === undefined) answer({ error, logStartOffset: log.logStartOffset })
+        else void readable.then(again)
+      },
     )
   }
 

@@ -55,7 +55,7 @@ export async function joinCluster(
   const records = replicaRecordStore(place)
   const membership: ClusterMembership = {
     isFilling: (await records.load())?.isFilling ?? false,
-    replicate: ({ log: ours, handler, appliedOffset, ownOutage, scrubbedTo, quietly, skipOffsets }) => {
+    replicate: ({ log: ours, handler, appliedOffset, ownOutage, health, scrubbedTo, quietly, skipOffsets }) => {
       const replicated = replicaLog(ours)
       const emptied: ReplicaLog = Object.create(replicated, {
         reset: { value: (offset: Offset) => quietly(() => replicated.reset(offset)) },
@@ -84,6 +84,7 @@ export async function joinCluster(
         appliedOffset,
         ...(scrubbedTo && { scrubbedTo }),
         ownOutage,
+        health,
         onWarning: (reason) => log.warn({}, reason),
         bootstrap:
           bootstrapNode === undefined

@@ -207,7 +207,9 @@ export function makeLeaderRole(
   log: Log,
   epoch: Epoch,
   state: CommittedState,
-  events: Pick<LeaderRoleOptions, 'onAppended' | 'mayAcknowledge' | 'onFailure'> & { readableLevel(): ReadableLevel },
+  events: Pick<LeaderRoleOptions, 'onAppended' | 'mayAcknowledge' | 'onFailure' | 'whenReadable'> & {
+    readableLevel(): ReadableLevel
+  },
   logRuns: readonly LogRun[],
 ): LeaderRole {
   const { brokerId, brokerVersion, crc32, inflate, random, messageBytesMax, authorizer } = options

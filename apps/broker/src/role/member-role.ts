@@ -8,7 +8,7 @@ const FOLD_BYTES = 256 * 1024
 
 /** Options and dependencies of a member role. */
 export interface MemberRoleOptions {
-  readonly log: Log
+  readonly log: Pick<Log, 'read'>
   /** An empty state. */
   readonly state: CommittedState
   /**

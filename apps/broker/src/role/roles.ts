@@ -25,6 +25,8 @@ export interface LoadedState {
 /** Options and dependencies of the roles. */
 export interface RolesOptions {
   readonly log: Log
+  /** Reads the batches to replay; the log itself by default. */
+  readonly reader?: Pick<Log, 'read'>
   readonly snapshots: SnapshotWriter
   /** Whether the log was emptied to be copied from the leader. There is no state until the snapshot arrives. */
   readonly isFilling: boolean
@@ -279,8 +281,8 @@ export class Roles implements ReplicationHandler {
   }
 
   #follow(load: (state: CommittedState) => Promise<LoadedState>): void {
-    const { log, makeState, onFolded, onFailure } = this.#options
-    this.#memberRole = new MemberRole({ log, state: makeState(), load, onFolded, onFailure })
+    const { log, reader = log, makeState, onFolded, onFailure } = this.#options
+    this.#memberRole = new MemberRole({ log: reader, state: makeState(), load, onFolded, onFailure })
     this.#memberRole.handleCommitted(log.highWatermark)
   }
 

@@ -13,6 +13,8 @@ export interface StateLoaderOptions {
   readonly directory: string
   readonly crc32: Crc32
   readonly log: Log
+  /** Reads the batches to replay; the log itself by default. */
+  readonly reader?: Pick<Log, 'read'>
   readonly snapshots: SnapshotWriter
   readonly brokerLog: BrokerLog
   nowMs(): number

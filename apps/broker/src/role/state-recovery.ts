@@ -1,7 +1,7 @@
 import type { CommittedState } from '@gomq/engine'
 import type { Crc32, Offset } from '@gomq/protocol'
 import type { FileSystem, Log } from '@gomq/storage'
-import { streamSnapshot } from '@gomq/storage/internal'
+import { replayLog, streamSnapshot } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
 
 /** Statistics of a recovery, for the log line. */
@@ -28,6 +28,8 @@ export async function recoverState(source: {
   readonly directory: string
   readonly crc32: Crc32
   readonly log: Log
+  /** Reads the batches to replay; the log itself by default. */
+  readonly reader?: Pick<Log, 'read'>
   readonly state: CommittedState
   readonly brokerLog: BrokerLog
   /** Time of the monotonic clock. */
@@ -52,7 +54,7 @@ export async function recoverState(source: {
     replayedBatches++
     replayedBytes += batch.byteLength
   }
-  await log.replay(replayedFrom, fold, replayedTo)
+  await replayLog(source.reader ?? log, replayedFrom, replayedTo, fold)
   return {
     replayedFrom,
     replayedTo,

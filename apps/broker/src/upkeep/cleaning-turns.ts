@@ -41,6 +41,8 @@ export interface CleaningTurnsOptions {
   /** Whether this broker may raise floors; true by default. */
   mayRaiseFloors?(): boolean
   readonly policies: PolicyCommand
+  /** Called at each cleaning for each segment that is skipped because it is damaged. */
+  onDamage?(damage: SegmentDamage): void
   /** Reports the log start offset after a cleaning. */
   handleLogStart(offset: Offset): void
   /** Whether publishes are refused because the disk is nearly full; false by default. */
@@ -81,8 +83,8 @@ export class CleaningTurns {
   #giveUpWaiting: () => void = () => undefined
   #removedBytes = 0
   #rewrittenBytes = 0
-  /** Files of the known damaged segments. Each is logged only once. */
-  #damaged: ReadonlySet<string> = new Set()
+  /** Whether the cleaner has skipped a damaged segment. */
+  #hasSkipped = false
   /** Bytes that the cleaner may still rewrite. Starts at one segment, and grows by the bytes that are appended. */
   #budgetBytes: number
 
@@ -102,21 +104,19 @@ export class CleaningTurns {
         const rules = await this.#cleaningRules(appliedOffset())
         return rules === undefined || (await cleaner.hasRemoved!(log, rules))
       },
-      rewrite: async (neededTo) => (await this.#clean(true, neededTo)) && this.#damaged.size === 0,
+      rewrite: async (neededTo) => (await this.#clean(true, neededTo)) && !this.#hasSkipped,
       isStopped: () => this.#isStopped,
     })
   }
 
   /**
    * Counts since the broker started. `rewrittenBytes` are the bytes written to replace removed files. `cleanedBytes`
-   * are the bytes of removed files minus `rewrittenBytes`. `damagedSegments` is the number of segments that the last
-   * cleaning skipped because they are damaged.
+   * are the bytes of removed files minus `rewrittenBytes`.
    */
-  get stats(): { readonly cleanedBytes: number; readonly rewrittenBytes: number; readonly damagedSegments: number } {
+  get stats(): { readonly cleanedBytes: number; readonly rewrittenBytes: number } {
     return {
       cleanedBytes: this.#removedBytes,
       rewrittenBytes: this.#rewrittenBytes,
-      damagedSegments: this.#damaged.size,
     }
   }
 
@@ -289,7 +289,7 @@ export class CleaningTurns {
     try {
       const isHeld = archive !== undefined && !this.#isFull && isDiskLow?.() !== true
       const heldFrom = isHeld ? Math.max(archive.copiedTo, neededTo) : Number.POSITIVE_INFINITY
-      const rules = await this.#cleaningRules(Math.min(this.#cleanableTo, heldFrom) as Offset)
+      const rules = await this.#cleaningRules(Math.min(this.cleanableTo, heldFrom) as Offset)
       if (rules === undefined) return false
       const urgency = { isScrub, isDiskLow: !this.#isFull && isDiskLow?.() === true }
       const { damages, ...cleaned } = await cleaner.clean(log, { ...rules, ...urgency }, this.#budgetBytes)
@@ -307,20 +307,16 @@ export class CleaningTurns {
   }
 
   #tell(damages: readonly SegmentDamage[]): void {
-    for (const { file, byte, offset, message } of damages)
-      if (!this.#damaged.has(file))
-        this.#options.brokerLog.error(
-          { file, byte, offset, reason: message },
-          'a segment of the log is damaged: cleaning skips it and continues with the others',
-        )
-    this.#damaged = new Set(damages.map(({ file }) => file))
+    for (const damage of damages) this.#options.onDamage?.(damage)
+    this.#hasSkipped = damages.length > 0
   }
 
   #surveyRules({ rules, former }: RetentionRules): SurveyRules {
-    return { rules, ...(former && { former }), cleanableTo: this.#cleanableTo, nowMs: this.#options.scheduler.nowMs() }
+    return { rules, ...(former && { former }), cleanableTo: this.cleanableTo, nowMs: this.#options.scheduler.nowMs() }
   }
 
-  get #cleanableTo(): Offset {
+  /** The log may be cleaned below this offset. */
+  get cleanableTo(): Offset {
     const { log, snapshots } = this.#options
     return Math.min(log.highWatermark, snapshots.olderBeginOffset) as Offset
   }

@@ -81,7 +81,7 @@ test('a run surveys the log, waits for the new floors to commit, cleans by them,
     ['clean', [30], 1000],
     ['log start', 40],
   ])
-  expect(turns.stats).toEqual({ cleanedBytes: 900, rewrittenBytes: 300, damagedSegments: 0 })
+  expect(turns.stats).toEqual({ cleanedBytes: 900, rewrittenBytes: 300 })
 })
 
 test('the budget falls by rewritten bytes, and rises by appended ones', async () => {
@@ -127,18 +127,12 @@ test('after a failed run, which is logged, the engine learns where the log begin
   expect(errors).toHaveLength(1)
 })
 
-test('a damaged segment is logged once, and counted as long as it exists', async () => {
-  let damages = [{ file: 'log/0.log', byte: 5, offset: 7, message: 'it is damaged' }]
-  const clean: Cleaner['clean'] = async () => ({ ...NOTHING, damages }) as never
-  const survey: Cleaner['survey'] = async () => ({ ...SURVEY, damages }) as never
-  const { turns, errors } = makeTurns({ clean, survey })
-  await turns.run()
-  await turns.run()
-  expect(errors).toEqual([{ file: 'log/0.log', byte: 5, offset: 7, reason: 'it is damaged' }])
-  expect(turns.stats.damagedSegments).toBe(1)
-  damages = []
-  await turns.run()
-  expect(turns.stats.damagedSegments).toBe(0)
+test.each(['survey', 'clean'])('damage that the cleaner finds in its %s is reported', async (step) => {
+  const damages = [{ file: 'log/0.log', byte: 5, offset: 7, message: 'it is damaged' }]
+  const reported: unknown[] = []
+  const cleaner = { [step]: async () => ({ ...NOTHING, ...SURVEY, damages }) }
+  await makeTurns(cleaner, { onDamage: (damage) => reported.push(damage) }).turns.run()
+  expect(reported).toEqual(damages)
 })
 
 test('while the log waits for disk space, messages below the current floors are removed, and no floor is raised', async () => {

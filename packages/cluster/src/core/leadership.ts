@@ -3,6 +3,7 @@ import type { ClusterView, LeaderKey, Replica } from '../cluster-view.js'
 import { TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
+import { hasBetterSuccessor, type OwnCondition } from './disk-condition.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
 import type { LastLeader } from './last-leader.js'
@@ -128,6 +129,17 @@ export class Leadership {
     this.advance(nowMs)
   }
 
+  /** Gives up leadership if another broker can do what this one's disk cannot (R28). */
+  handleFault(own: OwnCondition, nowMs: number): void {
+    const others = [...this.#members.values()]
+      .filter((member) => member.isLinked && nowMs - member.heardAtMs <= this.#context.lagMs)
+      .map(({ replica, disk, hasConfirmed }) => ({
+        disk,
+        mayLead: hasConfirmed && includesReplica(this.inSync.members, replica) && !this.isLagging(replica, nowMs),
+      }))
+    if (hasBetterSuccessor(own, others, copiesMin(this.#replicas))) this.giveUp()
+  }
+
   /** Sends members the batches that were just written here and are still being synced. */
   handleWritten(): void {
     for (const member of this.#members.values()) member.readOn()
@@ -170,6 +182,7 @@ export class Leadership {
     const member = this.#memberOf(link)
     if (member === undefined) return
     if (message.kind === 'synced') {
+      member.disk = message.disk
       if (!member.handleSynced(message.offset, nowMs)) return
       this.#marks.handleSynced(member.replica, member.syncedOffset)
       this.#review(nowMs)

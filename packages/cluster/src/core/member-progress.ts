@@ -3,6 +3,7 @@ import type { Replica } from '../cluster-view.js'
 import { APPEND_BYTES_MAX, BUSY_MS_MAX, CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, WINDOW_BYTES } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
+import type { DiskCondition } from './disk-condition.js'
 import { alignmentOf } from './divergence.js'
 import type { LogView } from './log-view.js'
 import type { Emit, LinkId } from './ready.js'
@@ -36,6 +37,8 @@ export class MemberProgress {
   #isBehind = false
   /** The reason that the member gave for refusing to follow, such as committed records that this log lacks. */
   refusal: string | undefined
+  /** What the member has last said of its disk. */
+  disk: DiskCondition | undefined
   /** Why no publish can commit; sent to the member with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false

@@ -8,6 +8,7 @@ import type { ReplicaRole } from '../replication.js'
 import type { LinkFailure } from '../transport.js'
 import { Candidacy } from './candidacy.js'
 import { CopyMarks } from './copy-marks.js'
+import type { OwnCondition } from './disk-condition.js'
 import { formationOf, isOwnKey, mismatchOf } from './election.js'
 import { LastLeader } from './last-leader.js'
 import { LeaderProbe } from './leader-probe.js'
@@ -43,7 +44,7 @@ export interface ReplicaOptions {
  * with the time of a monotonic clock in ms. After each call it executes the actions from {@link takeReady}, in order.
  * The replica reads offsets and epochs of the log, but changes nothing itself.
  *
- * The comments refer to the rules R1 to R27 in docs/internals/replication.md.
+ * The comments refer to the rules R1 to R28 in docs/internals/replication.md.
  *
  * This class joins three parts: `Leadership` does the work of a leader, `Member` does the work of a member, and
  * `Candidacy` runs the election.
@@ -161,6 +162,13 @@ export class Replica {
     this.#leadership?.handleTick(nowMs, outage)
     this.#probe.proceed(this.#view?.leader)
     this.#proceed(nowMs)
+  }
+
+  /** Called at each tick. A broker that cannot write or read its log leads only if no other broker does (R28). */
+  handleCondition(own: OwnCondition, nowMs: number): void {
+    if (this.#isOver || own.fault === undefined) return
+    if (this.#view?.leader !== undefined) this.#candidacy.rest(nowMs + this.#options.restMs)
+    this.#leadership?.handleFault(own, nowMs)
   }
 
   /**

@@ -10,6 +10,8 @@ import {
 import { MemoryRecordStore, MemoryReplicaLog, MemorySnapshotStore, type StoredLog } from '@gomq/cluster/testing'
 import { type Epoch, nextOffsetOf, type Offset, type Random } from '@gomq/protocol'
 import type { SeededRandom } from '@gomq/protocol/testing'
+import type { WatchedLog } from '../../src/copy-fetch.js'
+import type { OwnCondition } from '../../src/core/disk-condition.js'
 import type { ProcessClock } from './process-clock.js'
 import { testBatch } from './test-batch.js'
 
@@ -57,6 +59,11 @@ export class Node implements ReplicationHandler {
   leadingEpoch: Epoch | undefined
   /** What prevents publishes if this node leads. */
   ownOutage: Outage | undefined
+  readonly health: WatchedLog & { condition: OwnCondition } = {
+    condition: { waitMs: 0, stalledMs: 0 },
+    readCopy: async () => undefined,
+    mendFrom: () => undefined,
+  }
   isSuspended = false
   appliedOffset: Offset = 0 as Offset
   failure: Error | undefined
@@ -99,6 +106,7 @@ export class Node implements ReplicationHandler {
       random,
       handler: this,
       appliedOffset: () => this.appliedOffset,
+      health: this.health,
       ownOutage: () => this.ownOutage,
       recovery: options.recovery && { ...options.recovery, skipOffsets: (epoch) => this.skipOffsets(epoch) },
       bootstrap:

@@ -44,10 +44,10 @@ export class DamagedSegments {
     return this.#byPath.has(path)
   }
 
-  /** Forgets segments that are no longer in the list. */
+  /** Forgets segments that are no longer in the list, or were mended. */
   keep(segments: readonly SegmentView[]): void {
-    const paths = new Set(segments.map(({ path }) => path))
-    for (const path of this.#byPath.keys()) if (!paths.has(path)) this.#byPath.delete(path)
+    for (const [path, { segment }] of this.#byPath)
+      if (!segments.some((now) => now.path === path && now.mendings === segment.mendings)) this.#byPath.delete(path)
   }
 
   /** Runs `work`. If it finds damage, remembers the segment and returns undefined. */

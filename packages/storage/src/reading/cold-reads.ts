@@ -5,6 +5,9 @@
 export class ColdReads {
   readonly #atOnce: number
   #running = 0
+  /** The numbers of the reads that are at the disk, oldest first. */
+  readonly #unfinished = new Set<number>()
+  #begun = 0
   readonly #waiting: (() => void)[] = []
   /** Called when the last running read has ended. Set while {@link alone} waits or runs. */
   #onIdle: (() => void) | undefined
@@ -14,13 +17,22 @@ export class ColdReads {
     this.#atOnce = atOnce
   }
 
+  /** How many reads have begun, and how many of them came before the oldest unfinished one. */
+  get progress(): { readonly asked: number; readonly done: number } {
+    const [done = this.#begun] = this.#unfinished
+    return { asked: this.#begun, done }
+  }
+
   /** Runs `read` when there is a free slot. Reads start in the order of the calls. */
   async run<T>(read: () => Promise<T>): Promise<T> {
     if (this.#onIdle === undefined && this.#running < this.#atOnce) this.#running++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    const number = this.#begun++
+    this.#unfinished.add(number)
     try {
       return await read()
     } finally {
+      this.#unfinished.delete(number)
       this.#running--
       this.#admit()
     }

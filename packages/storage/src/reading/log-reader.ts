@@ -16,6 +16,7 @@ import type { IndexCache } from '../segment/index-cache.js'
 import { corruptAt, type Segment, type SegmentView } from '../segment/segment.js'
 import type { SegmentFiles } from '../segment/segment-files.js'
 import type { ColdReads } from './cold-reads.js'
+import type { LogDamage } from './log-damage.js'
 import type { ReadBuffer } from './read-buffer.js'
 import { entriesWith, readStretches, stretchesOf } from './scattered-read.js'
 import { type TailCache, unpinned } from './tail-cache.js'
@@ -74,6 +75,7 @@ export class LogReader {
   readonly #indexes: IndexCache
   readonly #files: SegmentFiles
   readonly #coldReads: ColdReads
+  readonly #damage: LogDamage
   readonly #crc32: Crc32
   readonly #checkAlive: () => void
 
@@ -83,6 +85,7 @@ export class LogReader {
     readonly indexes: IndexCache
     readonly files: SegmentFiles
     readonly coldReads: ColdReads
+    readonly damage: LogDamage
     readonly crc32: Crc32
     /** Throws if the log is closed or has failed. Called again after a read has waited for its turn. */
     readonly checkAlive: () => void
@@ -92,6 +95,7 @@ export class LogReader {
     this.#indexes = parts.indexes
     this.#files = parts.files
     this.#coldReads = parts.coldReads
+    this.#damage = parts.damage
     this.#crc32 = parts.crc32
     this.#checkAlive = parts.checkAlive
   }
@@ -130,7 +134,8 @@ export class LogReader {
       this.#checkAlive()
       const end = Math.min(to, bound()) as Offset
       this.#checkRange(request.from, end)
-      return this.#readDisk(request, end)
+      const current = this.#state.segmentFor(request.from)
+      return this.#readDisk(current, request, end).catch((error) => this.#damage.rethrow(current, error))
     })
   }
 
@@ -202,8 +207,7 @@ export class LogReader {
     return { batches, nextOffset, isThinned: false }
   }
 
-  async #readDisk(request: ReadRequest, to: Offset): Promise<ReadResult> {
-    const segment = this.#state.segmentFor(request.from)
+  async #readDisk(segment: Segment, request: ReadRequest, to: Offset): Promise<ReadResult> {
     const index = await this.#indexes.get(segment)
     const found = findEntries(index, request, to)
     if (found !== undefined && request.offsets !== undefined)

@@ -45,6 +45,8 @@ export function baseOffsetFromName(name: string): Offset | undefined {
 /** Data about a sealed segment for the cleaner. Plain values, so that they can be sent to a worker. */
 export interface SegmentView extends SegmentName, SegmentSummary {
   readonly path: string
+  /** How often damage in the file was mended by this process; left out if never. */
+  readonly mendings?: number
 }
 
 /**
@@ -59,6 +61,8 @@ export class Segment {
    * it.
    */
   readonly generation: number
+  /** See {@link SegmentView.mendings}. */
+  mendings = 0
   #index: SegmentIndex | undefined
   #summary: SegmentSummary | undefined
 
@@ -89,8 +93,8 @@ export class Segment {
   }
 
   get view(): SegmentView {
-    const { path, generation } = this
-    return { path, generation, ...this.summary }
+    const { path, generation, mendings } = this
+    return { path, generation, ...this.summary, ...(mendings > 0 && { mendings }) }
   }
 
   load(index: SegmentIndex): void {

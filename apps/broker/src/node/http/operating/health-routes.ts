@@ -7,7 +7,10 @@ import type { UncertifiedClients } from '../access/uncertified-clients.js'
 import { sendProblem } from '../problem.js'
 import type { Route } from '../route.js'
 
-const REASON: JsonSchema = { type: 'string', description: 'Why publishes are not accepted, and what to do.' }
+const REASON: JsonSchema = {
+  type: 'string',
+  description: 'Why publishes are not accepted or the log cannot be read, and what to do.',
+}
 
 /** `/healthz`: the process works and need not be restarted. `/readyz`: the broker accepts clients. */
 export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, watch?: TroubleWatch): Route[] {
@@ -44,8 +47,9 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
         const { outage } = broker
         const publishes = outage && { publishes: outage.publishes }
         if (!maySeeDetails(request)) return { status: 'ok', ...publishes }
+        const reason = broker.logFault ?? outage?.reason
         const troubles = watch && { troubles: watch.known().length }
-        return { status: 'ok', ...publishes, ...(outage && { reason: outage.reason }), ...troubles, ...broker.stats }
+        return { status: 'ok', ...publishes, ...(reason && { reason }), ...troubles, ...broker.stats }
       },
     },
     {
@@ -65,10 +69,12 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
       },
       problems: [503],
       handle: (request, reply) => {
-        const { outage, state } = broker
+        const { outage, state, logFault } = broker
         const isDetailed = maySeeDetails(request)
         // On a full disk not even acknowledgements are stored.
         if (outage !== undefined && broker.disk.isFull) return sendProblem(reply, 'DISK_FULL', outage.reason, 503)
+        if (broker.isUnfit)
+          return sendProblem(reply, 'UNAVAILABLE', isDetailed ? logFault! : "the disk fails; the broker's log says how")
         if (outage?.publishes === 'waiting')
           return sendProblem(
             reply,
@@ -79,7 +85,8 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
           return sendProblem(reply, 'UNAVAILABLE', `the broker is ${state} and takes no clients`)
         if (broker.isBehind)
           return sendProblem(reply, 'UNAVAILABLE', 'the broker is not in sync yet: it still copies the log')
-        if (outage === undefined) return { status: 'ready', publishes: 'taken' }
+        if (outage === undefined)
+          return { status: 'ready', publishes: 'taken', ...(isDetailed && logFault && { reason: logFault }) }
         return { status: 'ready', publishes: 'refused', ...(isDetailed && { reason: outage.reason }) }
       },
     },

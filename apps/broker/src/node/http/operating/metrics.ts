@@ -162,7 +162,11 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   isArchiveFailing: { name: 'gomq_archive_failing', help: '1 while the last attempt to use the archive has failed.' },
   archiveFailures: { name: 'gomq_archive_failures_total', help: 'Attempts to use the archive that have failed.' },
   archiveGaps: { name: 'gomq_archive_gaps_total', help: 'Times that the log was cleaned before it was archived.' },
-  damagedSegments: { name: 'gomq_damaged_segments', help: 'Segments that cannot be cleaned because they are damaged.' },
+  damagedSegments: {
+    name: 'gomq_damaged_segments',
+    help: 'Segments in which a read has found damage that is not mended.',
+  },
+  isDiskStalled: { name: 'gomq_disk_stalled', help: '1 while a write or read of the log has waited for 5 s or more.' },
   isWriteOutage: { name: 'gomq_write_outage', help: '1 while no publish is stored, for whatever reason.' },
   logStartOffset: { name: 'gomq_log_start_offset', help: 'First offset of the log.' },
   highWatermark: { name: 'gomq_high_watermark', help: 'End of the committed records, exclusive.' },

@@ -40,5 +40,6 @@ function withoutCount(trouble: Trouble): Trouble {
 
 /** The reason may have the names and addresses of brokers. */
 function withoutReason(trouble: Trouble): Trouble {
-  return { ...trouble, text: 'No publish is stored. The log of the broker says why.' }
+  const what = trouble.kind === 'diskFailing' ? 'Stored messages cannot be written or read' : 'No publish is stored'
+  return { ...trouble, text: `${what}. The log of the broker says why.` }
 }

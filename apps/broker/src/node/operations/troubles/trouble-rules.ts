@@ -23,6 +23,7 @@ export interface BrokerFacts {
   readonly stats: Readonly<Record<string, number>>
   readonly outage: Outage | undefined
   readonly cluster: Pick<ClusterStatus, 'trouble' | 'replicas' | 'brokers' | 'etcd'>
+  readonly logFault?: string | undefined
   readonly archiveError: string | undefined
   readonly certificateEndMs: number | undefined
   /** Of the last minutes: all batches that were published, and those that took over half a second. */
@@ -61,6 +62,13 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     subject: 'cluster',
     isCritical: true,
     textOf: ({ outage, stats }) => outage !== undefined && !stats['isDiskLow'] && outage.reason,
+  },
+  {
+    kind: 'diskFailing',
+    alert: 'GomqDiskFailing',
+    subject: 'disk',
+    isCritical: true,
+    textOf: ({ logFault }) => logFault ?? false,
   },
   {
     kind: 'diskFull',

@@ -113,7 +113,7 @@ export class TroubleWatch {
   }
 
   #brokerFacts(): BrokerFacts {
-    const { stats, outage, cluster, archive, clientMeasures } = this.#broker
+    const { stats, outage, logFault, cluster, archive, clientMeasures } = this.#broker
     const nowMs = this.#broker.nowMs()
     const seconds = clientMeasures?.publishTimes.seconds
     const recent = (name: string, total = 0) => this.#publishes.of(name, total, nowMs)
@@ -121,6 +121,7 @@ export class TroubleWatch {
       nowMs,
       stats,
       outage,
+      logFault,
       cluster,
       archiveError: archive?.progress.error,
       certificateEndMs: this.#certificates?.endMs,

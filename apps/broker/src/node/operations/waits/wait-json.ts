@@ -2,12 +2,13 @@ import type { JobInfo, QueueWaitInfo } from '@gomq/api/internal'
 import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
-import { waitWords } from './wait-words.js'
+import { faultWords, waitWords } from './wait-words.js'
 
 /** Why the jobs of a queue wait, and for how many seconds the oldest has been due. */
 export interface MeasuredWaits {
   readonly waits: readonly QueueWait[]
   readonly lagSec: number
+  readonly logFault?: string | undefined
 }
 
 /** Undefined: the group is no queue. */
@@ -15,12 +16,16 @@ export function measureWaits(broker: Broker, group: string): MeasuredWaits | und
   if (!isOfQueue(group)) return undefined
   const nowMs = broker.nowMs()
   const waits = broker.listing.waits.ofQueue(group, nowMs)
-  return { waits, lagSec: Math.max(0, Math.floor((nowMs - (waits.find(isDueWait)?.since ?? nowMs)) / 1000)) }
+  return {
+    waits,
+    logFault: broker.logFault,
+    lagSec: Math.max(0, Math.floor((nowMs - (waits.find(isDueWait)?.since ?? nowMs)) / 1000)),
+  }
 }
 
 /** The waits of a queue, as far as the requester may see them. */
-export function waitsJson(requester: Requester, group: string, { waits }: MeasuredWaits): QueueWaitInfo[] {
-  return waits.map((wait) => waitJson(requester, group, wait, wait.job))
+export function waitsJson(requester: Requester, group: string, { waits, logFault }: MeasuredWaits): QueueWaitInfo[] {
+  return waits.map((wait) => waitJson(requester, group, wait, wait.job, logFault))
 }
 
 /** Adds its wait to each open job of a queue. */
@@ -33,12 +38,20 @@ export function withWaits(broker: Broker, requester: Requester, jobs: readonly J
     }),
   )
   return jobs.map((job) =>
-    waits.has(job.id) ? { ...job, wait: waitJson(requester, job.group, waits.get(job.id)!, job.id) } : job,
+    waits.has(job.id)
+      ? { ...job, wait: waitJson(requester, job.group, waits.get(job.id)!, job.id, broker.logFault) }
+      : job,
   )
 }
 
 /** A monitor, or a user who only adds jobs, learns no tenant, no kind, no error and no id of other jobs. */
-function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string, wait: Wait, id: string | undefined) {
+function waitJson<Wait extends JobWaitFacts>(
+  requester: Requester,
+  group: string,
+  wait: Wait,
+  id: string | undefined,
+  logFault: string | undefined,
+) {
   const topic = jobTopicOf(group, {})
   const seesJobs = requester.maySee(topic)
   const shown = {
@@ -51,6 +64,7 @@ function waitJson<Wait extends JobWaitFacts>(requester: Requester, group: string
   return {
     ...shown,
     ...waitWords(group, shown, !seesJobs, seesJobs ? id : undefined),
+    ...(logFault !== undefined && faultWords(wait.reason, requester.isMonitor ? logFault : undefined)),
     ...(!seesJobs && { tenant: undefined, kind: undefined }),
   }
 }

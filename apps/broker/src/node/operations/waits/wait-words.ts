@@ -104,6 +104,21 @@ export function waitWords(
   return { text, advice }
 }
 
+/**
+ * The words for a job that seems to wait for a worker while the broker's disk fails; undefined for other waits.
+ * @param fault  undefined if the reader may not know it
+ */
+export function faultWords(
+  reason: JobWaitReason,
+  fault: string | undefined,
+): Pick<JobWaitInfo, 'text' | 'advice'> | undefined {
+  if (reason !== 'noWorker' && reason !== 'busy') return undefined
+  return {
+    text: "a worker, or the repair of the broker's disk",
+    advice: `Workers may be unable to get jobs, because ${fault ?? 'the disk fails. The log of the broker says what to do'}.`,
+  }
+}
+
 function queuesCommand(verb: string, names: readonly string[], ...options: string[]): string {
   const words = names.map(shellWord)
   const isLikeOption = names.some((name) => name.startsWith('-'))

@@ -1,0 +1,193 @@
+import type { Outage } from '@gomq/cluster'
+import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
+import type { Offset } from '@gomq/protocol'
+import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
+import { type CopySource, type Damage, mendSegment, readCopy } from '@gomq/storage/internal'
+import type { BrokerLog } from '../broker-log.js'
+import { DISK_STALL_MS, HEALTH_LOOK_MS, MEND_PAUSE_MS_MAX, MEND_WAIT_MS } from '../limits.js'
+import type { Scheduler, Timer } from '../scheduler.js'
+import { DiskWaits } from './disk-waits.js'
+
+/** Dependencies of {@link LogHealth}. */
+export interface LogHealthOptions {
+  readonly log: Log
+  readonly scheduler: Scheduler
+  readonly brokerLog: BrokerLog
+  /** Whether the log waits for something that has its own report: room on the disk, or a file descriptor. */
+  isExcused(): boolean
+  /** Runs `work` between two cleanings, with the offset below which the log may be cleaned. */
+  betweenCleanings<T>(work: (cleanableTo: Offset) => Promise<T>): Promise<T>
+}
+
+/**
+ * Decides whether this broker can write and read its log (R28). Health checks, alerts, metrics and the cluster all ask
+ * here. It also mends damaged segments, with batches of other brokers.
+ *
+ *     no progress for 5 s, or a read finds damage -> fault -> a leader hands over -> mended, or the disk answers
+ */
+export class LogHealth implements WatchedLog {
+  readonly #options: LogHealthOptions
+  readonly #parts: Log['parts']
+  readonly #writes = new DiskWaits()
+  readonly #reads = new DiskWaits()
+  /** When each damage was logged. */
+  readonly #foundMs = new WeakMap<Damage, number>()
+  /** Reads that wait for the next attempt to mend the log, but no longer than `untilMs`. */
+  readonly #waiting = new Set<{ readonly untilMs: number; retry(): void }>()
+  /** Time counted in looks, so that a paused process does not blame its disk. */
+  #nowMs = 0
+  #timer: Timer | undefined
+  /** Undefined without a cluster. */
+  #sources: (() => readonly CopySource[]) | undefined
+  #isMending = false
+  #mendAtMs = 0
+  #pauseMs = HEALTH_LOOK_MS
+
+  constructor(options: LogHealthOptions) {
+    this.#options = options
+    this.#parts = options.log.parts
+  }
+
+  get condition(): OwnCondition {
+    const waitMs = Math.max(this.#writes.longestMs, this.#reads.longestMs)
+    return { waitMs, stalledMs: this.#stalledMs, fault: this.#stall ?? this.#damage }
+  }
+
+  /** Set while writes hang. */
+  get outage(): Outage | undefined {
+    return this.#writes.currentMs < DISK_STALL_MS ? undefined : { publishes: 'waiting', reason: this.#stall! }
+  }
+
+  get stats(): { readonly damagedSegments: number; readonly isDiskStalled: number } {
+    return { damagedSegments: this.#parts.damage.all.length, isDiskStalled: Number(this.#stalledMs > 0) }
+  }
+
+  start(): void {
+    this.#timer = this.#options.scheduler.schedule(HEALTH_LOOK_MS, () => {
+      this.start()
+      this.#nowMs += HEALTH_LOOK_MS
+      this.#lookAtWaits()
+      this.#lookAtDamage()
+    })
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = undefined
+  }
+
+  mendFrom(sources: () => readonly CopySource[]): void {
+    this.#sources = sources
+  }
+
+  readonly readCopy: CopySource = (from, bytesMax) => readCopy(this.#options.log, from, bytesMax)
+
+  /** Called with what the cleaner has found. All other reads go through the log, which notes damage itself. */
+  handleDamage({ file, message }: SegmentDamage): void {
+    this.#parts.damage.add(file, message)
+  }
+
+  /**
+   * Called when a read has failed. Settles when it should be tried again.
+   * @param patienceMs  how long after finding the damage a reader still waits
+   * @returns undefined if waiting is of no use
+   */
+  whenReadable(from: Offset, patienceMs: number = MEND_WAIT_MS): Promise<void> | undefined {
+    const damage = this.#parts.damage.at(from)
+    if (damage === undefined || this.#sources === undefined) return undefined
+    const untilMs = (this.#foundMs.get(damage) ?? this.#nowMs) + patienceMs
+    return untilMs <= this.#nowMs ? undefined : new Promise((retry) => this.#waiting.add({ untilMs, retry }))
+  }
+
+  /** Like `Log.read`, but in a cluster it waits until damage is mended. For the state, which can skip no batch. */
+  async read(request: ReadRequest): Promise<ReadResult> {
+    for (;;) {
+      try {
+        return await this.#options.log.read(request)
+      } catch (error) {
+        const readable = this.whenReadable(request.from, Number.POSITIVE_INFINITY)
+        if (readable === undefined) throw error
+        await readable
+      }
+    }
+  }
+
+  get #stalledMs(): number {
+    const waitMs = Math.max(this.#writes.currentMs, this.#reads.currentMs)
+    return waitMs < DISK_STALL_MS ? 0 : waitMs
+  }
+
+  get #stall(): string | undefined {
+    if (this.#stalledMs === 0) return undefined
+    const work = this.#stalledMs === this.#writes.currentMs ? 'write or sync' : 'read'
+    return `the disk of ${this.#parts.context.directory} hangs: a ${work} of the log has waited for ${Math.floor(this.#stalledMs / 1000)} s; check the disk with 'dmesg' and 'iostat -x', and reattach or replace it`
+  }
+
+  get #damage(): string | undefined {
+    const [damage] = this.#parts.damage.all
+    return damage && this.#reasonOf(damage)
+  }
+
+  #reasonOf({ segment, reason }: Damage): string {
+    if (this.#sources === undefined) return reason
+    return `the log is damaged in ${segment.path}; the broker copies the damaged part from another one. If this lasts, see docs/operating/disks.md, "a damaged log"`
+  }
+
+  #lookAtWaits(): void {
+    const { log, brokerLog, scheduler, isExcused } = this.#options
+    const wasStalled = this.#stalledMs > 0
+    const excuse = (scheduler.isMoved || isExcused()) && { asked: 0 }
+    this.#writes.look({ asked: log.logEndOffset, done: log.syncedOffset, ...excuse }, this.#nowMs)
+    this.#reads.look({ ...this.#parts.coldReads.progress, ...excuse }, this.#nowMs)
+    const reason = this.#stall
+    if (reason !== undefined && !wasStalled) brokerLog.error({ reason }, 'the disk hangs')
+    else if (reason === undefined && wasStalled) brokerLog.info({}, 'the disk answers again')
+  }
+
+  #lookAtDamage(): void {
+    const { all } = this.#parts.damage
+    this.#retryReads(all.length === 0 ? Number.POSITIVE_INFINITY : this.#nowMs)
+    // New damage is mended from the next look on. By then a leader has begun to hand over.
+    const known = all.filter((damage) => this.#foundMs.has(damage))
+    if (known.length > 0 && !this.#isMending && this.#nowMs >= this.#mendAtMs) void this.#mend(known)
+    for (const damage of all) {
+      if (this.#foundMs.has(damage)) continue
+      this.#foundMs.set(damage, this.#nowMs)
+      this.#options.brokerLog.error(
+        { file: damage.segment.path, reason: this.#reasonOf(damage) },
+        'a segment of the log is damaged',
+      )
+      this.#mendAtMs = this.#nowMs
+      this.#pauseMs = HEALTH_LOOK_MS
+    }
+  }
+
+  /** Without other brokers this only reads the segments again, which ends a fault that was not on the disk. */
+  async #mend(damages: readonly Damage[]): Promise<void> {
+    const { log, brokerLog, betweenCleanings } = this.#options
+    this.#isMending = true
+    for (const { segment } of damages) {
+      const file = segment.path
+      try {
+        if (await betweenCleanings((cleanableTo) => mendSegment(log, segment, this.#sources?.() ?? [], cleanableTo)))
+          brokerLog.info({ file }, 'a damaged segment is intact again')
+      } catch (error) {
+        if (this.#timer !== undefined)
+          brokerLog.warn({ file, err: error }, 'a damaged segment could not be mended; it is tried again')
+      }
+      if (this.#timer === undefined) return
+    }
+    this.#isMending = false
+    this.#pauseMs = Math.min(MEND_PAUSE_MS_MAX, 2 * this.#pauseMs)
+    this.#mendAtMs = this.#nowMs + this.#pauseMs
+    this.#retryReads(Number.POSITIVE_INFINITY)
+  }
+
+  #retryReads(dueMs: number): void {
+    for (const read of this.#waiting) {
+      if (read.untilMs > dueMs) continue
+      this.#waiting.delete(read)
+      read.retry()
+    }
+  }
+}

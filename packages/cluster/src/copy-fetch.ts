@@ -1,0 +1,92 @@
+import type { Offset } from '@gomq/protocol'
+import type { Clock } from './clock.js'
+import type { ClusterView, Replica } from './cluster-view.js'
+import type { OwnCondition } from './core/disk-condition.js'
+import { includesReplica } from './core/same-replica.js'
+import { FETCH_SILENCE_MS } from './limits.js'
+import type { ReplicaMessage } from './messages.js'
+import type { LogPiece } from './replica-log.js'
+import type { Link, Transport } from './transport.js'
+
+/** Brokers that cannot read this feature level do not know the message `fetch`. */
+const FETCH_LEVEL = 8
+
+type Fetch = Extract<ReplicaMessage, { kind: 'fetch' }>
+
+/** Reads committed batches of one copy of the log. Never rejects; undefined if that copy cannot give them. */
+type CopySource = (from: Offset, bytesMax: number) => Promise<LogPiece | undefined>
+
+/** The part of a broker that knows whether its log can be written and read, and mends it (R28). */
+export interface WatchedLog {
+  readonly condition: OwnCondition
+  readonly readCopy: CopySource
+  /** Called once, with a function that lists the brokers from which damaged batches can be copied. */
+  mendFrom(sources: () => readonly CopySource[]): void
+}
+
+/** The other running brokers that are in sync, as sources of copies. */
+export function copySources(
+  view: ClusterView | undefined,
+  self: Replica,
+  transport: Transport,
+  clock: Clock,
+): CopySource[] {
+  if (view?.cluster === undefined) return []
+  const clusterUuid = view.cluster.uuid
+  return view.brokers
+    .filter((broker) => broker.id !== self.id && includesReplica(view.inSync?.members ?? [], broker))
+    .filter((broker) => (broker.featureLevelReadable ?? broker.featureLevelMax ?? 0) >= FETCH_LEVEL)
+    .map(
+      ({ addresses, storeId }) =>
+        (from, bytesMax) =>
+          fetchCopy(addresses.replication, { kind: 'fetch', clusterUuid, storeId, from, bytesMax }, transport, clock),
+    )
+}
+
+/** Answers a `fetch` that is meant for this copy. Closes the link if there is no answer. */
+export async function answerFetch(
+  link: Link,
+  fetch: Fetch,
+  self: Pick<Fetch, 'clusterUuid' | 'storeId'>,
+  log: WatchedLog | undefined,
+): Promise<void> {
+  const isMeant = fetch.clusterUuid === self.clusterUuid && fetch.storeId === self.storeId
+  const copy = isMeant ? await log?.readCopy(fetch.from, fetch.bytesMax) : undefined
+  if (copy === undefined) link.close()
+  else link.send({ kind: 'fetched', batches: copy.batches, nextOffset: copy.nextOffset })
+}
+
+/** Each request has a link of its own, so it works whichever broker leads, and cannot hold up replication. */
+function fetchCopy(address: string, fetch: Fetch, transport: Transport, clock: Clock): Promise<LogPiece | undefined> {
+  return new Promise((resolve) => {
+    const end = (copy?: LogPiece) => {
+      timer.cancel()
+      resolve(copy)
+    }
+    const awaitAnswer = () =>
+      clock.schedule(FETCH_SILENCE_MS, () => {
+        end()
+        close()
+      })
+    let timer = awaitAnswer()
+    const close = transport.open(
+      address,
+      (link) => {
+        link.send(fetch)
+        return {
+          handleMessage: (message) => {
+            end(message.kind === 'fetched' ? message : undefined)
+            link.close()
+          },
+          handleProgress: () => {
+            timer.cancel()
+            timer = awaitAnswer()
+          },
+          handleDrained: () => undefined,
+          handleClosed: () => end(),
+        }
+      },
+      () => end(),
+    )
+  })
+}

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { cluster } from '../support/small-cluster.js'
+
+const SOUND = { waitMs: 0, stalledMs: 0 }
+const SLOW = { waitMs: 4000, stalledMs: 0 }
+const DAMAGED = { ...SOUND, fault: 'the log is damaged' }
+const hung = (ms: number) => ({ waitMs: ms, stalledMs: ms, fault: 'the disk hangs' })
+
+test.each([
+  ['a disk that hangs hands over once', hung(5000), [SOUND, SOUND], 1],
+  ['leadership stays if all disks are slow', hung(8000), [SLOW, SLOW], 0],
+  ['a disk that hangs much longer than slow ones hands over', hung(8500), [SLOW, SLOW], 1],
+  ['one quick disk is no majority', hung(9000), [SOUND, hung(9000)], 0],
+  ['a damaged log hands over to the sound one, if that is the first', DAMAGED, [SOUND, DAMAGED], 1],
+  ['a damaged log hands over to the sound one, if that is the second', DAMAGED, [DAMAGED, SOUND], 1],
+  ['leadership stays if all logs are damaged', DAMAGED, [DAMAGED, DAMAGED], 0],
+])('R28: %s', async (_, own, ofOthers, elections) => {
+  const { clock, leader, others, leading } = await cluster()
+  const epoch = leader.node.leadingEpoch!
+  for (const [i, { node }] of others.entries()) node.health.condition = ofOthers[i]!
+  await clock.run(1000)
+  leader.node.health.condition = own
+  await clock.run(20_000)
+  expect(leading()!.node.leadingEpoch).toBe(epoch + elections)
+  expect(leading() === leader).toBe(elections === 0)
+})
+
+test('R28: the leader names the fault of a follower, which leads only if no other broker does', async () => {
+  const { clock, leader, others, leading } = await cluster()
+  for (const { node } of others) node.health.condition = DAMAGED
+  await clock.run(1000)
+  expect(leader.node.replication.status.trouble).toMatch(/^on ., the log is damaged/)
+  leader.crash()
+  await clock.run(3000)
+  expect(leading()).toBeUndefined()
+  await clock.run(10_000)
+  expect(leading()).toBeDefined()
+})

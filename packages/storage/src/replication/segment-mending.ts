@@ -1,0 +1,202 @@
+import { appendTimeMsOf, baseOffsetOf, isBatchIntact, type Offset } from '@gomq/protocol'
+import { unlessGone, withFile } from '../file-access.js'
+import type { FileHandle } from '../file-system.js'
+import { encodeCleanedHead } from '../format/cleaned-head.js'
+import type { SegmentIndex } from '../format/segment-index.js'
+import { WALK_CHUNK_BYTES } from '../limits.js'
+import type { Log } from '../log.js'
+import { isUnreadable } from '../reading/log-damage.js'
+import { cleanedHeadAt } from '../segment/cleaned-segment-file.js'
+import { CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
+import type { Segment } from '../segment/segment.js'
+
+/** Verified, committed batches of another broker. Its cleaner has removed those below `nextOffset` that are missing. */
+interface Copy {
+  readonly batches: readonly Uint8Array[]
+  readonly nextOffset: Offset
+}
+
+/** Calls {@link readCopy} on another broker. Undefined if that broker cannot help now. */
+export type CopySource = (from: Offset, bytesMax: number) => Promise<Copy | undefined>
+
+/** Stands for a batch that the other brokers have cleaned away. */
+const REMOVED = new Uint8Array(0)
+
+/** Reads committed batches for a broker whose own are damaged. Undefined if this log cannot give them. */
+export async function readCopy(log: Log, from: Offset, bytesMax: number): Promise<Copy | undefined> {
+  if (from < log.logStartOffset) return { batches: [], nextOffset: log.logStartOffset }
+  if (from >= log.highWatermark) return undefined
+  return log.read({ from, bytesMax: Math.min(bytesMax, WALK_CHUNK_BYTES) }).catch(() => undefined)
+}
+
+/**
+ * Verifies a whole segment, and replaces each damaged batch by that of another broker (R28). Intact batches are never
+ * touched, so a crash leaves no more damage than there was. No cleaning or reset may run meanwhile.
+ *
+ * @param cleanableTo  if the other brokers have cleaned a damaged batch, the segment is rewritten as a cleaned one. That
+ *   waits until the segment ends at or below this offset
+ * @returns whether the segment is intact now
+ * @throws the errors of the disk; CORRUPT_LOG if the index is lost too
+ */
+export async function mendSegment(
+  log: Log,
+  segment: Segment,
+  sources: readonly CopySource[],
+  cleanableTo: Offset,
+): Promise<boolean> {
+  const { context, coldReads, indexes, damage, state } = log.parts
+  const { fs } = context
+  if (!state.segments.includes(segment)) return true
+  if (sources.length > 0 && segment !== state.active) {
+    const file = (await unlessGone(() => fs.open(segment.path, 'read'))) ?? (await fs.open(segment.path, 'create'))
+    await file.close()
+    await fs.syncDirectory(context.folder)
+  }
+  const index = await coldReads.run(() => indexes.get(segment))
+  const isIntact = await new SegmentMending(log, segment, index, sources).run(cleanableTo)
+  if (isIntact) damage.handleMended(segment)
+  return isIntact
+}
+
+class SegmentMending {
+  readonly #log: Log
+  readonly #segment: Segment
+  readonly #index: SegmentIndex
+  readonly #sources: readonly CopySource[]
+  /** The last answer of each source. */
+  readonly #copies = new Map<CopySource, { readonly byOffset: Map<Offset, Uint8Array>; readonly nextOffset: Offset }>()
+  /** By index entry, the copies that are smaller than the batch that they replace. */
+  readonly #thinned = new Map<number, Uint8Array>()
+
+  constructor(log: Log, segment: Segment, index: SegmentIndex, sources: readonly CopySource[]) {
+    this.#log = log
+    this.#segment = segment
+    this.#index = index
+    this.#sources = sources
+  }
+
+  async run(cleanableTo: Offset): Promise<boolean> {
+    const { context, writer, state } = this.#log.parts
+    const hasAll = await withFile(context.fs, this.#segment.path, 'write', async (file) => {
+      await this.#patchHead(file)
+      const isPatched = await this.#patchBatches(file)
+      await file.sync().catch((error) => writer.failUnlessRefused(error))
+      return isPatched
+    })
+    if (!hasAll) return false
+    if (this.#thinned.size > 0)
+      return this.#segment !== state.active && this.#segment.endOffset <= cleanableTo && this.#rewrite()
+    for await (const [, batch] of this.#batches()) if (batch === undefined) return false
+    return true
+  }
+
+  /** The index has all that the head of a cleaned segment says. */
+  async #patchHead(file: FileHandle): Promise<void> {
+    const { fs, crc32 } = this.#log.parts.context
+    const { path, generation, summary } = this.#segment
+    if (generation === 0 || (await cleanedHeadAt(fs, path, this.#segment, crc32).catch(() => undefined))) return
+    const head = { ...summary, generation, batches: this.#index.count, headBytes: this.#index.positionAt(0) }
+    await file.writev([encodeCleanedHead(head, crc32)], 0)
+  }
+
+  /** @returns whether there is a copy of each damaged batch */
+  async #patchBatches(file: FileHandle): Promise<boolean> {
+    // Little more than the damage is asked for, because the source may be damaged next to it.
+    let damagedBytes = 0
+    for await (const [entry, batch] of this.#batches()) {
+      damagedBytes = batch === undefined ? damagedBytes + this.#bytesAt(entry) : 0
+      if (batch !== undefined) continue
+      const copy = await this.#copyOf(entry, damagedBytes)
+      if (copy === undefined) return false
+      if (copy.byteLength < this.#bytesAt(entry)) this.#thinned.set(entry, copy)
+      else await file.writev([copy], this.#index.positionAt(entry))
+    }
+    return true
+  }
+
+  /** The most complete copy of a batch that has no records which were cleaned away here. */
+  async #copyOf(entry: number, bytesMax: number): Promise<Uint8Array | undefined> {
+    const offset = this.#index.offsetAt(entry)
+    // Above the high watermark the logs may differ.
+    if (offset >= this.#log.highWatermark) return undefined
+    let best: Uint8Array | undefined
+    for (const source of this.#sources) {
+      const copy = await this.#fetch(source, offset, bytesMax)
+      if (copy === undefined || copy.byteLength > this.#bytesAt(entry)) continue
+      if (copy !== REMOVED && appendTimeMsOf(copy) !== this.#index.timeAt(entry)) continue
+      if (copy.byteLength === this.#bytesAt(entry)) return copy
+      if (copy.byteLength >= (best?.byteLength ?? 0)) best = copy
+    }
+    return best
+  }
+
+  async #fetch(source: CopySource, offset: Offset, bytesMax: number): Promise<Uint8Array | undefined> {
+    let known = this.#copies.get(source)
+    if (known === undefined || known.nextOffset <= offset) {
+      const copy = await source(offset, bytesMax)
+      if (copy === undefined || copy.nextOffset <= offset) return undefined
+      known = {
+        byOffset: new Map(copy.batches.map((batch) => [baseOffsetOf(batch), batch])),
+        nextOffset: copy.nextOffset,
+      }
+      this.#copies.set(source, known)
+    }
+    return known.byOffset.get(offset) ?? REMOVED
+  }
+
+  /** Replaces the segment by a cleaned one with the thinned copies. @returns false if there is new damage */
+  async #rewrite(): Promise<boolean> {
+    const log = this.#log
+    const { fs, folder, crc32 } = log.parts.context
+    const { baseOffset, endOffset, generation, epochStarts } = this.#segment.view
+    await log.requireSnapshotFrom(endOffset)
+    const range = { baseOffset, endOffset, generation: generation + 1, epochStarts }
+    const writer = await CleanedSegmentWriter.create(fs, folder, range, crc32)
+    try {
+      for await (const [entry, own] of this.#batches()) {
+        const batch = own ?? this.#thinned.get(entry)
+        if (batch === undefined) return false
+        if (batch !== REMOVED) await writer.add(batch)
+      }
+      await log.replaceSegments(await writer.finish())
+      return true
+    } finally {
+      if (log.sealedSegments.some(({ path }) => path === this.#segment.path)) await writer.abandon()
+    }
+  }
+
+  /** Each entry of the index with its batch from the disk; undefined if that is damaged. */
+  async *#batches(): AsyncGenerator<[entry: number, batch: Uint8Array | undefined]> {
+    const index = this.#index
+    const { crc32 } = this.#log.parts.context
+    let start = 0
+    let chunk: Uint8Array = new Uint8Array(0)
+    // The active segment may grow or be truncated meanwhile.
+    for (let entry = 0, count = index.count; entry < Math.min(count, index.count); entry++) {
+      const [from, to, offset] = [index.positionAt(entry), index.positionAt(entry + 1), index.offsetAt(entry)]
+      if (to > start + chunk.byteLength) {
+        start = from
+        chunk = await this.#read(from, Math.max(to, Math.min(index.bytes, from + WALK_CHUNK_BYTES)))
+      }
+      const batch = chunk.subarray(from - start, to - start)
+      yield [entry, isBatchIntact(batch, crc32) && baseOffsetOf(batch) === offset ? batch : undefined]
+    }
+  }
+
+  /** Bytes that cannot be read are zeros. */
+  async #read(from: number, to: number): Promise<Uint8Array> {
+    const bytes = new Uint8Array(to - from)
+    try {
+      await this.#log.parts.coldReads.run(() =>
+        this.#log.parts.files.use(this.#segment.path, (file) => file.read(bytes, from)),
+      )
+    } catch (error) {
+      if (!isUnreadable(error)) throw error
+    }
+    return bytes
+  }
+
+  #bytesAt(entry: number): number {
+    return this.#index.positionAt(entry + 1) - this.#index.positionAt(entry)
+  }
+}

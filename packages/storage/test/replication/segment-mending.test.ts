@@ -1,0 +1,95 @@
+import type { Offset } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { DamagedSegmentError, DamagedSegments } from '../../src/cleaning/damaged-segments.js'
+import { type CopySource, mendSegment, readCopy } from '../../src/replication/segment-mending.js'
+import { cleanSegments, keepOnly } from '../support/clean-segments.js'
+import { coldLog, contentsOf } from '../support/log-contents.js'
+import { openSimLog, simDisk } from '../support/open-sim-log.js'
+
+/** A log with two sealed segments and the active one, each of three batches. */
+async function copy() {
+  const disk = simDisk()
+  const log = await coldLog(disk, { openFilesMax: 0 }, 9)
+  const segment = (at = 0) => log.parts.state.segments[at]!
+  const source: CopySource = (from, bytesMax) => readCopy(log, from, bytesMax)
+  return {
+    disk,
+    log,
+    segment,
+    source,
+    whole: await contentsOf(log),
+    flip: (batch: number, at = 0) =>
+      disk.flipBit(segment(at).path, Math.floor(((batch + 0.5) * segment(at).summary.bytes) / 3), 0),
+    /** Lets a read find the damage, and mends it. */
+    async mend(sources: CopySource[], cleanableTo = 0) {
+      await expect(contentsOf(log)).rejects.toThrow()
+      return mendSegment(log, log.parts.damage.all[0]!.segment, sources, cleanableTo as Offset)
+    },
+    async afterCrash() {
+      disk.crash()
+      return contentsOf((await openSimLog(disk)).log)
+    },
+  }
+}
+
+test.each([0, 2])('R28: two logs that are damaged in different batches of segment %i mend each other', async (at) => {
+  const [a, b] = [await copy(), await copy()]
+  a.flip(0, at)
+  a.flip(2, at)
+  b.flip(1, at)
+  expect([await a.mend([b.source]), await b.mend([a.source])]).toEqual([true, true])
+  expect(a.log.parts.damage.all).toEqual([])
+  expect([await a.afterCrash(), await b.afterCrash()]).toEqual([a.whole, a.whole])
+})
+
+test('R28: a file stays as it is until some broker has the damaged batch', async () => {
+  const [a, b, c] = [await copy(), await copy(), await copy()]
+  a.flip(1)
+  b.flip(1)
+  const bytes = a.disk.bytesOf(a.segment().path)
+  const { log: behind } = await openSimLog(simDisk())
+  expect(await a.mend([b.source, (...read) => readCopy(behind, ...read)], 18)).toBe(false)
+  expect(a.disk.bytesOf(a.segment().path)).toEqual(bytes)
+  expect([a, b].map(({ log }) => log.parts.damage.all.length)).toEqual([1, 1])
+  expect(await a.mend([b.source, c.source])).toBe(true)
+})
+
+test('a batch that has not committed here is not replaced', async () => {
+  const [a, b] = [await copy(), await copy()]
+  await a.log.close()
+  const { log } = await openSimLog(a.disk)
+  const segment = log.parts.state.segments[0]!
+  a.disk.flipBit(segment.path, 200, 0)
+  expect(await mendSegment(log, segment, [b.source], 0 as Offset)).toBe(false)
+})
+
+test('a cleaned segment whose file is gone is written again', async () => {
+  const [a, b] = [await copy(), await copy()]
+  await cleanSegments(a.disk.mount(), a.log, 0, 1, keepOnly(0, 4))
+  await a.disk.mount().remove(a.segment().path)
+  expect(await a.mend([b.source])).toBe(true)
+  expect(await a.afterCrash()).toEqual(a.whole.toSpliced(1, 1))
+})
+
+test('a batch that the others have cleaned away is dropped, but only when the segment may be cleaned', async () => {
+  const [a, b, c] = [await copy(), await copy(), await copy()]
+  await cleanSegments(b.disk.mount(), b.log, 0, 1, keepOnly(0))
+  c.flip(1)
+  expect(await c.mend([b.source, a.source], 6)).toBe(true)
+  expect(await contentsOf(c.log)).toEqual(c.whole)
+  a.flip(1)
+  expect([await a.mend([b.source], 5), await a.mend([b.source], 6)]).toEqual([false, true])
+  expect(await a.afterCrash()).toEqual(a.whole.toSpliced(1, 1))
+})
+
+test('the cleaner takes up a segment again when it is mended', async () => {
+  const [a, b] = [await copy(), await copy()]
+  const damaged = new DamagedSegments()
+  a.flip(0)
+  await damaged.until(() => Promise.reject(new DamagedSegmentError(a.segment().view, 0, 0 as Offset)))
+  damaged.keep(a.log.sealedSegments)
+  expect(damaged.damages).toHaveLength(1)
+  await a.mend([b.source])
+  damaged.keep(a.log.sealedSegments)
+  expect(damaged.damages).toEqual([])
+})
