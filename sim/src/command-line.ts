@@ -1,5 +1,5 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
-import { CLUSTER_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
+import { CLUSTER_PLANTS, DISK_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
 
 /** Options of `npm run sim`. */
 export interface RunOptions {
@@ -17,6 +17,7 @@ export interface RunOptions {
   readonly isRestored: boolean
   readonly isArchived: boolean
   readonly hasQueue: boolean
+  readonly hasFailingDisk?: boolean
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -42,6 +43,7 @@ interface Values {
   readonly restore?: boolean
   readonly archive?: boolean
   readonly queue?: boolean
+  readonly failingDisk?: boolean
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -92,6 +94,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     .addOption(
       new Option('--ungoverned', 'Without retention policies, atomic units and groups, as kept seeds are run.'),
     )
+    .addOption(new Option('--failing-disk', 'Let one disk of a cluster hang or rot at the end.').conflicts('queue'))
     .addOption(new Option('--upgrade', 'Upgrade the brokers of a cluster meanwhile.'))
     .addOption(
       new Option(
@@ -108,7 +111,14 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         'archive',
       ]),
     )
-    .addOption(new Option('--plant <bug>', 'Plant a bug.').choices([...PLANTS, ...CLUSTER_PLANTS, ...RESTORE_PLANTS]))
+    .addOption(
+      new Option('--plant <bug>', 'Plant a bug.').choices([
+        ...PLANTS,
+        ...CLUSTER_PLANTS,
+        ...DISK_PLANTS,
+        ...RESTORE_PLANTS,
+      ]),
+    )
     .addOption(new Option('--plants', 'Print the table of planted bugs of a cluster, of 3 brokers at least.'))
     .addOption(new Option('--trace', 'Print every event.'))
     .allowExcessArguments(false)
@@ -135,6 +145,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isRestored: restore,
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
+    ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
     faults,
     plant: plant ?? null,
     printsPlants: plants,

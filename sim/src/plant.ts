@@ -59,6 +59,9 @@ export const CLUSTER_PLANTS = [
   'forgotten-tombstones',
 ] as const
 
+/** A bug that needs a failing disk: the cluster does not hear that a log hangs or is damaged. */
+export const DISK_PLANTS = ['unwatched-disk'] as const
+
 /**
  * Bugs that appear when a broker is reset to an earlier state. A client does not check which log it reads. A restored
  * backup continues at its old end offset, and so reuses offsets.
@@ -66,7 +69,11 @@ export const CLUSTER_PLANTS = [
 export const RESTORE_PLANTS = ['unknown-runs', 'reused-offsets'] as const
 
 /** One of {@link PLANTS}, {@link CLUSTER_PLANTS} or {@link RESTORE_PLANTS}. */
-export type Plant = (typeof PLANTS)[number] | (typeof CLUSTER_PLANTS)[number] | (typeof RESTORE_PLANTS)[number]
+export type Plant =
+  | (typeof PLANTS)[number]
+  | (typeof CLUSTER_PLANTS)[number]
+  | (typeof DISK_PLANTS)[number]
+  | (typeof RESTORE_PLANTS)[number]
 
 /** The packet that a client with the planted bug sends instead of `packet`. */
 export function plantedPacket(plant: Plant | null, packet: Packet, crc32: Crc32): Packet {

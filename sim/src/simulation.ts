@@ -12,6 +12,7 @@ import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
 import { LongAbsence } from './cluster/long-absence.js'
+import { failDisk } from './cluster/failing-disk.js'
 import { Upgrade } from './cluster/upgrade.js'
 import { Witness } from './cluster/witness.js'
 import { isReminder } from './delays/reminder-value.js'
@@ -89,6 +90,8 @@ export interface SimulationOptions {
   readonly isArchived?: boolean
   /** Whether a queue and its workers take the place of all other clients; false by default. */
   readonly hasQueue?: boolean
+  /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
+  readonly hasFailingDisk?: boolean
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -243,6 +246,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
 
   upgrade?.finish()
   await run(3_000)
+  if (options.hasFailingDisk && site instanceof Cluster) {
+    await failDisk(world, site, new SeededRandom(seed + 17_000_023), run)
+    if (stopsWhenCaught && caught !== undefined) return result()
+  }
   for (const publisher of publishers) publisher.stop()
   operator?.stop()
   eraser?.stop()

@@ -10,7 +10,7 @@ import {
 import type { MemoryTransport, SimCoordinatorClient } from '@gomq/cluster/testing'
 import { baseOffsetOf, continuesUnit, GomqError, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { type Log, replicaLog, snapshotStore } from '@gomq/storage'
-import type { FaultyFileSystem } from '../faults/faulty-file-system.js'
+import type { DiskPace, FaultyFileSystem } from '../faults/faulty-file-system.js'
 import type { World } from '../world.js'
 import type { ClusterPorts } from './cluster-ports.js'
 import { plantedCoordinator, plantedLog, plantedTransport } from './planted-ports.js'
@@ -29,6 +29,7 @@ export interface Host {
   readonly id: string
   readonly wallOffsetMs: number
   readonly featureLevelMax: number
+  readonly pace: DiskPace
   storeId: string
   handleWarning(reason: string): void
 }
@@ -84,7 +85,7 @@ export class BrokerLife {
   }
 
   /** Creates the replication in the same way as the real broker program. */
-  replicate({ log, handler, appliedOffset, quietly }: Parts, records: ReplicaRecordStore): Replication {
+  replicate({ log, handler, appliedOffset, health, quietly }: Parts, records: ReplicaRecordStore): Replication {
     const { crc32, random, plant } = this.#world
     const { id } = this.#host
     this.log = log
@@ -123,6 +124,7 @@ export class BrokerLife {
       random,
       handler: this.#witnessed(handler, log),
       appliedOffset,
+      health: plant === 'unwatched-disk' ? undefined : health,
       onWarning: (reason) => this.#host.handleWarning(reason),
     })
     return replication
@@ -188,7 +190,7 @@ export class BrokerLife {
     } catch (error) {
       // These errors are harmless: the log may have been emptied, cleaned or closed during the read.
       const isOfNobody = error instanceof GomqError && /CLOSED|OFFSET_OUT_OF_RANGE|STORAGE_FAILED/.test(error.code)
-      if (!isOfNobody && !this.#isOver && !/EIO/.test(String(error)))
+      if (!isOfNobody && this.#host.pace.failure !== 'rot' && !this.#isOver && !/EIO/.test(String(error)))
         this.#reportUnreadable(`${this.#host.id} cannot read its log from ${this.#comparedTo} on: ${String(error)}`)
     }
     this.#isComparing = false

@@ -11,6 +11,8 @@ export interface Sleeper {
 /** How long operations of a disk take. */
 export interface DiskPace {
   syncMsMax: number
+  /** A lasting failure: these operations do not return, or bits flip. */
+  failure?: 'sync' | 'write' | 'read' | 'rot' | undefined
   /** A planted bug: syncs do nothing. */
   readonly ignoresSyncs: boolean
 }
@@ -38,9 +40,10 @@ export class FaultyFileSystem implements FileSystem {
   async open(path: string, mode: 'read' | 'write' | 'create'): Promise<FileHandle> {
     const file = await this.#after(0, () => this.#inner.open(path, mode))
     return {
-      read: (into, position) => this.#after(1, () => file.read(into, position)),
-      writev: (chunks, position) => this.#after(1, () => file.writev(chunks, position)),
-      sync: () => this.#after(this.#pace.syncMsMax, () => (this.#pace.ignoresSyncs ? Promise.resolve() : file.sync())),
+      read: (into, position) => this.#after(1, () => file.read(into, position), 'read'),
+      writev: (chunks, position) => this.#after(1, () => file.writev(chunks, position), 'write'),
+      sync: () =>
+        this.#after(this.#pace.syncMsMax, () => (this.#pace.ignoresSyncs ? Promise.resolve() : file.sync()), 'sync'),
       truncate: (bytes) => this.#after(0, () => file.truncate(bytes)),
       sizeBytes: () => this.#after(0, () => file.sizeBytes()),
       sizeAt: (path) => file.sizeAt!(path),
@@ -89,8 +92,9 @@ export class FaultyFileSystem implements FileSystem {
     }
   }
 
-  async #after<T>(delayMsMax: number, operate: () => Promise<T>): Promise<T> {
+  async #after<T>(delayMsMax: number, operate: () => Promise<T>, kind?: DiskPace['failure']): Promise<T> {
     if (delayMsMax > 0) await this.#clock.sleep(this.#random.below(delayMsMax + 1))
+    while (kind !== undefined && kind === this.#pace.failure) await this.#clock.sleep(500)
     if (this.#isDead) return new Promise<T>(() => undefined)
     return operate()
   }

@@ -1,0 +1,34 @@
+import { crc32 } from '@gomq/protocol/node'
+import { expect, it } from 'vitest'
+import { settle } from '../../src/node/settle.js'
+import { simulate } from '../../src/simulation.js'
+
+const OPTIONS = { steps: 20, brokers: 3, crc32, settle, hasFailingDisk: true, stopsWhenCaught: true }
+const SLOW = { timeout: 600_000 }
+const SEEDS = [
+  ['hung sync', 10],
+  ['rotting disk', 9],
+] as const
+
+it.each([...SEEDS, ['hung read', 18] as const])(
+  'R28: a cluster serves despite the %s of its leader',
+  SLOW,
+  async (failure, seed) => {
+    const { violations, faults } = await simulate({ ...OPTIONS, seed })
+    expect([violations, faults[`${failure} of a leader`]]).toEqual([[], 1])
+  },
+)
+
+it.each(SEEDS)('without R28, a %s is found to stop the cluster', SLOW, async (_, seed) => {
+  const { violations } = await simulate({ ...OPTIONS, seed, plant: 'unwatched-disk' })
+  expect(violations.map(({ invariant }) => invariant)).toContain('a sound majority serves')
+})
+
+if (process.env['GOMQ_LONG'] === '1')
+  it.each(Array.from({ length: 200 }, (_, i) => i + 1))(
+    'a cluster survives a failing disk: seed %i',
+    SLOW,
+    async (seed) => {
+      expect((await simulate({ ...OPTIONS, seed })).violations).toEqual([])
+    },
+  )
