@@ -74,7 +74,7 @@ export type ReplicaMessage =
   | { readonly kind: 'synced'; readonly offset: Offset; readonly scrubbedTo?: number; readonly disk?: DiskCondition }
   /** From the leader: it has resigned, so the member may try to become the leader at once. */
   | { readonly kind: 'handover' }
-  /** From any broker, as the only request on its link: it needs committed batches of this copy to mend its own (R28). */
+  /** From any broker, on a link of its own: it needs committed batches of this copy to mend its own (R28). */
   | {
       readonly kind: 'fetch'
       readonly clusterUuid: string

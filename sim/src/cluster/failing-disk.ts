@@ -15,7 +15,7 @@ const IN_FLIGHT_MS = 100
 type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
 /**
- * Makes one disk of a calm cluster hang or rot while the clients go on, and checks liveness. Nothing restarts the broker,
+ * Makes one disk of a calm cluster hang or rot while clients go on, and checks liveness. Nothing restarts the broker,
  * and the failure lasts until the checks are over.
  */
 export async function failDisk(world: World, cluster: Cluster, random: SeededRandom, run: Run): Promise<void> {
@@ -29,10 +29,11 @@ export async function failDisk(world: World, cluster: Cluster, random: SeededRan
   machine.pace.failure = failure
   const stopRot = failure === 'rot' ? rot(world, machine, random) : undefined
   const startMs = world.clock.nowMs()
-  if (!(await isServed(world, run))) world.report('a sound majority serves', `not ${SERVICE_MS} ms after the ${name}`)
+  const isLive = await isServed(world, run)
   world.trace.add('world', `has waited ${world.clock.nowMs() - startMs} ms for service`)
   stopRot?.()
-  if (failure === 'rot') {
+  if (!isLive) world.report('a sound majority serves', `not ${SERVICE_MS} ms after the ${name}`)
+  else if (failure === 'rot') {
     if (!(await isMended(world, machine, run)))
       world.report('a damaged log is mended', `${machine.id}: ${machine.broker?.logFault}`)
   } else {

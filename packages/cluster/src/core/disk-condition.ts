@@ -22,7 +22,7 @@ export interface Successor {
 }
 
 /**
- * Whether another broker would serve better than a leader that has a fault. A damaged log needs only a successor without
+ * Whether another broker would serve better than a leader that has a fault. A damaged log needs one successor without
  * a fault, because it goes on confirming records. A disk that hangs needs a majority of much quicker disks, so
  * leadership stays where it is if all disks are slow.
  */

@@ -33,7 +33,7 @@ export async function readCopy(log: Log, from: Offset, bytesMax: number): Promis
  * Verifies a whole segment, and replaces each damaged batch by that of another broker (R28). Intact batches are never
  * touched, so a crash leaves no more damage than there was. No cleaning or reset may run meanwhile.
  *
- * @param cleanableTo  if the other brokers have cleaned a damaged batch, the segment is rewritten as a cleaned one. That
+ * @param cleanableTo  if the others have cleaned a damaged batch, the segment is rewritten as a cleaned one. That
  *   waits until the segment ends at or below this offset
  * @returns whether the segment is intact now
  * @throws the errors of the disk; CORRUPT_LOG if the index is lost too
