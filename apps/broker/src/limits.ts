@@ -133,8 +133,10 @@ export const HEALTH_LOOK_MS = 500
 /** A disk hangs if a write or read has waited this long. Shorter waits are common on network volumes. */
 export const DISK_STALL_MS = 5000
 
-/** A broker tells its leader the longest of this many last waits for its disk, unless they are older than this. */
+/** A broker tells its leader the longest of this many last waits for its disk. */
 export const DISK_WAITS_KEPT = 3
+
+/** How long a wait for the disk is remembered if no others follow. */
 export const DISK_WAITS_KEPT_MS = 600_000
 
 /** Longest pause between two attempts to mend the log. Each attempt may read whole segments. */

@@ -149,6 +149,7 @@ class SegmentMending {
     const log = this.#log
     const { fs, folder, crc32 } = log.parts.context
     const { baseOffset, endOffset, generation, epochStarts } = this.#segment.view
+    log.tombstones.handleCleanedElsewhere(baseOffset, endOffset)
     await log.requireSnapshotFrom(endOffset)
     const range = { baseOffset, endOffset, generation: generation + 1, epochStarts }
     const writer = await CleanedSegmentWriter.create(fs, folder, range, crc32)

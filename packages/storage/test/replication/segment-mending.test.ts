@@ -79,6 +79,7 @@ test('a batch that the others have cleaned away is dropped, but only when the se
   expect(await contentsOf(c.log)).toEqual(c.whole)
   a.flip(1)
   expect([await a.mend([b.source], 5), await a.mend([b.source], 6)]).toEqual([false, true])
+  expect(a.log.tombstones.removed.to).toBe(6)
   expect(await a.afterCrash()).toEqual(a.whole.toSpliced(1, 1))
 })
 
