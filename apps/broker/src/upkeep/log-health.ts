@@ -173,7 +173,7 @@ export class LogHealth implements WatchedLog {
           brokerLog.info({ file }, 'a damaged segment is intact again')
       } catch (error) {
         if (this.#timer !== undefined)
-          brokerLog.warn({ file, err: error }, 'a damaged segment could not be mended; it is tried again')
+          brokerLog.warn({ file, err: error }, 'a damaged segment could not be fixed; it is tried again')
       }
       if (this.#timer === undefined) return
     }

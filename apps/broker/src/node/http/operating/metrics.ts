@@ -164,7 +164,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   archiveGaps: { name: 'gomq_archive_gaps_total', help: 'Times that the log was cleaned before it was archived.' },
   damagedSegments: {
     name: 'gomq_damaged_segments',
-    help: 'Segments in which a read has found damage that is not mended.',
+    help: 'Segments in which a read has found damage that is not repaired.',
   },
   isDiskStalled: { name: 'gomq_disk_stalled', help: '1 while a write or read of the log has waited for 5 s or more.' },
   isWriteOutage: { name: 'gomq_write_outage', help: '1 while no publish is stored, for whatever reason.' },
