@@ -70,6 +70,8 @@ export class JobSweep implements Timed, TableWatcher {
   #ledSinceMs = 0
   /** The last turn whose portion was used up. */
   #spentTurn = -1
+  /** The job of the last look, if that has found nothing to do. */
+  #onlyWaiting: number | undefined
 
   constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobRoom) {
     this.#room = room
@@ -132,16 +134,18 @@ export class JobSweep implements Timed, TableWatcher {
     const portion = this.#spentTurn === turns.count ? 0 : Math.min(perTurn, JOBS_SWEPT_PER_TURN)
     let left = portion
     for (const [name, keys] of this.#sweeps)
-      for (; left > 0 && this.#sweeps.has(name); left--) {
+      while (left > 0 && this.#sweeps.has(name)) {
         const { done, value } = keys.next()
         if (done) this.#sweeps.delete(name)
         else this.#look(value, records, nowMs)
+        // Each turn waits for a timer, and a job that only waits for a worker takes a tenth of the time of others.
+        left -= !done && value === this.#onlyWaiting ? portion / perTurn : 1
       }
     if (this.#removed.size > 0) records.push(...this.clearAway(this.#removed, nowMs))
     this.#removed.clear()
     // Adds may wait for the room.
     const expireMax = budget.keptJobs.isFull ? perTurn : portion
-    if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left === 0) {
+    if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left <= 0) {
       this.#spentTurn = turns.count
       turns.wake()
     }
@@ -325,6 +329,7 @@ export class JobSweep implements Timed, TableWatcher {
 
   #look(key: number, records: ControlRecord[], nowMs: number): void {
     const { state, jobs } = this.#context
+    this.#onlyWaiting = undefined
     this.#overdue.delete(key)
     this.#looks.delete(key)
     const job = jobs.committed(key)
@@ -375,6 +380,7 @@ export class JobSweep implements Timed, TableWatcher {
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
     if (Number.isFinite(nextMs)) this.#looks.set(job.key, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
+    if (!mayChange) this.#onlyWaiting = job.key
     if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
     // Its time may have come, a child may have changed, or a seek may have taken its retries and its worker.
     jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))

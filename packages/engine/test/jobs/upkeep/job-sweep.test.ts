@@ -3,7 +3,7 @@ import { describe, expect, test, vi } from 'vitest'
 import type { Commands } from '../../../src/commands.js'
 import { restoredFrom } from '../../support/engine-bench.js'
 import { idOf, JobBench, numberOf, textOf } from '../../support/job-bench.js'
-import { QUEUE, queueJob } from '../../support/queue-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 const LONG_WAIT = { waitMs: 60_000 }
 
@@ -255,4 +255,13 @@ test('pausing and resuming a queue looks at none of its jobs', () => {
   for (const isPaused of [true, false]) bench.command(({ groups }, nowMs) => groups.pause(QUEUE, isPaused, nowMs))
   bench.pass(100)
   expect(lookUp).not.toHaveBeenCalled()
+})
+
+test('a new leader looks at thousands of waiting jobs in one turn', () => {
+  const bench = new QueueBench()
+  for (let first = 1; first <= 12_000; first += 500)
+    bench.add(...Array.from({ length: 500 }, (_, i) => queueJob(first + i)))
+  const turns = vi.spyOn(bench, 'wake')
+  bench.crash()
+  expect(turns.mock.calls.length).toBeOneOf([2, 3, 4])
 })
