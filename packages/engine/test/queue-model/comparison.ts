@@ -194,6 +194,9 @@ class Comparison {
       case 'addSlots':
         if (!model.rows.some(isRunning)) this.#startWorker()
         return this.#withJob(step.job, isRunning, (id) => this.#addSlots(id))
+      case 'replaceWorker':
+        for (const does of ['addSlots', 'killWorker', 'addSlots'] as const) this.#run({ ...step, does })
+        return
       case 'work':
       case 'settle':
         if (step.does === 'work') this.#startWorker()

@@ -18,7 +18,7 @@ export type JobPlan = Omit<NewJob, 'id'>
 export type Deed =
   | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
   | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
-  | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots'; readonly job: number }
+  | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots' | 'replaceWorker'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
@@ -208,8 +208,8 @@ const flowStep = weighted(
 const crashStep = weighted(
   [6, step],
   [2, stepOf('add', { jobs })],
-  [4, stepOf('addSlots', { job })],
-  [2, stepOf('killWorker', { job })],
+  [2, stepOf('addSlots', { job })],
+  [3, stepOf('replaceWorker', { job })],
   [1, stepOf('crashWithWorker')],
 )
 
