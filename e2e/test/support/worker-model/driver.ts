@@ -1,23 +1,23 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { startTestBroker, type TestBroker } from '@gomq/broker/testing'
-import { connect, type GomqClient, type Queue } from '@gomq/client'
+import { connect, type GomqClient, GomqError, type Queue } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { isOpen } from '@gomq/engine/testing/internal'
 import { allOf } from '../clients/job-world.js'
-import { QUEUE, RealWorker, type Task } from './real-worker.js'
+import { PATIENT_CLIENT, QUEUE, RealWorker, type Task } from './real-worker.js'
 import { Referee } from './referee.js'
 import { KINDS, type PlannedJob, type Program, type Step, type WorkerPlan } from './steps.js'
 
 const HOUR_MS = 3_600_000
 const KEEP_ALL = { count: 10_000, ms: 500 * HOUR_MS }
 
-/** Guards against hanging, not against a busy machine. */
+/** How long a wait lasts in which no job starts. A busy machine makes a queue slow, but not still. */
 const PATIENCE_MS = 60_000
 
 /** Runs a program on a test broker with real workers. Throws the first difference to the model, with the steps. */
 export async function drive(program: Program): Promise<void> {
   await using broker = await startTestBroker()
-  await using mq = await connect(broker.url, { requestTimeoutMs: 60_000 })
+  await using mq = await connect(broker.url, PATIENT_CLIENT)
   await using driver = new Driver(broker, mq, program)
   await driver.run()
 }
@@ -187,8 +187,14 @@ class Driver {
     const states = ['delayed', 'queued', 'inWork', 'retrying', 'dead', 'cancelled'] as const
     return this.#until(20, async () => {
       await this.#runUntil(Number.POSITIVE_INFINITY)
-      const jobs = await allOf(this.#admin.jobs.list({ queue: QUEUE, states }))
-      return this.#referee.differenceTo(jobs, (id) => this.#ids.get(id)!) ?? this.#unrest()
+      try {
+        const jobs = await allOf(this.#admin.jobs.list({ queue: QUEUE, states }))
+        return this.#referee.differenceTo(jobs, (id) => this.#ids.get(id)!) ?? this.#unrest()
+      } catch (error) {
+        // The admin client waits only five seconds for a connection.
+        if (error instanceof GomqError && error.code === 'TIMEOUT') return error.message
+        throw error
+      }
     })
   }
 
@@ -200,8 +206,9 @@ class Driver {
   }
 
   async #until(everyMs: number, complain: () => Promise<string | undefined>): Promise<void> {
-    const endMs = performance.now() + PATIENCE_MS
+    let [starts, endMs] = [-1, 0]
     for (let complaint = await complain(); complaint !== undefined; complaint = await complain()) {
+      if (starts < this.#referee.starts) [starts, endMs] = [this.#referee.starts, performance.now() + PATIENCE_MS]
       if (performance.now() > endMs) this.#referee.faults.push(`${complaint}; the broker has ${await this.#waits()}`)
       this.#throwFault()
       await delay(everyMs)

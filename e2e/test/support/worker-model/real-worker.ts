@@ -8,6 +8,9 @@ import type { PlannedJob, WorkerPlan } from './steps.js'
 /** The name of the queue. */
 export const QUEUE = 'q'
 
+/** Options with which a client outlasts the stalls of a busy machine. */
+export const PATIENT_CLIENT = { requestTimeoutMs: 60_000, connectTimeoutMs: 60_000 }
+
 /** The value of a job. */
 export type Task = Pick<PlannedJob, 'id' | 'work'>
 
@@ -48,7 +51,7 @@ export class RealWorker implements Player {
     const { concurrency, batchSize: size } = this.plan
     this.#proxy = await FaultProxy.start(new URL(url).host)
     this.setSilent(false)
-    this.#mq = await connect(`gomq://${this.#proxy.address}`, { requestTimeoutMs: 60_000 })
+    this.#mq = await connect(`gomq://${this.#proxy.address}`, PATIENT_CLIENT)
     const queue = this.#mq.queue(QUEUE, { kinds: this.#byKind(jobKind<Task>()) })
     this.#referee.workers.add(this)
     this.#worker =
