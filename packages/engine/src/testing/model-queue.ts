@@ -108,9 +108,11 @@ export class ModelQueue implements QueueCalls {
   /** Whether the search for a poison job may keep this job from a worker that runs the others. */
   mayIsolate(row: Row, beside: readonly number[]): boolean {
     const suspects = this.rows.filter(({ id, losses }) => losses && beside.includes(id))
-    const isIsolated = ({ losses = 0, attempt, isRunning, maxAttempts = this.settings.maxAttempts }: Row) =>
-      losses > 1 || (losses === 1 && !this.settings.maxInterruptions && attempt + Number(!isRunning) >= maxAttempts)
-    return suspects.length > 0 && [row, ...suspects].some(isIsolated)
+    const { maxInterruptions } = this.settings
+    const mayBeAlone = ({ losses = 0, attempt, isRunning, maxAttempts = this.settings.maxAttempts }: Row) =>
+      maxInterruptions ? losses > 1 : attempt + Number(!isRunning) >= maxAttempts
+    if (!row.losses) return suspects.some(mayBeAlone)
+    return suspects.length > 0 && [row, ...suspects].some((each) => each.losses! > 1 || mayBeAlone(each))
   }
 
   /** The jobs that one worker must start before this one. */

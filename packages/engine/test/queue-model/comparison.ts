@@ -275,8 +275,9 @@ class Comparison {
     engine.rest()
     model.pass(0)
     if (!engine.hasIdleWorker) return
+    const beside = engine.jobsOfIdleWorker
     const job = engine.begin()
-    const next = model.next(job?.id, engine.jobsOfIdleWorker).map(({ id }) => id)
+    const next = model.next(job?.id, beside).map(({ id }) => id)
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
