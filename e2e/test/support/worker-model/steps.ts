@@ -66,11 +66,11 @@ export function programOf(seed: number): Program {
     ...(hasKeys && random.chance(0.2) && { key: random.pick(['a', 'b', 'c']) }),
   })
   const add = (): Step => ({ is: 'add', jobs: Array.from({ length: random.pick([1, 5, 40, 120]) }, job) })
-  const deploy = (place = random.below(places)): Step => {
+  const deploy = (place = random.below(places), concurrency = random.pick([1, 1, 2, 8])): Step => {
     const own = random.pick(KINDS)
     const plan = {
       kinds: KINDS.filter((kind) => random.chance(0.5) || kind === own || !hasOwnKinds),
-      concurrency: random.pick([1, 1, 2, 8]),
+      concurrency,
       batchSize: random.pick([0, 0, 0, 4]),
       latencyMs: random.pick([0, 0, 3]),
     }
@@ -86,9 +86,11 @@ export function programOf(seed: number): Program {
     is: 'postpone',
     whole: random.pick([undefined, 'wholeGroup', hasTenants ? 'wholeTenant' : 'wholeGroup'] as const),
   })
-  const kill = (): Step[] => [
-    { is: 'add', jobs: Array.from({ length: 4 }, () => ({ ...job(), work: 'holds' })) },
-    { is: 'kill', place: random.below(places) },
+  const kill = (place = random.below(places)): Step[] => [
+    { is: 'resume' },
+    deploy(place, 8),
+    { is: 'add', jobs: Array.from({ length: 6 }, () => ({ ...job(), work: 'holds' })) },
+    { is: 'kill', place },
     { is: 'compare' },
   ]
   const weighted: [number, () => Step[]][] = [
@@ -100,7 +102,7 @@ export function programOf(seed: number): Program {
     [2, () => [deploy()]],
     [1, () => [{ is: 'deploy', place: random.below(places + 1) }]],
     [2, () => [{ is: 'cut', place: random.below(places) }]],
-    [2, kill],
+    [1, kill],
     [2, () => [{ is: 'compare' }]],
     [ratePerHour > 0 ? 6 : 1, () => [{ is: 'passHours' }, run()]],
   ]
