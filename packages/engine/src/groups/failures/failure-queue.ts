@@ -27,7 +27,7 @@ export interface Failure extends Cause {
 export interface Crash {
   /** Whether more than one message was. */
   readonly isShared: boolean
-  /** How many were suspects already, by their number of failures. That tells the suspects of different crashes apart. */
+  /** How many were suspects already, by their number of failures. That tells different crashes apart. */
   readonly suspects: ReadonlyMap<number, number>
 }
 
