@@ -189,7 +189,7 @@ afterAll(() => {
 
 describe('the packed tarballs', () => {
   test('contain the necessary files and no others', () => {
-    expect(packed.size).toBe(12)
+    expect(packed.size).toBe(13)
     for (const [name, { paths }] of packed) {
       const missing = ['package.json', 'README.md', 'LICENSE'].filter((path) => !paths.includes(path))
       expect(missing, name).toEqual([])
