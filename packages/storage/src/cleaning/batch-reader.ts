@@ -6,18 +6,22 @@ import {
   HEADER_BYTES,
   type Inflate,
   isBatchIntact,
+  isControl,
   isHeaderIntact,
   nextOffsetOf,
   type Offset,
   topicBytesOf,
+  topicOf,
 } from '@gomq/protocol'
-import { withFile } from '../file-access.js'
 import type { FileHandle, FileSystem } from '../file-system.js'
+import { readFile } from '../file-system.js'
 import { CLEANED_MAGIC, decodeCleanedHead } from '../format/cleaned-head.js'
 import { readSealed, SEALED_HEAD_BYTES } from '../format/sealed-record.js'
+import { SegmentIndex } from '../format/segment-index.js'
 import { WALK_CHUNK_BYTES } from '../limits.js'
+import { isUnreadable, unreadableReason } from '../reading/log-damage.js'
 import { FileWindow } from '../segment/file-window.js'
-import type { SegmentView } from '../segment/segment.js'
+import { folderOfSegment, indexName, type SegmentView } from '../segment/segment.js'
 import { DamagedSegmentError } from './damaged-segments.js'
 
 /** The dependencies of code that reads and writes segments for the cleaner. */
@@ -31,8 +35,8 @@ export interface WalkContext {
 }
 
 /**
- * Reads the batches of a sealed segment one after the other. It verifies each header, and reads the body of a large
- * batch only if the caller asks for it.
+ * Reads the batches of a sealed segment one after the other. Damaged records are an error only if the caller asks for
+ * them, so a dead batch can be removed despite them.
  *
  *     while ((head = await reader.head()) !== undefined) { ...; reader.advance() }
  */
@@ -40,36 +44,51 @@ export class BatchReader {
   readonly #segment: SegmentView
   readonly #window: FileWindow
   readonly #crc32: Crc32
+  readonly #fs: FileSystem
+  /** Read when the first damaged batch is found. */
+  #index: SegmentIndex | undefined
   #at = 0
   #nextOffset: Offset
   #head: Uint8Array | undefined
+  /** The batch of `#head`; undefined if it is damaged. */
+  #batch: Uint8Array | undefined
 
-  private constructor({ crc32, pause }: WalkContext, segment: SegmentView, file: FileHandle) {
+  private constructor({ fs, crc32, pause }: WalkContext, segment: SegmentView, file: FileHandle) {
     this.#segment = segment
     this.#window = new FileWindow(file, segment.bytes, WALK_CHUNK_BYTES, pause)
     this.#crc32 = crc32
+    this.#fs = fs
     this.#nextOffset = segment.baseOffset
   }
 
   /** Opens the segment's file and calls `work` with a reader at the first batch. */
-  static over<T>(context: WalkContext, segment: SegmentView, work: (reader: BatchReader) => Promise<T>): Promise<T> {
-    return withFile(context.fs, segment.path, 'read', async (file) => {
+  static async over<T>(
+    context: WalkContext,
+    segment: SegmentView,
+    work: (reader: BatchReader) => Promise<T>,
+  ): Promise<T> {
+    const file = await context.fs
+      .open(segment.path, 'read')
+      .catch((error) => rethrow(error, segment, 0, segment.baseOffset))
+    try {
       const reader = new BatchReader(context, segment, file)
       await reader.#start()
-      return work(reader)
-    })
+      return await work(reader)
+    } finally {
+      await file.close()
+    }
   }
 
   /**
-   * Returns header and topic of the current batch, with the header verified; undefined at the end of the segment. Valid
+   * Returns header and topic of the current batch, both verified; undefined at the end of the segment. Valid
    * until {@link advance}.
-   * @throws GomqError CORRUPT_LOG  there is no intact header, or its size or offsets do not fit this position
+   * @throws GomqError CORRUPT_LOG  there is no intact header and topic, or size or offsets do not fit this position
    */
   async head(): Promise<Uint8Array | undefined> {
     if (this.#head !== undefined) return this.#head
     const left = this.#segment.bytes - this.#at
     if (left <= 0) return undefined
-    const header = await this.#window.view(this.#at, HEADER_BYTES)
+    const header = await this.#view(HEADER_BYTES)
     if (
       !isHeaderIntact(header, this.#crc32) ||
       batchBytesOf(header) > left ||
@@ -78,8 +97,12 @@ export class BatchReader {
     )
       throw this.#corrupt()
     const bytes = HEADER_BYTES + topicBytesOf(header)
-    const head = (await this.#window.view(this.#at, bytes)).subarray(0, bytes)
+    const batch = (await this.#view(batchBytesOf(header))).subarray(0, batchBytesOf(header))
+    const head = batch.subarray(0, bytes)
     if (head.byteLength < bytes) throw this.#corrupt()
+    // The topic decides whether the batch is live, and only the checksum of the body covers it.
+    this.#batch = isBatchIntact(batch, this.#crc32) ? batch : undefined
+    if (this.#batch === undefined && !isControl(head) && !(await this.#hasIndexedTopic(head))) throw this.#corrupt()
     this.#head = head
     return head
   }
@@ -89,10 +112,8 @@ export class BatchReader {
    * @throws GomqError CORRUPT_LOG  its checksum is wrong
    */
   async batch(): Promise<Uint8Array> {
-    const bytes = batchBytesOf(this.#head!)
-    const batch = (await this.#window.view(this.#at, bytes)).subarray(0, bytes)
-    if (!isBatchIntact(batch, this.#crc32)) throw this.#corrupt()
-    return batch
+    if (this.#batch === undefined) throw this.#corrupt()
+    return this.#batch
   }
 
   /** Moves to the next batch. Call {@link head} first. */
@@ -105,12 +126,41 @@ export class BatchReader {
   /** Skips the `CleanedHead` record with which a cleaned segment begins. */
   async #start(): Promise<void> {
     if (this.#segment.generation === 0) return
-    const record = readSealed(await this.#window.view(0, SEALED_HEAD_BYTES), CLEANED_MAGIC, this.#crc32)
+    const record = readSealed(await this.#view(SEALED_HEAD_BYTES), CLEANED_MAGIC, this.#crc32)
     if (record === undefined) throw this.#corrupt()
     this.#at = decodeCleanedHead(record).headBytes
+  }
+
+  /** Whether the index, which has a checksum of its own, confirms the topic of a damaged batch. */
+  async #hasIndexedTopic(head: Uint8Array): Promise<boolean> {
+    const segment = this.#segment
+    try {
+      if (this.#index === undefined) {
+        const path = `${folderOfSegment(segment)}/${indexName(segment.baseOffset, segment.generation)}`
+        const bytes = await readFile(this.#fs, path)
+        this.#index = bytes && SegmentIndex.decode(bytes, this.#crc32)
+      }
+      const index = this.#index
+      return index?.names.at(index.topicAt(index.entryFor(baseOffsetOf(head)))) === topicOf(head)
+    } catch {
+      // The index cannot be read, or the topic is not valid UTF-8 any more.
+      return false
+    }
+  }
+
+  #view(bytesMin: number): Promise<Uint8Array> {
+    return this.#window
+      .view(this.#at, bytesMin)
+      .catch((error) => rethrow(error, this.#segment, this.#at, this.#nextOffset))
   }
 
   #corrupt(): Error {
     return new DamagedSegmentError(this.#segment, this.#at, this.#nextOffset)
   }
+}
+
+/** Throws an error of the system again; as damage if it says that bytes are lost. */
+function rethrow(error: unknown, segment: SegmentView, byte: number, offset: Offset): never {
+  if (!isUnreadable(error)) throw error
+  throw new DamagedSegmentError(segment, byte, offset, unreadableReason(segment.path, error))
 }

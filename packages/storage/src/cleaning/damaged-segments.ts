@@ -19,9 +19,13 @@ export class DamagedSegmentError extends GomqError {
   readonly damage: SegmentDamage
 
   /** @param byte  position in the file where `offset` should begin */
-  constructor(segment: SegmentView, byte: number, offset: Offset) {
-    const { code, message } = corruptAt(segment.path, byte, offset)
-    super(code, message)
+  constructor(
+    segment: SegmentView,
+    byte: number,
+    offset: Offset,
+    message: string = corruptAt(segment.path, byte, offset).message,
+  ) {
+    super('CORRUPT_LOG', message)
     this.segment = segment
     this.damage = { file: segment.path, byte, offset, message }
   }

@@ -16,6 +16,11 @@ export function isUnreadable(error: unknown): boolean {
   return ['EIO', 'EBADMSG', 'ENOENT'].some((code) => isSystemError(error, code))
 }
 
+/** What to tell the operator about an error for which {@link isUnreadable} is true. */
+export function unreadableReason(path: string, error: unknown): string {
+  return `the log is damaged: ${path} cannot be read (${errorMessage(error)}); ${remedyOf(path)}`
+}
+
 /** The segments in which a read has found damage, until they are mended or leave the log. */
 export class LogDamage {
   readonly #state: LogState
@@ -48,8 +53,7 @@ export class LogDamage {
   rethrow({ path }: Segment, error: unknown): never {
     if (error instanceof GomqError && (error.code === 'CORRUPT_BATCH' || error.code === 'CORRUPT_LOG'))
       this.add(path, error.message)
-    else if (isUnreadable(error))
-      this.add(path, `the log is damaged: ${path} cannot be read (${errorMessage(error)}); ${remedyOf(path)}`)
+    else if (isUnreadable(error)) this.add(path, unreadableReason(path, error))
     throw error
   }
 

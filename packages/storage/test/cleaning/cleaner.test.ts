@@ -182,7 +182,7 @@ describe('a run of the cleaner', () => {
       isOver = await createCleaner({ fs: broken, crc32 })
         .clean(log, policy, 1e9)
         .then(
-          () => true,
+          ({ damages }) => damages.length === 0,
           () => false,
         )
       if (!isOver) breaks++

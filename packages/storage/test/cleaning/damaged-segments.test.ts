@@ -1,8 +1,9 @@
-import { baseOffsetOf, offset } from '@gomq/protocol'
+import { baseOffsetOf, HEADER_BYTES, offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { many, type Put, SEGMENT_BYTES, start, upTo } from '../support/cleanable-log.js'
+import { faultyFiles, systemError } from '../support/faulty-files.js'
 
 /** Position of the value in a batch that holds the default message of `start`. */
 const INTO_BODY = 120
@@ -56,6 +57,38 @@ describe('a damaged segment', () => {
     const last = await cleaner.clean(log, rules({}, 90), 1e9)
     expect(last.logStartOffset).toBeGreaterThan(damagedOffset)
     expect((await cleaner.clean(log, rules({}, 90), 1e9)).damages).toEqual([])
+  })
+
+  test.each([true, false])(
+    'keeps a batch whose topic has turned into an expired one; with index: %s',
+    async (hasIndex) => {
+      const { disk, log, rules, hurt, bytes, damagedBytes, cleaner } = await damaged(
+        many(100, (i) => ({ topic: i === 0 ? 'b' : 'c' })),
+        0,
+        HEADER_BYTES,
+      )
+      if (!hasIndex) await disk.mount().remove(hurt.path.replace(/log$/, 'index'))
+      const result = await cleaner.clean(log, rules({ filter: 'c' }, 90), 1e9)
+      expect(result).toMatchObject({ logStartOffset: 0, damages: [{ file: hurt.path, offset: 0 }] })
+      expect(damagedBytes()).toEqual(bytes)
+    },
+  )
+
+  test.each(['open', 'read'])('is one for which %s fails with EIO, but not with EMFILE', async (failing) => {
+    const { disk, log, put, rules } = await start()
+    await put(many(100))
+    const { path: file, baseOffset } = log.sealedSegments[1]!
+    let code = 'EMFILE'
+    const fs = faultyFiles(disk.mount(), (call, path) => {
+      if (call === failing && path === file) throw systemError(code)
+    })
+    const cleaner = createCleaner({ fs, crc32 })
+    await expect(cleaner.clean(log, rules({}, 90), 1e9)).rejects.toMatchObject({ code })
+    code = 'EIO'
+    expect(await cleaner.clean(log, rules({}, 90), 1e9)).toMatchObject({
+      logStartOffset: baseOffset,
+      damages: [{ file, message: expect.stringMatching(/cannot be read.*EIO.*gomqctl log repair/) }],
+    })
   })
 
   test('keeps the tombstones after it in the log, but nothing else of compacted topics', async () => {

@@ -102,8 +102,9 @@ test("the thread reports damage with its position, and a missing file with the s
   await cleaner.close()
   cleaner = createWorkerCleaner({ segmentBytes: SEGMENT_BYTES, pauseMs: 0 })
   await rm(path)
-  await expect(cleaner.survey(log, rules)).rejects.toMatchObject({ code: 'ENOENT' })
+  expect((await cleaner.survey(log, rules)).damages).toMatchObject([{ message: expect.stringContaining('ENOENT') }])
   await writeFile(path, intact)
+  log.parts.damage.handleMended(log.parts.state.segments[0]!)
   expect((await cleaner.clean(log, rules, 1e9)).segmentsRewritten).toBeGreaterThan(0)
 })
 
