@@ -490,8 +490,10 @@ export class ClusterReplication implements Replication {
       handleMessage: (message) => {
         if (message.kind === 'fetch') {
           const { log, health } = this.#options
-          const self = { clusterUuid: this.#replica!.records.current.clusterUuid, storeId: log.storeId }
-          return this.#await(answerFetch(link, message, self, health))
+          const { clusterUuid, isFilling } = this.#replica!.records.current
+          // A log that is being filled may start above live batches, which would pass for removed ones.
+          if (isFilling) return link.close()
+          return this.#await(answerFetch(link, message, { clusterUuid, storeId: log.storeId }, health))
         }
         if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
         this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))

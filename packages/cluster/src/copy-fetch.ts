@@ -5,16 +5,16 @@ import type { OwnCondition } from './core/disk-condition.js'
 import { includesReplica } from './core/same-replica.js'
 import { FETCH_SILENCE_MS } from './limits.js'
 import type { ReplicaMessage } from './messages.js'
-import type { LogPiece } from './replica-log.js'
 import type { Link, Transport } from './transport.js'
 
 /** Brokers that cannot read this feature level do not know the message `fetch`. */
 const FETCH_LEVEL = 8
 
 type Fetch = Extract<ReplicaMessage, { kind: 'fetch' }>
+type Copy = Omit<Extract<ReplicaMessage, { kind: 'fetched' }>, 'kind'>
 
 /** Reads committed batches of one copy of the log. Never rejects; undefined if that copy cannot give them. */
-type CopySource = (from: Offset, bytesMax: number) => Promise<LogPiece | undefined>
+type CopySource = (from: Offset, bytesMax: number) => Promise<Copy | undefined>
 
 /** The part of a broker that knows whether its log can be written and read, and mends it (R28). */
 export interface WatchedLog {
@@ -53,13 +53,13 @@ export async function answerFetch(
   const isMeant = fetch.clusterUuid === self.clusterUuid && fetch.storeId === self.storeId
   const copy = isMeant ? await log?.readCopy(fetch.from, fetch.bytesMax) : undefined
   if (copy === undefined) link.close()
-  else link.send({ kind: 'fetched', batches: copy.batches, nextOffset: copy.nextOffset })
+  else link.send({ kind: 'fetched', ...copy })
 }
 
 /** Each request has a link of its own, so it works whichever broker leads, and cannot hold up replication. */
-function fetchCopy(address: string, fetch: Fetch, transport: Transport, clock: Clock): Promise<LogPiece | undefined> {
+function fetchCopy(address: string, fetch: Fetch, transport: Transport, clock: Clock): Promise<Copy | undefined> {
   return new Promise((resolve) => {
-    const end = (copy?: LogPiece) => {
+    const end = (copy?: Copy) => {
       timer.cancel()
       resolve(copy)
     }

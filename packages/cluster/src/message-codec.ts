@@ -137,7 +137,12 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         bytesMax: fields.number('bytes'),
       }
     case TYPE.fetched:
-      return { kind: 'fetched', nextOffset: fields.offset('offset'), batches: splitBatches(body, crc32) }
+      return {
+        kind: 'fetched',
+        nextOffset: fields.offset('offset'),
+        tombstonesTo: fields.offset('offset'),
+        batches: splitBatches(body, crc32),
+      }
     case TYPE.handover:
       return { kind: 'handover' }
     default:
@@ -175,7 +180,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
     case 'fetch':
       return [message.clusterUuid, message.storeId, message.from, message.bytesMax]
     case 'fetched':
-      return [message.nextOffset]
+      return [message.nextOffset, message.tombstonesTo]
     case 'synced':
       if (message.disk !== undefined)
         return [message.offset, message.scrubbedTo ?? 0, message.disk.waitMs, message.disk.fault ?? '']

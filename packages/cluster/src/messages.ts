@@ -83,4 +83,10 @@ export type ReplicaMessage =
       readonly bytesMax: number
     }
   /** The answer. Batches below `nextOffset` that are missing were cleaned away. */
-  | { readonly kind: 'fetched'; readonly batches: readonly Uint8Array[]; readonly nextOffset: Offset }
+  | {
+      readonly kind: 'fetched'
+      readonly batches: readonly Uint8Array[]
+      readonly nextOffset: Offset
+      /** The sender has removed no tombstone from this offset on. */
+      readonly tombstonesTo: Offset
+    }

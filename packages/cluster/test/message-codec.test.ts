@@ -43,7 +43,7 @@ const MESSAGES: readonly ReplicaMessage[] = [
   { kind: 'synced', offset: offset(9), scrubbedTo: 0, disk: { waitMs: 5000, fault: 'it hangs' } },
   { kind: 'synced', offset: offset(9), scrubbedTo: 3, disk: { waitMs: 500, fault: undefined } },
   { kind: 'fetch', clusterUuid: 'u', storeId: 's', from: offset(7), bytesMax: 100 },
-  { kind: 'fetched', nextOffset: offset(12), batches },
+  { kind: 'fetched', nextOffset: offset(12), tombstonesTo: offset(5), batches },
 ]
 
 function frameOf(message: ReplicaMessage): Uint8Array {

@@ -1,3 +1,4 @@
+import type { Offset } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { cluster } from '../support/small-cluster.js'
 
@@ -35,4 +36,17 @@ test('R28: the leader names the fault of a follower, which leads only if no othe
   expect(leading()).toBeUndefined()
   await clock.run(10_000)
   expect(leading()).toBeDefined()
+})
+
+test.each([false, true])('R28: an in-sync copy gives batches unless it is being filled: %s', async (isFilling) => {
+  const { clock, leader, others, start } = await cluster()
+  const sources = others[1]!.node.copySources()
+  leader.crash()
+  const disk = others[0]!.crash()
+  others[1]!.node.health.condition = DAMAGED
+  start(others[0]!.node.id, { ...disk, record: { ...disk.record!, isFilling } })
+  await clock.run(200)
+  const answers = Promise.all(sources.map((source) => source(0 as Offset, 1)))
+  await clock.run(20_000)
+  expect((await answers).filter((copy) => copy !== undefined)).toHaveLength(isFilling ? 0 : 1)
 })

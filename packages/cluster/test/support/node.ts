@@ -59,10 +59,11 @@ export class Node implements ReplicationHandler {
   leadingEpoch: Epoch | undefined
   /** What prevents publishes if this node leads. */
   ownOutage: Outage | undefined
+  copySources: Parameters<WatchedLog['mendFrom']>[0] = () => []
   readonly health: WatchedLog & { condition: OwnCondition } = {
     condition: { waitMs: 0, stalledMs: 0 },
-    readCopy: async () => undefined,
-    mendFrom: () => undefined,
+    readCopy: async () => ({ batches: [], nextOffset: this.log.logStartOffset, tombstonesTo: 0 as Offset }),
+    mendFrom: (sources) => void (this.copySources = sources),
   }
   isSuspended = false
   appliedOffset: Offset = 0 as Offset

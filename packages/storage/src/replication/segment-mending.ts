@@ -1,19 +1,30 @@
-import { appendTimeMsOf, baseOffsetOf, isBatchIntact, type Offset } from '@gomq/protocol'
+import {
+  appendTimeMsOf,
+  baseOffsetOf,
+  HEADER_BYTES,
+  hasHoles,
+  isBatchIntact,
+  isHeaderIntact,
+  type Offset,
+  presentRanges,
+} from '@gomq/protocol'
 import { unlessGone, withFile } from '../file-access.js'
 import type { FileHandle } from '../file-system.js'
 import { encodeCleanedHead } from '../format/cleaned-head.js'
-import type { SegmentIndex } from '../format/segment-index.js'
+import { CONTROL_TOPIC, type SegmentIndex } from '../format/segment-index.js'
 import { WALK_CHUNK_BYTES } from '../limits.js'
 import type { Log } from '../log.js'
 import { isUnreadable } from '../reading/log-damage.js'
 import { cleanedHeadAt } from '../segment/cleaned-segment-file.js'
 import { CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
-import type { Segment } from '../segment/segment.js'
+import { corruptAt, type Segment } from '../segment/segment.js'
 
 /** Verified, committed batches of another broker. Its cleaner has removed those below `nextOffset` that are missing. */
 interface Copy {
   readonly batches: readonly Uint8Array[]
   readonly nextOffset: Offset
+  /** That broker has removed no tombstone from this offset on. */
+  readonly tombstonesTo: Offset
 }
 
 /** Calls {@link readCopy} on another broker. Undefined if that broker cannot help now. */
@@ -24,14 +35,19 @@ const REMOVED = new Uint8Array(0)
 
 /** Reads committed batches for a broker whose own are damaged. Undefined if this log cannot give them. */
 export async function readCopy(log: Log, from: Offset, bytesMax: number): Promise<Copy | undefined> {
-  if (from < log.logStartOffset) return { batches: [], nextOffset: log.logStartOffset }
+  const copyOf = ({ batches, nextOffset }: Omit<Copy, 'tombstonesTo'>) => ({
+    batches,
+    nextOffset,
+    tombstonesTo: log.tombstones.removed.to,
+  })
+  if (from < log.logStartOffset) return copyOf({ batches: [], nextOffset: log.logStartOffset })
   if (from >= log.highWatermark) return undefined
-  return log.read({ from, bytesMax: Math.min(bytesMax, WALK_CHUNK_BYTES) }).catch(() => undefined)
+  return log.read({ from, bytesMax: Math.min(bytesMax, WALK_CHUNK_BYTES) }).then(copyOf, () => undefined)
 }
 
 /**
  * Verifies a whole segment, and replaces each damaged batch by that of another broker (R28). Intact batches are never
- * touched, so a crash leaves no more damage than there was. No cleaning or reset may run meanwhile.
+ * overwritten, so a crash leaves no more damage than there was. No cleaning or reset may run meanwhile.
  *
  * @param cleanableTo  if the others have cleaned a damaged batch, the segment is rewritten as a cleaned one. That
  *   waits until the segment ends at or below this offset
@@ -64,9 +80,11 @@ class SegmentMending {
   readonly #index: SegmentIndex
   readonly #sources: readonly CopySource[]
   /** The last answer of each source. */
-  readonly #copies = new Map<CopySource, { readonly byOffset: Map<Offset, Uint8Array>; readonly nextOffset: Offset }>()
-  /** By index entry, the copies that are smaller than the batch that they replace. */
+  readonly #copies = new Map<CopySource, Copy & { readonly byOffset: Map<Offset, Uint8Array> }>()
+  /** By index entry, the copies that have fewer records than the batch that they replace. */
   readonly #thinned = new Map<number, Uint8Array>()
+  /** For each source, the topics in which its thinned copies may lack a tombstone. */
+  readonly #lostTombstones = new Map<CopySource, Set<string>>()
 
   constructor(log: Log, segment: Segment, index: SegmentIndex, sources: readonly CopySource[]) {
     this.#log = log
@@ -84,8 +102,10 @@ class SegmentMending {
       return isPatched
     })
     if (!hasAll) return false
-    if (this.#thinned.size > 0)
-      return this.#segment !== state.active && this.#segment.endOffset <= cleanableTo && this.#rewrite()
+    if (this.#thinned.size > 0) {
+      if (this.#segment === state.active || this.#segment.endOffset > cleanableTo) return false
+      return (await this.#dropDeletedValues()) && this.#rewrite()
+    }
     for await (const [, batch] of this.#batches()) if (batch === undefined) return false
     return true
   }
@@ -106,28 +126,82 @@ class SegmentMending {
     for await (const [entry, batch] of this.#batches()) {
       damagedBytes = batch === undefined ? damagedBytes + this.#bytesAt(entry) : 0
       if (batch !== undefined) continue
-      const copy = await this.#copyOf(entry, damagedBytes)
-      if (copy === undefined) return false
-      if (copy.byteLength < this.#bytesAt(entry)) this.#thinned.set(entry, copy)
-      else await file.writev([copy], this.#index.positionAt(entry))
+      if (!(await this.#patchBatch(file, entry, damagedBytes))) return false
     }
     return true
   }
 
-  /** The most complete copy of a batch that has no records which were cleaned away here. */
-  async #copyOf(entry: number, bytesMax: number): Promise<Uint8Array | undefined> {
+  /** Writes an equal copy over a batch. Else notes the largest copy without records that were cleaned away here. */
+  async #patchBatch(file: FileHandle, entry: number, bytesMax: number): Promise<boolean> {
     const offset = this.#index.offsetAt(entry)
     // Above the high watermark the logs may differ.
-    if (offset >= this.#log.highWatermark) return undefined
-    let best: Uint8Array | undefined
+    if (offset >= this.#log.highWatermark) return false
+    let best: { copy: Uint8Array; source: CopySource } | undefined
     for (const source of this.#sources) {
       const copy = await this.#fetch(source, offset, bytesMax)
-      if (copy === undefined || copy.byteLength > this.#bytesAt(entry)) continue
-      if (copy !== REMOVED && appendTimeMsOf(copy) !== this.#index.timeAt(entry)) continue
-      if (copy.byteLength === this.#bytesAt(entry)) return copy
-      if (copy.byteLength >= (best?.byteLength ?? 0)) best = copy
+      if (copy === undefined || (copy !== REMOVED && appendTimeMsOf(copy) !== this.#index.timeAt(entry))) continue
+      // A compressed batch may grow when it loses records.
+      const isThinned = copy.byteLength < this.#bytesAt(entry) || (hasHoles(copy) && (await this.#hadAllRecords(entry)))
+      if (!isThinned && copy.byteLength === this.#bytesAt(entry)) {
+        await file.writev([copy], this.#index.positionAt(entry))
+        return true
+      }
+      if (isThinned && copy.byteLength >= (best?.copy.byteLength ?? 0)) best = { copy, source }
     }
-    return best
+    if (best === undefined) return false
+    const { copy, source } = best
+    const topic = this.#topicAt(entry)
+    this.#thinned.set(entry, copy)
+    if (topic !== undefined && offset < this.#copies.get(source)!.tombstonesTo)
+      this.#lostTombstones.set(source, (this.#lostTombstones.get(source) ?? new Set<string>()).add(topic))
+    return true
+  }
+
+  async #hadAllRecords(entry: number): Promise<boolean> {
+    if (this.#segment.generation === 0) return true
+    const at = this.#index.positionAt(entry)
+    const header = await this.#read(at, at + HEADER_BYTES)
+    return isHeaderIntact(header, this.#log.parts.context.crc32) && !hasHoles(header)
+  }
+
+  /**
+   * A lost tombstone cannot remove its older values, and its key is unknown. So up to this segment, its topic loses all
+   * records that the source has removed. The oldest go first, as in a compaction pass.
+   */
+  async #dropDeletedValues(): Promise<boolean> {
+    const { state, coldReads, indexes } = this.#log.parts
+    for (const [source, topics] of this.#lostTombstones) {
+      for (const segment of state.segments.slice(0, state.segments.indexOf(this.#segment))) {
+        const index = await coldReads.run(() => indexes.get(segment))
+        if (![...topics].some((topic) => index.holdsFrom(topic, segment.baseOffset))) continue
+        const older = new SegmentMending(this.#log, segment, index, [])
+        if (!(await older.#thinLike(source, topics))) return false
+        if (older.#thinned.size > 0 && !(await older.#rewrite())) return false
+      }
+      if (!(await this.#thinLike(source, topics))) return false
+    }
+    return true
+  }
+
+  /** Notes the source's copies of those batches of `topics` that have lost records there. @returns whether it could */
+  async #thinLike(source: CopySource, topics: ReadonlySet<string | undefined>): Promise<boolean> {
+    const { path } = this.#segment
+    this.#copies.clear()
+    for await (const [entry, stored] of this.#batches()) {
+      const offset = this.#index.offsetAt(entry)
+      const own = this.#thinned.get(entry) ?? stored
+      if (own === undefined) {
+        this.#log.parts.damage.add(path, corruptAt(path, this.#index.positionAt(entry), offset).message)
+        return false
+      }
+      if (own === REMOVED || !topics.has(this.#topicAt(entry))) continue
+      const copy = await this.#fetch(source, offset, WALK_CHUNK_BYTES)
+      if (copy === undefined) return false
+      if (copy !== REMOVED && hasRecordsOf(copy, own)) continue
+      if (copy !== REMOVED && !hasRecordsOf(own, copy)) return false
+      this.#thinned.set(entry, copy)
+    }
+    return true
   }
 
   async #fetch(source: CopySource, offset: Offset, bytesMax: number): Promise<Uint8Array | undefined> {
@@ -137,7 +211,7 @@ class SegmentMending {
       if (copy === undefined || copy.nextOffset <= offset) return undefined
       known = {
         byOffset: new Map(copy.batches.map((batch) => [baseOffsetOf(batch), batch])),
-        nextOffset: copy.nextOffset,
+        ...copy,
       }
       this.#copies.set(source, known)
     }
@@ -155,7 +229,7 @@ class SegmentMending {
     const writer = await CleanedSegmentWriter.create(fs, folder, range, crc32)
     try {
       for await (const [entry, own] of this.#batches()) {
-        const batch = own ?? this.#thinned.get(entry)
+        const batch = this.#thinned.get(entry) ?? own
         if (batch === undefined) return false
         if (batch !== REMOVED) await writer.add(batch)
       }
@@ -197,7 +271,23 @@ class SegmentMending {
     return bytes
   }
 
+  /** Undefined for a control batch. */
+  #topicAt(entry: number): string | undefined {
+    const topic = this.#index.topicAt(entry)
+    return topic === CONTROL_TOPIC ? undefined : this.#index.names.at(topic)
+  }
+
   #bytesAt(entry: number): number {
     return this.#index.positionAt(entry + 1) - this.#index.positionAt(entry)
   }
+}
+
+/** Whether a batch still has all records that another copy of it has. */
+function hasRecordsOf(batch: Uint8Array, other: Uint8Array): boolean {
+  const [ranges, wanted] = [presentRanges(batch), presentRanges(other)]
+  for (let i = 0, at = 0; i < wanted.length; i += 2) {
+    while (at < ranges.length && ranges[at + 1]! < wanted[i + 1]!) at += 2
+    if (at === ranges.length || ranges[at]! > wanted[i]!) return false
+  }
+  return true
 }

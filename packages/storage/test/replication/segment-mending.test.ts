@@ -1,8 +1,11 @@
 import type { Offset } from '@gomq/protocol'
+import { crc32, inflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
+import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { DamagedSegmentError, DamagedSegments } from '../../src/cleaning/damaged-segments.js'
 import { type CopySource, mendSegment, readCopy } from '../../src/replication/segment-mending.js'
 import { cleanSegments, keepOnly } from '../support/clean-segments.js'
+import { many, offsetsOf, type Put, start } from '../support/cleanable-log.js'
 import { coldLog, contentsOf } from '../support/log-contents.js'
 import { openSimLog, simDisk } from '../support/open-sim-log.js'
 
@@ -94,3 +97,68 @@ test('the cleaner takes up a segment again when it is mended', async () => {
   damaged.keep(a.log.sealedSegments)
   expect(damaged.damages).toEqual([])
 })
+
+/** Two logs with these batches. Only the other one has compacted the topic `a`, and removed its tombstones. */
+async function behindCompaction(batches: Put[][]) {
+  const [own, other] = [await start(), await start()]
+  for (const { put } of [own, other]) for (const batch of [...batches, ...FILLER]) await put(batch, batch.length)
+  const cleaner = createCleaner({ fs: other.disk.mount(), crc32, inflate })
+  const policy = { filter: 'a', isCompacted: true, tombstoneMs: 1 }
+  for (const nowMs of [1e6, 2e6, 3e6])
+    await cleaner.clean(other.log, other.rules(policy, 0, { nowMs, isScrub: true }), 1e9)
+  const { state, indexes } = own.log.parts
+  const source: CopySource = (...read) => readCopy(other.log, ...read)
+  return {
+    ...own,
+    source,
+    kept: await offsetsOf(other.log),
+    async flip(offset: number) {
+      const segment = state.segmentFor(offset as Offset)
+      const index = await indexes.get(segment)
+      own.disk.flipBit(segment.path, index.positionAt(index.entryFor(offset as Offset) + 1) - 1, 0)
+    },
+    mend: (offset: number, from = source) =>
+      mendSegment(own.log, state.segmentFor(offset as Offset), [from], own.log.highWatermark),
+  }
+}
+
+const FILLER = many(30, () => ({ topic: 'b' })).map((put) => [put])
+/** The tombstone has the offset 34. */
+const DELETION = [
+  [{ key: 'deleted' }, { key: 'live' }],
+  ...FILLER,
+  [{ key: 'also live' }],
+  [{ key: 'deleted' }],
+  [{ key: 'deleted', value: '' }],
+]
+
+test('R28: a damaged tombstone that the others have removed takes its older values with it', async () => {
+  const { log, kept, flip, mend, source } = await behindCompaction(DELETION)
+  expect([0, 1, 32, 33, 34].filter((offset) => kept.includes(offset))).toEqual([1, 32])
+  await flip(34)
+  expect(await mend(34, async (from, bytesMax) => (from === 0 ? undefined : source(from, bytesMax)))).toBe(false)
+  expect(await mend(34)).toBe(true)
+  expect(await offsetsOf(log)).toEqual(kept)
+})
+
+test('damage that is found among those older values is reported, and mended first', async () => {
+  const { log, kept, flip, mend } = await behindCompaction(DELETION)
+  await flip(5)
+  await flip(34)
+  expect(await mend(34)).toBe(false)
+  expect(log.parts.damage.at(5 as Offset)).toBeDefined()
+  expect([await mend(5), await mend(34)]).toEqual([true, true])
+  expect(await offsetsOf(log)).toEqual(kept)
+})
+
+test.each([false, true])(
+  'a compressed batch is mended from its larger, compacted copy; in a cleaned segment: %s',
+  async (isCleaned) => {
+    const batch = many(10, (i) => ({ key: `k${i % 9}`, value: 'x'.repeat(150), isCompressed: true }))
+    const { disk, log, kept, flip, mend } = await behindCompaction([batch])
+    if (isCleaned) await cleanSegments(disk.mount(), log, 0, 1, () => true)
+    await flip(0)
+    expect(await mend(0)).toBe(true)
+    expect(await offsetsOf(log)).toEqual(kept)
+  },
+)
