@@ -4,6 +4,8 @@ import { settle } from '../../src/node/settle.js'
 import { simulate } from '../../src/simulation.js'
 
 const OPTIONS = { steps: 20, brokers: 3, crc32, settle, hasFailingDisk: true, stopsWhenCaught: true }
+/** Without earlier faults, policies and the long absence that follows them. The campaign below has all three. */
+const QUICK = { ...OPTIONS, steps: 0, isGoverned: false }
 const SLOW = { timeout: 600_000 }
 const SEEDS = [
   ['hung sync', 10],
@@ -14,13 +16,13 @@ it.each([...SEEDS, ['hung read', 18] as const])(
   'R28: a cluster serves despite the %s of its leader',
   SLOW,
   async (failure, seed) => {
-    const { violations, faults } = await simulate({ ...OPTIONS, seed })
+    const { violations, faults } = await simulate({ ...QUICK, seed })
     expect([violations, faults[`${failure} of a leader`]]).toEqual([[], 1])
   },
 )
 
 it.each(SEEDS)('without R28, a %s is found to stop the cluster', SLOW, async (_, seed) => {
-  const { violations } = await simulate({ ...OPTIONS, seed, plant: 'unwatched-disk' })
+  const { violations } = await simulate({ ...QUICK, seed, plant: 'unwatched-disk' })
   expect(violations.map(({ invariant }) => invariant)).toContain('a sound majority serves')
 })
 
