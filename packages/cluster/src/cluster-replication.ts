@@ -230,6 +230,10 @@ export class ClusterReplication implements Replication {
     this.#options.health?.mendFrom(() =>
       this.#isOver ? [] : copySources(replica.view, replica.self, this.#options.transport, clock),
     )
+    this.#options.health?.watchSaves(() => {
+      const done = replica.records.saves
+      return { done, asked: done + Number(replica.isWaitingForSave) }
+    })
     this.#rounds = new CoordinatorRounds({
       coordinator,
       clock,

@@ -22,6 +22,8 @@ export interface WatchedLog {
   readonly readCopy: CopySource
   /** Called once, with a function that lists the brokers from which damaged batches can be copied. */
   mendFrom(sources: () => readonly CopySource[]): void
+  /** Called once. While `done` is below `asked`, a save of the replica record keeps this broker out of the cluster. */
+  watchSaves(progress: () => { asked: number; done: number }): void
 }
 
 /** The other running brokers that are in sync, as sources of copies. */

@@ -1,4 +1,4 @@
-import { DISK_WAITS_KEPT, DISK_WAITS_KEPT_MS } from '../limits.js'
+import { DISK_STALL_MS, DISK_WAITS_KEPT, DISK_WAITS_KEPT_MS } from '../limits.js'
 
 /** Measures how long writes, or reads, wait for the disk. It samples their progress, and so costs them nothing. */
 export class DiskWaits {
@@ -7,7 +7,10 @@ export class DiskWaits {
   #ended: { readonly waitMs: number; readonly atMs: number }[] = []
   /** For how long work has waited without any progress. */
   currentMs = 0
-  /** The longest of the current wait and the last few. */
+  /**
+   * The longest of the current wait and the last few. A single hang that is over counts as {@link DISK_STALL_MS},
+   * because it does not show that the disk is slow.
+   */
   longestMs = 0
 
   /** Takes a sample. Work waits while `done` is below `asked`. */
@@ -18,6 +21,7 @@ export class DiskWaits {
     this.#done = done
     this.#ended = this.#ended.slice(-DISK_WAITS_KEPT).filter(({ atMs }) => nowMs - atMs < DISK_WAITS_KEPT_MS)
     this.currentMs = nowMs - (this.#sinceMs ?? nowMs)
-    this.longestMs = Math.max(this.currentMs, ...this.#ended.map(({ waitMs }) => waitMs))
+    const [firstMs = 0, secondMs = 0] = this.#ended.map(({ waitMs }) => waitMs).sort((a, b) => b - a)
+    this.longestMs = Math.max(this.currentMs, secondMs, Math.min(firstMs, DISK_STALL_MS))
   }
 }

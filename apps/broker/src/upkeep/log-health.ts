@@ -30,6 +30,8 @@ export class LogHealth implements WatchedLog {
   readonly #parts: Log['parts']
   readonly #writes = new DiskWaits()
   readonly #reads = new DiskWaits()
+  readonly #saves = new DiskWaits()
+  #saveProgress = () => ({ asked: 0, done: 0 })
   /** When each damage was logged. */
   readonly #foundMs = new WeakMap<Damage, number>()
   /** Reads that wait for the next attempt to mend the log, but no longer than `untilMs`. */
@@ -80,6 +82,10 @@ export class LogHealth implements WatchedLog {
     this.#sources = sources
   }
 
+  watchSaves(progress: () => { asked: number; done: number }): void {
+    this.#saveProgress = progress
+  }
+
   readonly readCopy: CopySource = (from, bytesMax) => readCopy(this.#options.log, from, bytesMax)
 
   /** Called with what the cleaner has found. All other reads go through the log, which notes damage itself. */
@@ -113,13 +119,13 @@ export class LogHealth implements WatchedLog {
   }
 
   get #stalledMs(): number {
-    const waitMs = Math.max(this.#writes.currentMs, this.#reads.currentMs)
+    const waitMs = Math.max(this.#writes.currentMs, this.#reads.currentMs, this.#saves.currentMs)
     return waitMs < DISK_STALL_MS ? 0 : waitMs
   }
 
   get #stall(): string | undefined {
     if (this.#stalledMs === 0) return undefined
-    const work = this.#stalledMs === this.#writes.currentMs ? 'write or sync' : 'read'
+    const work = this.#stalledMs === Math.max(this.#writes.currentMs, this.#saves.currentMs) ? 'write or sync' : 'read'
     return `the disk of ${this.#parts.context.directory} hangs: a ${work} of the log has waited for ${Math.floor(this.#stalledMs / 1000)} s; check the disk with 'dmesg' and 'iostat -x', and reattach or replace it`
   }
 
@@ -139,6 +145,7 @@ export class LogHealth implements WatchedLog {
     const excuse = (scheduler.isMoved || isExcused()) && { asked: 0 }
     this.#writes.look({ asked: log.logEndOffset, done: log.syncedOffset, ...excuse }, this.#nowMs)
     this.#reads.look({ ...this.#parts.coldReads.progress, ...excuse }, this.#nowMs)
+    this.#saves.look({ ...this.#saveProgress(), ...excuse }, this.#nowMs)
     const reason = this.#stall
     if (reason !== undefined && !wasStalled) brokerLog.error({ reason }, 'the disk hangs')
     else if (reason === undefined && wasStalled) brokerLog.info({}, 'the disk answers again')

@@ -46,6 +46,7 @@ test.each(['write', 'read'])('R28: a single broker is not ready while a %s hangs
     await expect.poll(ready).toBe(503)
     expect(await text('/healthz')).toMatch(new RegExp(`hangs: a ${work}.*"isDiskStalled":1`))
     expect(await text('/v1/troubles')).toMatch(/diskFailing.*dmesg/)
+    expect(await text('/v1/troubles')).not.toMatch(/dmesg.*dmesg/)
     if (work === 'write') expect(broker.broker.outage?.publishes).toBe('waiting')
   } finally {
     release()

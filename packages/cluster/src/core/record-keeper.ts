@@ -20,6 +20,8 @@ export class RecordKeeper {
   #wanted: ReplicaRecord
   #saved: ReplicaRecord
   #saving: ReplicaRecord | undefined
+  /** Number of saves that have ended. */
+  saves = 0
 
   constructor(loaded: ReplicaRecord | undefined, emit: Emit) {
     this.#emit = emit
@@ -60,6 +62,7 @@ export class RecordKeeper {
   handlePersisted(): void {
     if (this.#saving !== undefined) this.#saved = this.#saving
     this.#saving = undefined
+    this.saves++
     this.#saveNext()
   }
 

@@ -101,6 +101,10 @@ export class Replica {
     if (this.#leadership !== undefined) return this.#isSuspended ? 'suspended' : 'leader'
     return this.#view?.cluster === undefined ? 'joining' : 'member'
   }
+  /** Whether this broker can neither follow nor lead before its replica record is saved. It writes no log meanwhile. */
+  get isWaitingForSave(): boolean {
+    return !this.records.isSettled && !this.isFollowing && this.#leadership === undefined
+  }
   /** The greatest epoch that this broker has accepted, or in which it was elected. */
   get epoch(): Epoch {
     return this.records.current.epoch

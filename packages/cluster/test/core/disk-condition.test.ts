@@ -50,3 +50,15 @@ test.each([false, true])('R28: an in-sync copy gives batches unless it is being 
   await clock.run(20_000)
   expect((await answers).filter((copy) => copy !== undefined)).toHaveLength(isFilling ? 0 : 1)
 })
+
+test('R28: a follower that cannot save a new epoch blames its disk, not the network', async () => {
+  const { clock, leader, others, start } = await cluster()
+  const { node } = others[0]!
+  node.records.pause = () => new Promise(() => undefined)
+  const { asked, done } = node.saveProgress()
+  expect([asked, done > 0]).toEqual([done, true])
+  start(leader.node.id, leader.crash())
+  await clock.run(20_000)
+  expect(node.saveProgress().asked).toBe(node.saveProgress().done + 1)
+  expect(node.replication.status.trouble).toContain('waits for its own disk')
+})

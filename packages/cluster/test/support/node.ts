@@ -60,9 +60,11 @@ export class Node implements ReplicationHandler {
   /** What prevents publishes if this node leads. */
   ownOutage: Outage | undefined
   copySources: Parameters<WatchedLog['mendFrom']>[0] = () => []
+  saveProgress = () => ({ asked: 0, done: 0 })
   readonly health: WatchedLog & { condition: OwnCondition } = {
     condition: { waitMs: 0, stalledMs: 0 },
     readCopy: async () => ({ batches: [], nextOffset: this.log.logStartOffset, tombstonesTo: 0 as Offset }),
+    watchSaves: (progress) => void (this.saveProgress = progress),
     mendFrom: (sources) => void (this.copySources = sources),
   }
   isSuspended = false

@@ -61,7 +61,10 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     alert: 'GomqNothingStored',
     subject: 'cluster',
     isCritical: true,
-    textOf: ({ outage, stats }) => outage !== undefined && !stats['isDiskLow'] && outage.reason,
+    textOf: ({ outage, stats, logFault }) =>
+      outage !== undefined &&
+      !stats['isDiskLow'] &&
+      (outage.reason === logFault ? 'no publish is stored while the disk hangs' : outage.reason),
   },
   {
     kind: 'diskFailing',
