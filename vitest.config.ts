@@ -117,6 +117,16 @@ export default defineConfig(({ mode }) => {
     homes
       .flatMap((home) => pathsIn(`${home}/test`, true))
       .filter((path) => path.endsWith('.test.ts') && (selected === undefined || tierOf(path) === selected))
+  /** Patterns in place of a list let watch mode find new files. */
+  const filesOf = (include: string[], folders: string[]) => {
+    if (tier !== undefined) return { include }
+    const present = folders.flatMap((folder) => pathsIn(folder, true))
+    return {
+      include: folders.map((folder) => `${folder}/**/*.test.ts`),
+      exclude: present.filter((path) => path.endsWith('.test.ts') && !include.includes(path)),
+    }
+  }
+  const unitHomes = ['bench', ...PACKAGES]
   // Keeps the transformed sources between runs.
   const experimental = { fsModuleCache: tier === undefined }
   return {
@@ -137,7 +147,10 @@ export default defineConfig(({ mode }) => {
             ...shared,
             name: 'unit',
             experimental,
-            include: testsOf('bench', ...PACKAGES),
+            ...filesOf(
+              testsOf(...unitHomes),
+              unitHomes.map((home) => `${home}/test`),
+            ),
             setupFiles: ['tools/test-support/src/quick-scrypt.ts', 'tools/test-support/src/real-paths.ts'],
           },
         },
@@ -148,7 +161,7 @@ export default defineConfig(({ mode }) => {
             ...shared,
             name: 'contract',
             experimental,
-            include: testsOf('e2e').filter(isContract),
+            ...filesOf(testsOf('e2e').filter(isContract), ['e2e/test/contract']),
             unstubEnvs: true,
             // The broker is in the test's process. It is slower than the test only while Vitest transforms its source.
             ...(tier !== undefined && { expect: { poll: { timeout: 20_000 } } }),

@@ -11,7 +11,8 @@ import { become } from './become.mjs'
 import { needsBuild } from './needs-build.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const [command = '', ...args] = process.argv.slice(2)
+// Unlike npm, pnpm passes `--` on, and Vitest ignores all that follows it.
+const [command = '', ...args] = process.argv.slice(2).filter((arg) => arg !== '--')
 const env = {
   ...process.env,
   PATH: join(root, 'node_modules', '.bin') + delimiter + process.env.PATH,
@@ -56,6 +57,7 @@ const commands = {
     become([...NODE_FLAGS, join(root, 'apps/broker/bin/gomq.js'), ...args], env)
   },
   dev: () => {
+    if (args.length > 0) fail("'npm run dev' takes no arguments; set options as variables, such as GOMQ_TCP for --tcp")
     install()
     become([fileOf('turbo'), 'watch', 'dev', '--filter=@gomq/broker', '--ui=stream'], env)
   },
