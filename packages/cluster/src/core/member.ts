@@ -69,9 +69,9 @@ export class Member {
   get link(): LinkId | undefined {
     return this.#link
   }
-  /** Whether leader and member have agreed where the member's log continues. */
-  get isAligned(): boolean {
-    return this.#isAligned
+  /** Whether leader and member have agreed where the member's log continues, or the log is being emptied. */
+  get isFollowing(): boolean {
+    return this.#isAligned || (this.#link !== undefined && this.#context.records.current.isFilling)
   }
   /** Why no publish can commit, according to the leader. */
   get leaderOutage(): Outage | undefined {
@@ -105,6 +105,7 @@ export class Member {
     this.#link = undefined
     this.#inbox = []
     this.#isAligned = false
+    this.#leaderOutage = undefined
     this.#reported = -1 as Offset
     if (this.#waiting?.for === 'record') this.#waiting = undefined
     if (this.#receiving === undefined) return
@@ -317,7 +318,6 @@ export class Member {
   #align(leaderHighWatermark: Offset): void {
     const { log } = this.#context
     this.#isAligned = true
-    this.#leaderOutage = undefined
     this.#leaderHighWatermark = leaderHighWatermark
     this.#end = log.logEndOffset
     this.#lastEpoch = log.epochStarts.at(-1)?.epoch ?? (0 as Epoch)

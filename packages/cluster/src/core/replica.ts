@@ -126,9 +126,9 @@ export class Replica {
     const refused = leader !== undefined && leader.epoch === this.#refused?.epoch ? this.#refused.warning : undefined
     return refused ?? this.#copies.trouble
   }
-  /** Whether this broker follows a leader, and the two have agreed where this log continues. */
+  /** Whether this broker follows a leader, and the two have agreed where this log continues or begins anew. */
   get isFollowing(): boolean {
-    return this.#member.isAligned
+    return this.#member.isFollowing
   }
   /** Why no publish can commit, according to the leader. */
   get toldOutage(): Outage | undefined {
