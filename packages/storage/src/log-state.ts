@@ -226,7 +226,7 @@ export class LogState {
 
   handleAppended(batch: Uint8Array): void {
     this.#set({ logEndOffset: nextOffsetOf(batch) })
-    this.#lastAppendTimeMs = appendTimeMsOf(batch)
+    this.#lastAppendTimeMs = Math.max(this.#lastAppendTimeMs, appendTimeMsOf(batch))
     this.epochs.add(epochOf(batch), baseOffsetOf(batch))
   }
 

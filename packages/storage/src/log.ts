@@ -293,19 +293,20 @@ export class Log {
    * are written and synced in one round, so that a crash keeps all of them or none.
    *
    * A batch that breaks the order of the log is a bug and throws InvariantError: its base offset must be
-   * `logEndOffset`, and append time and epoch must not decrease.
+   * `logEndOffset`, and append time and epoch must not decrease. With `isFromLeader`, an earlier time begins a new
+   * segment instead: the leader may have cleaned the batches with later times from its own log.
    *
    * @throws GomqError CLOSED  the log is closed, or is closing
    * @throws GomqError         the error of `onFailure`, if the log has failed
    */
-  append(batch: Uint8Array, sharesBuffer: boolean = false): void {
+  append(batch: Uint8Array, sharesBuffer: boolean = false, isFromLeader: boolean = false): void {
     this.#checkAlive()
     invariant(this.#rebuilding === undefined, 'a batch was appended while the log is being truncated')
     if (batchBytesOf(batch) !== batch.byteLength)
       invariant(false, `a batch of ${batchBytesOf(batch)} bytes has ${batch.byteLength}`)
     if (baseOffsetOf(batch) !== this.logEndOffset)
       invariant(false, `a batch at offset ${baseOffsetOf(batch)} cannot follow a log that ends at ${this.logEndOffset}`)
-    if (appendTimeMsOf(batch) < this.lastAppendTimeMs)
+    if (!isFromLeader && appendTimeMsOf(batch) < this.lastAppendTimeMs)
       invariant(false, `append time goes back from ${this.lastAppendTimeMs} to ${appendTimeMsOf(batch)}`)
     if (epochOf(batch) < this.#state.epochs.last)
       invariant(false, `the epoch goes back from ${this.#state.epochs.last} to ${epochOf(batch)}`)

@@ -106,7 +106,8 @@ function mayJoin(next: WeighedSegment, group: readonly WeighedSegment[], segment
 function fitTogether(group: readonly WeighedSegment[]): boolean {
   const views = group.map(({ segment }) => segment)
   const offsets = Math.max(...views.map((view) => view.endOffset)) - Math.min(...views.map((view) => view.baseOffset))
-  const times = views.filter((view) => view.lastTimeMs > 0)
+  const times = views.filter((view) => view.lastTimeMs > 0).sort((a, b) => a.baseOffset - b.baseOffset)
+  if (times.some((view, i) => i > 0 && view.firstTimeMs < times[i - 1]!.lastTimeMs)) return false
   const timesMs =
     times.length === 0
       ? 0

@@ -81,7 +81,7 @@ export function replicaLog(log: Log): ReplicatedLog {
     get removedTombstones() {
       return log.tombstones.removed
     },
-    append: (batch) => log.append(batch, true),
+    append: (batch) => log.append(batch, true, true),
     setHighWatermark: (offset) => log.setHighWatermark(offset),
     truncate: async (to) => {
       await receiving?.abandon()

@@ -1,4 +1,12 @@
-import { continuesUnit, GomqError, InvariantError, nextOffsetOf, type Offset, sealHeader } from '@gomq/protocol'
+import {
+  appendTimeMsOf,
+  continuesUnit,
+  GomqError,
+  InvariantError,
+  nextOffsetOf,
+  type Offset,
+  sealHeader,
+} from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { type Checkpoint, writeCheckpoint } from '../checkpoint.js'
 import type { DirectoryLock, FileHandle } from '../file-system.js'
@@ -338,7 +346,11 @@ export class LogWriter {
     const index = this.#state.active.index!
     const { segmentBytes, activeIndexBytesMax = Number.POSITIVE_INFINITY } = this.#context
     if ((this.#mustRoll || index.memoryBytes > activeIndexBytesMax) && index.bytes > 0) return undefined
+    let timeMs = 0
     return this.#queue.take(this.#full.roundBytesMax, (last, first, before, after) => {
+      // The index knows only the times of earlier rounds.
+      if (appendTimeMsOf(last) < timeMs) return false
+      timeMs = appendTimeMsOf(last)
       const isFirst = index.bytes + before === 0
       return (isFirst || index.bytes + after <= segmentBytes) && index.fits(last, first)
     })
