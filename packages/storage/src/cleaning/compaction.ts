@@ -1,23 +1,10 @@
-import {
-  Attribute,
-  appendTimeMsOf,
-  attributesOf,
-  baseOffsetOf,
-  type DecodedRecord,
-  decodeRecord,
-  GomqError,
-  type Offset,
-  presentRanges,
-  readableBatch,
-  recordBytesOf,
-  recordCountOf,
-  recordsStartOf,
-  topicOf,
-} from '@gomq/protocol'
+import { appendTimeMsOf, baseOffsetOf, type DecodedRecord, type Offset, recordCountOf, topicOf } from '@gomq/protocol'
+import { EXPIRY_MARGIN_MS } from '../limits.js'
 import type { SegmentView } from '../segment/segment.js'
 import { BatchReader, type WalkContext } from './batch-reader.js'
+import { decompressed, isCompressed, isTombstone, visitRecords } from './batch-records.js'
 import { LatestKeys } from './latest-keys.js'
-import { factsOf, isDeadBatch, livesForPins } from './liveness.js'
+import { type BatchFacts, factsOf, isDeadBatch, livesForPins, readFacts } from './liveness.js'
 import type { RuleBook } from './rules.js'
 import type { TombstoneHolds } from './tombstone-history.js'
 
@@ -57,7 +44,7 @@ export class CompactionPass {
    * Base offset of the first damaged segment. It may contain older records of any key, so all tombstones above it stay.
    */
   #damagedFrom = Number.POSITIVE_INFINITY
-  /** When a later pass can remove the first tombstone that this one leaves, ms since 1970. */
+  /** When a later pass can remove a tombstone that this one leaves, or expired values beside one; ms since 1970. */
   nextTombstoneMs: number = Number.POSITIVE_INFINITY
   /** Whether a record stays only because it is pinned, or there is no room to decompress its batch. */
   hasLeftovers: boolean = false
@@ -115,25 +102,40 @@ export class CompactionPass {
    * Finds the live records of a batch. Must be called once for each live batch of the log, in order.
    *
    * @param stored  the whole batch
+   * @param facts   from `readFacts`
    * @returns 1 at the index of each live record; undefined if all remaining records are live
    */
-  livingIn(stored: Uint8Array): Uint8Array | undefined {
-    if (baseOffsetOf(stored) >= this.#to || !isCompacted(stored, this.#book)) return undefined
-    const batch = this.#readable(stored)
+  livingIn(stored: Uint8Array, facts: BatchFacts): Uint8Array | undefined {
+    if (baseOffsetOf(stored) >= this.#to || !this.#book.isCompacted(facts.rule)) return undefined
+    const batch = decompressed(this.#context, stored)
     if (isCompressed(batch)) {
       this.#unseen.add(topicOf(batch))
       return undefined
     }
     const topic = topicOf(batch)
-    const isForPins = livesForPins(factsOf(batch, this.#book), this.#book)
+    const isOver = this.#overIn(batch, facts)
     const living = new Uint8Array(recordCountOf(batch))
     let dead = 0
     visitRecords(batch, (index, record) => {
-      const isOver = isForPins && !this.#book.isPinned((baseOffsetOf(batch) + index) as Offset)
-      if (isOver || (record !== undefined && this.#isDead(topic, record, batch, index))) dead++
+      if (isOver(index, record) || (record !== undefined && this.#isDead(topic, record, batch, index))) dead++
       else living[index] = 1
     })
     return dead === 0 ? undefined : living
+  }
+
+  /** Says which records of a live, decompressed batch are removed by their TTL or by a floor. */
+  #overIn(batch: Uint8Array, facts: BatchFacts): (index: number, record: DecodedRecord | undefined) => boolean {
+    const book = this.#book
+    if (livesForPins({ ...facts, isCompressed: false }, book))
+      return (index) => !book.isPinned((facts.baseOffset + index) as Offset)
+    const { expiresAtMs } = factsOf(batch, book)
+    if (expiresAtMs === facts.expiresAtMs) return () => false
+    // The batch outlives its TTL for its tombstones, so only a pass can remove its other records.
+    const overAtMs = expiresAtMs + EXPIRY_MARGIN_MS
+    if (overAtMs <= book.nowMs)
+      return (index, record) => !isTombstone(record) && this.#isUnpinned((facts.baseOffset + index) as Offset)
+    this.nextTombstoneMs = Math.min(this.nextTombstoneMs, overAtMs)
+    return () => false
   }
 
   #isDead(topic: string, record: DecodedRecord, batch: Uint8Array, index: number): boolean {
@@ -167,17 +169,17 @@ export class CompactionPass {
   async #learnSegment(reader: BatchReader, from: Offset): Promise<Offset | undefined> {
     const [book, keys] = [this.#book, this.#keys]
     for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
-      const facts = factsOf(head, book)
+      const facts = await readFacts(this.#context, reader, head, book)
       if (!book.isCompacted(facts.rule) || isDeadBatch(facts, book)) continue
       const isLearnt = facts.baseOffset >= from
       if (!isLearnt && keys.isHalfFull) continue
-      const batch = this.#readable(await reader.batch())
+      const batch = decompressed(this.#context, await reader.batch())
       if (isCompressed(batch)) continue
-      const isForPins = livesForPins(factsOf(batch, book), book)
+      const isOver = this.#overIn(batch, facts)
       const topic = topicOf(batch)
       visitRecords(batch, (index, record) => {
         const offset = (facts.baseOffset + index) as Offset
-        if (record === undefined || record.key === null || (isForPins && !book.isPinned(offset))) return
+        if (record === undefined || record.key === null || isOver(index, record)) return
         // Below `from`, only old tombstones add a key. A later record of such a key must be added too, or the tombstone
         // would count as the key's last record.
         const isKnown = !isLearnt && keys.latest(topic, record.key) !== undefined
@@ -186,12 +188,6 @@ export class CompactionPass {
       if (isLearnt && keys.isFull) return facts.endOffset
     }
     return undefined
-  }
-
-  /** Decompresses a batch, which takes at most 1 MiB. */
-  #readable(batch: Uint8Array): Uint8Array {
-    const { inflate, crc32 } = this.#context
-    return inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
   }
 
   /** Whether the record is a tombstone that readers and other brokers have had the time to get. */
@@ -205,34 +201,4 @@ export class CompactionPass {
     const sinceMs = Math.max(appendTimeMsOf(batch), removedAtMs ?? book.nowMs)
     return sinceMs + book.rules[factsOf(batch, book).rule]!.policy.tombstoneMs
   }
-}
-
-/** Calls `visit` for each remaining record of a batch. `record` is undefined if it cannot be decoded. */
-function visitRecords(batch: Uint8Array, visit: (index: number, record: DecodedRecord | undefined) => void): void {
-  const ranges = presentRanges(batch)
-  let at = recordsStartOf(batch)
-  for (let i = 0; i < ranges.length; i += 2) {
-    for (let index = ranges[i]!; index < ranges[i + 1]!; index++) {
-      const end = at + recordBytesOf(batch, index)
-      visit(index, decoded(batch, at, end))
-      at = end
-    }
-  }
-}
-
-function decoded(batch: Uint8Array, start: number, end: number): DecodedRecord | undefined {
-  try {
-    return decodeRecord(batch, start, end)
-  } catch (error) {
-    if (error instanceof GomqError && error.code === 'BAD_RECORD') return undefined
-    throw error
-  }
-}
-
-function isCompacted(head: Uint8Array, book: RuleBook): boolean {
-  return book.isCompacted(factsOf(head, book).rule)
-}
-
-function isCompressed(head: Uint8Array): boolean {
-  return (attributesOf(head) & Attribute.COMPRESSION_MASK) !== 0
 }

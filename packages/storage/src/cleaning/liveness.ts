@@ -12,6 +12,8 @@ import {
 } from '@gomq/protocol'
 import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
+import type { BatchReader, WalkContext } from './batch-reader.js'
+import { decompressed, hasTombstone } from './batch-records.js'
 import { NO_RULE, type RuleBook } from './rules.js'
 
 /** The facts that decide whether a batch as a whole is live. They come from its header and its topic. */
@@ -49,6 +51,22 @@ export function factsOf(head: Uint8Array, book: RuleBook): BatchFacts {
     kept: book.keptFor(topic, rule),
     expiresAtMs: control ? 0 : expiresAtMsOf(head, topic, book.former.of(topic)),
   }
+}
+
+/**
+ * The facts of the reader's current batch. In a compacted topic, a batch with a tombstone does not expire as a whole:
+ * the deleted value would come back.
+ */
+export async function readFacts(
+  context: WalkContext,
+  reader: BatchReader,
+  head: Uint8Array,
+  book: RuleBook,
+): Promise<BatchFacts> {
+  const facts = factsOf(head, book)
+  const hasTtl = facts.expiresAtMs > DELETED
+  if (!hasTtl || !book.isCompacted(facts.rule)) return facts
+  return hasTombstone(decompressed(context, await reader.batch())) ? { ...facts, expiresAtMs: 0 } : facts
 }
 
 /**

@@ -6,7 +6,7 @@ import { type CleanedSegment, CleanedSegmentWriter } from '../segment/cleaned-se
 import { folderOfSegment, type SegmentView } from '../segment/segment.js'
 import { BatchReader, type WalkContext } from './batch-reader.js'
 import type { CompactionPass } from './compaction.js'
-import { factsOf, isDeadBatch, livingOf } from './liveness.js'
+import { isDeadBatch, livingOf, readFacts } from './liveness.js'
 import type { RuleBook } from './rules.js'
 
 /** For each batch with dead records, by its base offset: 1 at the index of each live record. */
@@ -29,12 +29,12 @@ export async function examineSegment(
   let changes = false
   await BatchReader.over(context, segment, async (reader) => {
     for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
-      const facts = factsOf(head, book)
+      const facts = await readFacts(context, reader, head, book)
       if (!book.isCompacted(facts.rule)) continue
       if (isDeadBatch(facts, book)) changes = true
       else {
         const batch = await reader.batch()
-        const records = pass.livingIn(batch)
+        const records = pass.livingIn(batch, facts)
         if (records === undefined) continue
         const growthBytes = thinnedBytesOf(batch, records) - batch.byteLength
         if (growthBytes > roomBytes) {
@@ -84,7 +84,7 @@ export async function rewriteSegments(
     for (const segment of segments) {
       await BatchReader.over(context, segment, async (reader) => {
         for (let head = await reader.head(); head !== undefined; reader.advance(), head = await reader.head()) {
-          const facts = factsOf(head, book)
+          const facts = await readFacts(context, reader, head, book)
           if (isDeadBatch(facts, book)) continue
           const records = isControl(head) ? undefined : living?.get(facts.baseOffset)
           if (records?.includes(1) === false) continue

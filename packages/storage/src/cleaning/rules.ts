@@ -75,8 +75,8 @@ export class RuleBook {
   readonly nowMs: number
   readonly former: FormerFloors
   /**
-   * All filters and former floors as one string. Indexes into `rules` from an earlier book stay valid if this string is
-   * the same.
+   * All filters, whether they compact, and former floors as one string. The facts of batches from an earlier book stay
+   * valid if this string is the same.
    */
   readonly filters: string
   readonly erasedAt: number
@@ -105,7 +105,9 @@ export class RuleBook {
     this.isDiskLow = isDiskLow
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
-    this.filters = JSON.stringify(rules.map(({ policy, kept = [] }) => [policy.filter, ...kept.map(filterOf)]))
+    this.filters = JSON.stringify(
+      rules.map(({ policy, kept = [] }) => [policy.filter, policy.isCompacted, ...kept.map(filterOf)]),
+    )
     if (former.length > 0) this.filters += JSON.stringify(former)
     this.#table = new PolicyTable(rules.map(({ policy }, index) => ({ filter: policy.filter, index })))
   }

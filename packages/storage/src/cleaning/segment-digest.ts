@@ -9,8 +9,8 @@ import {
   recordCountOf,
 } from '@gomq/protocol'
 import { EXPIRY_MARGIN_MS } from '../limits.js'
-import type { BatchReader } from './batch-reader.js'
-import { type BatchFacts, factsOf, isDeadBatch, livesForPins, livingOf } from './liveness.js'
+import type { BatchReader, WalkContext } from './batch-reader.js'
+import { type BatchFacts, factsOf, isDeadBatch, livesForPins, livingOf, readFacts } from './liveness.js'
 import { NO_RULE, type RuleBook } from './rules.js'
 
 /** Totals of a rule's batches in a segment. */
@@ -62,21 +62,21 @@ export class SegmentDigest {
     return this.#rules.length * BATCH_ROW_BYTES + this.#presentBytes
   }
 
-  static async of(reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
+  static async of(context: WalkContext, reader: BatchReader, book: RuleBook): Promise<SegmentDigest> {
     const digest = new SegmentDigest()
     for (let head = await reader.head(); head !== undefined; head = await reader.head()) {
+      const facts = await readFacts(context, reader, head, book)
       // A batch with holes is read whole, because only its record table says how many records are left.
-      digest.add(hasHoles(head) ? await reader.batch() : head, book)
+      digest.add(hasHoles(head) ? await reader.batch() : head, book, facts)
       reader.advance()
     }
     return digest
   }
 
   /** Adds the next batch. Header and topic are enough, except for a batch with removed records. */
-  add(batch: Uint8Array, book: RuleBook): void {
+  add(batch: Uint8Array, book: RuleBook, facts: BatchFacts = factsOf(batch, book)): void {
     if (this.#count === this.#rules.length) this.#grow()
     const at = this.#count++
-    const facts = factsOf(batch, book)
     const bytes = batchBytesOf(batch)
     const records = hasHoles(batch) ? presentCountOf(batch) : recordCountOf(batch)
     const timeMs = appendTimeMsOf(batch)

@@ -99,7 +99,7 @@ export class SegmentLedger {
   }
 
   #read(segment: SegmentView, book: RuleBook): Promise<SegmentDigest> {
-    return BatchReader.over(this.#context, segment, (reader) => SegmentDigest.of(reader, book))
+    return BatchReader.over(this.#context, segment, (reader) => SegmentDigest.of(this.#context, reader, book))
   }
 
   /** Caches a digest and evicts the least recently used ones above the memory limit. The newest always stays. */

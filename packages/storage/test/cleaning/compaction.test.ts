@@ -163,3 +163,36 @@ test('a cleaner forgets the segments of a log that was emptied', async () => {
   }
   expect((await offsetsOf(log))[0]).toBe(9)
 })
+
+describe.for([false, true])('a tombstone with a TTL (compressed: %s)', (isCompressed) => {
+  /** Offset 0 is the old value. Its tombstone shares a batch with a value of another key. */
+  async function deleted(): Promise<Started> {
+    const started = await start()
+    await started.put([{ key: 'ann' }])
+    const tombstone = { key: 'ann', value: '', ttlMs: 10, isCompressed }
+    await started.put([tombstone, { key: 'bob', value: 'text '.repeat(600) }], 2)
+    await started.put(OTHERS)
+    return started
+  }
+
+  test('deletes its key after it has expired, and stays as long as any tombstone', async () => {
+    const started = await deleted()
+    expect(await scrub(started, 3)).toEqual([1])
+    expect(await scrub(started, 3)).toEqual([1])
+    expect(await scrub(started, 3, { nowMs: 2e6 })).toEqual([])
+    expect(started.log.tombstones.removed.to).toBe(2)
+  })
+
+  test('does not keep the expired values of its batch from a scrub', async () => {
+    const { disk, log, rules } = await deleted()
+    const cleaner = createCleaner({ fs: disk.mount(), crc32, inflate })
+    const left = async (nowMs: number, ...pinned: number[]) => {
+      const changed = { isScrub: true, nowMs, pinned: Float64Array.from(pinned) }
+      await cleaner.clean(log, rules({ isCompacted: true }, 0, changed), 1e9)
+      return (await offsetsOf(log)).filter((at) => at < 3)
+    }
+    expect(await left(2000)).toEqual([1, 2])
+    expect(await left(100_000, 2)).toEqual([1, 2])
+    expect(await left(100_000)).toEqual([1])
+  })
+})

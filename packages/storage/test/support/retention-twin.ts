@@ -63,12 +63,14 @@ export class RetentionTwin {
   }
 
   /** Whether the record can be removed without compaction: its batch is dead, apart from pinned records. */
-  isOver({ offset, topic, batch }: TwinRecord, rules: CleaningRules): boolean {
+  isOver(record: TwinRecord, rules: CleaningRules): boolean {
+    const { offset, topic, batch } = record
     if (batch.end > rules.cleanableTo) return false
     if (batch.isControl) return true
     const policy = this.policyOf(topic, rules)
     if (batch.end <= (policy?.deletedBefore ?? 0)) return true
-    const hasExpired = batch.ttlMs > 0 && batch.timeMs + batch.ttlMs + EXPIRY_MARGIN_MS <= rules.nowMs
+    const expires = batch.ttlMs > 0 && !(record.isTombstone && this.isCompacted(record, rules))
+    const hasExpired = expires && batch.timeMs + batch.ttlMs + EXPIRY_MARGIN_MS <= rules.nowMs
     if (!hasExpired && batch.end > floorOf(topic, policy)) return false
     const { pinned } = this.#of(rules)
     if (!batch.isCompressed) return !pinned.has(offset)

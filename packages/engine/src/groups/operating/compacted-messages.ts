@@ -31,13 +31,14 @@ export class CompactedMessages {
     groupsAt: ReadonlyMap<number, readonly string[]>,
     nowMs: number,
   ): Generator<readonly string[]> {
-    // The cleaner reads no keys of batches that have expired or cannot be decompressed.
-    if (compressionOf(batch) !== Compression.NONE || isExpired(batch, nowMs)) return
+    // The cleaner reads no keys of batches that cannot be decompressed.
+    if (compressionOf(batch) !== Compression.NONE) return
     const topic = topicOf(batch)
     const isOld = appendTimeMsOf(batch) + this.#tombstoneMs <= nowMs
     for (const index of offsetsOf(presentRanges(batch))) {
       const record = recordAt(batch, index)
       if (record === undefined || record.key === null) continue
+      if (isExpired(batch, nowMs) && record.value.byteLength > 0) continue
       const name = `${topic}\0${orderNameOf({}, topic, record.key)}`
       yield this.#take(name)
       const groups = groupsAt.get(index)

@@ -1,6 +1,10 @@
+import { BatchBuilder, Compression, compressionOf, DEFLATE_FEATURE, deflatedBatch, stampProducer } from '@gomq/protocol'
+import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { crc32, deflate } from '@gomq/protocol/node'
 import { describe, expect, test } from 'vitest'
 import { basic } from '../../../harness/http-client.js'
 import { type Item, scene } from '../../../harness/queue-scene.js'
+import { TcpClient } from '../../../harness/tcp-client.js'
 
 /** Jobs in every state. Open are one retrying, two running, three queued, one delayed and one blocked. */
 async function withJobs(name: string, settings: object, owner: object) {
@@ -116,4 +120,21 @@ test('the dry run of a policy that compacts counts what a newer message of the k
   expect(await lost({ isCompacted: true }), 'not the job, nor what is handed out').toEqual(['g 3', 'late 1'])
   expect(await lost({ isCompacted: true, tombstoneMs: 0 })).toEqual(['g 4', 'late 2'])
   expect(await lost({ isCompacted: true, maxCount: 4 }), 'no message counts twice').toEqual(['g 7', 'late 1'])
+})
+
+test('the dry run of a policy that compacts reads compressed batches, and the tombstones of expired ones', async () => {
+  const { broker, send } = await scene()
+  await send('PUT', '/v1/groups', { name: 'g', filters: ['t'] })
+  const builder = new BatchBuilder('t', 1)
+  for (const key of 'aaabc') builder.append({ timestampDeltaMs: 0, key, value: 'text '.repeat(200), headers: null })
+  const batch = deflatedBatch(builder.finish({ ...NO_PRODUCER, baseTimestampMs: 0 }, crc32), deflate, crc32)
+  stampProducer(batch, NO_PRODUCER, crc32)
+  expect(compressionOf(batch)).not.toBe(Compression.NONE)
+  await (await TcpClient.connect(broker.tcp.port, null, [DEFLATE_FEATURE])).publish(5, batch)
+  const dryRun = () => send('PUT', '/v1/policies?dryRun=true', { filter: 't', isCompacted: true })
+  expect(await dryRun()).toMatchObject({ unfinished: [{ group: 'g', count: 2 }] })
+
+  await send('POST', '/v1/publish', { topic: 't', key: 'b', body: '', ttlMs: 1 })
+  await send('POST', '/v1/publish', { topic: 't', key: 'c', body: 'value', ttlMs: 1 })
+  await expect.poll(dryRun).toMatchObject({ unfinished: [{ group: 'g', count: 3 }] })
 })

@@ -1,0 +1,62 @@
+import {
+  Attribute,
+  attributesOf,
+  type DecodedRecord,
+  decodeRecord,
+  GomqError,
+  presentRanges,
+  readableBatch,
+  recordBytesOf,
+  recordsStartOf,
+} from '@gomq/protocol'
+import type { WalkContext } from './batch-reader.js'
+
+/** Decompresses a batch if the context can, which takes at most 1 MiB. */
+export function decompressed({ inflate, crc32 }: WalkContext, batch: Uint8Array): Uint8Array {
+  return inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+}
+
+/** Whether the records must be decompressed before they can be read. */
+export function isCompressed(head: Uint8Array): boolean {
+  return (attributesOf(head) & Attribute.COMPRESSION_MASK) !== 0
+}
+
+/** Whether the record has a key and an empty payload. */
+export function isTombstone(record: DecodedRecord | undefined): boolean {
+  return record !== undefined && record.key !== null && record.value.byteLength === 0
+}
+
+/** False for a batch that is still compressed. */
+export function hasTombstone(batch: Uint8Array): boolean {
+  let isFound = false
+  if (!isCompressed(batch))
+    visitRecords(batch, (_, record) => {
+      isFound ||= isTombstone(record)
+    })
+  return isFound
+}
+
+/** Calls `visit` for each remaining record of a batch. `record` is undefined if it cannot be decoded. */
+export function visitRecords(
+  batch: Uint8Array,
+  visit: (index: number, record: DecodedRecord | undefined) => void,
+): void {
+  const ranges = presentRanges(batch)
+  let at = recordsStartOf(batch)
+  for (let i = 0; i < ranges.length; i += 2) {
+    for (let index = ranges[i]!; index < ranges[i + 1]!; index++) {
+      const end = at + recordBytesOf(batch, index)
+      visit(index, decoded(batch, at, end))
+      at = end
+    }
+  }
+}
+
+function decoded(batch: Uint8Array, start: number, end: number): DecodedRecord | undefined {
+  try {
+    return decodeRecord(batch, start, end)
+  } catch (error) {
+    if (error instanceof GomqError && error.code === 'BAD_RECORD') return undefined
+    throw error
+  }
+}
