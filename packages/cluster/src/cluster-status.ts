@@ -101,7 +101,10 @@ function absenceOf(brokers: readonly BrokerStatus[], view: ClusterView | undefin
 function warningOf(replica: Replica | undefined): string | undefined {
   if (replica?.leadership === undefined) return replica?.trouble
   const members = [...replica.leadership.members.values()]
-  const faulty = members.find(({ disk, isLinked }) => isLinked && disk?.fault !== undefined)
+  const running = members.filter(
+    (member) => member.isLinked || includesReplica(replica.view?.brokers ?? [], member.replica),
+  )
+  const faulty = running.find(({ disk }) => disk?.fault !== undefined)
   if (faulty !== undefined) return `on ${faulty.replica.id}, ${faulty.disk!.fault}`
   const refusing = members.filter(({ refusal }) => refusal !== undefined)
   if (refusing.length === 0) return undefined

@@ -183,7 +183,7 @@ export class Leadership {
     if (member === undefined) return
     if (message.kind === 'synced') {
       member.disk = message.disk
-      if (!member.handleSynced(message.offset, nowMs)) return
+      if (member.state === 'greeting' || !member.handleSynced(message.offset, nowMs)) return
       this.#marks.handleSynced(member.replica, member.syncedOffset)
       this.#review(nowMs)
       this.advance(nowMs)

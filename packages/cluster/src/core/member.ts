@@ -42,6 +42,7 @@ export class Member {
   #waiting:
     | { readonly for: 'disk' | 'record'; readonly then: () => void; readonly link: LinkId | undefined }
     | undefined
+  #hasWelcomed = false
   #isAligned = false
   /** The end of the log after all requested changes. */
   #end: Offset = 0 as Offset
@@ -90,6 +91,7 @@ export class Member {
     this.leave()
     this.#link = link
     this.#epoch = epoch
+    this.#hasWelcomed = false
     this.#whenIdle(() => this.#whenSaved(() => this.#welcome()))
   }
 
@@ -128,6 +130,11 @@ export class Member {
   handleProgress(): void {
     if (this.#isAligned && !this.#isBusy && this.#waiting === undefined && this.#receiving !== 'snapshot')
       this.#report()
+  }
+
+  /** A disk that hangs holds up the welcome. So a confirmation of nothing carries the fault to the leader (R28). */
+  handleFault(): void {
+    if (!this.#hasWelcomed) this.#send({ kind: 'synced', offset: 0 as Offset })
   }
 
   /** Called when the disk has finished the requested change. */
@@ -178,6 +185,7 @@ export class Member {
       })
       return
     }
+    this.#hasWelcomed = true
     this.#send({
       kind: 'welcome',
       id: self.id,

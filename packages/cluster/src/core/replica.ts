@@ -172,6 +172,7 @@ export class Replica {
   handleCondition(own: OwnCondition, nowMs: number): void {
     if (this.#isOver || own.fault === undefined) return
     if (this.#view?.leader !== undefined) this.#candidacy.rest(nowMs + this.#options.restMs)
+    this.#member.handleFault()
     this.#leadership?.handleFault(own, nowMs)
   }
 

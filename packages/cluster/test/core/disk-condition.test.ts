@@ -62,3 +62,15 @@ test('R28: a follower that cannot save a new epoch blames its disk, not the netw
   expect(node.saveProgress().asked).toBe(node.saveProgress().done + 1)
   expect(node.replication.status.trouble).toContain('waits for its own disk')
 })
+
+test('R28: the new leader names the hung disk of the old one, until that broker is gone', async () => {
+  const { clock, leader, leading, inSync } = await cluster()
+  leader.node.records.pause = () => new Promise(() => undefined)
+  leader.node.health.condition = hung(5000)
+  await clock.run(20_000)
+  expect(leading()!.node.replication.status.trouble).toBe(`on ${leader.node.id}, the disk hangs`)
+  expect(inSync()).not.toContain(leader.node.id)
+  leader.crash()
+  await clock.run(10_000)
+  expect(leading()!.node.replication.status.trouble).toContain('is missing')
+})
