@@ -318,7 +318,9 @@ export class TakenLeases {
     for (const [offset, delivery] of stored) {
       const untilMs = attempts.waitOf(offset)?.dueMs ?? 0
       const lease = this.#claim(offset, delivery)
-      if (lease !== undefined) this.#schedule(lease, untilMs)
+      // The worker may have finished within its time limit, while there was no broker to tell.
+      const graceMs = Math.min(this.#limitMsOf(offset), this.#port.settings().ackTimeoutMs)
+      if (lease !== undefined) this.#schedule(lease, untilMs, Math.ceil(this.#port.context.delivery.nowMs) + graceMs)
       else {
         this.#notes.end(delivery, { delivery: delivery.number, offset, outcome: 'lapsed', dueMs: untilMs })
         this.#port.handleProgress()
@@ -348,9 +350,12 @@ export class TakenLeases {
     return lease
   }
 
-  /** A lease lapses after its last millisecond. So any later due time of its message is another one. */
-  #schedule(lease: Lease, untilMs: number): void {
-    lease.untilMs = Math.min(untilMs, lease.delivery.sinceMs + this.#limitMsOf(lease.offset))
+  /**
+   * A lease lapses after its last millisecond. So any later due time of its message is another one.
+   * @param graceEndMs  the job's time limit does not end the lease before this time
+   */
+  #schedule(lease: Lease, untilMs: number, graceEndMs = 0): void {
+    lease.untilMs = Math.min(untilMs, Math.max(lease.delivery.sinceMs + this.#limitMsOf(lease.offset), graceEndMs))
     this.#deadlines.set(lease, lease.untilMs + 1)
   }
 

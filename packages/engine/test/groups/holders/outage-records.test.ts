@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { texts } from '../../support/group-bench.js'
+import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 import { TakingBench } from '../../support/taking-bench.js'
 
 class Bench extends TakingBench {
@@ -54,6 +55,24 @@ test('an HTTP worker can finish its message after an outage', () => {
   const items = bench.takeNow({ leaseMs: 20_000 })
   bench.stopForHours()
   expect([bench.handedWithin(15_000), bench.finish(items)]).toEqual([[[]], ['ok']])
+})
+
+test.for([
+  [20_000, 30_000],
+  [60_000, 20_000],
+] as const)('with a time limit of %i and an ackTimeoutMs of %i, an HTTP worker has 20 s to report', (limits) => {
+  const [attemptTimeoutMs, ackTimeoutMs] = limits
+  const bench = new QueueBench()
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { ackTimeoutMs, maxAttempts: 1 }, undefined, nowMs))
+  bench.add(queueJob(1, {}, { attemptTimeoutMs }))
+  const request = { principal: OPERATOR, remote: 'worker', messagesMax: 1, bytesMax: 1000, waitMs: 0, leaseMs: 90_000 }
+  bench.ask(({ taking }, reply) => taking.take(QUEUE, request, bench.nowMs, reply))
+  bench.nowMs += 3_600_000
+  bench.crash()
+  bench.pass(19_000)
+  expect(bench.get(1).job.state).toBe('inWork')
+  bench.pass(2_000)
+  expect(bench.get(1).job.state).toBe('dead')
 })
 
 test.for([
