@@ -429,6 +429,10 @@ export class GroupWork {
     if (!this.#memberSet.delete(member)) return
     this.#choice.handleLeft(member)
     this.holders.roster.set(member.key, undefined)
+    // A member cannot return a handout that was still on its way, or waited for its charge.
+    if (end === 'left')
+      for (const { ranges, handedMs } of member.unbegunHandouts())
+        this.rates.refund(ranges, handedMs, this.#messages.ready.tenantQueues?.inWork)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
     this.holders.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
     const { ackTimeoutMs } = this.#settings

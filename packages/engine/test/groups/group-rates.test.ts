@@ -107,6 +107,21 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     expect((restarts ? bench.restart(1) : bench).run()).toBe(left)
   })
 
+  test.for([
+    ['leave', 4],
+    ['lose', 2],
+  ] as const)('gets back the jobs on their way to a worker only if it leaves in order (%s)', ([end, left]) => {
+    const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
+    bench.work(1, { settings: {}, messages: 1, consumer: 'worker' }, QUEUE)
+    bench.pass(50)
+    bench.sendBegin(1, bench.takeHanded(1))
+    bench.credit(1, 2)
+    while (bench.reads.length > 0) bench.answerRead()
+    bench[end](1)
+    bench.pass(10_000)
+    expect(bench.restart(1).run()).toBe(left)
+  })
+
   test('gets nothing back for a job that was fetched before it was set', () => {
     const bench = new Bench({ ...(of === 'tenant' && { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }) })
     bench.work(1, { settings: {}, messages: 2 }, QUEUE)

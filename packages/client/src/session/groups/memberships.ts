@@ -417,6 +417,8 @@ export class Memberships {
     if (leaving === null || leaving.isSent || !entry.isStanding) return
     if (this.#sentBy(entry).length > 0) return
     leaving.isSent = true
+    // The broker gives a quota back what the member has not begun.
+    this.#sendStarts(entry)
     const requestId = this.#port.nextRequestId()
     this.#asked.set(requestId, { what: 'leave', entry })
     this.#port.send({ type: PacketType.UNSUBSCRIBE, requestId, subscriptionId: membership.id, forget: false })

@@ -232,3 +232,10 @@ test('a recall is not confirmed on the next connection, where it would count for
   membership.handleClosed([])
   expect(membership.takeObeyedRecalls()).toBe(0)
 })
+
+test('a member reports its last starts before it leaves', () => {
+  const story = new Story()
+  story.begin(story.next())
+  story.session.leave(story.membership, new Outcome<void>(), story.nowMs)
+  expect(story.takeAll(PacketType.BEGIN)).toMatchObject([{ messages: [10, 10, 11] }])
+})

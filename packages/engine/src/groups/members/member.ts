@@ -196,6 +196,13 @@ export class Member {
     return { begun: this.#begun?.ranges ?? held, unbegun: this.#begun?.missingIn(held) ?? [] }
   }
 
+  /** For each handout of this leader, the messages that the member has not begun, if it reports its starts. */
+  *unbegunHandouts(): Generator<{ readonly ranges: number[]; readonly handedMs: number }> {
+    if (this.#begun === undefined) return
+    for (const { number, offsets, handedMs = this.servedMs } of this.#held)
+      if (number >= this.claimedBelow) yield { ranges: this.#begun.missingIn(offsets.toArray()), handedMs }
+  }
+
   /** The messages that the member got before this time and has not begun, if it reports its starts. */
   *unbegunSince(timeMs: number): Generator<number> {
     if (this.#begun === undefined) return
