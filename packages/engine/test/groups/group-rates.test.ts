@@ -2,6 +2,7 @@ import type { GroupSettingsPart, Rate } from '@gomq/protocol'
 import { tenantLevelOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import { BurstNotes } from '../../src/groups/burst-notes.js'
+import { RateLimiter } from '../../src/groups/rate-limiter.js'
 import { TenantRates } from '../../src/groups/tenants/tenant-rates.js'
 import { SpentRates } from '../../src/state/groups/spent-rates.js'
 import { MemoryPart, SharedMemory } from '../../src/state/shared-memory.js'
@@ -171,4 +172,14 @@ test('a known tenant takes little more memory once that is full', () => {
   const { bytes } = memory
   for (let hour = 0; hour < 24; hour++) rates.take('t0', { count: 100, perMs }, hour * HOUR_MS)
   expect([rates.hasRoomFor('t0'), memory.bytes - bytes]).toEqual([true, 3 * 130])
+})
+
+test('a handout also waits for a charge whose record is appended but not committed', () => {
+  const notes = new BurstNotes(new SpentRates(), QUEUE, () => undefined)
+  const charge = notes.note('acme', new RateLimiter(5, perMs, 0))
+  notes.takeRecords()
+  notes.takeRecords()
+  expect(notes.unstored).toBe(charge)
+  notes.handleWritten(1)
+  expect(notes.unstored).toBeUndefined()
 })

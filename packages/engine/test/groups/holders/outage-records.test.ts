@@ -87,3 +87,20 @@ test.for([
   bench.crash()
   expect(bench.handedWithin(1_900, 300)).toEqual([[], handed])
 })
+
+test('a member that was connected at a crash has its whole time to return after a long outage', () => {
+  const bench = new Bench()
+  bench.nowMs += 3_600_000
+  bench.work(1)
+  bench.nowMs += 3_600_000
+  bench.crash()
+  expect(bench.handedWithin(29_000, 2_000)).toEqual([[], ['job']])
+})
+
+test('a retry keeps its delay when its worker dies with the embedded broker', () => {
+  const bench = new Bench(() => true)
+  bench.work(1)
+  bench.settle(1, bench.takeHanded(1), 'retry', { delayMs: 20_000 })
+  bench.crash()
+  expect(bench.handedWithin(19_000, 2_000)).toEqual([[], ['job']])
+})

@@ -1,6 +1,8 @@
 import type { GroupSettingsPart } from '@gomq/protocol'
 import { tenantLevelOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
+import { ALONE, CrashSuspects } from '../../../src/groups/messages/crash-suspects.js'
+import { SHARED_INTERRUPTIONS_MAX } from '../../../src/limits.js'
 import type { Handed } from '../../support/group-bench.js'
 import { numberOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
@@ -98,4 +100,14 @@ test.each([2, 4])('the half of %i suspects that waits names the isolation, also 
     { reason: 'busy', isIsolating: true, count: count / 2 },
     { reason: 'running' },
   ])
+})
+
+test.each([
+  [SHARED_INTERRUPTIONS_MAX - 1, Number.POSITIVE_INFINITY],
+  [SHARED_INTERRUPTIONS_MAX, ALONE],
+])('if the halving makes no progress in %i interruptions, a suspect has the limit %d', (count, limit) => {
+  const attempts = { attemptOf: () => count + 1, interruptionsOf: () => count }
+  const suspects = new CrashSuspects(attempts as never, { limitsOf: () => ONE_INTERRUPTION } as never)
+  suspects.add([7, 8], 'begun')
+  expect(suspects.limitOf(7)).toBe(limit)
 })
