@@ -33,6 +33,34 @@ test.for(['function', 'thread'])('a %s saves what its schema accepts, for the ne
   expect(await job.result()).toEqual({ page: 2, note: 'default INVALID_ARGUMENT' })
 })
 
+test.for(['function', 'thread'])('a %s saves its step, and the rest stays as the producer sent it', async (how) => {
+  class Account {
+    id = 7
+    toJSON() {
+      return 'account 7'
+    }
+  }
+  const [amount, to] = [z.number().transform((euros) => euros * 100), z.number().transform(() => new Account())]
+  const queue = (await queueWorld()).mq.queue('q', {
+    retry,
+    schema: z.object({ amount, to, step: z.number().default(0) }),
+  })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(
+    path,
+    `export default async (job) => {
+    job.value.step++
+    await job.update({ value: job.value })
+    await job.update({ value: { ...job.value, step: job.value.step + 1 } })
+    return job.attempt === 1 ? job.nack() : job.value.amount
+  }`,
+  )
+  queue.work(how === 'thread' ? path : (await import(path)).default)
+  const sent = { amount: 12.5, to: 7, trace: 'stripped' }
+  const job = await queue.add(sent)
+  expect([await job.result(), (await job.get()).value]).toEqual([1250, { ...sent, step: 4 }])
+})
+
 test('the parts of a failed batch begin at their saved places', async () => {
   const queue = (await queueWorld()).mq.queue<number>('q', { retry })
   await queue.addAll([{ value: 10 }, { value: 20 }])

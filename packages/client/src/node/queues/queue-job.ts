@@ -1,4 +1,4 @@
-import { format } from 'node:util'
+import { format, isDeepStrictEqual } from 'node:util'
 import { type DecodedRecord, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
 import {
   isOfQueue,
@@ -17,8 +17,8 @@ import { printAs } from '../jobs/printing.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
 import { silent } from '../subscribing/silent.js'
-import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
-import { InvalidValueError } from '../typed/typed-message.js'
+import type { StandardSchema } from '../typed/standard-schema.js'
+import { type Checkpoint, checkpointOf } from './checkpoint.js'
 
 /** What the handler of a queue gets: the message of a job, with the job's id and traits. */
 export class QueueJob<T = unknown> extends GroupMessage<T> {
@@ -90,7 +90,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
    *
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  this worker no longer has the job, so the handler should end
-   * @throws GomqError INVALID_ARGUMENT     the value does not match the schema
+   * @throws GomqError INVALID_ARGUMENT     the schema refuses a changed field, or would convert it again
    * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.7.0
    * @throws GomqError MESSAGE_TOO_LARGE, DISK_FULL, NO_SUCH_JOB, OUTCOME_UNKNOWN
    */
@@ -104,17 +104,19 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
-  async [internal.saveWith](update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
-    const record = updatedRecord(this[internal.record], update.value!)
-    const value = this[internal.valueIn](record)
-    const send = async (result: SchemaResult<unknown> | undefined) => {
-      if (result?.issues !== undefined) throw new InvalidValueError(this.queue, result.issues)
-      const checked = (await this[internal.sendUpdate](update)) ?? (result && { value: result.value })
-      this.#handleSaved(record)
+  async [internal.saveWith](given: JobUpdate, isInThread = false): Promise<{ readonly value: unknown } | undefined> {
+    const before = this[internal.record]
+    const wanted = this[internal.valueIn](updatedRecord(before, given.value!))
+    const send = async (found: Checkpoint | undefined) => {
+      const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
+      const checked = (await this[internal.sendUpdate](update)) ?? (found && { value: found.value })
+      this.#handleSaved(updatedRecord(before, update.value!))
       if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
-    const answer = this.#schema?.['~standard'].validate(value)
+    const answer =
+      this.#schema &&
+      checkpointOf(this.#schema, { queue: this.queue, stored: this[internal.valueIn](before), wanted, isInThread })
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
@@ -141,13 +143,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   async #update(change: { readonly value: T }): Promise<void> {
     if (!isRecord(change) || change.value === undefined || Object.keys(change).length > 1)
       refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
-    const { value } = jobUpdateOf(encodeValue(change.value, null, MESSAGE_BYTES_LIMIT, warnOfLoss), {}, undefined)
-    // The bytes may be the program's own, or a view of a large buffer.
-    await this[internal.saveWith]({
-      value: { ...value!, bytes: new Uint8Array(value!.bytes) },
-      delay: null,
-      priority: null,
-    })
+    await this[internal.saveWith](updateTo(change.value))
   }
 
   #handleSaved(record: DecodedRecord): void {
@@ -159,6 +155,12 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
 /** The class of the messages that a consumer gets from this topic. */
 export function messageClassOf(topic: string): typeof GroupMessage {
   return isOfQueue(topic) ? QueueJob : GroupMessage
+}
+
+function updateTo(payload: unknown): JobUpdate {
+  const { value } = jobUpdateOf(encodeValue(payload, null, MESSAGE_BYTES_LIMIT, warnOfLoss), {}, undefined)
+  // The bytes may be the program's own, or a view of a large buffer.
+  return { value: { ...value!, bytes: new Uint8Array(value!.bytes) }, delay: null, priority: null }
 }
 
 function valueOrError(job: QueueJob): unknown {

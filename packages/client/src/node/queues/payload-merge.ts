@@ -1,0 +1,57 @@
+import { isDeepStrictEqual } from 'node:util'
+import { packValue } from '@gomq/protocol'
+
+/**
+ * Applies a handler's changes to a stored payload, as a three-way merge does. All values are as they come off the wire.
+ *
+ *     stored  { euros: '12.50', trace: 7 }
+ *     seen    { euros: 12.5, step: 0 }       what the schema has made of it
+ *     wanted  { euros: 12.5, step: 1 }
+ *     result  { euros: '12.50', trace: 7, step: 1 }
+ *
+ * @param byItem  whether the schema is taken to keep the order of arrays. Otherwise a changed array is replaced
+ */
+export function mergePayload(stored: unknown, seen: unknown, wanted: unknown, byItem: boolean): unknown {
+  if (isDeepStrictEqual(seen, wanted)) return stored
+  if (byItem && Array.isArray(stored) && Array.isArray(seen) && Array.isArray(wanted) && stored.length === seen.length)
+    return originsOf(seen, wanted).map((at, i) => mergePayload(stored[at], seen[at], wanted[i], byItem))
+  if (![stored, seen, wanted].every((each) => typeOf(each) === 'Object')) return wanted
+  const fields = Object.keys({ ...(stored as object), ...(wanted as object) }).map((name) => [
+    name,
+    mergePayload(fieldOf(stored, name), fieldOf(seen, name), fieldOf(wanted, name), byItem),
+  ])
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined))
+}
+
+/** Such as `Object`, `Array`, `Date` or `Number`. */
+export function typeOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice(8, -1)
+}
+
+/** An own field or an item; undefined if there is none. */
+export function fieldOf(value: unknown, name: string | number): unknown {
+  return typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? value[name as never] : undefined
+}
+
+/** For each wanted item the index of the seen one that it comes from, or -1. Items may be added, removed or moved. */
+function originsOf(seen: readonly unknown[], wanted: readonly unknown[]): number[] {
+  const isSameLength = seen.length === wanted.length
+  const textOf = (item: unknown) => Buffer.from(packValue([item])).toString('latin1')
+  const stays = wanted.map((item, i) => isSameLength && isDeepStrictEqual(item, seen[i]))
+  const unused = new Map<string, number[]>()
+  for (let at = seen.length - 1; at >= 0; at--) {
+    if (stays[at]) continue
+    const text = textOf(seen[at])
+    if (unused.get(text)?.push(at) === undefined) unused.set(text, [at])
+  }
+  const found = wanted.map((item, i) => (stays[i] ? i : unused.get(textOf(item))?.pop()))
+  const used = new Set(found)
+  // Any other item counts as edited, if the item after its neighbour's origin has not gone elsewhere.
+  let next = 0
+  return found.map((known) => {
+    const at = known ?? (used.has(next) ? -1 : next)
+    used.add(at)
+    if (at >= 0) next = at + 1
+    return at
+  })
+}
