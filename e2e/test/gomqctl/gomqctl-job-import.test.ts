@@ -240,3 +240,19 @@ test('an import fails if it leaves out a job whose end the user may not see', as
   const { code, stderr } = await gomqctl(broker, ['log', 'import'], { input, env })
   expect([code, stderr]).toEqual([65, expect.stringContaining('jobs left out: 1; they came from this log, and may')])
 })
+
+test('the export of a stopped broker has the last checkpoint of each job', async () => {
+  await using broker = await BrokerProcess.start()
+  const mq = await connect(broker.url)
+  const queue = mq.queue<string>('imports')
+  await queue.addAll(['a', 'b', 'c'].map((value) => ({ value })))
+  queue.work(async (job) => {
+    for (const page of job.value === 'b' ? [] : [1, 2]) await job.update({ value: job.value + page })
+    await job.postpone(HOUR_MS)
+  })
+  await expect.poll(() => queue.counts()).toMatchObject({ delayed: 3 })
+  await mq.close()
+  await broker.stop()
+  const { code, stdout } = await gomqctl(broker, ['log', 'export', broker.dataDirectory, '-t', 'imports'])
+  expect([code, stdout.match(/"[abc]\d*"/g)]).toEqual([0, ['"a12"', '"b"', '"c12"']])
+})

@@ -5,7 +5,7 @@ import { dumpLog } from '@gomq/storage'
 import { readLogOrigin } from '@gomq/storage/internal'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { ExportWriter } from '../messages/export-writer.js'
-import type { StoredRecord, UnreadableRecord } from '../messages/stored-records.js'
+import { SavedValues } from '../messages/saved-values.js'
 import { storedRecordsOf } from '../messages/stored-records.js'
 import { WaitingMessages } from '../messages/waiting-messages.js'
 import type { Notes } from '../output/notes.js'
@@ -49,6 +49,9 @@ export async function exportMessages(
   }
   /** Loaded at the first batch that is delayed or has wanted jobs; null: it cannot be loaded. */
   let waiting: WaitingMessages | null | undefined
+  let saved: SavedValues | undefined
+  const savedAt = (source: number) =>
+    (saved ??= new SavedValues(directory, waiting!.sources)).recordAt(source as Offset)
   for await (const piece of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive: live, ...range })) {
     if (piece.kind === 'damage') {
       writer.warn(
@@ -72,7 +75,7 @@ export async function exportMessages(
       const found = hasJobs ? waiting?.jobAt(record.offset) : undefined
       const dueMs = !hasJobs && isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : found?.dueMs
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
-      const content = found && found.source !== record.offset ? await recordAt(directory, live, found.source) : record
+      const content = found && found.source !== record.offset ? await savedAt(found.source) : record
       const room = writer.write(batch, content, dueMs, found?.job)
       if (room !== undefined) await room
     }
@@ -102,20 +105,4 @@ async function loadWaiting(directory: string, writer: ExportWriter): Promise<Wai
     )
     return null
   }
-}
-
-/** Reads the newest value of a job that was updated. */
-async function recordAt(directory: string, isLive: boolean, at: number): Promise<StoredRecord | UnreadableRecord> {
-  const offset = at as Offset
-  for await (const piece of dumpLog({
-    fs: nodeFileSystem(),
-    directory,
-    crc32,
-    isLive,
-    from: offset,
-    to: (at + 1) as Offset,
-  }))
-    for (const record of piece.kind === 'damage' ? [] : storedRecordsOf(piece.batch))
-      if (record.offset === offset) return record
-  return { offset, reason: 'it has the new value of a job, and is not in the log' }
 }

@@ -34,6 +34,11 @@ export class WaitingMessages {
     return this.#state.delays.dueMsOf(offset)
   }
 
+  /** The offsets of the values that have replaced those of jobs. */
+  get sources(): Set<number> {
+    return new Set(Array.from(this.#state.jobs.updates.sources, ([, source]) => source))
+  }
+
   /** See {@link exportedJobAt}. It finds each job once. */
   jobAt(offset: Offset): ReturnType<typeof exportedJobAt> {
     const found = exportedJobAt(this.#state, offset, Date.now())
