@@ -33,7 +33,7 @@ export interface BrokerFacts {
 }
 
 /** What the rules know of a group. */
-export interface GroupFacts extends MeasuredGroup {
+export interface GroupFacts extends MeasuredGroup, Pick<BrokerFacts, 'logFault'> {
   readonly nowMs: number
   readonly jobs: JobsView | undefined
   /** The attempts of the last minutes. */
@@ -242,7 +242,13 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
       // An HTTP or SQS worker is no member between two polls.
       !group.waits?.some(({ reason }) => reason === 'busy') &&
       !group.view.isPaused &&
-      andWaiting(`has no ${isOfQueue(group.view.name) || group.jobs ? 'worker' : 'consumer'}`, group),
+      // A failed read disconnects the workers.
+      andWaiting(
+        group.logFault === undefined
+          ? `has no ${isOfQueue(group.view.name) || group.jobs ? 'worker' : 'consumer'}`
+          : "is not served while the broker's disk fails",
+        group,
+      ),
   },
   {
     kind: 'unhandled',

@@ -103,7 +103,13 @@ export class TroubleWatch {
     const nowMs = this.#broker.nowMs()
     const { counts, settings } = group.view
     const recent = (what: 'done' | 'failed') => this.#attempts.of(`${what} ${name}`, counts[what], nowMs)
-    const facts = { ...group, jobs, nowMs, attempts: { done: recent('done'), failed: recent('failed') } }
+    const facts = {
+      ...group,
+      jobs,
+      nowMs,
+      logFault: this.#broker.logFault,
+      attempts: { done: recent('done'), failed: recent('failed') },
+    }
     return GROUP_RULES.flatMap((rule) => {
       const text = rule.textOf(facts)
       if (text === false) return []
