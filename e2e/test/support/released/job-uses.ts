@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { type GomqClient, type GroupMessage, type JobOptions, connect as today } from '@gomq/client'
 import { expect, vi } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import { soonAfter, stopHoursLater } from './one-of-everything.js'
 
 const HOUR_MS = 3_600_000
 const KEPT = { keepMs: 24 * HOUR_MS }
@@ -130,6 +130,7 @@ export async function expectJobs(broker: BrokerProcess, left: LeftJobs): Promise
   const items = [{ receipt: left.receipts['late'], outcome: 'done', result: 'over HTTP' }]
   expect(await post(broker, 'settle', { items })).toMatchObject([{ ok: true }])
 
+  await stopHoursLater(broker)
   await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
   const runs: string[] = []
   const tenantRuns: string[] = []

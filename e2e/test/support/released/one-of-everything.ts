@@ -78,8 +78,22 @@ export async function leaveEverything(
  * broker would remove sessions and producers that are some days old.
  */
 export function soonAfter({ writtenAtMs }: Pick<Everything, 'writtenAtMs'>): string[] {
-  const source = `const now = Date.now, by = ${writtenAtMs + 600_000} - now(); Date.now = () => now() + by`
+  const source = `const [now, monotonic] = [Date.now, performance.now.bind(performance)]
+    let [by, leap] = [${writtenAtMs + 600_000} - now(), 0]
+    Date.now = () => now() + by + leap
+    performance.now = () => monotonic() + leap
+    process.on('SIGUSR2', () => console.error('has leapt', (leap = ${LEAP_MS})))`
   return ['--import', `data:text/javascript,${encodeURIComponent(source)}`]
+}
+
+/** A little less than three hours, so that the clock does not go back at a restart after these. */
+const LEAP_MS = 170 * 60_000
+
+/** Lets hours pass for a broker that was started {@link soonAfter}, and stops it. Leases do not run out in downtime. */
+export async function stopHoursLater(broker: BrokerProcess): Promise<void> {
+  process.kill(broker.pid, 'SIGUSR2')
+  await vi.waitFor(() => expect(broker.stderr).toContain('has leapt'), 120_000)
+  await broker.stop()
 }
 
 /**

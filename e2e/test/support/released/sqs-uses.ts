@@ -4,7 +4,7 @@ import { expect } from 'vitest'
 import { sqsClient } from '../clients/sqs.js'
 import { addUser, authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter } from './one-of-everything.js'
+import { soonAfter, stopHoursLater } from './one-of-everything.js'
 import { HOUR_MS } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -107,7 +107,7 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
   }
 
   const writtenAtMs = left.writtenAtMs + 3 * HOUR_MS
-  await broker.stop()
+  await stopHoursLater(broker)
   await broker.restart({ nodeArgs: soonAfter({ writtenAtMs }) })
   sqs = clientSoonAfter(broker, { ...left, writtenAtMs })
   for (const half of HALVES) {

@@ -5,7 +5,7 @@ import { gomqctl } from '../clients/gomqctl.js'
 import { addUser, authorizationOf, ROOT } from '../clients/users.js'
 import type { BrokerProcess } from '../processes/broker-process.js'
 import { AS_ROOT } from './new-uses.js'
-import { soonAfter } from './one-of-everything.js'
+import { soonAfter, stopHoursLater } from './one-of-everything.js'
 
 /** The `connect` of any release from 0.3.0 on. */
 type Connect = typeof today
@@ -95,6 +95,7 @@ export async function expectTimedUses(broker: BrokerProcess, left: LeftTimedUses
   await first!.ack()
   await early.close()
 
+  await stopHoursLater(broker)
   await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
   await vi.waitFor(async () => {
     expect(await valuesOf(mq, 'reminders')).toEqual(['in an hour', 'in two hours'])

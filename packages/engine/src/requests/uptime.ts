@@ -3,6 +3,7 @@ import { holderRecordsAfterOutage } from '../groups/holders/outage-records.js'
 import type { Idling } from '../groups/idling.js'
 import { RECORDS_PER_BATCH, UPTIME_NOTE_MS_MAX, UPTIME_NOTE_MS_MIN } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
+import type { RosterEntry } from '../state/groups/rosters.js'
 import type { Timed } from '../timed.js'
 import type { SessionExpiry } from './session-expiry.js'
 
@@ -80,10 +81,14 @@ export class Uptime implements Timed {
     if (isWorth(nowMs - this.#context.queue.lastAppendMs, leftMs)) this.#append([NOTE], nowMs)
   }
 
-  /** Whether HTTP workers hold messages. Their leases can last for hours. */
+  /** Whether HTTP workers or absent members hold messages. They may do so for hours. */
   #hasLeases(): boolean {
-    const { groups, taken } = this.#context.state
-    return [...groups.values()].some(({ name }) => taken.of(name)?.leases.size)
+    const { state, queue } = this.#context
+    const isAwaited = ({ untilMs }: RosterEntry) => untilMs > queue.lastAppendMs
+    return [...state.groups.values()].some(
+      ({ name }) =>
+        state.taken.of(name)?.leases.size || [...(state.rosters.of(name)?.members.values() ?? [])].some(isAwaited),
+    )
   }
 
   #append(records: readonly ControlRecord[], atMs: number): void {
