@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { QueueJob } from '@gomq/client'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type QueueJob } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
@@ -151,7 +152,74 @@ test('a worker over HTTP saves with the receipt of its attempt', async () => {
   await jobs.update(id, { receipt, body: { page: 1 } })
   expect(await codeOf(jobs.update(id, { receipt, body: 1, priority: 1 }))).toBe('INVALID_ARGUMENT')
   await post('settle', { items: [{ receipt, outcome: 'retry', delayMs: 0 }] })
-  expect(await post('take', { queue: 'q', waitMs: 10_000 })).toMatchObject({ attempt: 2, value: { page: 1 } })
+  await jobs.update(id, { receipt, body: { page: 2 } })
+  const second = await post('take', { queue: 'q', waitMs: 10_000 })
+  expect(second).toMatchObject({ attempt: 2, value: { page: 2 } })
+  expect(await codeOf(jobs.update(id, { receipt, body: 2 }))).toBe('MESSAGE_REASSIGNED')
+  await post('settle', { items: [{ receipt: second.receipt, outcome: 'retry', delayMs: 0 }] })
   for (const stale of [receipt, 'none'])
     expect(await codeOf(jobs.update(id, { receipt: stale, body: 2 }))).toBe('MESSAGE_REASSIGNED')
+})
+
+const LATE_HANDLER = `export default async (work) => {
+  const [job] = [work].flat()
+  if (job.value === 'postpone') await job.postpone(3_600_000)
+  else if (job.value === 'nack') await job.nack()
+  else if (job.value === 'fail') await job.fail()
+  else if (!job.signal.aborted) await new Promise((resolve) => job.signal.addEventListener('abort', resolve))
+  await job.update({ value: 'saved' })
+}`
+
+test.for(['function', 'thread', 'batch'])('a %s saves after postpone, nack, fail and its time limit', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q', { retry: { delaysMs: [3_600_000] } })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, LATE_HANDLER)
+  const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 1 } } : {}
+  queue.work(how === 'thread' ? path : (await import(path)).default, options).on('failed', () => {})
+  for (const value of ['postpone', 'nack', 'fail', 'limit']) {
+    const job = await queue.add(value, value === 'limit' ? { attemptTimeoutMs: 200 } : {})
+    await expect.poll(async () => (await job.get()).value).toBe('saved')
+  }
+})
+
+test.for([1, 4])(
+  'a step that is saved after postpone(0) does not repeat for ever; concurrency %i',
+  async (concurrency) => {
+    const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
+    const handler = async (job: QueueJob) => {
+      if (job.value === 'ship') return 'shipped'
+      await job.postpone(0)
+      return job.update({ value: 'ship' })
+    }
+    queue.work(handler, { concurrency }).on('failed', () => {})
+    expect(await (await queue.add('charge')).result()).toBe('shipped')
+  },
+)
+
+test('after a restart of the broker, only the last handler that has postponed a job saves', async () => {
+  const { mq, broker } = await queueWorld()
+  await using anonymous = await connect(broker.url)
+  const [calls, end] = [[] as QueueJob[], gate()]
+  const handler = (own: QueueJob) => own.postpone(calls.push(own) === 1 ? 0 : 3_600_000).then(() => end.opened)
+  anonymous.queue('q').work(handler, { concurrency: 2 })
+  const job = await mq.queue('q').add('first')
+  await expect.poll(() => calls.length).toBe(2)
+  await reaches(job, { state: 'delayed' })
+  await broker.stop()
+  const codes = Promise.all(calls.map((own, value) => codeOf(own.update({ value }))))
+  await broker.start()
+  expect([await codes, (await job.get()).value]).toEqual([['MESSAGE_REASSIGNED', 'stored'], 1])
+  end.open()
+})
+
+test('a save outlasts an outage that is longer than the timeout of requests', async () => {
+  const { mq, broker } = await queueWorld()
+  await using hasty = await connect(broker.url, { requestTimeoutMs: 1_000 })
+  const job = await mq.queue('q', { maxAttempts: 1, maxInterruptions: 1 }).add(0)
+  hasty.queue('q').work(async (own) => {
+    await broker.stop()
+    await Promise.all([own.update({ value: 1 }), delay(1_300).then(() => broker.start())])
+    return own.value
+  })
+  expect(await job.result()).toBe(1)
 })

@@ -108,7 +108,11 @@ class Driver {
   async #add(jobs: readonly PlannedJob[]): Promise<void> {
     this.#referee.model.add(jobs)
     const added = await this.#queue.addAll(
-      jobs.map(({ id, work, ...options }) => ({ value: { id, work }, ...options })),
+      jobs.map(({ id, work, ...options }) => ({
+        value: { id, work, saves: 0 },
+        ...options,
+        ...(work === 'overruns' && { attemptTimeoutMs: 50 }),
+      })),
     )
     for (const [i, { id }] of added.entries()) this.#ids.set(id, jobs[i]!.id)
   }

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient, jobKind, type QueueJob } from '@gomq/client'
 import type { Outcome } from '@gomq/engine/testing/internal'
@@ -12,7 +13,7 @@ export const QUEUE = 'q'
 export const PATIENT_CLIENT = { requestTimeoutMs: 60_000, connectTimeoutMs: 60_000 }
 
 /** The value of a job. */
-export type Task = Pick<PlannedJob, 'id' | 'work'>
+export type Task = Pick<PlannedJob, 'id' | 'work'> & { readonly saves: number }
 
 /** A worker of the public client behind a proxy. Its handler reports to the referee. */
 export class RealWorker implements Player {
@@ -66,10 +67,12 @@ export class RealWorker implements Player {
 
   setSilent(isSilent: boolean): void {
     this.#proxy.treat(undefined, isSilent ? BLACK_HOLE : { fromTarget: { delayMs: this.plan.latencyMs } })
+    if (isSilent) this.#saveHeld()
   }
 
   cut(): void {
     this.#proxy.cut()
+    this.#saveHeld()
   }
 
   /** The ids of the jobs that have started, and have no outcome yet. */
@@ -121,6 +124,8 @@ export class RealWorker implements Player {
     if (!this.isFree) this.#referee.faults.push(`${this.name} exceeds its concurrency`)
     this.#calls++
     for (const job of jobs) this.#running.add(job)
+    for (const { id, saves } of jobs.map(({ value }) => value))
+      if (saves !== (this.#referee.saves.get(id) ?? 0)) this.#referee.faults.push(`job ${id} has lost a save`)
     const firstRuns = jobs.filter(({ value, attempt }) => this.#referee.handleStart(this, value.id, attempt))
     await Promise.all(firstRuns.map((job) => this.#work(job)))
     for (const job of jobs) this.#end(job, { is: 'done', result: null })
@@ -134,11 +139,34 @@ export class RealWorker implements Player {
       void job.nack({ reason: 'no' })
     } else if (work === 'holds') {
       if (this.#mayHold) await new Promise<void>((goOn) => this.held.set(job, goOn))
+      // By now the job may be postponed, or its worker closing.
+      await this.#save(job)
+    } else if (work === 'overruns') {
+      this.#sleeping++
+      await once(job.signal, 'abort')
+      await this.#save(job)
+      this.#end(job, { is: 'retry', error: 'late', delayMs: null })
+      this.#sleeping--
     } else if (work > 0) {
       this.#sleeping++
       await delay(work)
       this.#sleeping--
     }
+  }
+
+  #saveHeld(): void {
+    for (const job of this.held.keys()) void this.#save(job)
+  }
+
+  async #save(job: QueueJob<Task>): Promise<void> {
+    const { saves, faults } = this.#referee
+    const { id } = job.value
+    saves.set(id, (saves.get(id) ?? 0) + 1)
+    this.#sleeping++
+    await job
+      .update({ value: { ...job.value, saves: saves.get(id)! } })
+      .catch((error) => faults.push(`job ${id} cannot save: ${error}`))
+    this.#sleeping--
   }
 
   #end(job: QueueJob<Task>, outcome: Outcome): void {

@@ -18,6 +18,8 @@ export class Referee {
   /** From before a worker starts until it has closed. */
   readonly workers: Set<Player> = new Set()
   readonly faults: string[] = []
+  /** By job: how often its handlers have saved. Its next run must get that number. */
+  readonly saves: Map<number, number> = new Map()
   starts = 0
   readonly #ratePerHour: number
   /** Jobs that more than one worker could have fetched. Later ones may pass them. */

@@ -16,8 +16,8 @@ export interface Program {
   readonly steps: readonly Step[]
 }
 
-/** What a handler does with a job: it takes so many ms, fails, or runs until a step ends it. */
-export type Work = number | 'fails' | 'holds'
+/** What a handler does with a job: it takes so many ms, fails, exceeds its time limit, or runs until a step ends it. */
+export type Work = number | 'fails' | 'overruns' | 'holds'
 
 /** A job of a program. Only its first run does its `work`, and the run after a kill; the others are quick. */
 export type PlannedJob = Pick<NewJob, 'id' | 'priority' | 'tenant' | 'key'> & {
@@ -55,12 +55,16 @@ export function programOf(seed: number): Program {
   const [hasTenants, hasPriorities, hasKeys, hasOwnKinds] = [0.4, 0.3, 0.3, 0.5].map((p) => random.chance(p))
   const ratePerHour = random.pick([0, 0, 0, 100])
   const usualMs = random.pick([0, 1])
+  // In a batch, a time limit would also end the attempts of other jobs.
+  const hasTimeLimits = seed % 3 === 0
   let lastId = 0
 
   const job = (): PlannedJob => ({
     id: ++lastId,
     kind: random.pick(KINDS),
-    work: random.chance(0.93) ? usualMs : random.pick<Work>([0, 5, 20, 350, 'fails', 'holds', 'holds']),
+    work: random.chance(0.93)
+      ? usualMs
+      : random.pick<Work>([0, 5, hasTimeLimits ? 'overruns' : 20, 350, 'fails', 'holds', 'holds']),
     ...(hasTenants && { tenant: random.pick(TENANTS) }),
     ...(hasPriorities && random.chance(0.3) && { priority: 5 }),
     ...(hasKeys && random.chance(0.2) && { key: random.pick(['a', 'b', 'c']) }),
@@ -71,7 +75,7 @@ export function programOf(seed: number): Program {
     const plan = {
       kinds: KINDS.filter((kind) => random.chance(0.5) || kind === own || !hasOwnKinds),
       concurrency,
-      batchSize: random.pick([0, 0, 0, 4]),
+      batchSize: random.pick([0, 0, 0, hasTimeLimits ? 0 : 4]),
       latencyMs: random.pick([0, 0, 3]),
     }
     return { is: 'deploy', place, plan }

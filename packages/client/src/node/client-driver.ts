@@ -168,7 +168,8 @@ export class ClientDriver {
 
   /** Sends a request. @param adding  earlier adds that its answer should include */
   async inquire(inquiry: Inquiry, timeoutMs: number, adding: Promise<unknown> | undefined): Promise<InquiryAnswer> {
-    this.assertOpen()
+    // A handler that still runs may save, as it may settle. A refusal would fail its attempt.
+    if (!('holder' in inquiry)) this.assertOpen()
     const bytes = ('update' in inquiry && inquiry.update?.value?.bytes.byteLength) || 0
     const { messageBytesMax } = this.encoder
     // The broker would close the connection for a frame that is too large.

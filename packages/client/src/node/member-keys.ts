@@ -109,6 +109,8 @@ export const recordOrigin: unique symbol = Symbol.for('gomq.member.recordOrigin'
 export const renewed: unique symbol = Symbol.for('gomq.member.renewed')
 /** A member of `GroupMessage`. */
 export const resultBytesMax: unique symbol = Symbol.for('gomq.member.resultBytesMax')
+/** A member of `GroupMessage`. */
+export const saves: unique symbol = Symbol.for('gomq.member.saves')
 /** A member of `QueueJob`. */
 export const saveWith: unique symbol = Symbol.for('gomq.member.saveWith')
 /** A member of `GroupMessage`. */

@@ -6,7 +6,7 @@ import type { Connection } from '../connection.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { GroupTopics } from '../state/groups/group-topics.js'
 import type { Timed } from '../timed.js'
-import type { TakenChanges } from './job-port.js'
+import type { TakenChanges, WorkerRun } from './job-port.js'
 
 /** All that jobs know of groups. Jobs have the rows, and ask here about their messages. */
 export interface GroupPort {
@@ -56,6 +56,8 @@ export interface MessagesOfGroup {
    * @returns undefined while the group loads, or a member of an earlier leader may still claim the message
    */
   isHeldBy(offset: number, holder: JobHolder | string): boolean | undefined
+  /** Whether the last attempt of the message, which is `run`, had this receipt or was in this worker's process. */
+  wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean
   workers(): ListedWorker[]
   /** What the group is doing with the message that the log does not show yet. */
   notesOf(offset: number): MessageNotes
@@ -103,6 +105,9 @@ export interface MessagesOfGroup {
   /** Called when an update of a published job has committed. */
   handleUpdated(offset: number, changed: { readonly priority: boolean; readonly value: boolean }): void
 }
+
+/** A worker that saves: its delivery with the name that a run has for its client, or its receipt. */
+export type Saver = (JobHolder & { readonly worker?: string }) | string
 
 /** A member of a group. */
 export interface Worker {

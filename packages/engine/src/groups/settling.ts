@@ -9,12 +9,11 @@ import {
   PacketType,
   type SettlePacket,
 } from '@gomq/protocol'
-import { JOB_NAME_BYTES_MAX } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
 import { leaseMsFor } from '../limits.js'
-import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { partsOfSessionKey, workerNameOf } from '../state/sessions/session-key.js'
 import type { Cancellations } from './cancellations.js'
 import { CAUSES } from './failures/causes.js'
 import { reportsNoRoom } from './failures/room-waits.js'
@@ -210,7 +209,7 @@ export class Settling {
 
   /** The attempts that a member has started at `begunMs`. */
   runOf({ connection, process }: Member, begunMs: number): WorkerRun {
-    const worker = partsOfSessionKey(connection.clientId).clientId.slice(0, JOB_NAME_BYTES_MAX)
+    const worker = workerNameOf(connection.clientId)
     return { worker, process, begunMs, attemptOf: (offset) => this.#port.messages().attempts.attemptOf(offset) }
   }
 

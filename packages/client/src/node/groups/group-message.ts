@@ -7,6 +7,7 @@ import {
   JOB_ID_PATTERN,
   type JobUpdate,
   type ListedJob,
+  queueOf,
   tenantOf,
 } from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-needs.js'
@@ -23,6 +24,8 @@ import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { nextTurn } from '../timer.js'
+import { JobSaves } from './job-saves.js'
+import { lateSaves } from './late-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */
@@ -134,6 +137,9 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** Why the worker settles the message in place of the program. */
   #givenUpBy: GomqError | undefined
   #isAwaited = false
+  /** Where a worker's call of its handler is; undefined in a loop or a thread. */
+  #handler: 'running' | 'ended' | undefined
+  #saves: JobSaves | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
@@ -326,9 +332,21 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** @internal */
   async [internal.sendUpdate](update: JobUpdate): Promise<{ readonly value: unknown } | undefined> {
-    const refusal = this[internal.cancelledBy] ?? this[internal.lostBy] ?? this.#givenUpBy
-    if (refusal !== undefined || this.isSettled) throw refusal ?? this.#reassigned('it is settled; await update first')
-    return this.#groupOwner.save!(this.#held, this.jobId!, update)
+    const send = () => this.#groupOwner.save!(this.#held, this.jobId!, update)
+    // For a handler in a thread, the main thread decides and waits.
+    if (this[internal.group] === undefined) return send()
+    const loss = () => this[internal.cancelledBy] ?? this[internal.lostBy]
+    this.#saves ??= new JobSaves({ loss, refusal: () => loss() ?? this.#whyOver(), isSettled: () => this.isSettled })
+    return this.#saves.save(send).catch((error) => {
+      if (error?.code === 'MESSAGE_REASSIGNED' && this.#outcome === 'returned' && !this[internal.isGivenUp])
+        lateSaves.handleOvertaken(this, queueOf(this.topic)!)
+      throw error
+    })
+  }
+
+  /** Undefined before the first save. @internal */
+  get [internal.saves](): JobSaves | undefined {
+    return this.#saves
   }
 
   /** @internal */
@@ -390,7 +408,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
     return this.#unlessRefused(() => {
-      const delayMs = wholeDelay(ms)
+      const delayMs = lateSaves.takeDelayMs(this, wholeDelay(ms))
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { canPostpone, canPause, tenantsBy } = this[internal.traits]
       if (!canPostpone)
@@ -422,13 +440,17 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return refusal === undefined ? silent(this.#extend(ms)) : silent(Promise.reject(refusal))
   }
 
-  /** Keeps the message until the program settles it. @internal */
+  /** Called before the handler starts. Keeps the message until the program settles it. @internal */
   [internal.keep](): void {
+    this.#handler = 'running'
+    lateSaves.handleBegun(this)
     this.#groupOwner.extend(this.#held, Number.POSITIVE_INFINITY)
   }
 
   /** Called when the handler has ended. A message that a seek has taken from it kept its place until now. @internal */
   [internal.handleEnded](): void {
+    this.#handler = 'ended'
+    lateSaves.handleEnded(this)
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
 
@@ -495,7 +517,14 @@ export class GroupMessage<T = unknown> extends Message<T> {
    */
   [internal.renewed](): GroupMessage<T> {
     this.#givenUpBy = this.#reassigned('its batch has failed')
-    return new (this.constructor as typeof GroupMessage)(...this[internal.origin], this.#groupOwner, this.#held)
+    this.#handler = 'ended'
+    const next = new (this.constructor as typeof GroupMessage)<T>(
+      ...this[internal.origin],
+      this.#groupOwner,
+      this.#held,
+    )
+    next.#handler = 'running'
+    return next
   }
 
   /** Called when a transaction that acknowledges the message is committed. @internal */
@@ -523,6 +552,13 @@ export class GroupMessage<T = unknown> extends Message<T> {
     if (ms !== undefined && !(numberOf(ms) > 0)) refuse('the time', ms, 'milliseconds above 0, or Infinity')
     this.#extension = { atMs: performance.now(), ms: ms === undefined ? ms : Number(ms) }
     this.#groupOwner.extend(this.#held, this.#extension.ms)
+  }
+
+  /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
+  #whyOver(): GomqError | undefined {
+    if (this.#handler === 'ended') return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
+    if (!this.isSettled || lateSaves.allows(this)) return undefined
+    return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }
 
   /** @param why  may be the program's own text, which keeps its words */
@@ -559,6 +595,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
       if (this.#outcome !== undefined) return Promise.resolve()
       this.#outcome = outcome
       this.#failure = reason
+      if (outcome !== 'done' && this.#handler === 'running' && !this.isSettled) lateSaves.handleGivenBack(this)
       this.#settled = this.#groupOwner.settle(this.#held, outcome, details, result)
     }
     return this.#settled

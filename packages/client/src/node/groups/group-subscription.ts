@@ -9,6 +9,7 @@ import {
   type StartAnswer,
 } from '../../session/groups/membership.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
+import type { Inquiry } from '../../session/inquiries.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
@@ -140,7 +141,8 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       save: async ({ handout: { membership, number } }, id, update) => {
         const holder = { member: membership.key, handout: number }
-        return void (await askAboutQueue(owner, membership.request.group, { action: 'update', id, update, holder }))
+        const patient = { ask: (inquiry: Inquiry) => owner.ask(inquiry, Number.POSITIVE_INFINITY) }
+        return void (await askAboutQueue(patient, membership.request.group, { action: 'update', id, update, holder }))
       },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,

@@ -85,14 +85,15 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
 
   /**
    * Saves the handler's place: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
-   * then has it too. Call it as often as you like; each value replaces the one before.
+   * then has it too. Call it as often as you like; each value replaces the one before. It waits during an
+   * outage, and works until the handler returns or another attempt has the job.
    *
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
    *
    * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  this worker no longer has the job, so the handler should end
    * @throws GomqError INVALID_ARGUMENT     the schema refuses a changed field, or would convert it again
    * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.7.0
-   * @throws GomqError MESSAGE_TOO_LARGE, DISK_FULL, NO_SUCH_JOB, OUTCOME_UNKNOWN
+   * @throws GomqError MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   update(change: { readonly value: T }): Promise<void> {
     const saving: Promise<void> = this.#update(change).catch((error) => {

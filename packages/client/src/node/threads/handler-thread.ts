@@ -6,6 +6,7 @@ import { THREAD_PROGRAM } from '#thread-program'
 import { reassigned } from '../../session/groups/membership.js'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
+import { afterOwnTime } from '../groups/job-saves.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
@@ -122,6 +123,7 @@ export class HandlerThread {
     // The thread may have ended while the message was checked.
     if (this.#hasEnded) throw new Error(`the thread of ${this.#path} has ended`)
     let stopTimer: (() => void) | undefined
+    const saves = () => [message[internal.saves]]
     const abort = () => {
       this.#send({
         kind: 'abort',
@@ -129,7 +131,7 @@ export class HandlerThread {
         isLost: message[internal.lostBy] !== undefined,
         reason: plainError(signal.reason),
       })
-      if (!message[internal.isAwaited]) stopTimer = after(STOPPING_MS, () => void this.end())
+      if (!message[internal.isAwaited]) stopTimer = afterOwnTime(STOPPING_MS, saves, () => void this.end())
     }
     signal.addEventListener('abort', abort)
     try {

@@ -2,9 +2,9 @@ import { GomqError } from '@gomq/protocol'
 import { queueOf } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { GroupMessage } from '../groups/group-message.js'
+import { afterOwnTime } from '../groups/job-saves.js'
 import * as internal from '../member-keys.js'
 import { warnOnce } from '../options/option-rules.js'
-import { after } from '../timer.js'
 
 /** Milliseconds that a handler has to end after its time limit, unless ten times that limit is less. */
 const OVERTIME_MS = 5_000
@@ -131,13 +131,16 @@ export function startLimit<T>(
   onIgnored: (error: GomqError) => void,
 ): () => GomqError | undefined {
   let lateness: GomqError | undefined
+  const saves = () => ('topic' in work ? [work] : work).map((message) => message[internal.saves])
   const handleLate = () => {
     const error = new GomqError('TIMEOUT', `the handler did not end within ${timeoutMs} ms`)
     lateness = error
     for (const message of [work].flat()) message[internal.cancel](error, true)
-    stopTimer = after(hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs), () => onIgnored(error))
+    stopTimer = afterOwnTime(hasThreads ? OVERTIME_MS : Math.min(OVERTIME_MS, 10 * timeoutMs), saves, () =>
+      onIgnored(error),
+    )
   }
-  let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : after(timeoutMs, handleLate)
+  let stopTimer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : afterOwnTime(timeoutMs, saves, handleLate)
   return () => {
     stopTimer?.()
     return lateness

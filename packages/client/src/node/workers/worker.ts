@@ -510,7 +510,7 @@ export class Worker<T = unknown> {
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message[internal.renewed]()))
     const failed = await this.#handleBatch(begun)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
-    for (const message of begun) message[internal.handleEnded]()
+    for (const place of places.values()) this.#running[place]![internal.handleEnded]()
     this.#running.fill(undefined, first, first + places.size)
   }
 

@@ -15,10 +15,13 @@ import type {
   MessageHolder,
   MessageNotes,
   MessagesOfGroup,
+  Saver,
   WaitFacts,
   Worker,
 } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
+import type { WorkerRun } from '../job-port.js'
+import { TAKER_CLIENT_ID } from '../taking/taker.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
@@ -77,6 +80,15 @@ export class JobMessages implements MessagesOfGroup {
     const { member, kind = 'none' } = this.#work?.holders.of(offset) ?? {}
     if (member === undefined) return kind === 'none' ? false : undefined
     return member.key === holder.member && member.heldWithin(holder.handout, offset, offset + 1).length > 0
+  }
+
+  wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean {
+    if (typeof saver === 'string')
+      return run.worker === TAKER_CLIENT_ID && this.#work?.taken.wasLast(offset, saver) === true
+    if (run.worker === saver.worker) return true
+    // A client without an id of its own gets a new one with each connection.
+    const member = [...(this.#work?.members ?? [])].find(({ key }) => key === saver.member)
+    return run.process !== undefined && run.process === member?.process
   }
 
   workers(): ListedWorker[] {

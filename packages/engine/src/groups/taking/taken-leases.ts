@@ -7,7 +7,7 @@ import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
 import { LeaseNotes } from './lease-notes.js'
-import { type Receipt, receiptText } from './receipt.js'
+import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 import { Taker } from './taker.js'
 import type { TakingPort } from './taking-port.js'
 
@@ -90,6 +90,16 @@ export class TakenLeases {
   receiptOf(offset: number): string | undefined {
     const lease = this.#leases.get(offset)
     return lease && receiptText({ group: this.#port.name, offset, delivery: lease.delivery.number }, this.#salt!)
+  }
+
+  /** Whether the lease of this receipt has ended, and no later request has got the message. */
+  wasLast(offset: number, receipt: string): boolean {
+    const { context, name: group } = this.#port
+    const [stored, delivery] = [context.state.taken.of(group), parseReceipt(receipt)?.delivery ?? 0]
+    if (stored === undefined || receipt !== receiptText({ group, offset, delivery }, stored.salt)) return false
+    if ((this.#endOf(delivery, offset)?.outcome ?? 'lost') === 'lost') return false
+    for (const end of stored.ends.values()) if (end.offset === offset && end.delivery > delivery) return false
+    return (stored.leases.get(offset)?.number ?? delivery) === delivery
   }
 
   /** When {@link lapse} must be called; infinity: never. */

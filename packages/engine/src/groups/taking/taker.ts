@@ -4,7 +4,7 @@ import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import { Member } from '../members/member.js'
 
 /** The client id under which people see the workers that take messages over HTTP. */
-const CLIENT_ID = 'http'
+export const TAKER_CLIENT_ID = 'http'
 
 /** No connection has this id, so nothing is ever sent to it. */
 const NO_CONNECTION = -1
@@ -41,7 +41,7 @@ export class Taker extends Member {
   /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
   constructor({ user, remote, process }: TakerOrigin, nowMs: number, credit?: TakerCredit) {
     const connection = new Connection(NO_CONNECTION, { remote, user: user || undefined }, nowMs)
-    connection.clientId = sessionKeyOf(user || null, CLIENT_ID)
+    connection.clientId = sessionKeyOf(user || null, TAKER_CLIENT_ID)
     super(connection, {
       subscriptionId: 0,
       settings: {},

@@ -7,7 +7,7 @@ import {
   GomqError,
   topicOf,
 } from '@gomq/protocol'
-import type { JobHolder, JobUpdate } from '@gomq/protocol/internal'
+import type { JobUpdate } from '@gomq/protocol/internal'
 import {
   endOfDelay,
   JOB_ROWS_LEVEL,
@@ -24,6 +24,7 @@ import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import { recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
+import type { Saver } from '../../groups/group-port.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { JobKind } from '../../state/jobs/job.js'
@@ -103,16 +104,15 @@ export class JobUpdating {
   }
 
   /**
-   * Stores a value for the worker that runs the job. It counts if the worker has the job when it arrives, and the next
-   * attempt waits for it.
-   * @param holder  the worker's delivery, or its receipt
+   * Stores a value for the worker that runs the job. It counts if the worker has the job when it arrives, or has run
+   * it last. The next attempt waits for it.
    * @throws GomqError  as {@link update}
    */
   save(
     principal: Principal,
     address: JobAddress,
     update: JobUpdate,
-    holder: JobHolder | string,
+    holder: Saver,
     reply: Reply<ChangedJobs | GomqError>,
   ): void {
     const { jobs, state } = this.#context
@@ -125,9 +125,18 @@ export class JobUpdating {
       refuse('a running job takes only a new value; to let it wait, postpone it')
     let isHeld = group.isHeldBy(offset, holder)
     const isUnknown = () => (isHeld ??= group.isHeldBy(offset, holder)) === undefined
-    this.#inTurn(key, kind, false, reply, (end) =>
-      this.#parts.waits.waitWhile(isUnknown, () => {
-        if (!isHeld) return end(lost(jobs.get(key)))
+    const hasRunLast = () => {
+      const [job, run] = [jobs.get(key), jobs.runs.of(key)]
+      if (job === undefined || run === undefined || !isPublished(job) || group.holderOf(offset).isBegun) return false
+      if (job.state === 'dead' && whyDiscarded(state, job) !== undefined) return false
+      return group.wasLastRunBy(offset, holder, run)
+    }
+    // A worker that has only fetched the job gives it back, because it has the old value.
+    const isFetched = () => isHeld === false && hasRunLast() && group.holderOf(offset).isInWork
+    const isUndecided = () => isUnknown() || isFetched()
+    this.#inTurn(key, kind, isFetched(), reply, (end) =>
+      this.#parts.waits.waitWhile(isUndecided, () => {
+        if (!isHeld && (!hasRunLast() || group.holderOf(offset).isInWork)) return end(lost(jobs.get(key)))
         this.#withBatch(principal, key, update, end, (batch) => this.#storeSaved(key, offset, batch!, reply, end))
       }),
     )
@@ -173,19 +182,21 @@ export class JobUpdating {
     )
   }
 
-  /** The value replaces the one before it, which the cleaner removes. The row takes no step. @throws GomqError */
+  /**
+   * The value replaces the one before it, which the cleaner removes. The row takes no step. A full table of jobs
+   * refuses no save, because only jobs that end make room in it.
+   * @throws GomqError
+   */
   #storeSaved(key: number, offset: number, batch: Uint8Array, reply: Reply<ChangedJobs>, end: End): void {
     const { jobs, state, queue, delivery, reserve, needFeatureLevel } = this.#context
-    const { groups, room } = this.#parts
+    const { groups } = this.#parts
     const job = jobs.get(key)
     if (job === undefined || state.erasures.has(offset)) throw noLongerKept()
     if (job.offset !== offset || job.stage === 'delayed' || job.stage === 'cancelled') throw lost(job)
     if (reserve.noRoom !== undefined) throw reserve.noRoom
-    const { user, group, topic } = job.kind
+    const { group, topic } = job.kind
     const { updates } = state.jobs
     const replaced = updates.sources.get(offset)
-    if (replaced === undefined)
-      room.book({ user, byGroup: new Map([[group, { count: 0, extraBytes: UPDATED_BYTES }]]) })
     needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
     groups.flush()
     const copies = [...updates.copiesOf(key).filter((copy) => copy !== replaced), queue.logEndOffset]

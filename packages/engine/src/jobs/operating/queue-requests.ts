@@ -15,6 +15,7 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { unappliedIn } from '../../state/groups/setting-authors.js'
+import { workerNameOf } from '../../state/sessions/session-key.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobQueries } from './job-queries.js'
@@ -74,7 +75,10 @@ export class QueueRequests {
       case 'workers':
         return this.#listWorkers(principal, group, answer)
       case 'update':
-        if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))
+        if (holder) {
+          const named = { ...holder, worker: workerNameOf(connection.clientId) }
+          return once((reply) => updating.save(principal, address, updateOf(packet), named, reply))
+        }
         return once((reply) => updating.update(principal, address, updateOf(packet), reply))
       case 'list':
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)

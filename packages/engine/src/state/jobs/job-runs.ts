@@ -13,7 +13,7 @@ const PROGRESS_OVERHEAD_BYTES = 200
 /** Two names for each of 1,000 workers. */
 const SHARED_NAMES_MAX = 2_000
 
-/** The last attempt and the last progress of each job. They are for people, and decide nothing. Committed state. */
+/** The last attempt and the last progress of each job. They decide only who may save late. Committed state. */
 export class JobRuns {
   readonly snapshot: SnapshotPart = {
     kind: 155,

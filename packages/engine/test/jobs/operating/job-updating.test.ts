@@ -138,14 +138,16 @@ test('a retrying job keeps its attempts with a new time, over a crash', () => {
 })
 
 /** Sends a value for job 1. @returns the answers so far */
-function save(bench: QueueBench, value: string, member: number, handout: number) {
+function save(bench: QueueBench, value: string, member: number, handout: number, worker = '') {
   const update = {
     value: { bytes: new TextEncoder().encode(value), format: 'text' },
     delay: null,
     priority: null,
   } as const
   const address = { group: QUEUE, id: idOf(1), name: null }
-  return bench.ask(({ jobUpdating }, reply) => jobUpdating!.save(OPERATOR, address, update, { member, handout }, reply))
+  return bench.ask(({ jobUpdating }, reply) =>
+    jobUpdating!.save(OPERATOR, address, update, { member, handout, worker }, reply),
+  )
 }
 
 test('any number of saves keeps one value in memory and in the log', () => {
@@ -167,6 +169,24 @@ test('neither another worker nor an earlier delivery to the same one can save', 
   expect(save(bench, 'old', 1, handed[0]!.handout)).toEqual(refused('MESSAGE_REASSIGNED'))
   expect(save(bench, 'other', 2, handout)).toEqual(refused('MESSAGE_REASSIGNED'))
   expect(save(bench, 'own', 1, handout)).toEqual(UPDATED)
+})
+
+test.for(['gives it back', 'starts it'])('a late save waits until the worker that has fetched the job %s', (does) => {
+  const { bench, handed } = fetched()
+  bench.sendBegin(1, handed, 'stored')
+  bench.settle(1, handed, 'returned')
+  bench.pass(100)
+  const again = bench.takeHanded(1)
+  const { worker } = bench.state.jobs.runs.of(handed[0]!.offset)!
+  expect(save(bench, 'other', 2, 1, 'another')).toEqual(refused('MESSAGE_REASSIGNED'))
+  const answers = save(bench, 'late', 1, handed[0]!.handout, worker)
+  expect(answers).toEqual([])
+  if (does === 'starts it') bench.sendBegin(1, again)
+  else bench.settle(1, again, 'returned')
+  bench.pass(1_000)
+  expect([answers, bench.takeHanded(1).map(({ text }) => text)]).toEqual(
+    does === 'starts it' ? [refused('MESSAGE_REASSIGNED'), []] : [UPDATED, ['late']],
+  )
 })
 
 test('a save that reaches a new leader before the claim of its worker waits for it', () => {

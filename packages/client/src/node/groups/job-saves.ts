@@ -1,0 +1,116 @@
+import { performance } from 'node:perf_hooks'
+import { GomqError } from '@gomq/protocol'
+import { lacksRoom } from '../jobs/follow-ups.js'
+import { after, atMost } from '../timer.js'
+
+/** Milliseconds between two tries of a save. A save that takes as long has stalled. */
+const RETRY_MS = 250
+
+/** How often a save is sent again if the broker denies a job that the worker has. Its claim may be on its way. */
+const DENIALS_MAX = 20
+
+/** What {@link JobSaves} needs to know of the attempt. */
+interface Attempt {
+  /** Why the handler can no longer save; undefined: it can. */
+  refusal(): GomqError | undefined
+  /** Why the job was taken from the worker, or cancelled. */
+  loss(): GomqError | undefined
+  isSettled(): boolean
+}
+
+/** The saves of one call of a handler. Each outlasts the broker's trouble for as long as the handler may save. */
+export class JobSaves {
+  readonly #attempt: Attempt
+  /** The numbers of the saves that are neither stored nor refused. */
+  readonly #open = new Set<number>()
+  #count = 0
+  #newestStored = 0
+  #pending: Promise<unknown> | undefined
+  #lastEndMs = 0
+  #stalledMs = 0
+
+  constructor(attempt: Attempt) {
+    this.#attempt = attempt
+  }
+
+  /** Resolves when all saves so far have ended; undefined: they have. */
+  get pending(): Promise<unknown> | undefined {
+    return this.#pending
+  }
+
+  /** Total time of the stalled saves that have ended. */
+  get stalledMs(): number {
+    return this.#stalledMs
+  }
+
+  /** Sends at once, so that the job's outcome cannot pass the save. Saves end in the order of the calls. */
+  async save(send: () => Promise<unknown>): Promise<undefined> {
+    const [number, startMs] = [++this.#count, performance.now()]
+    this.#open.add(number)
+    const storing = this.#store(number, send).finally(() => this.#open.delete(number))
+    this.#pending = Promise.allSettled([this.#pending, storing]).then(() => {
+      const fromMs = Math.max(startMs, this.#lastEndMs)
+      this.#lastEndMs = performance.now()
+      if (this.#lastEndMs - fromMs >= RETRY_MS) this.#stalledMs += this.#lastEndMs - fromMs
+      if (number === this.#count) this.#pending = undefined
+    })
+    await this.#pending
+    await storing
+  }
+
+  async #store(number: number, send: () => Promise<unknown>): Promise<void> {
+    for (let denials = 0; this.#newestStored < number; ) {
+      const refusal = this.#attempt.refusal()
+      if (refusal !== undefined) throw refusal
+      try {
+        await this.#unlessLost(send())
+        this.#newestStored = Math.max(this.#newestStored, number)
+      } catch (error) {
+        const { code, retriable } = GomqError.from(error)
+        const mayBeClaimed = code === 'MESSAGE_REASSIGNED' && denials++ < (this.#attempt.isSettled() ? 1 : DENIALS_MAX)
+        // Saves that were not awaited pile up in an outage.
+        const isCrowded = code === 'LIMIT_EXCEEDED' && !lacksRoom(error)
+        const loss = this.#attempt.loss()
+        if (loss !== undefined || !(retriable || isCrowded || mayBeClaimed))
+          throw loss ?? this.#attempt.refusal() ?? error
+        // An older value must not replace a newer one.
+        do await new Promise<void>((resolve) => after(RETRY_MS, resolve))
+        while (this.#hasOpenAfter(number) && this.#newestStored < number)
+      }
+    }
+  }
+
+  #hasOpenAfter(number: number): boolean {
+    for (let later = number + 1; later <= this.#count; later++) if (this.#open.has(later)) return true
+    return false
+  }
+
+  async #unlessLost(answer: Promise<unknown>): Promise<void> {
+    while (!(await atMost(RETRY_MS, answer))) if (this.#attempt.loss() !== undefined) throw this.#attempt.loss()
+    await answer
+  }
+}
+
+/**
+ * Like `after`, for the time that a handler has. Stalled saves do not count, because they are the broker's fault.
+ * @param savesOf  the saves of each of the handler's jobs; undefined before the first
+ */
+export function afterOwnTime(ms: number, savesOf: () => (JobSaves | undefined)[], listener: () => void): () => void {
+  const stalls = () => savesOf().map((saves) => saves?.stalledMs ?? 0)
+  const [endMs, earlier] = [performance.now() + ms, stalls()]
+  let isStopped = false
+  const look = async () => {
+    const pending = savesOf().flatMap((saves) => saves?.pending ?? [])
+    if (pending.length > 0) await Promise.all(pending)
+    if (isStopped) return
+    const stalledMs = Math.max(...stalls().map((each, i) => each - earlier[i]!))
+    const leftMs = endMs + stalledMs - performance.now()
+    if (stalledMs > 0 && leftMs > 0) stopTimer = after(leftMs, look)
+    else listener()
+  }
+  let stopTimer = after(ms, look)
+  return () => {
+    isStopped = true
+    stopTimer()
+  }
+}
