@@ -55,6 +55,25 @@ test("with 'fail' the ancestors die at once, and when retried wait for a later c
   expect(ran).toEqual(['bad', 'slow', 'parent', 'top'])
 })
 
+test("with 'fail' a parent in a paused queue dies, frees its name, and can be retried before its child", async () => {
+  const { mq, broken, dead, http } = await flowWorld()
+  const [books, ran] = [mq.queue<string>('books'), [] as string[]]
+  await books.pause()
+  await books.add('earlier', { key: 'k' })
+  const parent = await books.add('parent', { after: [dead], onChildFailure: 'fail', key: 'k', unique: 'u' })
+  const next = await books.add('next', { key: 'k', unique: 'u' })
+  await reaches(parent, { state: 'dead' })
+  await http.retry(parent.id)
+  books.work(({ value }) => ran.push(value))
+  await books.resume()
+  await next.result()
+  expect(await http.get(parent.id)).toMatchObject({ state: 'blocked', wait: { heldBy: dead.id } })
+  broken.clear()
+  await http.retry(dead.id)
+  await parent.result()
+  expect(ran).toEqual(['earlier', 'next', 'parent'])
+})
+
 test("'fail' holds for the job of a group", async () => {
   const { group, work, dead } = await flowWorld()
   work(() => 'ran')

@@ -28,6 +28,8 @@ export interface GroupPort {
   readonly deadLimits: Timed & {
     start(): void
     handleRecord(record: ControlRecord): void
+    /** Must be called when a dead job has got a parent, or has lost its last one. */
+    review(group: string, offset: number): void
     work(nowMs: number): void
     clear(): void
   }
@@ -100,6 +102,8 @@ export interface MessagesOfGroup {
   retryAt(offset: number, dueMs: number): boolean
   /** Hands out messages that are dead, or that the group has passed. */
   revive(offsets: readonly number[]): void
+  /** Gives up the message of a queue's job that a child has failed, wherever it waits. */
+  failByChild(offset: number): void
   /** Forgets dead messages. */
   discard(offsets: readonly number[]): void
   /** Called when an update of a published job has committed. */

@@ -80,6 +80,10 @@ export interface JobsOfGroup {
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** Why the job must die without an attempt; undefined: no child has failed it. */
   childFailureAt(offset: number): { readonly cause: string } | undefined
+  /** Whether a child can kill a job in [from, to) before the group has come to its message. */
+  mayDieEarly(from: number, to: number): boolean
+  /** Whether an unfinished or dead parent needs the job. */
+  isNeeded(offset: number): boolean
   /** @param handleFree  gets a parked message that may pass now */
   admission(handleFree: (offset: number) => void): Admission
   /** The records that end the jobs below `before`, for an operator's change of the group. */
@@ -105,7 +109,8 @@ export interface JobsOfGroup {
   /** In place of {@link handleLeft}. @param key  that of the member */
   handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void
   handleDead(offset: number, attempt: number, letterOffset: number): void
-  handleRevived(offset: number): void
+  /** @returns when the delay of a parent ends that a child has killed; 0 for other jobs */
+  handleRevived(offset: number): number
   /** @returns whether this has ended a job */
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean
   /** The log says that the group is past these messages: those of one priority level, or all. */

@@ -79,8 +79,18 @@ export class GroupReports implements JobsOfGroup {
   childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {
     const { parents, stored } = this.#table
     const job = this.#table.ofMessage(this.#name, offset)
-    const child = job?.stage === 'queued' ? stored.get(parents.failedChildOf(job.key) ?? -1) : undefined
-    return child && { cause: `its child ${stored.idOf(child.key)} is ${child.stage}` }
+    if (job?.stage !== 'queued' || !parents.isDoomed(job)) return undefined
+    const child = parents.fatalChildOf(job)
+    return { cause: child ? `its child ${stored.idOf(child.key)} is ${child.stage}` : 'one of its children had failed' }
+  }
+
+  mayDieEarly(from: number, to: number): boolean {
+    return this.rules.ownsMessages && this.#table.stored.hasFailingParent(from, to)
+  }
+
+  isNeeded(offset: number): boolean {
+    const { parents, stored } = this.#table
+    return parents.isHeld(stored.keyAt(offset)) && stored.ofMessage(this.#name, offset) !== undefined
   }
 
   admission(handleFree: (offset: number) => void): Admission {
@@ -146,8 +156,10 @@ export class GroupReports implements JobsOfGroup {
     this.#step(this.#table.ofMessage(this.#name, offset), { type: 'die', attempt, letterOffset })
   }
 
-  handleRevived(offset: number): void {
-    this.#step(this.#table.ofMessage(this.#name, offset), { type: 'retry' })
+  handleRevived(offset: number): number {
+    const job = this.#table.ofMessage(this.#name, offset)
+    if (job) this.#step(job, { type: 'retry', childLetterOffset: this.#table.parents.childLetterOffsetOf(job.key) })
+    return job?.wait?.onChildFailure === 'fail' && job.state === 'dead' && job.attempt === 0 ? job.wait.dueMs : 0
   }
 
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean {

@@ -195,7 +195,7 @@ export class JobTable {
   /** The job after an event. A published parent is `blocked` in place of `queued` while it waits for a child again. */
   after(job: JobRow, event: JobEvent, nowMs: number = this.#nowMs()): JobRow {
     const next = transition(job, event, nowMs)
-    const isBlocked = next.wait && next.state === 'queued' && next.stage === 'queued' && this.parents.waits(next.key)
+    const isBlocked = next.wait && next.state === 'queued' && next.stage === 'queued' && this.parents.waits(next)
     return isBlocked ? rowOf(next, 'blocked') : next
   }
 

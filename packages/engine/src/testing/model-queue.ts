@@ -45,15 +45,25 @@ export class ModelQueue implements QueueCalls {
   add(jobs: readonly NewJob[]): (number | null)[] {
     const isNew = (id: number) => jobs.some((job) => job.id === id)
     for (const id of jobs.flatMap(({ after = [] }) => after)) if (!isNew(id)) this.#row(id)
+    const originals = new Map<number, number>()
     return jobs.map((job) => {
-      const row = this.earlierOf(job) ?? this.#insert(job)
+      const after = job.after?.map((id) => originals.get(id) ?? id)
+      const children = after && { after, borrowed: after.filter((id) => !job.after!.includes(id)) }
+      const row = this.earlierOf(job, originals) ?? this.#insert({ ...job, ...children })
+      originals.set(job.id, row.id)
       return this.rows.includes(row) ? row.id : null
     })
   }
 
-  /** The job of which this one is a duplicate. */
-  earlierOf({ unique, uniqueWhile, dedupeId, replace }: NewJob): Row | undefined {
-    const takesName = (row: Row) => isOpen(row) && !(uniqueWhile === 'waiting' && row.isRunning)
+  /** The job of which this one is a duplicate. @param added  by id, the earlier jobs of its transaction */
+  earlierOf(
+    { unique, uniqueWhile, dedupeId, replace }: NewJob,
+    added: ReadonlyMap<number, number> = new Map(),
+  ): Row | undefined {
+    const takesName = (row: Row) =>
+      isOpen(row) &&
+      !(uniqueWhile === 'waiting' && row.isRunning) &&
+      (added.has(row.id) || this.#fatalChildrenOf(row).length === 0)
     if (unique !== undefined) return this.rows.findLast((row) => row.unique === unique && takesName(row))
     const known = this.#ids.get(dedupeId)
     if (known === undefined || replace) return undefined
@@ -263,7 +273,9 @@ export class ModelQueue implements QueueCalls {
 
   #change(action: Action, row: Row): void {
     if (action === 'retry') Object.assign(row, { interruptions: 0, isUnheard: false, movedMs: this.now.ms })
-    if (action === 'retry') return this.#wait(row, 0, 0)
+    if (action === 'retry') Object.assign(row, { isDiscarded: false, retriedAfter: this.#ends })
+    if (action === 'retry')
+      return this.#wait(row, row.attempt > 0 ? 0 : Math.max(0, (row.cutDueMs ?? 0) - this.now.ms), 0)
     if (action === 'runNow') return this.#wait(row, Math.min(0, row.dueMs - this.now.ms))
     this.cancel(row.id)
     this.#freeId(row)
@@ -286,13 +298,14 @@ export class ModelQueue implements QueueCalls {
   /** The job waits as if it were added now. */
   #requeue(row: Row, delayMs: number): void {
     Object.assign(row, { delayMs, dueMs: this.now.ms + delayMs, queued: undefined, movedMs: this.now.ms })
-    row.hadFairShare = false
+    Object.assign(row, { hadFairShare: false, retriedAfter: 0, cutDueMs: 0 })
     Object.assign(row, { interruptions: 0, isUnheard: false, hadRun: row.hadRun || row.hasRun, hasRun: false })
     if (row.state !== 'blocked') this.#wait(row, delayMs, 0)
   }
 
   #allows(action: Action, row: Row): boolean {
-    if (action === 'retry') return row.state === 'dead' && !row.isDiscarded && !this.hasExpired(row)
+    if (action === 'retry')
+      return row.state === 'dead' && (!row.isDiscarded || this.#isNeeded(row)) && !this.hasExpired(row)
     if (action === 'runNow') return row.state === 'delayed' || row.state === 'retrying'
     return !row.isRunning && (isOpen(row) || !this.#isNeeded(row))
   }
@@ -343,8 +356,10 @@ export class ModelQueue implements QueueCalls {
   catchUp(): void {
     const open = this.rows.filter(isOpen)
     for (const row of this.rows) {
+      const isDoomed = this.#fatalChildrenOf(row).length > 0
+      if (isDoomed && row.state === 'blocked') Object.assign(row, { cutDueMs: row.dueMs, dueMs: this.now.ms })
       if (row.state === 'delayed' || (row.state === 'blocked' && !this.#waitsForChild(row))) this.#wait(row)
-      if (this.isDoomed(row)) this.#failByChild(row)
+      if (isDoomed && isWaiting(row)) this.#failByChild(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
     }
     this.#orderDeaths(open.filter(({ state }) => state === 'dead'))
@@ -353,19 +368,13 @@ export class ModelQueue implements QueueCalls {
     this.#keepDone()
   }
 
-  /** Whether a job dies at its turn, because of a child. */
-  isDoomed(row: Row): boolean {
-    return row.onChildFailure === 'fail' && isWaiting(row) && this.#failedChildrenOf(row).length > 0
-  }
-
-  /** The broker chooses the child that it names. A job that stays is among {@link next}, and must not start. */
+  /** A parent needs no worker, quota or turn to die. The broker chooses the child that it names. */
   #failByChild(row: Row): void {
-    const { state, error } = this.#choice(row.id) ?? {}
-    const errors = this.#failedChildrenOf(row).map(
+    const { error } = this.#choice(row.id) ?? {}
+    const errors = this.#fatalChildrenOf(row).map(
       (child) => `its child ${child.id.toString(16).padStart(24, '0')} is ${child.state}`,
     )
-    if (state === 'dead')
-      this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
+    this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
   }
 
   /** The broker chooses the order of jobs that die together, and so the ones that `keep.dead` keeps. */
@@ -377,9 +386,12 @@ export class ModelQueue implements QueueCalls {
 
   #keepDead(): void {
     const { dead } = this.settings.keep
-    const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded
+    const isDead = (row: Row) => row.state === 'dead' && !row.isDiscarded && !this.#isNeeded(row)
+    const { rows } = this
     for (const row of this.#surplus(isDead, dead.count, () => dead.ms)) row.isDiscarded = true
     for (const row of this.rows.toReversed()) if (row.isDiscarded && this.#mayForget(row)) this.#forget(row)
+    // The children of a forgotten parent count from now on.
+    if (this.rows !== rows) this.#keepDead()
   }
 
   /** `keep.done` counts the done and the cancelled jobs that nothing needs any more. */
@@ -556,7 +568,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   #waitsForChild(row: Row): boolean {
-    if (this.#failedChildrenOf(row).length > 0) return row.onChildFailure === 'wait'
+    if (this.#failedChildrenOf(row).length > 0) return this.#fatalChildrenOf(row).length === 0
     return row.after !== undefined && this.rows.some((child) => row.after!.includes(child.id) && isOpen(child))
   }
 
@@ -564,6 +576,14 @@ export class ModelQueue implements QueueCalls {
   #failedChildrenOf({ after, onChildFailure }: Row): Row[] {
     if (onChildFailure === undefined) return []
     return this.rows.filter(({ id, state }) => after?.includes(id) && (state === 'dead' || state === 'cancelled'))
+  }
+
+  /** The children that kill a parent. */
+  #fatalChildrenOf(row: Row): Row[] {
+    if (row.onChildFailure !== 'fail') return []
+    return this.#failedChildrenOf(row).filter(
+      ({ state, ended }) => state !== 'dead' || ended!.number > (row.retriedAfter ?? 0),
+    )
   }
 
   /** The parents that may still read the end of this job. */
@@ -580,7 +600,7 @@ export class ModelQueue implements QueueCalls {
     const flow = [root]
     for (const row of this.rows.toReversed())
       if (
-        flow.some(({ after }) => after?.includes(row.id)) &&
+        flow.some(({ after, borrowed }) => after?.includes(row.id) && !borrowed?.includes(row.id)) &&
         this.#parentsOf(row).every((each) => flow.includes(each))
       )
         flow.push(row)

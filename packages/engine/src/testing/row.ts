@@ -28,6 +28,12 @@ export interface Row extends NewJob {
   hadRun?: boolean
   /** Whether it had its place under fair shares. Ending them gives a key's jobs of different tenants no order. */
   hadFairShare?: boolean
+  /** The children that only stand in for a duplicate. */
+  borrowed?: number[]
+  /** How many jobs had ended when it was retried. It waits for the dead children among these. */
+  retriedAfter?: number
+  /** The end of its delay, if a child has killed it before. A retry waits for that time. */
+  cutDueMs?: number
   lines?: string[]
   /** Whether its flow was removed. It stays while its handler runs. */
   isRemoved?: boolean

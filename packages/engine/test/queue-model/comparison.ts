@@ -85,6 +85,9 @@ class Comparison {
     const { rows } = model
     if (this.#engine.hasIdleWorker || this.#mayExpire) return false
     if (rows.filter((row) => !isOpen(row)).length > model.settings.keep.done.count) return false
+    // The death of a parent takes several commits.
+    const hasFailed = (id: number) => rows.some((row) => row.id === id && !isOpen(row) && row.state !== 'done')
+    if (rows.some((row) => isOpen(row) && row.onChildFailure === 'fail' && row.after!.some(hasFailed))) return false
     model.catchUp()
     const isFreeingId = ({ dedupeId, after, delayMs, queued }: Row) =>
       dedupeId && (after ?? delayMs) && queued === model.now
@@ -121,7 +124,7 @@ class Comparison {
 
   #removeFailedChildren(): void {
     const { rows } = this.#model
-    const awaited = rows.flatMap((row) => (isOpen(row) && row.onChildFailure === 'wait' ? row.after! : []))
+    const awaited = rows.flatMap((row) => (isOpen(row) && row.onChildFailure ? row.after! : []))
     const failed = rows.find((row) => awaited.includes(row.id) && !isOpen(row) && row.state !== 'done')
     this.#engine.stopIdleWorker()
     if (failed !== undefined) this.#both('change', 'remove', failed.id)
@@ -281,7 +284,6 @@ class Comparison {
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
-    assert(!model.rows.some((row) => row.id === job.id && model.isDoomed(row)), `a child has failed job ${job.id}`)
     assert.equal(job.attempt, model.start(job.id))
   }
 
@@ -342,12 +344,14 @@ class Comparison {
     }
   }
 
-  /** Gives the jobs their ids and their children. Flows with duplicates in one call have tests of their own. */
+  /** Gives the jobs their ids and their children. Duplicate parents with new children have tests of their own. */
   #jobsOf(plans: readonly JobPlan[]): NewJob[] {
     const jobs: NewJob[] = []
     const isPlain = (job: JobPlan) => (job.unique ?? job.dedupeId) === undefined
     for (const { after, onChildFailure, ...plan } of plans) {
-      const earlier = [...this.#model.rows, ...(isPlain(plan) ? jobs.filter(isPlain) : [])].slice(-6)
+      const earlier = [...this.#model.rows, ...(isPlain(plan) ? jobs.filter(({ dedupeId }) => !dedupeId) : [])].slice(
+        -6,
+      )
       const children = earlier.length > 0 && after?.map((n) => earlier[n % earlier.length]!.id)
       // The broker chooses when a failing parent leaves the line of its key, and which of two causes ends it.
       const hasRule = onChildFailure === 'wait' || (onChildFailure === 'fail' && !plan.key && !plan.ttlMs)

@@ -193,7 +193,11 @@ const step = weighted(
 )
 
 const after = fc.array(job, { minLength: 1, maxLength: 3 })
-const flowJob = someOf<JobPlan>(2, [record({ after }), record({ after, onChildFailure: of('wait', 'fail') })])
+const flowJob = someOf<JobPlan>(2, [
+  record({ after }),
+  record({ after, onChildFailure: of('wait', 'fail') }),
+  record({ unique: name }),
+])
 
 /** Steps in which most jobs are parents, and many children die and are retried. */
 const flowStep = weighted(

@@ -51,7 +51,7 @@ export interface JobOptions extends Omit<PublishOptions, 'retain' | 'qos'> {
   readonly after?: Iterable<Job | string> | undefined
   /**
    * What the job does if one of `after` is dead or cancelled. `'run'` (default): it runs all the same. `'wait'`: it is
-   * `blocked` until that child is retried or removed. `'fail'`: it dies at its turn, and its handler is not called.
+   * `blocked` until that child is retried or removed. `'fail'`: it dies too, and its handler is not called.
    */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
 }

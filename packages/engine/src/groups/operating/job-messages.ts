@@ -199,6 +199,10 @@ export class JobMessages implements MessagesOfGroup {
     this.#groups.handOutLater(this.#work!)
   }
 
+  failByChild(offset: number): void {
+    this.#work?.messages.failByChild(offset)
+  }
+
   discard(offsets: readonly number[]): void {
     this.#work!.messages.discard(offsets, this.#nowMs)
   }

@@ -314,6 +314,7 @@ export class JobAdding {
             after: after.map(keyOf),
             dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
             onChildFailure: onChildFailure ?? undefined,
+            borrowed: this.#borrowedAmong(after, keyOf),
           }
         : undefined
       const { ownsMessages } = jobRulesOf(group)
@@ -353,6 +354,13 @@ export class JobAdding {
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
 
+  /** The children that the parent names only by the ids of their duplicates; undefined: none. */
+  #borrowedAmong(after: readonly string[], keyOf: (id: string) => number): number[] | undefined {
+    const named = new Set<string | undefined>(after)
+    const borrowed = after.map(keyOf).filter((key) => key >= 0 && !named.has(this.#context.jobs.idOf(key)))
+    return borrowed.length > 0 ? borrowed : undefined
+  }
+
   #keyHashes(batch: Uint8Array, indexes: readonly number[]): number[] {
     const { inflate, crc32 } = this.#context.options
     const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
@@ -374,8 +382,10 @@ export class JobAdding {
    * It holds its name only while the group may still get that topic, and not against another team.
    */
   #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job[] {
-    return this.#context.jobs.withName(group, name).filter(({ stage, kind }) => {
-      if (isJobEnd(stage)) return false
+    return this.#context.jobs.withName(group, name).filter((job) => {
+      const { stage, kind } = job
+      // A caller may hear of a child's death before that of its parent is stored.
+      if (isJobEnd(stage) || this.#parents.isDoomed(job)) return false
       if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
       const topics = this.#groups.of(group).topics
       if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true

@@ -34,10 +34,11 @@ export function flowEnding(
   }
 }
 
-/** Those that no parent outside the flow needs. Each comes after the parents that need it. */
+/** Those that the flow has not just borrowed, and that no parent outside it needs. Each comes after its parents. */
 function descendantsOf(jobs: JobTable, root: Job): Job[] {
   const found = new Map([[root.key, root]])
   const isFree = freeingBy(jobs, (parent) => found.has(parent) || isLeaving(jobs, parent))
+  const own = new Set<number>()
   let count = 0
   for (const { wait } of found.values()) {
     if (wait === undefined) continue
@@ -47,8 +48,10 @@ function descendantsOf(jobs: JobTable, root: Job): Job[] {
         'LIMIT_EXCEEDED',
         `the flow has more than ${ENDED_FLOW_CHILDREN_MAX} children, which one call cannot end; nothing is changed; cancel this job alone, and then end each of its children with theirs`,
       )
+    const borrowed = new Set(wait.borrowed)
     for (const childKey of wait.after) {
-      const child = !found.has(childKey) && isFree(childKey) ? jobs.get(childKey) : undefined
+      if (!borrowed.has(childKey)) own.add(childKey)
+      const child = own.has(childKey) && !found.has(childKey) && isFree(childKey) ? jobs.get(childKey) : undefined
       if (child !== undefined) found.set(childKey, child)
     }
   }

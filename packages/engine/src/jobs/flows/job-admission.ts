@@ -44,8 +44,8 @@ export class JobAdmission implements Admission {
       return 'parked'
     }
     const isParent = job.wait !== undefined && job.stage === 'queued'
-    const waits = isParent && table.parents.waits(job.key)
-    if (isParent && !waits && table.parents.failedChildOf(job.key) !== undefined) return 'refused'
+    const waits = isParent && table.parents.waits(job)
+    if (isParent && table.parents.isDoomed(job)) return 'refused'
     const command = table.withheld.get(job.key)
     const namesake = this.#byName.get(job.name ?? '')
     const free = () => void (this.unpark(offset) && this.#handleFree(offset))

@@ -1,5 +1,5 @@
 import type { CommittedState } from '../../state/committed-state.js'
-import { hasFailed, type JobWait } from '../../state/jobs/job.js'
+import { DOOMED, hasFailed, type Job, type JobWait, NO_DETAIL } from '../../state/jobs/job.js'
 
 const NO_JOBS: readonly number[] = []
 
@@ -79,21 +79,47 @@ export class JobParents {
     })
   }
 
-  /** A dead or cancelled child that stops the parent. An erased one is about to be forgotten, and does not. */
+  /** A dead or cancelled child that stops the parent. */
   failedChildOf(parent: number): number | undefined {
-    for (const child of this.#parents.get(parent)?.failed ?? NO_JOBS) {
-      const job = this.#state.jobs.get(child)
-      if (job !== undefined && this.#hasEnded(child) && !this.#state.isErased(job)) return child
-    }
+    const [child] = this.#failedChildrenOf(parent)
+    return child?.key
+  }
+
+  /** Whether an open job is about to die because of a child. */
+  isDoomed(job: Job): boolean {
+    return job.detail === DOOMED || this.fatalChildOf(job) !== undefined
+  }
+
+  /** A child of which an open parent must die. It waits for those that were already dead when it was retried. */
+  fatalChildOf({ key, wait, detail }: Job): Job | undefined {
+    if (wait?.onChildFailure !== 'fail') return undefined
+    for (const child of this.#failedChildrenOf(key)) if (child.stage !== 'dead' || child.detail > detail) return child
     return undefined
   }
 
-  /** Whether a job must wait for a child. One that a child has failed goes on, to die at its turn. */
-  waits(key: number): boolean {
+  /** The offset of the newest dead letter among the children that stop the parent, or {@link NO_DETAIL}. */
+  childLetterOffsetOf(parent: number): number {
+    let newest = NO_DETAIL
+    for (const { stage, detail } of this.#failedChildrenOf(parent))
+      if (stage === 'dead') newest = Math.max(newest, detail)
+    return newest
+  }
+
+  /** An erased child is about to be forgotten, and does not count. */
+  *#failedChildrenOf(parent: number): Generator<Job> {
+    for (const child of this.#parents.get(parent)?.failed ?? NO_JOBS) {
+      const job = this.#state.jobs.get(child)
+      if (job !== undefined && this.#hasEnded(child) && !this.#state.isErased(job)) yield job
+    }
+  }
+
+  /** Whether a job must wait for a child. One that {@link isDoomed} goes on, to die. */
+  waits(job: Job): boolean {
+    const { key } = job
     const parent = this.#parents.get(key)
-    if (parent === undefined) return false
-    const { after, onChildFailure } = parent.wait
-    if (this.failedChildOf(key) !== undefined) return onChildFailure === 'wait'
+    if (parent === undefined || this.isDoomed(job)) return false
+    const { after } = parent.wait
+    if (this.failedChildOf(key) !== undefined) return true
     // It goes round once, because a dead child that it has passed may have been redriven.
     for (let left = after.length; left > 0; left--, parent.place = (parent.place + 1) % after.length)
       if (!this.#hasEnded(after[parent.place]!)) return true
@@ -105,9 +131,9 @@ export class JobParents {
     this.#parents.get(parent)!.free = free
   }
 
-  review(key: number): void {
-    const parent = this.#parents.get(key)
-    if (parent?.free === undefined || this.waits(key)) return
+  review(job: Job): void {
+    const parent = this.#parents.get(job.key)
+    if (parent?.free === undefined || this.waits(job)) return
     parent.free()
     parent.free = undefined
   }

@@ -234,7 +234,13 @@ export class JobCommands {
     if (!STATES_FOR[action].includes(state)) return `${rule}, and this one is ${stateWord(state)}; ${ADVICE[state]}`
     if (stage === 'delayed' && this.#parts.delayed.isLeaving(key)) return 'the job is being changed; ask for its state'
     if (facts.expired.has(offset)) return 'the ttlMs of the job has passed; add a new job'
-    return state === 'dead' ? whyDiscarded(this.#context.state, job) : undefined
+    return state === 'dead' && !this.#isKeptForParent(job) ? whyDiscarded(this.#context.state, job) : undefined
+  }
+
+  /** A queue still has the message of such a job, even if `keep.dead` of an earlier release has discarded it. */
+  #isKeptForParent(job: Job): boolean {
+    const hasMessage = jobRulesOf(job.kind.group).ownsMessages && !this.#context.state.jobs.isOfDeletedQueue(job)
+    return hasMessage && this.#parts.parents.isHeld(job.key)
   }
 
   /** Whether a removed child is forgotten at once, so that its parent goes on. A cleanup must not start a parent. */

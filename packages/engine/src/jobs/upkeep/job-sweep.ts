@@ -342,8 +342,9 @@ export class JobSweep implements Timed, TableWatcher {
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
     this.#room.spared.release(job)
-    if (job.wait !== undefined) this.#parts.parents.review(key)
+    if (job.wait !== undefined) this.#parts.parents.review(job)
     const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
+    if (fate === 'open' && job.stage === 'queued' && this.#parts.parents.isDoomed(job)) this.#failByChild(job, nowMs)
     if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
@@ -375,10 +376,25 @@ export class JobSweep implements Timed, TableWatcher {
     return true
   }
 
+  /** Only in a queue. Another group would hand the message out if it came to it after the job was forgotten. */
+  #failByChild({ key, kind, offset }: Job, nowMs: number): void {
+    if (!jobRulesOf(kind.group).ownsMessages) return
+    const messages = this.#parts.groups.of(kind.group)
+    const command = this.#context.jobs.withheld.get(key)
+    const again = () => {
+      this.lookAt(key, 0)
+      this.#context.turns.wake()
+    }
+    if (command !== undefined) command.waiting.push(again)
+    else if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
+    else if (messages.prepare()) messages.failByChild(offset)
+    else messages.whenReady(again)
+  }
+
   #keepOpen(job: JobRow, nowMs: number): void {
     const { state, jobs } = this.#context
     const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
-    if (Number.isFinite(nextMs)) this.#looks.set(job.key, nextMs)
+    if (Number.isFinite(nextMs)) this.lookAt(job.key, nextMs)
     const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
     if (!mayChange) this.#onlyWaiting = job.key
     if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
@@ -397,6 +413,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
     // The name and the result may quote the message.
     if (state.isErased(job)) return jobs.hasEnded(key) ? this.forget(job) : undefined
+    if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.kind.group, job.offset)
     if (parents.isHeld(key)) return
     // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
     if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.lookAt(key, nowMs + JOB_LOOK_MS)
@@ -415,15 +432,18 @@ export class JobSweep implements Timed, TableWatcher {
   #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
     const { jobs } = this.#context
     const { key, wait } = job
-    const waits = this.#parts.parents.waits(key)
+    const waits = this.#parts.parents.waits(job)
     const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
     if (waits && !isSkipped) return true
     if (this.#parts.delayed.isLeaving(key)) return false
     // The child may be a retry that the erasure has cancelled before its own record.
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
-    jobs.step(job, { type: 'unblock' })
-    records.push({ kind: 'delays', due: [key, key + 1, Math.max(nowMs, wait!.dueMs)] })
+    // Publishing starts the time to live, which must not run out before the job's delay.
+    const mayHurry = wait!.dueMs > nowMs && job.kind.ttlMs === 0 && jobRulesOf(job.kind.group).ownsMessages
+    const isDoomed = mayHurry && this.#parts.parents.isDoomed(job)
+    jobs.step(job, { type: 'unblock', isDoomed })
+    records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
     return true
   }
 

@@ -117,7 +117,8 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
             ? QUEUES_LEVEL
             : JOBS_LEVEL,
     toBody: ({ jobKind: kind, offset, stage, atMs, ids, names, wait, isKeyless, columns, laterParent }) => [
-      [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs],
+      // At the end, `borrowed` would need a nil for `onChildFailure`, which release 0.7.0 does not expect.
+      [kind.group, kind.topic, kind.user, kind.keepMs, kind.ttlMs, ...(wait?.borrowed ? [wait.borrowed] : [])],
       ...[offset, STAGES.indexOf(stage), atMs, ids, names, wait?.after ?? null, wait?.dueMs ?? 0],
       // Only jobs of queues have columns, and only others are marked as keyless.
       ...(columns
@@ -130,8 +131,15 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       ...(wait?.onChildFailure ? [laterParent ?? null, wait.onChildFailure] : laterParent ? [laterParent] : []),
     ],
     fromBody: ([kind, offset, stage, atMs, ids, names, after, dueMs, last, ...more]) => {
-      const [group, topic, user, keepMs, ttlMs] = kind as [string, string, string | null, number, number]
-      const wait = after === null ? undefined : { after, dueMs, onChildFailure: more.at(1) }
+      const [group, topic, user, keepMs, ttlMs, borrowed] = kind as [
+        string,
+        string,
+        string | null,
+        number,
+        number,
+        number[]?,
+      ]
+      const wait = after === null ? undefined : { after, dueMs, onChildFailure: more.at(1), borrowed }
       const jobKind = { group, topic, user, keepMs, ttlMs }
       const laterParent = more.at(0) ?? undefined
       const rest = Array.isArray(last)

@@ -39,6 +39,9 @@ export function cancelReasonOf({ detail }: JobStep): CancelReason {
 /** The {@link Job.detail} of a job that has none. */
 export const NO_DETAIL = -1
 
+/** The {@link Job.detail} of a parent that is published before its time. It dies even if its child is mended first. */
+export const DOOMED = -2
+
 /** The {@link Job.finisher} for a member without a key, such as a worker over HTTP. Keys are positive. */
 export const KEYLESS_FINISHER = -1
 
@@ -63,6 +66,8 @@ export interface JobWait {
   readonly dueMs: number
   /** Undefined: it runs however its children have ended. */
   readonly onChildFailure?: StoppingRule | undefined
+  /** Those of `after` that only stand in for a duplicate. They do not end with this job's flow. */
+  readonly borrowed?: readonly number[] | undefined
 }
 
 /** What changes in the life of a job. */
@@ -74,7 +79,10 @@ export interface JobStep {
   readonly atMs: number
   /** For an end: the number of the last attempt. */
   readonly attempt: number
-  /** For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. */
+  /**
+   * For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. For a
+   * parent that is `queued` by a retry: the offset of the newest dead letter that its children had then.
+   */
   readonly detail: number
   /**
    * For `done`: the key of the member whose acknowledgement has ended the job, or {@link KEYLESS_FINISHER}. Undefined

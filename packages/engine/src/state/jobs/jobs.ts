@@ -126,7 +126,8 @@ export class Jobs implements Feature {
       restore: (rows) => this.#awaitParent(rows.number(), rows.text()),
     },
     this.#columnPart(159, 'cancelledBy', (rows) => this.#sharedCanceller(rows.text())),
-    { kind: 84, level: QUEUE_CALLS_LEVEL, entries: () => this.#ruleRows(), restore: (rows) => this.#restoreRule(rows) },
+    { kind: 84, level: QUEUE_CALLS_LEVEL, ...this.#waitPart('onChildFailure', (rows) => rows.text() as StoppingRule) },
+    { kind: 223, isSkippable: true, ...this.#waitPart('borrowed', (rows) => rows.numbers()) },
     this.ending.snapshot,
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
@@ -236,6 +237,13 @@ export class Jobs implements Feature {
       const key = this.keyAt(offset)
       if (this.#names.has(key) || this.#waits.has(key)) return true
     }
+    return false
+  }
+
+  /** @internal Whether a job with a message in [from, to) has `onChildFailure: 'fail'`. */
+  hasFailingParent(from: number, to: number): boolean {
+    for (let offset = from; offset < to && this.#waits.size > 0; offset++)
+      if (this.#waits.get(this.keyAt(offset))?.onChildFailure === 'fail') return true
     return false
   }
 
@@ -538,13 +546,18 @@ export class Jobs implements Feature {
     return this.#lastCanceller
   }
 
-  #ruleRows(): Iterable<Row> {
-    return sparseRows(this.#waits, ([key, { onChildFailure }]) => onChildFailure && [key, onChildFailure])
-  }
-
-  #restoreRule(rows: StateRows): void {
-    const [key, onChildFailure] = [rows.number(), rows.text() as StoppingRule]
-    if (this.#waits.has(key)) this.#waits.set(key, { ...this.#waits.get(key)!, onChildFailure })
+  /** Like {@link #columnPart}, for a field of parents. */
+  #waitPart<F extends keyof JobWait>(
+    field: F,
+    read: (rows: StateRows) => JobWait[F],
+  ): Pick<SnapshotPart, 'entries' | 'restore'> {
+    return {
+      entries: () => sparseRows(this.#waits, ([key, { [field]: value }]) => (value ? [key, value] : undefined)),
+      restore: (rows) => {
+        const [key, value] = [rows.number(), read(rows)]
+        if (this.#waits.has(key)) this.#waits.set(key, { ...this.#waits.get(key)!, [field]: value })
+      },
+    }
   }
 
   *#groupRows(): Generator<Row> {

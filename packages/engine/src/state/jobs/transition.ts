@@ -1,7 +1,7 @@
 import { invariant } from '@gomq/protocol'
 import type { JobState } from '@gomq/protocol/internal'
 import type { JobKind } from './job.js'
-import { afterStep, type CancelReason, detailOfReason, type Job, JobCopy, NO_DETAIL } from './job.js'
+import { afterStep, type CancelReason, DOOMED, detailOfReason, type Job, JobCopy, NO_DETAIL } from './job.js'
 
 type Next = JobState | 'waiting' | 'same'
 
@@ -45,7 +45,8 @@ export type PassingEvent =
 /** What can happen to a job. */
 export type JobEvent =
   | PassingEvent
-  | { readonly type: 'unblock' | 'retry' }
+  | { readonly type: 'unblock'; readonly isDoomed?: boolean }
+  | { readonly type: 'retry'; readonly childLetterOffset?: number }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
@@ -94,9 +95,9 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
   const detail = NO_DETAIL
   switch (event.type) {
     case 'unblock':
-      return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail })
+      return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail: event.isDoomed ? DOOMED : detail })
     case 'publish':
-      return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail })
+      return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
     case 'edit':
       return { ...row, kind: event.kind }
     case 'requeue': {
@@ -105,7 +106,7 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
       return afterStep(job, { stage, offset: row.key, atMs, attempt: 0, detail })
     }
     case 'retry':
-      return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail })
+      return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail: event.childLetterOffset ?? detail })
     case 'finish':
       return afterStep(row, { stage: 'done', offset, atMs, attempt: event.attempt, detail, finisher: event.finisher })
     case 'die':

@@ -1,0 +1,121 @@
+import { expect, test } from 'vitest'
+import { numberOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+/** Job 1 is dead, and its worker takes no other. */
+function withDeadJob(): QueueBench {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, messages: 1 }, QUEUE)
+  bench.add(queueJob(1))
+  bench.settle(1, bench.takeHanded(1), 'dead', { reason: 'down' })
+  return bench
+}
+
+const statesOf = (bench: QueueBench, ...numbers: number[]) => numbers.map((number) => bench.get(number).job.state)
+
+function restart(bench: QueueBench, snaps: boolean): void {
+  if (snaps) bench.takeSnapshot()
+  bench.crash()
+}
+
+/** Finishes all jobs that can run. @returns their numbers */
+function workOff(bench: QueueBench): number[] {
+  bench.pass(100)
+  const handed = bench.takeHanded(2)
+  if (handed.length === 0) return []
+  bench.settle(2, handed, 'done')
+  return [...handed.map(numberOf), ...workOff(bench)]
+}
+
+test.each([false, true])(
+  'parents die behind a backlog, and run once if retried first; with a snapshot: %s',
+  (snaps) => {
+    const bench = withDeadJob()
+    bench.add(
+      queueJob(2),
+      queueJob(3, { after: [1], onChildFailure: 'fail' }),
+      queueJob(4, { after: [3], onChildFailure: 'fail' }),
+    )
+    expect(statesOf(bench, 2, 3, 4)).toEqual(['queued', 'dead', 'dead'])
+    for (const number of [4, 3]) bench.change('retry', number)
+    restart(bench, snaps)
+    bench.pass(120_000)
+    expect(statesOf(bench, 3, 4)).toEqual(['blocked', 'blocked'])
+    bench.change('retry', 1)
+    bench.work(2, { settings: {} }, QUEUE)
+    expect(workOff(bench).sort()).toEqual([1, 2, 3, 4])
+  },
+)
+
+test('a parent that is mended before its queue has come to it runs once', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  bench.change('remove', 1)
+  bench.change('retry', 2)
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(workOff(bench)).toEqual([2])
+})
+
+test('a retried parent dies when its child dies again', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  for (const number of [2, 1]) bench.change('retry', number)
+  bench.work(2, { settings: {} }, QUEUE)
+  bench.settle(2, bench.takeHanded(2), 'dead', { reason: 'down' })
+  expect(statesOf(bench, 1, 2)).toEqual(['dead', 'dead'])
+})
+
+test('a dead parent that gets a new time dies again', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  expect(bench.update(2, { delay: 0 })).toEqual([{ count: 1, next: null }])
+  expect(statesOf(bench, 2)).toEqual(['dead'])
+})
+
+test('a delayed parent dies at once, and keeps its time when it is retried', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail', delay: 5_000 }))
+  expect(statesOf(bench, 2)).toEqual(['dead'])
+  bench.changeAll('retry')
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(workOff(bench)).toEqual([1])
+  bench.pass(5_000)
+  expect(workOff(bench)).toEqual([2])
+})
+
+test('a discarded child can be retried while a parent needs it', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'wait' }))
+  const { dead } = bench.state.groups.get(QUEUE)!
+  bench.command(({ groups }) => groups.discard(QUEUE, [...dead.keys()], bench.nowMs))
+  expect(dead.size).toBe(0)
+  bench.change('retry', 1)
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(workOff(bench)).toEqual([1, 2])
+})
+
+test('keep.dead neither discards nor counts a child until its parent is gone', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: { keep: { dead: { count: 1 } } } }, QUEUE)
+  bench.add(queueJob(1), queueJob(2), queueJob(3, { after: [2], onChildFailure: 'wait' }))
+  bench.settle(1, bench.takeHanded(1), 'dead', { reason: 'down' })
+  restart(bench, true)
+  bench.pass(2_000)
+  const { dead } = bench.state.groups.get(QUEUE)!
+  expect(dead.size).toBe(2)
+  bench.cancel(3)
+  expect(dead.size).toBe(1)
+})
+
+test.each([false, true])('a cancelled flow spares the original of a duplicate; with a snapshot: %s', (snaps) => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1, { name: 'foreign' }))
+  bench.add(
+    ...['foreign', 'own', 'own'].map((name, i) => queueJob(2 + i, { name })),
+    queueJob(5, { after: [2, 4] }),
+    queueJob(6, { after: [3, 5] }),
+  )
+  restart(bench, snaps)
+  bench.answerTo(bench.sendAsk(6, 'cancel', { withChildren: true }))
+  expect(statesOf(bench, 1, 3, 5)).toEqual(['queued', 'cancelled', 'cancelled'])
+})
