@@ -714,8 +714,8 @@ export class MessageStates {
   }
 
   /**
-   * New, waiting, ready, parked or held back -> dying, for a parent that a child has failed. No member has it, because such a
-   * parent is handed out only when its children are done.
+   * New, waiting, ready, parked or held back -> dying, for a parent that a child has failed. No member has it, because
+   * such a parent is handed out only when its children are done.
    */
   failByChild(offset: number): void {
     if (this.attempts.waitOf(offset)?.reason === 'dying') return

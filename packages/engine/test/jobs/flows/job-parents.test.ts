@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { numberOf } from '../../support/job-bench.js'
-import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+import { idOf, numberOf } from '../../support/job-bench.js'
+import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 /** Job 1 is dead, and its worker takes no other. */
 function withDeadJob(): QueueBench {
@@ -81,6 +81,23 @@ test('a delayed parent dies at once, and keeps its time when it is retried', () 
   expect(workOff(bench)).toEqual([1])
   bench.pass(5_000)
   expect(workOff(bench)).toEqual([2])
+})
+
+test('a parent that is published before its time dies, even if its child is removed meanwhile', () => {
+  const bench = withDeadJob()
+  bench.sendAdd([queueJob(2, { after: [1], onChildFailure: 'fail', delay: 5_000 })])
+  bench.commit(bench.log.length)
+  const child = { group: QUEUE, id: idOf(1), name: null }
+  bench.engine.command(bench.nowMs, ({ jobCommands }) => jobCommands!.remove(OPERATOR, child, () => {}))
+  bench.commitAll()
+  expect(bench.get(2).job).toMatchObject({ state: 'dead', error: 'one of its children had failed' })
+})
+
+test('a failed parent frees its name before its death is stored', () => {
+  const bench = withDeadJob()
+  bench.sendAdd([queueJob(2, { after: [1], onChildFailure: 'fail', name: 'import' })])
+  bench.add(queueJob(3, { name: 'import' }))
+  expect(statesOf(bench, 2, 3)).toEqual(['dead', 'queued'])
 })
 
 test('a discarded child can be retried while a parent needs it', () => {
