@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, type GomqClient } from '@gomq/client'
+import { EtcdCoordinator } from '@gomq/cluster/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { describe, expect, test } from 'vitest'
 import { isLong, LONG_MS, rounds, seed } from '../support/campaign.js'
@@ -53,7 +54,14 @@ describe('brokers that lose their disk', () => {
           const beside = (['nobody', 'the leader', 'both others'] as const)[round % 3]!
           const leader = await cluster.leader()
           const [old, third] = cluster.others(leader) as [BrokerProcess, BrokerProcess]
+          const etcd = new EtcdCoordinator({ endpoints: [cluster.etcd.url], cluster: 'test', requestTimeoutMs: 60_000 })
+          const id = `b${1 + cluster.brokers.indexOf(old)}`
+          const markOf = async () => (await etcd.read()).copies.find((mark) => mark.id === id)?.run
+          const mark = await markOf()
           const copy = await copyOf(old, false)
+          // Until the restarted broker has set its mark, the copy is not older than its directory.
+          await until('the new process has a mark', async () => (await markOf()) !== mark, 60_000)
+          await etcd.close()
           await cluster.settled()
           await delay(500)
           if (beside === 'the leader') {
