@@ -83,8 +83,7 @@ test('when etcd requires a user, the operator learns it', async () => {
     .toMatch(/^etcd at \S+ refuses: .*; its authentication is on: .* --etcd-user/)
 })
 
-// The next tests mostly wait, so they run concurrently.
-test.concurrent('a broker uses a renewed certificate for etcd without a restart', async (context) => {
+test('a broker uses a renewed certificate for etcd without a restart', async (context) => {
   using authority = new CertificateAuthority()
   const server = authority.issue('etcd', { hosts: ['127.0.0.1'] })
   const [own, renewed] = [authority.issue('expired', { fromDays: -2, untilDays: -1 }), authority.issue('renewed')]
@@ -103,6 +102,7 @@ test.concurrent('a broker uses a renewed certificate for etcd without a restart'
     .toContain('\ngomq_etcd_members_down 0')
 })
 
+// The next two tests mostly wait, so they run concurrently.
 test.concurrent('a leader signs in to etcd again and continues to lead when authentication is turned on and when users are added, with JWTs', async (context) => {
   const directory = mkdtempSync(join(tmpdir(), 'gomq-jwt-'))
   context.onTestFinished(() => rmSync(directory, { recursive: true }))
