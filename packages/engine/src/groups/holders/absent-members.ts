@@ -20,7 +20,7 @@ export interface Takeover {
 const ANYONE = -1
 
 /** How often a wait is stored. The next leader takes the time since the last record for downtime, and adds it. */
-const NOTES_PER_WAIT = 60
+const [NOTES_PER_WAIT, NOTE_MS_MIN] = [60, 800]
 
 /**
  * The members of earlier leaders that have not joined this one. At first the group is _unsure_, and hands out nothing.
@@ -118,7 +118,7 @@ export class AbsentMembers {
 
   /** The next leader must not begin the wait again. */
   #storeWait(roster: Roster, nowMs: number): void {
-    this.#noteMs = nowMs + this.#keptMs / NOTES_PER_WAIT
+    this.#noteMs = nowMs + Math.max(NOTE_MS_MIN, this.#keptMs / NOTES_PER_WAIT)
     for (const [key, entry] of this.entries) roster.set(key, { ...entry, untilMs: this.#untilMsOf(entry) })
   }
 
