@@ -33,6 +33,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'restored',
+    reason: 'A worker of 0.6.0 no longer started.',
+    line: 'A Unix time in seconds gets a warning',
+    releases: ['0.7.0'],
+    shownBy: ['a time in seconds is refused, and a filter that removes warns of undefined'],
+  },
+  {
+    ground: 'restored',
     reason: 'Senders of 0.6.0 have schemas with a bigint, Buffer, URL or Set.',
     line: "A sender's schema accepts a payload that fits as given or as it will arrive",
     releases: ['0.7.0'],
@@ -604,7 +611,10 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         'An error that quotes the refusal of a full broker uses no attempt',
       ],
       ['restored', 'A producer of 0.6.0 counted no jobs.', 'Unfiltered `counts()` gives the totals'],
-      ['restored', 'A worker of 0.6.0 no longer started.', 'A Unix time in seconds gets a warning'],
+      ['unsafe', 'Each save converted the payload again.', 'A checkpoint stores only what the handler has changed'],
+      ['unsafe', 'A job ran twice although its worker lived.', "The broker's downtime does not count against a lease"],
+      ['unsafe', 'Deleted keys stayed, and the disk filled up.', 'Compressed messages are compacted too'],
+      ['unsafe', 'It started without acknowledged messages.', 'A single broker that has found its log truncated'],
       [
         'restored',
         'Batches of 0.6.0 fell apart into single jobs.',
