@@ -8,6 +8,9 @@ import { fieldOf, mergePayload, typeOf } from './payload-merge.js'
 
 const WAY_OUT = 'nothing was saved; keep the checkpoint in a field that the schema does not convert'
 
+/** Tells a schema that rounds or limits a number from one that scales it. Both may leave 0 as it is. */
+const PROBE = 7
+
 /** A handler's call of `job.update` in a queue with a schema. Both values are as they come off the wire. */
 export interface CheckpointRequest {
   readonly queue: string
@@ -88,9 +91,11 @@ function* attempt(
     const isInput = typeOf(at(wanted)) !== typeOf(at(next)) || areSame(wanted, stored)
     const isIgnored = at(stored) === undefined && at(next) !== undefined && areSame(next, seen)
     let isHarmless = isGiven && !isIgnored && isInput
-    if (isGiven && !isIgnored && !isInput && typeof at(wanted) !== 'number') {
+    if (isGiven && !isIgnored && !isInput) {
       afterNext ??= onWire(yield mergePayload(stored, seen, next, byItem))
       isHarmless = areSame(afterNext, next)
+      if (isHarmless && typeof at(wanted) === 'number')
+        isHarmless = at(onWire(yield withField(payload, path, PROBE))) === PROBE
     }
     if (!isHarmless) return new GomqError('INVALID_ARGUMENT', `${problem}; ${WAY_OUT}`)
     warnings.push(
@@ -99,6 +104,11 @@ function* attempt(
   }
   for (const warning of warnings) warnOfLoss(warning)
   return { payload, value: result.value }
+}
+
+function withField(value: unknown, [name, ...rest]: Path, field: unknown): unknown {
+  if (name === undefined) return field
+  return Object.assign(Array.isArray(value) ? [] : {}, value, { [name]: withField(fieldOf(value, name), rest, field) })
 }
 
 /** The paths at which `got` lacks what `wanted` has. It may have more fields, such as defaults. */

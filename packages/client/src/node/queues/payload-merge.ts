@@ -36,7 +36,6 @@ export function fieldOf(value: unknown, name: string | number): unknown {
 /** For each wanted item the index of the seen one that it comes from, or -1. Items may be added, removed or moved. */
 function originsOf(seen: readonly unknown[], wanted: readonly unknown[]): number[] {
   const isSameLength = seen.length === wanted.length
-  const textOf = (item: unknown) => Buffer.from(packValue([item])).toString('latin1')
   const stays = wanted.map((item, i) => isSameLength && isDeepStrictEqual(item, seen[i]))
   const unused = new Map<string, number[]>()
   for (let at = seen.length - 1; at >= 0; at--) {
@@ -46,12 +45,34 @@ function originsOf(seen: readonly unknown[], wanted: readonly unknown[]): number
   }
   const found = wanted.map((item, i) => (stays[i] ? i : unused.get(textOf(item))?.pop()))
   const used = new Set(found)
-  // Any other item counts as edited, if the item after its neighbour's origin has not gone elsewhere.
+  const likeliest = wanted.length <= seen.length ? matchByFields(seen, used, isSameLength) : undefined
+  // Any other item counts as edited. Without a better match, it comes from the item after its neighbour's origin.
   let next = 0
-  return found.map((known) => {
-    const at = known ?? (used.has(next) ? -1 : next)
+  return found.map((known, i) => {
+    const at = known ?? likeliest?.(wanted[i], next) ?? (used.has(next) ? -1 : next)
     used.add(at)
     if (at >= 0) next = at + 1
     return at
   })
+}
+
+/** Finds the unused item with which an edited one shares the most fields that no other has, such as an id. */
+function matchByFields(seen: readonly unknown[], used: ReadonlySet<number | undefined>, isSameLength: boolean) {
+  const fieldsOf = (item: unknown) => (typeOf(item) === 'Object' ? Object.entries(item!).map(textOf) : [])
+  const owners = new Map<string, number | undefined>()
+  for (const [at, item] of seen.entries())
+    if (!used.has(at)) for (const field of fieldsOf(item)) owners.set(field, owners.has(field) ? undefined : at)
+  return (item: unknown, preferred: number): number | undefined => {
+    const shared = new Map([[preferred, 0]])
+    for (const at of fieldsOf(item).map((field) => owners.get(field)))
+      if (at !== undefined && !used.has(at)) shared.set(at, (shared.get(at) ?? 0) + 1)
+    // An edit in place is the usual case, and may give an item values that another one had.
+    if (isSameLength && shared.get(preferred)! > 0) return preferred
+    const [at, count] = [...shared].reduce((best, each) => (each[1] > best[1] ? each : best))
+    return count > 0 ? at : undefined
+  }
+}
+
+function textOf(value: unknown): string {
+  return Buffer.from(packValue([value])).toString('latin1')
 }

@@ -81,6 +81,15 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
     [{ ...seenA, paid: true }, seenA],
     [{ ...a, paid: true }, { amount: 1 }],
   ],
+  ['drops an item and edits the next', items, [a, b, c], [{ ...seenB, paid: true }, seenC], [{ ...b, paid: true }, c]],
+  [
+    'drops an item whose input equals the output of the edited one',
+    items,
+    [{ amount: 200 }, b],
+    [{ ...seenB, paid: true }],
+    [{ ...b, paid: true }],
+  ],
+  ['moves an item and edits it', items, [a, b], [seenB, { ...seenA, paid: true }], [b, { ...a, paid: true }]],
   ['adds an item', items, [a], [{ amount: 0 }, seenA], [{ amount: 0 }, a]],
   ['removes a field', items, [{ ...a, paid: true }], [seenA], [a]],
   ['edits a sorted array', z.array(z.number()).transform((all) => all.toSorted()), [2, 1], [1, 3], [1, 3]],
@@ -115,6 +124,12 @@ test.for<[string, z.ZodType, object, object]>([
   ['converts value.euros', z.object({ euros: cents }), { euros: 12.5 }, { euros: 12.5 }],
   ['converts value.page', z.object({ page: z.string().transform(Number) }), { page: '1' }, { page: '2' }],
   ['converts value.name', z.object({ name: z.string().trim() }), { name: 'a' }, { name: ' b' }],
+  [
+    'converts value.done[0]',
+    z.object({ done: z.array(z.number().transform(Math.round)) }),
+    { done: [5] },
+    { done: [0.3] },
+  ],
   ['strips value.extra', z.object({}), {}, { extra: 1 }],
 ])('a save that worked in 0.7.0 gets a warning if the schema %s', async ([text, schema, stored, wanted]) => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
