@@ -64,6 +64,8 @@ test("with 'fail' a parent in a paused queue dies, frees its name, and can be re
   const next = await books.add('next', { key: 'k', unique: 'u' })
   await reaches(parent, { state: 'dead' })
   await http.retry(parent.id)
+  await expect(parent.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  expect(await books.retry()).toBe(1)
   books.work(({ value }) => ran.push(value))
   await books.resume()
   await next.result()
@@ -72,6 +74,16 @@ test("with 'fail' a parent in a paused queue dies, frees its name, and can be re
   await http.retry(dead.id)
   await parent.result()
   expect(ran).toEqual(['earlier', 'next', 'parent'])
+})
+
+test('a cancelled flow spares a job that an earlier add has only duplicated', async () => {
+  const queue = (await queueWorld()).mq.queue<string>('idle')
+  const add = (unique: string) => queue.add(unique, { unique })
+  const [foreign, own] = [await add('foreign'), await add('own')]
+  const parent = await queue.add('parent', { after: [own, await add('foreign'), await add('own')] })
+  await parent.cancel({ children: true })
+  await reaches(own, { state: 'cancelled' })
+  expect(await foreign.status()).toMatchObject({ state: 'queued' })
 })
 
 test("'fail' holds for the job of a group", async () => {

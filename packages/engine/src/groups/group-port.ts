@@ -100,8 +100,8 @@ export interface MessagesOfGroup {
   retryNow(offsets: readonly number[]): void
   /** Moves the next attempt of a failed message. @returns false if it does not wait any more */
   retryAt(offset: number, dueMs: number): boolean
-  /** Hands out messages that are dead, or that the group has passed. */
-  revive(offsets: readonly number[]): void
+  /** Hands out messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
+  revive(offsets: readonly number[], isAlone?: boolean): void
   /** Gives up the message of a queue's job that a child has failed, wherever it waits. */
   failByChild(offset: number): void
   /** Forgets dead messages. */

@@ -109,8 +109,11 @@ export interface JobsOfGroup {
   /** In place of {@link handleLeft}. @param key  that of the member */
   handleDone(ranges: readonly number[], run: WorkerRun, key?: number, results?: ReadonlyMap<number, JobResult>): void
   handleDead(offset: number, attempt: number, letterOffset: number): void
-  /** @returns when the delay of a parent ends that a child has killed; 0 for other jobs */
-  handleRevived(offset: number): number
+  /**
+   * @param isAlone  the call is for this one job. Then a parent dies of its dead children again, instead of waiting
+   * @returns when the delay of a parent ends that a child has killed; 0 for other jobs
+   */
+  handleRevived(offset: number, isAlone: boolean): number
   /** @returns whether this has ended a job */
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean
   /** The log says that the group is past these messages: those of one priority level, or all. */

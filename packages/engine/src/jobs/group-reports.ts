@@ -156,9 +156,10 @@ export class GroupReports implements JobsOfGroup {
     this.#step(this.#table.ofMessage(this.#name, offset), { type: 'die', attempt, letterOffset })
   }
 
-  handleRevived(offset: number): number {
+  handleRevived(offset: number, isAlone: boolean): number {
     const job = this.#table.ofMessage(this.#name, offset)
-    if (job) this.#step(job, { type: 'retry', childLetterOffset: this.#table.parents.childLetterOffsetOf(job.key) })
+    const childLetterOffset = job && !isAlone ? this.#table.parents.childLetterOffsetOf(job.key) : undefined
+    this.#step(job, { type: 'retry', childLetterOffset })
     return job?.wait?.onChildFailure === 'fail' && job.state === 'dead' && job.attempt === 0 ? job.wait.dueMs : 0
   }
 

@@ -258,6 +258,7 @@ export class ModelQueue implements QueueCalls {
     if (!leavesFlow && !this.#allows(action, row)) refuse('WRONG_JOB_STATE')
     const below = withChildren ? this.#descendantsOf(row) : []
     this.#change(action, row)
+    if (action === 'retry') row.retriedAfter = 0
     if (leavesFlow) this.#forget(row)
     for (const each of below) {
       this.#withdraw(each, 'withParent')

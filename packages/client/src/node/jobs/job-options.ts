@@ -65,6 +65,8 @@ export interface JobRequest {
   /** Null: the job waits for none. */
   readonly after: string[] | null
   readonly onChildFailure?: StoppingRule | undefined
+  readonly failsAtOnce?: true | undefined
+  readonly borrowed?: number[] | undefined
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
   readonly laterParent?: string | undefined
@@ -129,7 +131,11 @@ export function jobRequest(
   if (rule !== 'run' && options.after == null)
     refuse('after', undefined, 'the children, because onChildFailure is an option of their parent')
   const id = chosenJobId(given) ?? newJobId()
-  const after = options.after == null ? null : idsOf(options.after, commit)
+  const children = options.after == null ? null : listOf('after', options.after, 'an array of jobs or of their ids')
+  const after = children && idsOf(children, commit)
+  const borrowed = children?.flatMap((child, i) => (typeof child !== 'string' && child.isDuplicate ? i : []))
+  // A relayed or imported job may come from an older program, which must not raise the feature level.
+  const failsAtOnce = rule === 'fail' && after !== null && queue !== undefined && id !== chosenJobId(given)
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
@@ -140,6 +146,8 @@ export function jobRequest(
     keepMs,
     after,
     onChildFailure: after === null || rule === 'run' ? undefined : rule,
+    failsAtOnce: failsAtOnce || undefined,
+    borrowed: borrowed?.length ? borrowed : undefined,
     isUniqueWhileWaiting,
     sharesName: shares,
     laterParent: laterParentOf(given),
@@ -148,8 +156,7 @@ export function jobRequest(
   return { job, options }
 }
 
-function idsOf(after: Iterable<Job | string>, commit: JobCommit | undefined): string[] | null {
-  const jobs = listOf('after', after, 'an array of jobs or of their ids')
+function idsOf(jobs: readonly (Job | string)[], commit: JobCommit | undefined): string[] | null {
   if (jobs.length > JOB_AFTER_MAX)
     throw new GomqError(
       'LIMIT_EXCEEDED',

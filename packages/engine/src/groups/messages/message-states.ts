@@ -733,11 +733,11 @@ export class MessageStates {
   }
 
   /** Dead -> ready, as if the messages were new. */
-  revive(offsets: readonly number[]): void {
+  revive(offsets: readonly number[], isAlone = false): void {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
-      const dueMs = this.jobs.handleRevived(offset)
+      const dueMs = this.jobs.handleRevived(offset, isAlone)
       this.#port.roster.recordFirst([offset, offset + 1])
       if (dueMs > this.#port.context.delivery.nowMs) {
         this.#noteWait(offset, { reason: 'postponed', failures: 0, dueMs, ...NO_CRASHES })

@@ -194,8 +194,8 @@ export class JobMessages implements MessagesOfGroup {
     return this.#work!.messages.retryAt(offset, dueMs)
   }
 
-  revive(offsets: readonly number[]): void {
-    this.#work!.messages.revive(offsets)
+  revive(offsets: readonly number[], isAlone?: boolean): void {
+    this.#work!.messages.revive(offsets, isAlone)
     this.#groups.handOutLater(this.#work!)
   }
 

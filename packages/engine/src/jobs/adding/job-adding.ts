@@ -29,6 +29,7 @@ import {
 import type { Principal } from '../../access/principal.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
+import { tryFeatureLevel } from '../../feature-gate.js'
 import { filterRanges } from '../../flat-ranges.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
@@ -40,7 +41,7 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
-import type { JobParents } from '../flows/job-parents.js'
+import { EARLY_DEATH_LEVEL, type JobParents } from '../flows/job-parents.js'
 import type { JobSender } from '../follow-up-room.js'
 import type { JobRoom } from '../job-room.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
@@ -144,6 +145,8 @@ export class JobAdding {
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.onChildFailure))
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
+    if (given.some((each) => each.jobs?.failsAtOnce))
+      tryFeatureLevel(this.#context, EARLY_DEATH_LEVEL, 'a parent that fails at once', nowMs)
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)
@@ -286,7 +289,7 @@ export class JobAdding {
    */
   #add(
     given: JobBatch,
-    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure }: BatchJobs,
+    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed }: BatchJobs,
     { baseOffset, own }: { baseOffset: number; own: number[] },
     adding: Adding,
     nowMs: number,
@@ -314,7 +317,7 @@ export class JobAdding {
             after: after.map(keyOf),
             dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
             onChildFailure: onChildFailure ?? undefined,
-            borrowed: this.#borrowedAmong(after, keyOf),
+            borrowed: this.#borrowedAmong(after, new Set(borrowed), keyOf),
           }
         : undefined
       const { ownsMessages } = jobRulesOf(group)
@@ -354,9 +357,13 @@ export class JobAdding {
     return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
   }
 
-  /** The children that the parent names only by the ids of their duplicates; undefined: none. */
-  #borrowedAmong(after: readonly string[], keyOf: (id: string) => number): number[] | undefined {
-    const named = new Set<string | undefined>(after)
+  /** The children that the parent names only as duplicates; undefined: none. @param marked  indexes in `after` */
+  #borrowedAmong(
+    after: readonly string[],
+    marked: ReadonlySet<number>,
+    keyOf: (id: string) => number,
+  ): number[] | undefined {
+    const named = new Set<string | undefined>(after.filter((_, i) => !marked.has(i)))
     const borrowed = after.map(keyOf).filter((key) => key >= 0 && !named.has(this.#context.jobs.idOf(key)))
     return borrowed.length > 0 ? borrowed : undefined
   }

@@ -188,7 +188,7 @@ export class JobCommands {
     const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
-    else this.#hurry(chosen, messages, recordsOf(reply, result))
+    else this.#hurry(chosen, facts, messages, recordsOf(reply, result))
     this.#parts.groups.flush()
     if (flow.length > 0) return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
@@ -249,12 +249,12 @@ export class JobCommands {
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */
-  #hurry(chosen: readonly JobRow[], messages: MessagesOfGroup, records: readonly ControlRecord[]): void {
+  #hurry(chosen: readonly JobRow[], facts: Facts, messages: MessagesOfGroup, records: readonly ControlRecord[]): void {
     const { nowMs } = this.#context.delivery
     const offsetsAt = (wanted: Job['stage']) =>
       chosen.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
     const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
-    if (dead.length > 0) messages.revive(dead)
+    if (dead.length > 0) messages.revive(dead, facts.isNamed)
     if (waiting.length > 0) messages.retryNow(waiting)
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)

@@ -14,7 +14,7 @@ import type { Jobs } from '../../state/jobs/jobs.js'
 import type { JobRow, PassingEvent } from '../../state/jobs/transition.js'
 import { NO_ROW } from '../../state/producers/row-index.js'
 import type { Timed } from '../../timed.js'
-import type { JobParents } from '../flows/job-parents.js'
+import { EARLY_DEATH_LEVEL, type JobParents } from '../flows/job-parents.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobRoom } from '../job-room.js'
 import type { TableWatcher } from '../job-table.js'
@@ -377,8 +377,12 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   /** Only in a queue. Another group would hand the message out if it came to it after the job was forgotten. */
+  #failsAtOnce(group: string): boolean {
+    return jobRulesOf(group).ownsMessages && this.#context.queue.featureLevel >= EARLY_DEATH_LEVEL
+  }
+
   #failByChild({ key, kind, offset }: Job, nowMs: number): void {
-    if (!jobRulesOf(kind.group).ownsMessages) return
+    if (!this.#failsAtOnce(kind.group)) return
     const messages = this.#parts.groups.of(kind.group)
     const command = this.#context.jobs.withheld.get(key)
     const again = () => {
@@ -440,7 +444,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
     // Publishing starts the time to live, which must not run out before the job's delay.
-    const mayHurry = wait!.dueMs > nowMs && job.kind.ttlMs === 0 && jobRulesOf(job.kind.group).ownsMessages
+    const mayHurry = wait!.dueMs > nowMs && job.kind.ttlMs === 0 && this.#failsAtOnce(job.kind.group)
     const isDoomed = mayHurry && this.#parts.parents.isDoomed(job)
     jobs.step(job, { type: 'unblock', isDoomed })
     records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })

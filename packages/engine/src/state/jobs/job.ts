@@ -81,7 +81,7 @@ export interface JobStep {
   readonly attempt: number
   /**
    * For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. For a
-   * parent that is `queued` by a retry: the offset of the newest dead letter that its children had then.
+   * parent that is `queued` by a bulk retry: the offset of the newest dead letter that its children had then.
    */
   readonly detail: number
   /**

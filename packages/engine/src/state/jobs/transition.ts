@@ -46,7 +46,7 @@ export type PassingEvent =
 export type JobEvent =
   | PassingEvent
   | { readonly type: 'unblock'; readonly isDoomed?: boolean }
-  | { readonly type: 'retry'; readonly childLetterOffset?: number }
+  | { readonly type: 'retry'; readonly childLetterOffset?: number | undefined }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */

@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest'
 import { idOf, numberOf } from '../../support/job-bench.js'
-import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 /** Job 1 is dead, and its worker takes no other. */
-function withDeadJob(): QueueBench {
-  const bench = new QueueBench()
+function withDeadJob(bench = new QueueBench()): QueueBench {
   bench.work(1, { settings: {}, messages: 1 }, QUEUE)
   bench.add(queueJob(1))
   bench.settle(1, bench.takeHanded(1), 'dead', { reason: 'down' })
@@ -12,6 +11,11 @@ function withDeadJob(): QueueBench {
 }
 
 const statesOf = (bench: QueueBench, ...numbers: number[]) => numbers.map((number) => bench.get(number).job.state)
+
+function retryByFilter(bench: QueueBench, number: number): void {
+  const change = { ...ALL_JOBS, action: 'retry', ids: [idOf(number)] } as const
+  bench.ask(({ jobCommands }, reply) => jobCommands!.changeAll(OPERATOR, QUEUE, change, reply))
+}
 
 function restart(bench: QueueBench, snaps: boolean): void {
   if (snaps) bench.takeSnapshot()
@@ -37,7 +41,7 @@ test.each([false, true])(
       queueJob(4, { after: [3], onChildFailure: 'fail' }),
     )
     expect(statesOf(bench, 2, 3, 4)).toEqual(['queued', 'dead', 'dead'])
-    for (const number of [4, 3]) bench.change('retry', number)
+    for (const number of [4, 3]) retryByFilter(bench, number)
     restart(bench, snaps)
     bench.pass(120_000)
     expect(statesOf(bench, 3, 4)).toEqual(['blocked', 'blocked'])
@@ -59,10 +63,38 @@ test('a parent that is mended before its queue has come to it runs once', () => 
 test('a retried parent dies when its child dies again', () => {
   const bench = withDeadJob()
   bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
-  for (const number of [2, 1]) bench.change('retry', number)
+  for (const number of [2, 1]) retryByFilter(bench, number)
   bench.work(2, { settings: {} }, QUEUE)
   bench.settle(2, bench.takeHanded(2), 'dead', { reason: 'down' })
   expect(statesOf(bench, 1, 2)).toEqual(['dead', 'dead'])
+})
+
+test.each([1, 5_000])('a parent that is retried alone dies of its dead child again; delay: %i', (delay) => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail', delay }))
+  expect(bench.change('retry', 2)).toEqual([{ count: 1, next: null }])
+  expect(statesOf(bench, 2)).toEqual(['dead'])
+  for (const number of [1, 2]) bench.change('retry', number)
+  bench.pass(5_000)
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(workOff(bench)).toEqual([1, 2])
+})
+
+test.each([
+  ['broker', 7, true],
+  ['client', 8, false],
+])('with an older %s the level stays, and a parent frees its name but dies when dequeued', (_, level, failsAtOnce) => {
+  const bench = withDeadJob(new QueueBench({ readableLevel: () => ({ level, reason: 'b2 is older' }) }))
+  const parent = { after: [1], onChildFailure: 'fail', failsAtOnce } as const
+  bench.add(queueJob(2, { ...parent, name: 'import' }), queueJob(3, { ...parent, delay: 5_000 }))
+  bench.add(queueJob(4, { name: 'import' }))
+  bench.pass(100)
+  expect(statesOf(bench, 2, 3)).toEqual(['queued', 'delayed'])
+  bench.work(2, { settings: {} }, QUEUE)
+  bench.pass(5_000)
+  expect(workOff(bench)).toEqual([4])
+  expect(statesOf(bench, 2, 3)).toEqual(['dead', 'dead'])
+  expect(bench.state.featureLevel).toBe(7)
 })
 
 test('a dead parent that gets a new time dies again', () => {
