@@ -455,7 +455,7 @@ test('no queue of a narrow overview moves under the pointer when one gets into t
   await see(page, '2 queues need attention.')
   expect(await last.boundingBox()).toEqual(place)
   await page.mouse.move(0, 0)
-  await expect.poll(async () => (await page.locator('.held').boundingBox())!.height).toBeGreaterThan(50)
+  await expect.poll(async () => (await last.boundingBox())!.y).toBeGreaterThan(place!.y + 50)
 })
 
 test('the buttons of a wait resume a tenant, raise its limit and run the retries', async () => {

@@ -32,31 +32,31 @@ export function OverviewPage(): JSX.Element {
   const { publishes, diskLastsSec } = health.answer ?? {}
   const needs = known.answer && withHeldQueues(known.answer, queues)
   const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
-  // Alerts that come and go must not move the queues below them while the mouse points at one.
+  // Alerts that come and go, and lines that wrap, must not move the queues while the mouse points at one.
   const cards = useRef<HTMLDivElement>(null)
   const [heldPx, setHeldPx] = useState<number>()
   return (
     <>
       <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows)}</Heading>
       <Failure error={health.error ?? known.error ?? rows.error ?? groups.error} />
-      {health.answer !== undefined && !health.isOld && publishes === undefined && (
-        <p class="sub">
-          {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
-          <a href={pageUrl('topics', '#')}>Watch or publish</a>
-          {diskLastsSec !== undefined && (
-            <>
-              {' · '}
-              {lastsText(diskLastsSec)} <a href={pageUrl('disk')}>What fills it</a>
-            </>
-          )}
-        </p>
-      )}
-      <ArchiveLine />
       <div
         ref={cards}
         class="held"
         style={{ height: heldPx === undefined || queues.length === 0 ? 'auto' : `${heldPx}px` }}
       >
+        {health.answer !== undefined && !health.isOld && publishes === undefined && (
+          <p class="sub">
+            {flowText(recent?.series.publishedPerSec.at(-1), recent?.series.deliveredPerSec.at(-1))}{' '}
+            <a href={pageUrl('topics', '#')}>Watch or publish</a>
+            {diskLastsSec !== undefined && (
+              <>
+                {' · '}
+                {lastsText(diskLastsSec)} <a href={pageUrl('disk')}>What fills it</a>
+              </>
+            )}
+          </p>
+        )}
+        <ArchiveLine />
         <TroubleCards troubles={needs?.troubles ?? []} />
       </div>
       <RefusedMessages />
