@@ -2,7 +2,7 @@ import { type GomqClient, type Queue, type QueueEventsOptions, type QueueJob, co
 import { admin } from '@gomq/client/admin'
 import { expect } from 'vitest'
 import type { BrokerProcess } from '../processes/broker-process.js'
-import { soonAfter, stopHoursLater } from './one-of-everything.js'
+import { soonAfter } from './one-of-everything.js'
 import { echo, echoOf, HOUR_MS, jobsOf } from './queue-jobs.js'
 import { describeQueues, HALVES, type LeftQueues, leaveHalves } from './queue-uses.js'
 
@@ -104,7 +104,6 @@ export async function expectQueueCalls(broker: BrokerProcess, left: LeftQueues):
   }
 
   await broker.stop()
-  await stopHoursLater(broker)
   await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + QUOTA.perMs + HOUR_MS }) })
   for (const half of HALVES) {
     for (const name of Object.keys(LIMITED)) await jobs(`${half}/${name}`)[2]!.result()
