@@ -85,6 +85,12 @@ const LOG: readonly Uint8Array[] = [
     wait: { after: [7], dueMs: 1, onChildFailure: 'wait' },
   }),
   control(sample('flowEnded')),
+  control({
+    ...sample('jobsAdded'),
+    offset: 950,
+    ids: ['d'.repeat(24)],
+    wait: { after: [7, 8], dueMs: 1, borrowed: [8] },
+  }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)
