@@ -19,10 +19,18 @@ export async function checkThorough(
   const end = log.sealedSegments.findLast(({ endOffset }) => endOffset <= rules.cleanableTo)?.endOffset ?? 0
   const before = twin.present
   const removable = retention.removable(before, rules, end)
+  const { valueRemovals } = log.tombstones.holds
   await turn()
   const records = new Map(retention.records.map((record) => [record.offset, record]))
-  for (const offset of removable)
-    if (retention.isCompacted(records.get(offset)!, rules)) expect(twin.isGone(offset), `${offset} is gone`).toBe(true)
+  for (const offset of removable) {
+    const record = records.get(offset)!
+    if (!retention.isCompacted(record, rules)) continue
+    // A tombstone's time counts from the removal of older values. `cleaner-twin` checks these times.
+    const [, sinceMs] = valueRemovals.findLast(([from]) => from <= offset) ?? [0, 0]
+    const heldToMs = (sinceMs ?? rules.nowMs) + retention.policyOf(record.topic, rules)!.policy.tombstoneMs
+    const isHeld = record.isTombstone && !retention.isOver(record, rules) && rules.nowMs < heldToMs
+    if (!isHeld) expect(twin.isGone(offset), `${offset} is gone`).toBe(true)
+  }
   // The next cleaning removes the segments that compaction has emptied.
   await turn()
   const found = await machine.contents(log.highWatermark)
