@@ -91,3 +91,22 @@ test.for(CASES)(
       expect((await readAll(broker.url, topic)).sort(), topic).toEqual(numbers.toSorted())
   },
 )
+
+test('a checkpoint waits for room on a full disk, and uses no attempt', async (context) => {
+  const mounted = SmallDisk.mount(DISK_MIB)
+  using disk = typeof mounted === 'string' ? context.skip(mounted) : mounted
+  await using broker = await BrokerProcess.start({
+    dataDirectory: join(disk.path, 'data'),
+    args: ['--segment-bytes', '1MiB'],
+  })
+  await using mq = await connect(broker.url)
+  const queue = mq.queue<string, string>('imports', { maxAttempts: 1 })
+  const refusal = () => mq.publish('probes', 'x'.repeat(100_000), { timeoutMs: 1_000 }).catch(({ code }) => code)
+  queue.work(async (job) => {
+    disk.occupy()
+    await until('the disk is full', async () => (await refusal()) === 'DISK_FULL')
+    await Promise.all([job.update({ value: 'saved' }), refusal().then(() => disk.release())])
+    return job.value
+  })
+  expect(await (await queue.add('sent')).result()).toBe('saved')
+})

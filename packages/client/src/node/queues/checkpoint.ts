@@ -4,7 +4,7 @@ import { asArriving } from '../../session/value-codec.js'
 import { warnOfLoss } from '../options/option-rules.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
 import { InvalidValueError } from '../typed/typed-message.js'
-import { fieldOf, mergePayload, typeOf } from './payload-merge.js'
+import { fieldOf, isPartOf, mergePayload, typeOf } from './payload-merge.js'
 
 const WAY_OUT = 'nothing was saved; keep the checkpoint in a field that the schema does not convert'
 
@@ -79,7 +79,7 @@ function* attempt(
   const next = onWire(result)
   const warnings: string[] = []
   let afterNext: unknown
-  for (const path of differences(wanted, next, [])) {
+  for (const path of differences(wanted, next, stored, [])) {
     const at = (value: unknown) => path.reduce(fieldOf, value)
     const areSame = (one: unknown, other: unknown) => isDeepStrictEqual(at(one), at(other))
     // The handler has left the field alone, and the schema derives it from others.
@@ -88,7 +88,8 @@ function* attempt(
     const problem = `the schema of '${queue}' ${verb} ${pathText('value', path)}, so a job does not get back what job.update was given`
     const isGiven = areSame(payload, wanted)
     // Programs of 0.7.0 give a field in the form of the schema's input, or one that the schema only tidies up.
-    const isInput = typeOf(at(wanted)) !== typeOf(at(next)) || areSame(wanted, stored)
+    const isInput =
+      typeOf(at(wanted)) !== typeOf(at(next)) || areSame(wanted, stored) || isPartOf(at(wanted), at(stored))
     const isIgnored = at(stored) === undefined && at(next) !== undefined && areSame(next, seen)
     let isHarmless = isGiven && !isIgnored && isInput
     if (isGiven && !isIgnored && !isInput) {
@@ -111,12 +112,18 @@ function withField(value: unknown, [name, ...rest]: Path, field: unknown): unkno
   return Object.assign(Array.isArray(value) ? [] : {}, value, { [name]: withField(fieldOf(value, name), rest, field) })
 }
 
-/** The paths at which `got` lacks what `wanted` has. It may have more fields, such as defaults. */
-function* differences(wanted: unknown, got: unknown, path: Path): Generator<Path> {
+/**
+ * The paths at which `got` lacks what `wanted` has. It may have more fields, such as defaults. A list of stored items
+ * counts as one field.
+ */
+function* differences(wanted: unknown, got: unknown, stored: unknown, path: Path): Generator<Path> {
   if (isDeepStrictEqual(wanted, got)) return
-  if (Array.isArray(wanted) && Array.isArray(got) && wanted.length === got.length)
-    for (const [i, item] of wanted.entries()) yield* differences(item, got[i], [...path, i])
-  else if (typeOf(wanted) === 'Object' && typeOf(got) === 'Object')
-    for (const [name, field] of Object.entries(wanted!)) yield* differences(field, fieldOf(got, name), [...path, name])
+  const inside = (name: string | number) => [
+    ...differences(fieldOf(wanted, name), fieldOf(got, name), fieldOf(stored, name), [...path, name]),
+  ]
+  if (Array.isArray(wanted) && Array.isArray(got) && wanted.length === got.length) {
+    const paths = [...wanted.keys()].flatMap(inside)
+    yield* paths.length > 0 && isPartOf(wanted, stored) ? [path] : paths
+  } else if (typeOf(wanted) === 'Object' && typeOf(got) === 'Object') yield* Object.keys(wanted!).flatMap(inside)
   else yield path
 }

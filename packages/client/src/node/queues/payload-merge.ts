@@ -33,6 +33,13 @@ export function fieldOf(value: unknown, name: string | number): unknown {
   return typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? value[name as never] : undefined
 }
 
+/** Whether both are arrays, and `whole` has every item of `part`. */
+export function isPartOf(part: unknown, whole: unknown): boolean {
+  if (!Array.isArray(part) || !Array.isArray(whole)) return false
+  const items = new Set(whole.map(textOf))
+  return part.every((item) => items.has(textOf(item)))
+}
+
 /** For each wanted item the index of the seen one that it comes from, or -1. Items may be added, removed or moved. */
 function originsOf(seen: readonly unknown[], wanted: readonly unknown[]): number[] {
   const isSameLength = seen.length === wanted.length

@@ -106,6 +106,8 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
 
 test.for<[string, z.ZodType, unknown, unknown]>([
   ['[1].amount', items, [a, b], [seenA, { amount: 150 }]],
+  ['[1]', z.array(cents), [1, 2, 3], [100, 3]],
+  ['cursor', z.object({}).transform(() => ({ cursor: null })), {}, { cursor: 'a' }],
   ['left', z.object({ left: z.number().transform((n) => Math.floor(n / 100)) }), { left: 500 }, { left: 4 }],
   ['path', z.object({ path: z.string().transform((path) => `in/${path}`) }), { path: 'a' }, { path: 'in/b' }],
   ['at', z.object({ at: z.string().transform((at) => new Date(at)) }), { at: '2026-01-01' }, { at: new Date(0) }],
@@ -122,6 +124,7 @@ test.for<[string, z.ZodType, unknown, unknown]>([
 
 test.for<[string, z.ZodType, object, object]>([
   ['converts value.euros', z.object({ euros: cents }), { euros: 12.5 }, { euros: 12.5 }],
+  ['converts value.open', z.object({ open: z.array(cents) }), { open: [1, 2, 3] }, { open: [2, 3] }],
   ['converts value.page', z.object({ page: z.string().transform(Number) }), { page: '1' }, { page: '2' }],
   ['converts value.name', z.object({ name: z.string().trim() }), { name: 'a' }, { name: ' b' }],
   [
