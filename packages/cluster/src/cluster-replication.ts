@@ -11,6 +11,7 @@ import { bootstrapCluster, type ClusterBootstrap } from './cluster-bootstrap.js'
 import { type ClusterRecovery, recoverCluster } from './cluster-recovery.js'
 import { statusOf } from './cluster-status.js'
 import type { BrokerAddresses } from './cluster-view.js'
+import { CompactionReports } from './compaction-reports.js'
 import type { Coordinator } from './coordinator.js'
 import { CoordinatorRounds } from './coordinator-rounds.js'
 import { answerFetch, copySources, type WatchedLog } from './copy-fetch.js'
@@ -81,6 +82,7 @@ export class ClusterReplication implements Replication {
   readonly #options: ClusterReplicationOptions
   readonly #changes: LogChanges
   readonly #sending: SnapshotSending
+  readonly #compaction: CompactionReports
   readonly #links: Map<LinkId, Link> = new Map()
   /** For each link that is still being opened, the function that cancels the attempt. */
   readonly #opening: Map<LinkId, () => void> = new Map()
@@ -100,6 +102,7 @@ export class ClusterReplication implements Replication {
     this.#options = options
     this.#changes = new LogChanges(options.log, options.snapshots, options.handler)
     this.#sending = new SnapshotSending(options.snapshots)
+    this.#compaction = new CompactionReports(options.log, (link, message) => this.#links.get(link)?.send(message))
   }
 
   get role(): ReplicaRole {
@@ -299,6 +302,7 @@ export class ClusterReplication implements Replication {
     const { health } = this.#options
     if (health !== undefined) this.#input((replica, nowMs) => replica.handleCondition(health.condition, nowMs))
     this.#input((replica, nowMs) => replica.handleTick(nowMs, outageOf(this.#outageFacts, nowMs)))
+    this.#input((replica) => this.#compaction.handleTick(replica))
   }
 
   #nowMs(): number {
@@ -453,9 +457,11 @@ export class ClusterReplication implements Replication {
     )
   }
 
-  /** Adds to a confirmation what the leader should know of this broker's scrubs and disk. */
+  /** Adds to a confirmation what the leader should know of this broker's scrubs, compaction and disk. */
   #withReports(message: ReplicaMessage): ReplicaMessage {
     if (message.kind !== 'synced') return message
+    const { compaction } = this.#options.log
+    if (compaction !== undefined) message = { ...message, compactedTo: compaction.compactedTo }
     const scrubbedTo = this.#options.scrubbedTo?.() ?? 0
     const { waitMs = 0, fault } = this.#options.health?.condition ?? {}
     if (waitMs > 0 || fault !== undefined) return { ...message, scrubbedTo, disk: { waitMs, fault } }
@@ -499,7 +505,11 @@ export class ClusterReplication implements Replication {
           if (isFilling) return link.close()
           return this.#await(answerFetch(link, message, { clusterUuid, storeId: log.storeId }, health))
         }
-        if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
+        if (message.kind === 'compacted') return this.#options.log.compaction?.handleClusterCompacted(message.offset)
+        if (message.kind === 'synced') {
+          this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
+          this.#compaction.handleReport(id, message.compactedTo)
+        }
         this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))
       },
       handleProgress: () => this.#input((replica, nowMs) => replica.handleProgress(id, nowMs)),
@@ -507,6 +517,7 @@ export class ClusterReplication implements Replication {
       handleClosed: () => {
         this.#links.delete(id)
         this.#scrubbedTo.delete(id)
+        this.#compaction.handleClosed(id)
         this.#input((replica, nowMs) => replica.handleLinkClosed(id, nowMs))
       },
     }

@@ -12,6 +12,7 @@ import {
   readU32,
   writeU32,
 } from '@gomq/protocol'
+import type { DiskCondition } from './core/disk-condition.js'
 import type { Outage, ReplicaMessage } from './messages.js'
 import type { EpochStart } from './replica-log.js'
 
@@ -38,6 +39,7 @@ const TYPE = {
   handover: 13,
   fetch: 14,
   fetched: 15,
+  compacted: 16,
 } as const satisfies Record<ReplicaMessage['kind'], number>
 
 /**
@@ -126,8 +128,11 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         kind: 'synced',
         offset: fields.offset('offset'),
         ...(!fields.isDone && { scrubbedTo: fields.number('scrub') }),
-        ...(!fields.isDone && { disk: { waitMs: fields.number('wait'), fault: fields.text('fault') || undefined } }),
+        ...(!fields.isDone && fields.disk()),
+        ...(!fields.isDone && { compactedTo: fields.offset('compacted offset') }),
       }
+    case TYPE.compacted:
+      return { kind: 'compacted', offset: fields.offset('offset') }
     case TYPE.fetch:
       return {
         kind: 'fetch',
@@ -176,15 +181,14 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
     case 'cleaned':
       return [message.endOffset, flat(message.epochStarts)]
     case 'reset':
+    case 'compacted':
       return [message.offset]
     case 'fetch':
       return [message.clusterUuid, message.storeId, message.from, message.bytesMax]
     case 'fetched':
       return [message.nextOffset, message.tombstonesTo]
     case 'synced':
-      if (message.disk !== undefined)
-        return [message.offset, message.scrubbedTo ?? 0, message.disk.waitMs, message.disk.fault ?? '']
-      return message.scrubbedTo === undefined ? [message.offset] : [message.offset, message.scrubbedTo]
+      return syncedFields(message)
     case 'chunk':
     case 'cleanedBatches':
     case 'cleanedEnd':
@@ -196,6 +200,12 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
 function bodyOf(message: ReplicaMessage): readonly Uint8Array[] {
   if ('batches' in message) return message.batches
   return message.kind === 'chunk' ? [message.bytes] : []
+}
+
+function syncedFields({ offset, scrubbedTo, disk, compactedTo }: ReplicaMessage & { kind: 'synced' }): unknown[] {
+  const fields = [offset, scrubbedTo ?? 0, disk?.waitMs ?? 0, disk?.fault ?? '']
+  if (compactedTo !== undefined) return [...fields, compactedTo]
+  return disk === undefined ? fields.slice(0, scrubbedTo === undefined ? 1 : 2) : fields
 }
 
 function outageFields(outage: Outage | undefined): unknown[] {
@@ -255,6 +265,11 @@ class Fields {
 
   outage(): Outage {
     return { publishes: this.number('outage') === 1 ? 'refused' : 'waiting', reason: this.text('reason') }
+  }
+
+  disk(): { disk?: DiskCondition } {
+    const disk = { waitMs: this.number('wait'), fault: this.text('fault') || undefined }
+    return disk.waitMs > 0 || disk.fault !== undefined ? { disk } : {}
   }
 
   get isDone(): boolean {

@@ -57,6 +57,13 @@ export interface ReplicaLog {
   readonly snapshotNeededFrom: Offset
   /** Compaction has removed tombstones below `to`; none by default. `version` changes with each removal. */
   readonly removedTombstones?: { readonly to: Offset; readonly version: number }
+  /** Without it, other brokers do not wait for this log's compaction. */
+  readonly compaction?: {
+    /** Records below this offset have lost their older values. */
+    readonly compactedTo: Offset
+    /** Reports the lowest such offset of all in-sync copies; undefined if there is no news. */
+    handleClusterCompacted(to: Offset | undefined): void
+  }
   /** Appends a batch of the leader unchanged. It must follow the last one without a gap. */
   append(batch: Uint8Array): void
   /** The offset can only rise, up to `syncedOffset`. */

@@ -167,6 +167,7 @@ export class LogCleaner implements Cleaner {
     }
     if (rules.isScrub) while (await this.#compact(turn));
     else if (turn.rewrittenBytes < budgetBytes) await this.#compact(turn)
+    turn.tombstones.handleCompacted(await this.#work.compacted({ segments: committedSegments(log) }))
     return { ...turn.result, damages: await this.#work.damages() }
   }
 

@@ -1,4 +1,4 @@
-import { invariant, type Offset, tableStartOf } from '@gomq/protocol'
+import { encodeUtf8, invariant, type Offset, tableStartOf } from '@gomq/protocol'
 import { COMPACTION_KEY_BYTES_LIMIT } from '../limits.js'
 import type { CleanedSegment } from '../segment/cleaned-segment-writer.js'
 import { folderOfSegment, removeSegments, type SegmentView, segmentFromName } from '../segment/segment.js'
@@ -12,7 +12,7 @@ import { examineSegment, type Living, rewriteSegments } from './rewriting.js'
 import { type CleaningRules, RuleBook, type SurveyRules } from './rules.js'
 import { SegmentDigest } from './segment-digest.js'
 import { SegmentLedger } from './segment-ledger.js'
-import type { TombstoneHolds } from './tombstone-history.js'
+import type { Compacted, TombstoneHolds } from './tombstone-history.js'
 
 /**
  * The batches after the last sealed and committed segment. {@link CleaningWork} cannot read them from files, so the log
@@ -100,6 +100,8 @@ export interface CleaningWork {
    * @param request.isWhole  whether all segments were compacted
    */
   endCompaction(request: { readonly isWhole: boolean }): Promise<void>
+  /** How far the segments need no compaction; undefined if no policy compacts. */
+  compacted(request: { readonly segments: readonly SegmentView[] }): Promise<Compacted | undefined>
   /** The damaged segments that any call has found so far, as long as they are still in the log. */
   damages(): Promise<readonly SegmentDamage[]>
   /** Removes a cleaned segment that the log did not accept, so that the next start does not use the file. */
@@ -209,8 +211,7 @@ export class LocalCleaningWork implements CleaningWork {
     for (const segment of this.#sound(segments).reverse()) {
       if (book.erasedWithin(segment.baseOffset, segment.endOffset) === 0) continue
       const end = await this.#damaged.until(async () => {
-        const rules = [...(await this.#ledger.totals(segment, book)).keys()]
-        if (!rules.some((rule) => book.isCompacted(rule))) return undefined
+        if (!(await this.#hasCompactedTopic(segment))) return undefined
         return BatchReader.over(this.#context, segment, (reader) => erasedKeysEnd(reader, book))
       })
       if (end !== undefined) return end
@@ -277,6 +278,21 @@ export class LocalCleaningWork implements CleaningWork {
     this.#compactedTo = pass.to
     this.#nextTombstoneMs = pass.nextTombstoneMs
     this.#hasLeftovers ||= pass.hasLeftovers
+  }
+
+  async compacted({ segments }: Parameters<CleaningWork['compacted']>[0]): Promise<Compacted | undefined> {
+    if (!this.#book.rules.some(({ policy }) => policy.isCompacted)) return undefined
+    let to = this.#compactedTo
+    // No pass runs for segments without compacted topics, but other brokers may have tombstones in their range.
+    for (const segment of this.#sound(segments).filter(({ endOffset }) => endOffset > to)) {
+      if (await this.#damaged.until(() => this.#hasCompactedTopic(segment))) break
+      to = segment.endOffset
+    }
+    return [to, this.#context.crc32(encodeUtf8(this.#compactedFilters))]
+  }
+
+  async #hasCompactedTopic(segment: SegmentView): Promise<boolean> {
+    return [...(await this.#ledger.totals(segment, this.#book)).keys()].some((rule) => this.#book.isCompacted(rule))
   }
 
   async damages(): Promise<readonly SegmentDamage[]> {

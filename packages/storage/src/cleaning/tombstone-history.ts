@@ -7,8 +7,15 @@ import { VALUE_REMOVALS_MAX } from '../limits.js'
  */
 export type ValueRemoval = readonly [from: Offset, atMs: number | null]
 
+/** Records below `to` have lost their older values, under the policy filters with this checksum. */
+export type Compacted = readonly [to: Offset, filtersCrc: number]
+
 /** A {@link TombstoneHistory} as the checkpoint stores it. */
-export type StoredTombstones = readonly [removedTo: Offset, valueRemovals: readonly ValueRemoval[]]
+export type StoredTombstones = readonly [
+  removedTo: Offset,
+  valueRemovals: readonly ValueRemoval[],
+  compacted?: Compacted,
+]
 
 /** What keeps tombstones in a compaction pass, besides their age. */
 export interface TombstoneHolds {
@@ -30,16 +37,27 @@ export interface RemovedTombstones {
 export class TombstoneHistory {
   #removed: RemovedTombstones
   #valueRemovals: readonly ValueRemoval[]
+  #compacted: Compacted | undefined
+  /** How far all in-sync copies were compacted at the last report. */
+  #clusterTo: Offset
+  #isInCluster = false
   #copiedFrom = Number.POSITIVE_INFINITY
   #copiedBeforeTurnFrom = Number.POSITIVE_INFINITY
 
-  constructor([to, valueRemovals]: StoredTombstones = [0 as Offset, []]) {
+  constructor([to, valueRemovals, compacted]: StoredTombstones = [0 as Offset, []]) {
     this.#removed = { to, version: 0 }
     this.#valueRemovals = valueRemovals
+    this.#compacted = compacted
+    // In a cluster, the entry without a time is at or below the last report.
+    this.#clusterTo = valueRemovals.find(([, atMs]) => atMs === null)?.[0] ?? (0 as Offset)
   }
 
   get stored(): StoredTombstones {
-    return [this.#removed.to, this.#valueRemovals]
+    const removals = [this.#removed.to, this.#valueRemovals] as const
+    return this.#compacted === undefined ? removals : [...removals, this.#compacted]
+  }
+  get compactedTo(): Offset {
+    return this.#compacted?.[0] ?? (0 as Offset)
   }
   get removed(): RemovedTombstones {
     return this.#removed
@@ -56,6 +74,23 @@ export class TombstoneHistory {
     this.#valueRemovals = dated.length > VALUE_REMOVALS_MAX ? withClosestMerged(dated, nowMs) : dated
     this.#copiedBeforeTurnFrom = this.#copiedFrom
     this.#copiedFrom = Number.POSITIVE_INFINITY
+    if (this.#isInCluster) this.handleValuesRemoved(this.#clusterTo)
+  }
+
+  /** Called when a turn ends. A restarted cleaner begins at 0 again, so only other filters lower the offset. */
+  handleCompacted(compacted: Compacted | undefined): void {
+    if (compacted === undefined || compacted[1] !== this.#compacted?.[1] || compacted[0] > this.compactedTo)
+      this.#compacted = compacted
+  }
+
+  /**
+   * Another broker may still serve values that records from `to` on have replaced. Their removal lasts until a higher
+   * offset is reported. Without an offset, the last report stays in force.
+   */
+  handleClusterCompacted(to: Offset = this.#clusterTo): void {
+    this.#isInCluster = true
+    this.#clusterTo = to
+    this.handleValuesRemoved(to)
   }
 
   /** Called before values are removed that records from `from` on have replaced. */

@@ -123,6 +123,7 @@ class CleaningThread {
       examine: call('examine'),
       compact: call('compact'),
       endCompaction: call('endCompaction'),
+      compacted: call('compacted'),
       damages: call('damages'),
       discard: call('discard'),
     }

@@ -1,5 +1,5 @@
 import type { Offset } from '@gomq/protocol'
-import type { RemovedTombstones } from '../cleaning/tombstone-history.js'
+import type { RemovedTombstones, TombstoneHistory } from '../cleaning/tombstone-history.js'
 import type { EpochStart } from '../format/epoch-start.js'
 import type { Log } from '../log.js'
 import { CleanedStretch, type StretchRange } from './cleaned-stretch.js'
@@ -23,6 +23,7 @@ export interface ReplicatedLog {
    */
   readonly snapshotNeededFrom: Offset
   readonly removedTombstones?: RemovedTombstones
+  readonly compaction?: Pick<TombstoneHistory, 'compactedTo' | 'handleClusterCompacted'>
   /**
    * Appends a batch from a leader, see `Log.append`. The caller has verified both checksums. The log replaces the
    * synced offset in the header by its own. The batch is not copied, because the rest of its buffer consists of batches
@@ -80,6 +81,9 @@ export function replicaLog(log: Log): ReplicatedLog {
     },
     get removedTombstones() {
       return log.tombstones.removed
+    },
+    get compaction() {
+      return log.tombstones
     },
     append: (batch) => log.append(batch, true, true),
     setHighWatermark: (offset) => log.setHighWatermark(offset),

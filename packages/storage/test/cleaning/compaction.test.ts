@@ -116,12 +116,42 @@ describe('an old tombstone', () => {
     expect((await start(started.disk)).log.tombstones.removed.to).toBe(2)
   })
 
+  test('stays for its time after the last broker has removed its value, also over a restart', async () => {
+    const first = await withoutValue()
+    replicaLog(first.log).compaction!.handleClusterCompacted(offset(1))
+    for (const nowMs of [200_000, 300_000]) expect(await scrub(first, 2, { nowMs })).toEqual([1])
+    await first.log.close()
+    const second = await start(first.disk)
+    second.log.tombstones.handleClusterCompacted()
+    for (const nowMs of [400_000, 500_000]) expect(await scrub(second, 2, { nowMs })).toEqual([1])
+    second.log.tombstones.handleClusterCompacted(offset(2))
+    for (const nowMs of [600_000, 604_999]) expect(await scrub(second, 2, { nowMs })).toEqual([1])
+    await second.log.close()
+    const third = await start(first.disk)
+    third.log.tombstones.handleClusterCompacted()
+    expect(await scrub(third, 2, { nowMs: 605_000 })).toEqual([])
+  })
+
   test('stays while another broker copies the log below it', async () => {
     const started = await withoutValue()
     await replicaLog(started.log).readForMember(offset(0), 1)
     expect(await scrub(started, 2)).toEqual([1])
     expect(await scrub(started, 2)).toEqual([])
   })
+})
+
+test('a log knows how far it is compacted, over a restart, until other topics are compacted', async () => {
+  const first = await start()
+  await first.put([{ key: 'ann' }, ...OTHERS])
+  await scrub(first, 1)
+  await first.log.close()
+  const { disk, log, rules } = await start(first.disk)
+  const withoutPass = async (filter: string) => {
+    await createCleaner({ fs: disk.mount(), crc32 }).clean(log, rules({ filter, isCompacted: true }), 0)
+    return log.tombstones.compactedTo
+  }
+  const end = log.sealedSegments.at(-1)!.endOffset
+  expect([await withoutPass('a'), await withoutPass('#'), await withoutPass('unused')]).toEqual([end, 0, end])
 })
 
 test('an erased message takes the older values of its key along, and counts as a removed tombstone', async () => {
