@@ -578,6 +578,11 @@ export class Listing {
     return this.#context.state.isDead(topic, batch)
   }
 
+  /** Positions of the tombstones that readers still get from an expired batch; undefined if it has not expired. */
+  lastingIn(batch: Uint8Array, nowMs: number): ReadonlySet<number> | undefined {
+    return this.#context.delivery.lasting.in(batch, nowMs)
+  }
+
   /** Whether the topic was deleted after this batch was stored. If so, not even groups get the batch again. */
   isDeleted(topic: string, batch: Uint8Array): boolean {
     return this.#context.state.isDeleted(topic, batch)

@@ -6,7 +6,6 @@ import {
   compressionOf,
   hasHoles,
   isControl,
-  isExpired,
   nextOffsetOf,
   type Offset,
   OffsetRanges,
@@ -29,6 +28,7 @@ import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
 import type { Turns } from '../turns.js'
 import { Holds } from './holds.js'
+import { LastingTombstones } from './lasting-tombstones.js'
 import { OffsetSkipper } from './offset-skipper.js'
 import type { ReadableBatches } from './readable-batches.js'
 import { RetainedSearches } from './retained-searches.js'
@@ -57,6 +57,7 @@ export class Delivery {
   readonly #outbox: Outbox
   readonly #authorizer: Authorizer
   readonly #turns: Turns
+  readonly lasting: LastingTombstones
   readonly #state: CommittedState
   readonly #readable: ReadableBatches | undefined
   readonly #offsetSkipper: OffsetSkipper
@@ -89,6 +90,7 @@ export class Delivery {
     this.#authorizer = init.authorizer
     this.#turns = init.turns
     this.#state = init.state
+    this.lasting = new LastingTombstones(init.state, init.readable)
     this.searches = new RetainedSearches(init.turns, init.state.retained)
     this.holds = new Holds(init.outbox)
     this.#readable = init.readable
@@ -291,7 +293,8 @@ export class Delivery {
    * @returns whether all of them were delivered, so that the position is after the batch
    */
   #deliver(subscription: Subscription, batch: Uint8Array): boolean {
-    if (isExpired(batch, this.nowMs) || this.#isReplaced(subscription, batch)) {
+    const lasting = this.lasting.in(batch, this.nowMs)
+    if (lasting?.size === 0 || this.#isReplaced(subscription, batch)) {
       this.#offsetSkipper.skipBatch(subscription, batch)
       return true
     }
@@ -301,7 +304,8 @@ export class Delivery {
     const end = base + recordCountOf(batch)
     const redelivers = base < subscription.resumeAt
     let from = Math.max(base, subscription.position)
-    const hidden = hiddenLetters(this.#authorizer, subscription.connection.identity, batch)
+    const denied = hiddenLetters(this.#authorizer, subscription.connection.identity, batch)
+    const hidden = lasting === undefined ? denied : (at: number) => !lasting.has(at) || denied?.(at) === true
     batch = this.#readableFor(subscription, batch)
     const isCompressed = compressionOf(batch) !== Compression.NONE
     const isWhole = !redelivers && !isSparse && from === base && subscription.earlyAcks.isEmpty
@@ -388,7 +392,7 @@ export class Delivery {
     return present
   }
 
-  /** Takes the dead letters of denied messages out of ranges of offsets. They need no acknowledgement. */
+  /** Takes expired messages and denied dead letters out of ranges of offsets. They need no acknowledgement. */
   #withoutHidden(subscription: Subscription, base: number, ranges: number[], isHidden: HiddenRecords): number[] {
     const shown = new OffsetRanges()
     for (const offset of offsetsOf(ranges))

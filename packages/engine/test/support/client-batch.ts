@@ -37,7 +37,7 @@ export function batchOf(topic: string, values: readonly string[], shape: BatchSh
     builder.append({
       timestampDeltaMs: 0,
       key: keys?.[i] ?? null,
-      value: value.padEnd(width),
+      value: value === '' ? '' : value.padEnd(width),
       headers: shape.headers ?? null,
     })
   const batch = builder.finish(

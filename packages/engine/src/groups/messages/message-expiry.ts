@@ -1,4 +1,4 @@
-import { baseOffsetOf, isExpired, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { Roster } from '../holders/roster.js'
@@ -46,8 +46,16 @@ export class MessageExpiry {
     )
   }
 
-  /** An absent member may have got the messages before their time to live ended. */
+  /** Positions of the tombstones that the group still gets from an expired batch; undefined if it has not expired. */
+  lastingIn(batch: Uint8Array, nowMs: number): ReadonlySet<number> | undefined {
+    const lasting = this.#port.context.delivery.lasting.in(batch, nowMs)
+    // An absent member may have got the messages before their time to live ended.
+    return lasting === undefined || this.#port.absent.isUnsure(nowMs) ? undefined : lasting
+  }
+
+  /** A job expires even if it has a key and no payload. */
   #hasExpired(batch: Uint8Array, nowMs: number): boolean {
-    return isExpired(batch, nowMs) && !this.#port.absent.isUnsure(nowMs)
+    const lasting = this.lastingIn(batch, nowMs)
+    return lasting !== undefined && (lasting.size === 0 || this.#jobs.hasOpen(baseOffsetOf(batch), nextOffsetOf(batch)))
   }
 }

@@ -386,7 +386,7 @@ export class MessageStates {
     }
     const free = this.revoked.withhold(base, taken)
     const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
-    const admitted = this.places.admitByKey(batch, left)
+    const admitted = this.places.admitByKey(batch, this.#withoutExpired(batch, left))
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
     return this.places.admitByJob(base, inOrder, (offset) => {
       const cause = this.jobs.childFailureAt(offset)
@@ -402,6 +402,21 @@ export class MessageStates {
       this.#giveUp(base + position, { cause: CAUSES.denied })
       return false
     })
+  }
+
+  /** Ends the expired messages of a batch that is handed out only for its tombstones. */
+  #withoutExpired(batch: Uint8Array, positions: number[]): number[] {
+    const lasting = this.#expiry.lastingIn(batch, this.#port.context.delivery.nowMs)
+    if (lasting === undefined || lasting.size === 0) return positions
+    return filterRanges(positions, (position) => {
+      if (!lasting.has(position)) this.#expire(baseOffsetOf(batch) + position)
+      return lasting.has(position)
+    })
+  }
+
+  #expire(offset: number): void {
+    if (this.attempts.endsInLetter(offset)) this.#giveUp(offset, { cause: CAUSES.expired })
+    else this.finish([offset, offset + 1])
   }
 
   /** After a seek back the group comes to the messages that it has {@link adopt adopted}. Their members end them. */
@@ -436,6 +451,7 @@ export class MessageStates {
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
+    if (this.#expiry.lastingIn(batch, this.#port.context.delivery.nowMs) !== undefined) return true
     return !this.places.admitsAll(batch) || !this.revoked.isEmpty || this.#hasCancelled(batch)
   }
 
@@ -992,8 +1008,9 @@ export class MessageStates {
     const hasExpired = isExpired(batch, nowMs)
     for (const [from, to] of pairsOf(offsets)) this.leases.end(from, to, nowMs)
     for (const offset of offsetsOf(offsets))
-      if (isDeleted || (hasExpired && !this.attempts.endsInLetter(offset))) this.finish([offset, offset + 1])
-      else this.#giveUp(offset, { cause: hasExpired ? CAUSES.expired : CAUSES.notReadable })
+      if (isDeleted) this.finish([offset, offset + 1])
+      else if (hasExpired) this.#expire(offset)
+      else this.#giveUp(offset, { cause: CAUSES.notReadable })
     return true
   }
 

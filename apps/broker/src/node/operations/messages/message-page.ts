@@ -1,5 +1,5 @@
 import type { MessageJson, MessagePage } from '@gomq/api/internal'
-import { GomqError, inflatedBatchBytesOf, isExpired, nextOffsetOf, type Offset } from '@gomq/protocol'
+import { baseOffsetOf, GomqError, inflatedBatchBytesOf, nextOffsetOf, type Offset } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
@@ -69,11 +69,13 @@ async function readPage({
     if (read.from > at) begin = read.from
     for (const batch of read.batches) {
       bytes += inflatedBatchBytesOf(batch)
-      if (!isExpired(batch, broker.nowMs()) && !broker.listing.isDead(topic, batch)) {
+      const lasting = broker.listing.lastingIn(batch, broker.nowMs())
+      if (lasting?.size !== 0 && !broker.listing.isDead(topic, batch)) {
         const records = storedRecords(batch)
         hold(inflatedBatchBytesOf(batch))
         for (let index = 0; index < records.count; index++) {
           if (records.offsetAt(index) < begin || requester.isDeniedLetter(batch, records.offsetAt(index))) continue
+          if (lasting?.has(records.offsetAt(index) - baseOffsetOf(batch)) === false) continue
           if (messages.length === limit) return page(records.offsetAt(index))
           const message = messageJson(batch, records, index)
           messages.push(valueLength === undefined ? message : withShortValue(message, valueLength))

@@ -4,7 +4,7 @@ import type { Broker } from '../../../../src/broker.js'
 import { messagePage } from '../../../../src/node/operations/messages/message-page.js'
 import { Requester } from '../../../../src/node/operations/requester.js'
 import { startBroker } from '../../../harness/broker-process.js'
-import { get, publish } from '../../../harness/http-client.js'
+import { call, get, publish, put } from '../../../harness/http-client.js'
 import { batchOf, compressedBatchOf, lyingBatchOf } from '../../../harness/packets.js'
 import { TcpClient } from '../../../harness/tcp-client.js'
 
@@ -27,6 +27,19 @@ test('GET /messages shows the messages of compressed batches like others, page b
   }
   expect([seen, pages]).toEqual([['1', '2', '3', '4', '5', '6', '7', '8'], 4])
   client.close()
+})
+
+test('GET /messages shows an expired tombstone of a compacted topic, but not the rest of its batch', async () => {
+  const broker = await startBroker()
+  expect((await put(broker, '/v1/policies', { filter: 'a', isCompacted: true })).status).toBe(200)
+  const messages = [
+    { key: 'bob', body: 'late' },
+    { key: 'ann', body: '' },
+  ]
+  await call(broker, 'POST', '/v1/publish/batch', JSON.stringify({ topic: 'a', ttlMs: 1, messages }))
+  await expect
+    .poll(async () => (await get(broker, '/messages?topic=a')).json['message_list'])
+    .toMatchObject([{ key: 'ann', value: '' }])
 })
 
 test('GET /messages marks the messages of a batch that cannot be decompressed, and shows the others', async () => {
@@ -103,7 +116,7 @@ function movingLog(start: number) {
     highWatermark: 10,
     passSkipped: (offset: number) => offset,
     nowMs: () => 1,
-    listing: { isDead: () => false },
+    listing: { isDead: () => false, lastingIn: () => undefined },
     async read({ from }: { from: number }) {
       logStartOffset = log.startsBeforeReads.shift() ?? logStartOffset
       if (from < logStartOffset || from > 10) throw new GomqError('OFFSET_OUT_OF_RANGE', `offset ${from}`)

@@ -1,0 +1,39 @@
+import { Compression, compressionOf, isExpired, presentRanges, topicOf } from '@gomq/protocol'
+import { offsetsOf } from '../flat-ranges.js'
+import { recordAt } from '../groups/messages/message-key.js'
+import type { CommittedState } from '../state/committed-state.js'
+import type { ReadableBatches } from './readable-batches.js'
+
+const NONE: ReadonlySet<number> = new Set()
+
+/** A tombstone of a compacted topic outlasts its TTL, or a reader of the older value would miss the deletion. */
+export class LastingTombstones {
+  readonly #state: CommittedState
+  readonly #readable: ReadableBatches | undefined
+  /** A group asks about the same batch for each of its messages. */
+  readonly #found = new WeakMap<Uint8Array, ReadonlySet<number>>()
+
+  constructor(state: CommittedState, readable: ReadableBatches | undefined) {
+    this.#state = state
+    this.#readable = readable
+  }
+
+  /** Positions of the records that are still delivered from an expired batch; undefined if it has not expired. */
+  in(batch: Uint8Array, nowMs: number): ReadonlySet<number> | undefined {
+    if (!isExpired(batch, nowMs)) return undefined
+    if (!this.#state.policies.for(topicOf(batch))?.policy.isCompacted) return NONE
+    if (!this.#found.has(batch)) this.#found.set(batch, this.#find(batch))
+    return this.#found.get(batch)
+  }
+
+  #find(stored: Uint8Array): ReadonlySet<number> {
+    const batch = compressionOf(stored) === Compression.NONE ? stored : (this.#readable?.of(stored) ?? stored)
+    if (compressionOf(batch) !== Compression.NONE) return NONE
+    const positions = new Set<number>()
+    for (const index of offsetsOf(presentRanges(batch))) {
+      const record = recordAt(batch, index)
+      if (record?.value.byteLength === 0 && record.key !== null) positions.add(index)
+    }
+    return positions
+  }
+}
