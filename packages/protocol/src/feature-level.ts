@@ -31,6 +31,9 @@ export const QUEUE_CALLS_LEVEL = 7
 /** The feature of a broker that has these, and the actions `set`, `workers` and `delete` of QUEUEREQ. */
 export const QUEUE_CALLS_FEATURE = 'queue-calls'
 
+/** The feature of a broker that keeps the order of pipelined transactions when a client resends them. */
+export const PIPELINING_FEATURE = 'pipelining'
+
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {
   return RELEASES[level - FEATURE_LEVEL_MIN]!

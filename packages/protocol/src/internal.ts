@@ -10,7 +10,13 @@ export { publishedTopicOf } from './batch/published-topic.js'
 export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
-export { JOB_ROWS_FEATURE, JOB_ROWS_LEVEL, QUEUE_CALLS_FEATURE, QUEUE_CALLS_LEVEL } from './feature-level.js'
+export {
+  JOB_ROWS_FEATURE,
+  JOB_ROWS_LEVEL,
+  PIPELINING_FEATURE,
+  QUEUE_CALLS_FEATURE,
+  QUEUE_CALLS_LEVEL,
+} from './feature-level.js'
 export {
   type Attempt,
   type AttemptLimits,

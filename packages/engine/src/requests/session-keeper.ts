@@ -30,6 +30,7 @@ import {
   FENCES_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  PIPELINING_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   SESSION_NEVER_EXPIRES,
@@ -74,6 +75,7 @@ const OWN_FEATURES: readonly string[] = [
   FENCES_FEATURE,
   JOB_ROWS_FEATURE,
   QUEUE_CALLS_FEATURE,
+  PIPELINING_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
