@@ -175,6 +175,20 @@ test('an import right after the deletion of its queue brings back every job, and
   expect(await importAll()).toMatchObject({ code: 65, stderr: expect.stringContaining('jobs that will not run: 1') })
 })
 
+test('an imported flow still spares its duplicates when it is cancelled', async () => {
+  await using broker = await BrokerProcess.start()
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('q')
+  const [foreign, own] = [await queue.add('foreign'), await queue.add('own')]
+  const children = ['--after', own.id, '--after', foreign.id, '--duplicate', foreign.id]
+  await gomqctl(broker, ['jobs', 'add', '--queue', 'q', 'parent', '--unique', 'parent', ...children])
+  const input = await exportOf(broker)
+  await queue.find('parent').remove()
+  await gomqctl(broker, ['log', 'import', '--all-jobs'], { input })
+  await queue.find('parent').cancel({ children: true })
+  expect([await foreign.status(), await own.status()]).toMatchObject([{ state: 'queued' }, { state: 'cancelled' }])
+})
+
 test.for(['remove', 'purge', 'delete'])(
   'after a %s, an import restores the lost jobs and no finished one',
   async (loss) => {

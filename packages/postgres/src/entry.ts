@@ -31,6 +31,8 @@ export interface Sending {
   readonly job: { readonly group: string; readonly id: string } | null
   /** The settings with which the job makes its queue. Missing if the program names none. */
   readonly settings?: GroupSettingsPart
+  /** The indexes in `after` of jobs that the program knew to be duplicates. */
+  readonly borrowed?: readonly number[]
   /** Set if the broker gets the job only to end it. See {@link asCancelled}. */
   readonly isCancelled?: boolean
 }
@@ -151,6 +153,7 @@ export function sendingOf(
     value: request.value,
     options: kept,
     job: ofJob,
+    ...(job?.borrowed && { borrowed: job.borrowed }),
     ...(job?.settings && { settings: job.settings }),
   }
 }

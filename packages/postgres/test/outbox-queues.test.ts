@@ -55,6 +55,23 @@ test('a parent keeps its onChildFailure, and waits for a child that the outbox h
   expect(await admin(mq).jobs.get(parent.id)).toMatchObject({ state: 'blocked', wait: { heldBy: child.id } })
 })
 
+test('a cancelled flow spares the jobs that its children have only duplicated', async () => {
+  const { outbox, commit, relayAll, mq } = await setUp()
+  const queue = mq.queue<string>('q')
+  for (const unique of ['a', 'b', 'c']) await queue.add('foreign', { unique })
+  const earlier = await commit((tx) => outbox.add(tx, queue, '', { unique: 'a' }))
+  const own = await commit((tx) => outbox.add(tx, queue, 'own'))
+  await relayAll()
+  const direct = await queue.add('', { unique: 'b' })
+  const parent = await commit(async (tx) => {
+    const together = await outbox.add(tx, queue, '', { unique: 'c' })
+    return outbox.add(tx, queue, 'parent', { after: [earlier.id, own.id, direct, together.id] })
+  })
+  await relayAll()
+  await queue.job(parent.id).cancel({ children: true })
+  expect(await queue.counts()).toMatchObject({ queued: 3, cancelled: 2 })
+})
+
 test('a program without a client names the queue, and a job stays as long as its queue or its keepMs says', async () => {
   const { outbox, commit, relay, drained, mq, broker } = await setUp()
   await commit(async (tx) => {

@@ -76,6 +76,7 @@ interface AddOptions extends JobTraits {
   readonly keep?: number
   readonly delay?: number
   readonly after?: string[]
+  readonly duplicate?: string[]
   readonly onChildFailure?: NewJob['onChildFailure']
 }
 
@@ -121,6 +122,7 @@ Then it enqueues up to 1,000 in each call.
         delayMs,
         deliverAt,
         after,
+        duplicates: options.duplicate,
         onChildFailure,
         kind,
         priority,
@@ -171,6 +173,11 @@ Then it enqueues up to 1,000 in each call.
     .option('--delay <time>', 'deliver it after this time: 10m, 12h, 7d', parseMaxAgeMs)
     .option('--at <time>', 'deliver it at this time: 2027-03-01T09:00:00Z')
     .option('--after <id>', 'a job that must finish first; can be repeated', parseEach(String))
+    .option(
+      '--duplicate <id>',
+      'a job of --after that was only duplicated: cancelling the flow spares it; can be repeated',
+      parseEach(String),
+    )
     .addOption(
       new Option('--on-child-failure <rule>', 'if a job of --after is dead or cancelled (default: run)').choices(
         CHILD_FAILURE_RULES,

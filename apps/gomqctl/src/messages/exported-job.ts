@@ -12,6 +12,8 @@ export interface ExportedJob extends JobTraits {
   readonly keepMs?: number | undefined
   /** The ids of its children; empty text for one that is no longer kept. */
   readonly after?: readonly string[] | undefined
+  /** Those of `after` that do not end with its flow. */
+  readonly duplicates?: readonly string[] | undefined
   readonly onChildFailure?: StoppingRule | undefined
 }
 
@@ -38,6 +40,7 @@ export function exportedJobAt(
     keepMs: kind.keepMs || undefined,
     // A parent with a rule goes on without the children that were removed.
     after: wait?.after.flatMap((child) => jobs.idOf(child) ?? (wait.onChildFailure ? [] : '')),
+    duplicates: wait?.borrowed?.flatMap((child) => jobs.idOf(child) ?? []),
     onChildFailure: wait?.onChildFailure,
   }
   return {

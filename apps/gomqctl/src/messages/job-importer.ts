@@ -1,5 +1,5 @@
 import { type GomqClient, GomqError, type Job, type OutgoingMessage } from '@gomq/client'
-import { withJobId } from '@gomq/client/internal'
+import { childrenWithIds, withJobId } from '@gomq/client/internal'
 import { CANCEL_REASONS } from '@gomq/engine/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { Notes } from '../output/notes.js'
@@ -48,15 +48,17 @@ export class JobImporter {
 
   /** @returns whether the job was added */
   async add(
-    { queue, id, state: _state, origin: _origin, ...own }: ImportedJob,
+    { queue, id, state: _state, origin: _origin, duplicates, ...own }: ImportedJob,
     message: OutgoingMessage,
   ): Promise<boolean> {
     const { topic: _topic, retain: _retain, qos: _qos, value, ...options } = message
     const name = `${queue}\0${own.unique}`
     const sharesName = this.#names.has(name)
     if (own.unique !== undefined) this.#names.add(name)
+    const borrowed = new Set(duplicates)
+    const after = own.after && childrenWithIds(own.after, (i) => borrowed.has(own.after![i]!))
     try {
-      const job = await this.#mq.queue(queue).add(value, withJobId({ ...options, ...own }, id, sharesName))
+      const job = await this.#mq.queue(queue).add(value, withJobId({ ...options, ...own, after }, id, sharesName))
       if (!job.isDuplicate) return true
       if (job.id !== id) this.#nameTakenCount++
       else await this.#countKnown(job)

@@ -86,6 +86,20 @@ test('a cancelled flow spares a job that an earlier add has only duplicated', as
   expect(await foreign.status()).toMatchObject({ state: 'queued' })
 })
 
+test('over HTTP a parent dies without a worker, and its cancelled flow spares its duplicates', async () => {
+  const { mq, dead, http } = await flowWorld()
+  const queue = mq.queue<string>('idle')
+  const [foreign, own] = [await queue.add('foreign'), await queue.add('own')]
+  const parent = { queue: 'idle', body: 'p', duplicates: [foreign.id], onChildFailure: 'fail' } as const
+  await expect(http.addToQueue({ ...parent, after: [own.id] })).rejects.toThrow('name it in after too')
+  const job = queue.job((await http.addToQueue({ ...parent, after: [own.id, foreign.id, dead.id] })).id)
+  await reaches(job, { state: 'dead' })
+  expect(await job.get()).toMatchObject({ value: 'p' })
+  await job.cancel({ children: true })
+  await reaches(own, { state: 'cancelled' })
+  expect(await foreign.status()).toMatchObject({ state: 'queued' })
+})
+
 test("'fail' holds for the job of a group", async () => {
   const { group, work, dead } = await flowWorld()
   work(() => 'ran')

@@ -43,7 +43,9 @@ export interface NewJob extends MessageContent {
   readonly keepMs?: number | undefined
   /** The ids of the jobs that must end first. */
   readonly after?: readonly string[] | undefined
-  /** What the job does if one of those is dead or cancelled; `run` by default. */
+  /** Those of `after` that an add has answered with `isDuplicate`. They do not end with this job's flow. */
+  readonly duplicates?: readonly string[] | undefined
+  /** What the job does if one of `after` is dead or cancelled; `run` by default. */
   readonly onChildFailure?: 'run' | 'wait' | 'fail' | undefined
   /** The id of the running job whose worker adds this one. A full broker keeps room for such jobs. */
   readonly followUpOf?: string | undefined
@@ -117,6 +119,10 @@ export const addJob: Operation<AnyJob, AddedJob, CheckedJob> = {
       "Milliseconds to keep the finished job and its result; by default the queue's setting, or an hour in a group. In a group, the payload stays in the log.",
     ),
     after: jobIds(JOB_AFTER_MAX, 'The ids of the jobs that must finish first.'),
+    duplicates: jobIds(
+      JOB_AFTER_MAX,
+      "The ids in `after` that were only answered with `isDuplicate`. Cancelling or removing this job's flow spares them.",
+    ),
     onChildFailure: oneOf(
       CHILD_FAILURE_RULES,
       'If a job of `after` is dead or cancelled: `run` anyway, `wait` until it is retried or removed, or `fail`.',

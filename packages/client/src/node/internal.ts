@@ -5,7 +5,7 @@ export { AdminTransport, type AdminTransportOptions, type CallOptions } from './
 export { memberOf } from './former-names.js'
 export { HookedPublish } from './hooks.js'
 export { newJobId, withJobId } from './jobs/job-ids.js'
-export { jobRequest, NAME_RULE } from './jobs/job-options.js'
+export { childrenWithIds, jobRequest, NAME_RULE } from './jobs/job-options.js'
 export { takesDeaths } from './member-keys.js'
 export { PublishEncoder } from './publishing/publish-encoder.js'
 export { checkJob, type QueueTarget, queueJobRequest, queueTarget } from './queues/queue-options.js'

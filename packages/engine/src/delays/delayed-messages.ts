@@ -38,6 +38,7 @@ import type { NamingPublishers } from '../requests/naming-publishers.js'
 import type { Publishing } from '../requests/publishing.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
+import { DOOMED, doomedTopicOf } from '../state/jobs/job.js'
 import type { Timed } from '../timed.js'
 import { DeletedTopics } from './deleted-topics.js'
 import { ReadAhead } from './read-ahead.js'
@@ -358,6 +359,14 @@ export class DelayedMessages implements Timed {
     return { source: jobs.updates.sourceOf(offset), topic: shortTopicOf(topic), ttlMs }
   }
 
+  /** The time to live of such a parent begins only when it is published after a retry. */
+  #doomedAt(offset: number): DueMessage['updated'] {
+    const { jobs } = this.#context.state
+    const job = jobs.get(offset)
+    if (job?.detail !== DOOMED) return undefined
+    return { source: jobs.updates.sourceOf(offset), topic: doomedTopicOf(job.kind), ttlMs: 0 }
+  }
+
   /** Ends the reservation of messages. Those that still wait can be released, cancelled or rescheduled again. */
   #free(offsets: readonly number[]): void {
     for (const offset of offsets) {
@@ -386,7 +395,7 @@ export class DelayedMessages implements Timed {
         continue
       if (jobs.isWithdrawn(offset)) continue
       counted.add(batch)
-      messages.push({ offset, batch: this.#readable?.of(batch) ?? batch, updated })
+      messages.push({ offset, batch: this.#readable?.of(batch) ?? batch, updated: this.#doomedAt(offset) ?? updated })
     }
     this.#isReleasing = true
     const batches = releasedBatches(messages, options.crc32)

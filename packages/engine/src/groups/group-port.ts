@@ -102,7 +102,7 @@ export interface MessagesOfGroup {
   retryAt(offset: number, dueMs: number): boolean
   /** Hands out messages that are dead, or that the group has passed. @param isAlone  see `handleRevived` */
   revive(offsets: readonly number[], isAlone?: boolean): void
-  /** Gives up the message of a queue's job that a child has failed, wherever it waits. */
+  /** Gives up the message of a queue's job that a child has failed. */
   failByChild(offset: number): void
   /** Forgets dead messages. */
   discard(offsets: readonly number[]): void

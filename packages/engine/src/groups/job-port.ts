@@ -80,8 +80,6 @@ export interface JobsOfGroup {
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** Why the job must die without an attempt; undefined: no child has failed it. */
   childFailureAt(offset: number): { readonly cause: string } | undefined
-  /** Whether a child can kill a job in [from, to) before the group has come to its message. */
-  mayDieEarly(from: number, to: number): boolean
   /** Whether an unfinished or dead parent needs the job. */
   isNeeded(offset: number): boolean
   /** @param handleFree  gets a parked message that may pass now */
@@ -111,9 +109,9 @@ export interface JobsOfGroup {
   handleDead(offset: number, attempt: number, letterOffset: number): void
   /**
    * @param isAlone  the call is for this one job. Then a parent dies of its dead children again, instead of waiting
-   * @returns when the delay of a parent ends that a child has killed; 0 for other jobs
+   * @returns false if the job is blocked again, so that the group is done with this message
    */
-  handleRevived(offset: number, isAlone: boolean): number
+  handleRevived(offset: number, isAlone: boolean): boolean
   /** @returns whether this has ended a job */
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean
   /** The log says that the group is past these messages: those of one priority level, or all. */

@@ -3,7 +3,7 @@ import type { JobResult, JobTraits } from '@gomq/protocol/internal'
 import type { Admission, JobsOfGroup, WorkerRun } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
-import { cancelReasonOf, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
+import { cancelReasonOf, hasDiedOfChild, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/transition.js'
@@ -84,10 +84,6 @@ export class GroupReports implements JobsOfGroup {
     return { cause: child ? `its child ${stored.idOf(child.key)} is ${child.stage}` : 'one of its children had failed' }
   }
 
-  mayDieEarly(from: number, to: number): boolean {
-    return this.rules.ownsMessages && this.#table.stored.hasFailingParent(from, to)
-  }
-
   isNeeded(offset: number): boolean {
     const { parents, stored } = this.#table
     return parents.isHeld(stored.keyAt(offset)) && stored.ofMessage(this.#name, offset) !== undefined
@@ -156,11 +152,13 @@ export class GroupReports implements JobsOfGroup {
     this.#step(this.#table.ofMessage(this.#name, offset), { type: 'die', attempt, letterOffset })
   }
 
-  handleRevived(offset: number, isAlone: boolean): number {
+  handleRevived(offset: number, isAlone: boolean): boolean {
     const job = this.#table.ofMessage(this.#name, offset)
     const childLetterOffset = job && !isAlone ? this.#table.parents.childLetterOffsetOf(job.key) : undefined
-    this.#step(job, { type: 'retry', childLetterOffset })
-    return job?.wait?.onChildFailure === 'fail' && job.state === 'dead' && job.attempt === 0 ? job.wait.dueMs : 0
+    const blocks = job !== undefined && hasDiedOfChild(job)
+    if (blocks) this.#table.blockAgain(job, childLetterOffset)
+    else this.#step(job, { type: 'retry', childLetterOffset })
+    return !blocks
   }
 
   handleCancelled(offset: number, reason: 'asked' | 'skipped', by: string | undefined): boolean {

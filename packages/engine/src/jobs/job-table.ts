@@ -1,7 +1,7 @@
 import { type Crc32, invariant } from '@gomq/protocol'
-import { isJobEnd, type JobResult } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, isJobEnd, type JobResult } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
-import { NOTED_RESULTS_BYTES_MAX } from '../limits.js'
+import { JOB_COPIES_MAX, NOTED_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -70,6 +70,8 @@ export class JobTable {
   readonly #comingNames = new Map<string, number>()
   /** The last change of each job that is in no record yet. */
   #noted = new Map<number, Coming>()
+  /** Those for which {@link blockAgain} was called, as they were before. */
+  readonly #blockedAgain: Job[] = []
   #isUrgent = false
 
   constructor(
@@ -192,6 +194,12 @@ export class JobTable {
     this.#isUrgent = true
   }
 
+  /** Retries a parent that has died of a child. Like a requeued job, it waits under its key and is published again. */
+  blockAgain(job: JobRow, childLetterOffset: number | undefined): void {
+    this.step(job, { type: 'block', kind: job.kind, dueMs: job.wait!.dueMs, childLetterOffset })
+    this.#blockedAgain.push(job)
+  }
+
   /** The job after an event. A published parent is `blocked` in place of `queued` while it waits for a child again. */
   after(job: JobRow, event: JobEvent, nowMs: number = this.#nowMs()): JobRow {
     const next = transition(job, event, nowMs)
@@ -286,7 +294,7 @@ export class JobTable {
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
     if (places.failure.length > 0) records.push({ kind: 'jobsFailed', failures: places.failure })
     if (places.line.length > 0) records.push({ kind: 'jobsLogged', lines: places.line })
-    records.push(...recordsOfNoted(noted))
+    records.push(...this.#takeBlockedAgain(first), ...recordsOfNoted(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
       noted.forEach((coming, key) => void this.#settle(key, coming))
@@ -298,6 +306,17 @@ export class JobTable {
   clear(): void {
     this.take(0)
     for (const map of [this.#coming, this.#comingIds, this.#comingNames]) map.clear()
+  }
+
+  /** These jobs are placed anew, so that a purge before their retry does not drop them. */
+  *#takeBlockedAgain(placedAt: number): Generator<ControlRecord> {
+    for (const { key, offset } of this.#blockedAgain.splice(0)) {
+      const job = this.#coming.get(key)?.job
+      if (job?.stage !== 'blocked') continue
+      const copies = [...this.stored.updates.copiesOf(key), offset].sort((a, b) => a - b).slice(-JOB_COPIES_MAX)
+      yield { kind: 'delays', due: [key, key + 1, BLOCKED_DUE_MS] }
+      yield { kind: 'jobUpdated', key, topic: job.kind.topic, copies, placedAt, dueMs: job.wait!.dueMs }
+    }
   }
 
   /** A new leader restores the state of a job when it first needs it. */

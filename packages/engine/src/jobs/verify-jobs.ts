@@ -61,10 +61,11 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): st
   return stage === 'done' && group.dead.has(offset) ? 'its message is dead' : undefined
 }
 
-function whyStranded({ state }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
+function whyStranded({ state, jobs }: EngineContext, groups: GroupPort, job: Job, nowMs: number): string | undefined {
   const { key, offset, stage, wait, kind } = job
   if (stage === 'delayed') return state.delays.dueMsOf(key) === undefined ? 'has no due time' : undefined
-  const blocks = (child?: Job) => isOpen(child) || (wait!.onChildFailure === 'wait' && hasFailed(child))
+  const blocks = (child?: Job) =>
+    isOpen(child) || (wait!.onChildFailure && hasFailed(child) && !jobs.parents.isDoomed(job))
   if (stage === 'blocked')
     return wait!.after.some((child) => blocks(state.jobs.get(child))) ? undefined : 'has no open child'
   return groups.of(kind.group).whyStranded(kind.topic, offset, nowMs)

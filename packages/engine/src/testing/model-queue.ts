@@ -275,8 +275,7 @@ export class ModelQueue implements QueueCalls {
   #change(action: Action, row: Row): void {
     if (action === 'retry') Object.assign(row, { interruptions: 0, isUnheard: false, movedMs: this.now.ms })
     if (action === 'retry') Object.assign(row, { isDiscarded: false, retriedAfter: this.#ends })
-    if (action === 'retry')
-      return this.#wait(row, row.attempt > 0 ? 0 : Math.max(0, (row.cutDueMs ?? 0) - this.now.ms), 0)
+    if (action === 'retry') return row.isFailedByChild ? this.#blockAgain(row) : this.#wait(row, 0, 0)
     if (action === 'runNow') return this.#wait(row, Math.min(0, row.dueMs - this.now.ms))
     this.cancel(row.id)
     this.#freeId(row)
@@ -299,9 +298,15 @@ export class ModelQueue implements QueueCalls {
   /** The job waits as if it were added now. */
   #requeue(row: Row, delayMs: number): void {
     Object.assign(row, { delayMs, dueMs: this.now.ms + delayMs, queued: undefined, movedMs: this.now.ms })
-    Object.assign(row, { hadFairShare: false, retriedAfter: 0, cutDueMs: 0 })
+    row.hadFairShare = false
+    if (row.state !== 'blocked') row.retriedAfter = 0
+    if (row.isFailedByChild) this.#blockAgain(row)
     Object.assign(row, { interruptions: 0, isUnheard: false, hadRun: row.hadRun || row.hasRun, hasRun: false })
     if (row.state !== 'blocked') this.#wait(row, delayMs, 0)
+  }
+
+  #blockAgain(row: Row): void {
+    Object.assign(row, { state: 'blocked', isFailedByChild: false })
   }
 
   #allows(action: Action, row: Row): boolean {
@@ -357,10 +362,8 @@ export class ModelQueue implements QueueCalls {
   catchUp(): void {
     const open = this.rows.filter(isOpen)
     for (const row of this.rows) {
-      const isDoomed = this.#fatalChildrenOf(row).length > 0
-      if (isDoomed && row.state === 'blocked') Object.assign(row, { cutDueMs: row.dueMs, dueMs: this.now.ms })
+      if (row.state === 'blocked' && this.#fatalChildrenOf(row).length > 0) this.#failByChild(row)
       if (row.state === 'delayed' || (row.state === 'blocked' && !this.#waitsForChild(row))) this.#wait(row)
-      if (isDoomed && isWaiting(row)) this.#failByChild(row)
       if (isWaiting(row) && this.hasExpired(row)) this.#expire(row)
     }
     this.#orderDeaths(open.filter(({ state }) => state === 'dead'))
@@ -375,6 +378,7 @@ export class ModelQueue implements QueueCalls {
     const errors = this.#fatalChildrenOf(row).map(
       (child) => `its child ${child.id.toString(16).padStart(24, '0')} is ${child.state}`,
     )
+    row.isFailedByChild = true
     this.#end(row, 'dead', { error: errors.find((each) => each === error) ?? errors[0]!, isUnheard: true })
   }
 

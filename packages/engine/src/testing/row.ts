@@ -32,8 +32,8 @@ export interface Row extends NewJob {
   borrowed?: number[]
   /** How many jobs had ended when it was retried. It waits for the dead children among these. */
   retriedAfter?: number
-  /** The end of its delay, if a child has killed it before. A retry waits for that time. */
-  cutDueMs?: number
+  /** Whether it is dead because of a child. A retry blocks it again. */
+  isFailedByChild?: boolean
   lines?: string[]
   /** Whether its flow was removed. It stays while its handler runs. */
   isRemoved?: boolean

@@ -353,12 +353,10 @@ class Comparison {
         -6,
       )
       const children = earlier.length > 0 && after?.map((n) => earlier[n % earlier.length]!.id)
-      // The broker chooses when a failing parent leaves the line of its key, and which of two causes ends it.
-      const hasRule = onChildFailure === 'wait' || (onChildFailure === 'fail' && !plan.key && !plan.ttlMs)
       jobs.push({
         id: this.#added.length + jobs.length + 1,
         ...plan,
-        ...(children && { after: children, ...(hasRule && { onChildFailure }) }),
+        ...(children && { after: children, ...(onChildFailure && { onChildFailure }) }),
       })
     }
     this.#added.push(...jobs)

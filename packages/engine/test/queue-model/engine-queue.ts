@@ -117,7 +117,6 @@ export class EngineQueue implements QueueCalls {
           ...{ group, keepMs, ids: alike.map(({ id }) => idOf(id)), after: after?.map(idOf) ?? null },
           names: unique === undefined ? null : alike.map((job) => job.unique ?? null),
           onChildFailure,
-          failsAtOnce: onChildFailure === 'fail',
           isUniqueWhileWaiting: uniqueWhile === 'waiting',
           columns: hasColumns
             ? {

@@ -7,9 +7,7 @@ import { GroupBench, type Handed, type JoinOptions } from './group-bench.js'
 export const CALLER = 9
 
 /** A job to add. Its message has the text `job <number>`. */
-export interface NewJob
-  extends Partial<Pick<BatchJobs, 'group' | 'keepMs' | 'onChildFailure' | 'failsAtOnce'>>,
-    BatchShape {
+export interface NewJob extends Partial<Pick<BatchJobs, 'group' | 'keepMs' | 'onChildFailure'>>, BatchShape {
   readonly number: number
   readonly topic?: string
   readonly name?: string
@@ -58,8 +56,7 @@ export class JobBench extends GroupBench {
       ids: jobs.map(({ dedupeId, isReplacing = false }) =>
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
-      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure, ...more }) => ({
-        ...(onChildFailure === 'fail' && { failsAtOnce: more.failsAtOnce ?? true }),
+      jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure }) => ({
         ...(laterParent && { laterParent: idOf(laterParent) }),
         ...{ group, keepMs, onChildFailure, ids: [idOf(number)] },
         ...{ names: name === undefined ? null : [name], after: after?.map(idOf) ?? null },

@@ -119,8 +119,6 @@ export interface BatchJobs {
   readonly laterParent?: string | null | undefined
   /** With `after` and the feature `queue-calls`: what a dead or cancelled child means. Nil: the job runs anyway. */
   readonly onChildFailure?: StoppingRule | null | undefined
-  /** With `fail`: the broker may raise the feature level, so that the job dies before it is dequeued. */
-  readonly failsAtOnce?: boolean | null | undefined
   /** The indexes in `after` of jobs that the sender has only duplicated. They do not end with the job's flow. */
   readonly borrowed?: number[] | null | undefined
 }
@@ -264,7 +262,6 @@ export const batchJobsField: Field<BatchJobs> = tuple<BatchJobs>({
   ),
   laterParent: addedLater(word),
   onChildFailure: addedLater(oneOf('wait', 'fail')),
-  failsAtOnce: addedLater(bool),
   borrowed: addedLater(list(integer(0, JOB_AFTER_MAX), JOB_AFTER_MAX)),
 })
 

@@ -11,6 +11,7 @@ import { utf8Bytes } from '../wire/utf8.js'
  *     group          $queues/shop/emails
  *     its jobs       $queues/shop/emails/$0/#  ...  $queues/shop/emails/$9/#      by priority
  *     why they died  $queues/shop/emails/$dead
+ *     failed parents $queues/shop/emails/$doomed
  */
 export const QUEUES_PREFIX = '$queues/'
 

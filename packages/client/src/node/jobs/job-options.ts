@@ -65,7 +65,6 @@ export interface JobRequest {
   /** Null: the job waits for none. */
   readonly after: string[] | null
   readonly onChildFailure?: StoppingRule | undefined
-  readonly failsAtOnce?: true | undefined
   readonly borrowed?: number[] | undefined
   readonly isUniqueWhileWaiting?: true | undefined
   readonly sharesName?: true | undefined
@@ -134,8 +133,6 @@ export function jobRequest(
   const children = options.after == null ? null : listOf('after', options.after, 'an array of jobs or of their ids')
   const after = children && idsOf(children, commit)
   const borrowed = children?.flatMap((child, i) => (typeof child !== 'string' && child.isDuplicate ? i : []))
-  // A relayed or imported job may come from an older program, which must not raise the feature level.
-  const failsAtOnce = rule === 'fail' && after !== null && queue !== undefined && id !== chosenJobId(given)
   const keepMs = options.keepMs ?? (queue === undefined ? JOB_KEEP_MS_DEFAULT : 0)
   const shares = (name !== null && sharesName(given)) || undefined
   const isUniqueWhileWaiting = (!shares && options.uniqueWhile === 'waiting') || undefined
@@ -146,7 +143,6 @@ export function jobRequest(
     keepMs,
     after,
     onChildFailure: after === null || rule === 'run' ? undefined : rule,
-    failsAtOnce: failsAtOnce || undefined,
     borrowed: borrowed?.length ? borrowed : undefined,
     isUniqueWhileWaiting,
     sharesName: shares,
@@ -154,6 +150,12 @@ export function jobRequest(
     settings: queue?.settings,
   }
   return { job, options }
+}
+
+/** The option `after` for stored ids. @param isDuplicate  whether the parent's sender has only duplicated the job */
+export function childrenWithIds(ids: readonly string[], isDuplicate: (index: number) => boolean): Job[] {
+  // Nothing else is read of a child.
+  return ids.map((id, i) => ({ id, isDuplicate: isDuplicate(i) }) as Job)
 }
 
 function idsOf(jobs: readonly (Job | string)[], commit: JobCommit | undefined): string[] | null {

@@ -94,7 +94,7 @@ export class OpenBatch {
   /** @param groups  those of the earlier batches; the call adds this one. Only a queue's first batch needs settings */
   jobs(groups: Set<string>): BatchJobs | null {
     if (this.#first.job === undefined) return null
-    const { group, keepMs, after, laterParent, onChildFailure, failsAtOnce, borrowed } = this.#first.job
+    const { group, keepMs, after, laterParent, onChildFailure, borrowed } = this.#first.job
     const settings = groups.has(group) ? undefined : this.#first.job.settings
     groups.add(group)
     const { isUniqueWhileWaiting, sharesName } = this.#named ?? {}
@@ -113,7 +113,6 @@ export class OpenBatch {
       columns,
       laterParent,
       onChildFailure,
-      failsAtOnce,
       borrowed,
     }
   }

@@ -197,7 +197,7 @@ export class MessageStates {
           const open = port.hasCancelled(...range)
             ? filterRanges(this.#withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
             : range
-          for (const [from, to] of pairsOf(this.#withoutEarlyDeaths(0, open))) {
+          for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
             this.#notes.open(from, to)
             this.places.lineUp(from, to)
@@ -297,7 +297,6 @@ export class MessageStates {
   /** New -> ready or done, for a message that has left the backlog of its key. */
   #handleReleased(offset: number): void {
     this.#port.roster.handleTaken(1)
-    if (this.#hasDiedEarly(offset)) return this.places.forget(offset, offset + 1)
     this.#notes.open(offset, offset + 1)
     const { inheritedEnd, absent, context } = this.#port
     const mayBeHeld = offset < inheritedEnd && absent.areAwaited(context.delivery.nowMs)
@@ -376,7 +375,7 @@ export class MessageStates {
     if (isNew) this.#port.roster.handleTaken(countOf(given))
     const hasCancelled = this.#hasCancelled(batch)
     const ranges = isNew && hasCancelled ? this.#withoutAdopted(base, given) : given
-    const taken = isNew ? this.places.divert(found, this.#withoutEarlyDeaths(base, ranges)) : ranges
+    const taken = isNew ? this.places.divert(found, ranges) : ranges
     for (let i = 0; i < taken.length; i += 2) {
       const from = base + taken[i]!
       const to = base + taken[i + 1]!
@@ -425,18 +424,6 @@ export class MessageStates {
       positions,
       (position) => !this.attempts.has(base + position) || !this.isCancelled(base + position),
     )
-  }
-
-  #withoutEarlyDeaths(base: number, positions: number[]): number[] {
-    if (positions.length === 0 || !this.jobs.mayDieEarly(base + positions[0]!, base + positions.at(-1)!))
-      return positions
-    return filterRanges(positions, (position) => !this.#hasDiedEarly(base + position))
-  }
-
-  /** Whether {@link failByChild} has taken a message that the group comes to only now. It may be retried already. */
-  #hasDiedEarly(offset: number): boolean {
-    if (!this.jobs.mayDieEarly(offset, offset + 1)) return false
-    return this.attempts.has(offset) || (this.jobs.isObsolete(offset, false) && !this.isCancelled(offset))
   }
 
   /** Tells their jobs that a member holds these messages, which it has not just reported as begun. */
@@ -729,10 +716,7 @@ export class MessageStates {
     }
   }
 
-  /**
-   * New, waiting, ready, parked or held back -> dying, for a parent that a child has failed. No member has it, because
-   * such a parent is handed out only when its children are done.
-   */
+  /** -> dying, for a parent that a child has failed. Its message is in a topic that no priority level reads. */
   failByChild(offset: number): void {
     if (this.attempts.waitOf(offset)?.reason === 'dying') return
     this.#takeOut(offset)
@@ -753,13 +737,11 @@ export class MessageStates {
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
-      const dueMs = this.jobs.handleRevived(offset, isAlone)
-      this.#port.roster.recordFirst([offset, offset + 1])
-      if (dueMs > this.#port.context.delivery.nowMs) {
-        this.#noteWait(offset, { reason: 'postponed', failures: 0, dueMs, ...NO_CRASHES })
-        this.#dueTimes.add(offset, dueMs)
+      if (!this.jobs.handleRevived(offset, isAlone)) {
+        this.#notes.finish(offset, offset + 1)
         continue
       }
+      this.#port.roster.recordFirst([offset, offset + 1])
       this.#noteWait(offset, { reason: 'redriven', failures: 0, dueMs: FIXED_DUE_MS.redriven, ...NO_CRASHES })
       this.ready.addAgain(offset, offset + 1)
       // It gets its place in its key back before a later message is handed out.

@@ -29,7 +29,6 @@ import {
 import type { Principal } from '../../access/principal.js'
 import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
 import type { EngineContext } from '../../engine-context.js'
-import { tryFeatureLevel } from '../../feature-gate.js'
 import { filterRanges } from '../../flat-ranges.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
@@ -41,7 +40,7 @@ import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
-import { EARLY_DEATH_LEVEL, type JobParents } from '../flows/job-parents.js'
+import type { JobParents } from '../flows/job-parents.js'
 import type { JobSender } from '../follow-up-room.js'
 import type { JobRoom } from '../job-room.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
@@ -145,8 +144,6 @@ export class JobAdding {
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.onChildFailure))
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
-    if (given.some((each) => each.jobs?.failsAtOnce))
-      tryFeatureLevel(this.#context, EARLY_DEATH_LEVEL, 'a parent that fails at once', nowMs)
     if (given.some((each) => each.jobs?.columns))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
     for (const { jobs: each } of given)

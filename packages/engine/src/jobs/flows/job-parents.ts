@@ -1,12 +1,6 @@
 import type { CommittedState } from '../../state/committed-state.js'
 import { DOOMED, hasFailed, type Job, type JobWait, NO_DETAIL } from '../../state/jobs/job.js'
 
-/**
- * The lowest feature level at which a parent may die before its queue has come to its message. After a retry, an
- * earlier release would hand out that message twice, and before its time.
- */
-export const EARLY_DEATH_LEVEL = 8
-
 const NO_JOBS: readonly number[] = []
 
 /** A job that holds its children. */

@@ -7,7 +7,7 @@ import type { MessagesOfGroup } from '../../groups/group-port.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import type { Job, JobKind } from '../../state/jobs/job.js'
+import { hasDiedOfChild, type Job, type JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
@@ -190,7 +190,8 @@ export class JobCommands {
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else this.#hurry(chosen, facts, messages, recordsOf(reply, result))
     this.#parts.groups.flush()
-    if (flow.length > 0) return this.#parts.sweep.whenSwept(() => reply(result))
+    if (flow.length > 0 || (action === 'retry' && chosen.some(hasDiedOfChild)))
+      return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
       if (action !== 'remove') this.#parts.delayed.handleTick(delivery.nowMs)

@@ -9,6 +9,7 @@ import {
 } from '@gomq/protocol'
 import type { JobUpdate } from '@gomq/protocol/internal'
 import {
+  BLOCKED_DUE_MS,
   endOfDelay,
   JOB_ROWS_LEVEL,
   jobTopicOf,
@@ -28,7 +29,7 @@ import type { Saver } from '../../groups/group-port.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { JobKind } from '../../state/jobs/job.js'
-import { CANCEL_REASONS } from '../../state/jobs/job.js'
+import { CANCEL_REASONS, DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
 import type { JobRow } from '../../state/jobs/transition.js'
@@ -221,11 +222,14 @@ export class JobUpdating {
       return [{ ...known, ...record }]
     }
 
-    jobs.step(job, { type: 'requeue', kind, dueMs })
+    const blocks = hasDiedOfChild(job)
+    jobs.step(job, { type: blocks ? 'block' : 'requeue', kind, dueMs })
     if (stage === 'queued') this.#parts.cancelling.withdraw(job)
     if (stage === 'dead') this.#parts.groups.of(kind.group).discard([offset])
     const requeued = { ...record, placedAt: queue.logEndOffset }
-    return stage === 'blocked' ? [requeued] : [{ kind: 'delays', due: [key, key + 1, dueMs] }, requeued]
+    return stage === 'blocked'
+      ? [requeued]
+      : [{ kind: 'delays', due: [key, key + 1, blocks ? BLOCKED_DUE_MS : dueMs] }, requeued]
   }
 
   #check({ group }: JobKind, { value, delay, priority }: JobUpdate): void {
@@ -265,7 +269,7 @@ export class JobUpdating {
     const { waits, delayed } = this.#parts
     const job = jobs.get(key)
     if (job === undefined) return undefined
-    if (jobs.isPending(key) || delayed.isLeaving(key)) return BEING_CHANGED
+    if (jobs.isPending(key) || delayed.isLeaving(key) || job.detail === DOOMED) return BEING_CHANGED
     if (waits.fetched([job], job.kind.group).length === 0) return undefined
     return 'a worker that does not answer has fetched the job, and may have started it; nothing is changed'
   }

@@ -8,13 +8,13 @@ import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_SWEPT_PER_TURN } from '../..
 import type { ControlRecord } from '../../state/control-record.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
-import { cancelReasonOf, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
+import { cancelReasonOf, DOOMED, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import type { JobRow, PassingEvent } from '../../state/jobs/transition.js'
 import { NO_ROW } from '../../state/producers/row-index.js'
 import type { Timed } from '../../timed.js'
-import { EARLY_DEATH_LEVEL, type JobParents } from '../flows/job-parents.js'
+import type { JobParents } from '../flows/job-parents.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobRoom } from '../job-room.js'
 import type { TableWatcher } from '../job-table.js'
@@ -54,7 +54,7 @@ export class JobSweep implements Timed, TableWatcher {
   readonly #looks = new DueOffsets()
   /** The setting `keep` of each group that has one, as text. */
   readonly #keeps = new Map<string, string>()
-  /** Overlooked jobs that this leader has handed to their group. If the group passes one again, its message is gone. */
+  /** Overlooked and doomed jobs that this leader has handed to their group. If that passes one again, it is gone. */
   readonly #handed = new Set<number>()
   /** Jobs that an operator has dropped, and that could not be cancelled yet. */
   readonly #overdue = new Set<number>()
@@ -344,7 +344,8 @@ export class JobSweep implements Timed, TableWatcher {
     this.#room.spared.release(job)
     if (job.wait !== undefined) this.#parts.parents.review(job)
     const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
-    if (fate === 'open' && job.stage === 'queued' && this.#parts.parents.isDoomed(job)) this.#failByChild(job, nowMs)
+    const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(key)
+    if (mustDie && !OPERATORS_REASONS.includes(fate)) return this.#failByChild(job, nowMs)
     if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
     const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
     if (isHandled) return
@@ -376,23 +377,18 @@ export class JobSweep implements Timed, TableWatcher {
     return true
   }
 
-  /** Only in a queue. Another group would hand the message out if it came to it after the job was forgotten. */
-  #failsAtOnce(group: string): boolean {
-    return jobRulesOf(group).ownsMessages && this.#context.queue.featureLevel >= EARLY_DEATH_LEVEL
-  }
-
   #failByChild({ key, kind, offset }: Job, nowMs: number): void {
-    if (!this.#failsAtOnce(kind.group)) return
     const messages = this.#parts.groups.of(kind.group)
-    const command = this.#context.jobs.withheld.get(key)
     const again = () => {
       this.lookAt(key, 0)
       this.#context.turns.wake()
     }
-    if (command !== undefined) command.waiting.push(again)
-    else if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
-    else if (messages.prepare()) messages.failByChild(offset)
-    else messages.whenReady(again)
+    if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
+    else if (!messages.prepare()) messages.whenReady(again)
+    else {
+      this.#handed.add(key)
+      messages.failByChild(offset)
+    }
   }
 
   #keepOpen(job: JobRow, nowMs: number): void {
@@ -443,9 +439,8 @@ export class JobSweep implements Timed, TableWatcher {
     // The child may be a retry that the erasure has cancelled before its own record.
     if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
     if (isSkipped) return this.#settle(job, 'skipped')
-    // Publishing starts the time to live, which must not run out before the job's delay.
-    const mayHurry = wait!.dueMs > nowMs && job.kind.ttlMs === 0 && this.#failsAtOnce(job.kind.group)
-    const isDoomed = mayHurry && this.#parts.parents.isDoomed(job)
+    // Any other group than a queue gives the parent up when it comes to its message.
+    const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.kind.group).ownsMessages
     jobs.step(job, { type: 'unblock', isDoomed })
     records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
     return true

@@ -1,4 +1,4 @@
-import { isJobEnd, type JobState, type StoppingRule } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, type JobState, type StoppingRule } from '@gomq/protocol/internal'
 
 /** The states that the log records. The others are states of the message in its group. */
 export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>
@@ -39,7 +39,7 @@ export function cancelReasonOf({ detail }: JobStep): CancelReason {
 /** The {@link Job.detail} of a job that has none. */
 export const NO_DETAIL = -1
 
-/** The {@link Job.detail} of a parent that is published before its time. It dies even if its child is mended first. */
+/** The {@link Job.detail} of a parent that is published only to die. It dies even if its child is mended first. */
 export const DOOMED = -2
 
 /** The {@link Job.finisher} for a member without a key, such as a worker over HTTP. Keys are positive. */
@@ -81,7 +81,7 @@ export interface JobStep {
   readonly attempt: number
   /**
    * For `done` the offset of the result, for `dead` that of the dead letter, for `cancelled` a reason's number. For a
-   * parent that is `queued` by a bulk retry: the offset of the newest dead letter that its children had then.
+   * parent that is open after a bulk retry: the offset of the newest dead letter that its children had then.
    */
   readonly detail: number
   /**
@@ -165,6 +165,16 @@ export function isOpen(job: Job | undefined): boolean {
 /** Whether the job has ended without being done. @param job  undefined: it is forgotten */
 export function hasFailed(job: JobStep | undefined): boolean {
   return job?.stage === 'dead' || job?.stage === 'cancelled'
+}
+
+/** Whether the job is a queue's parent that has died without an attempt. A retry makes it `blocked` again. */
+export function hasDiedOfChild({ stage, wait, attempt, kind }: Job): boolean {
+  return stage === 'dead' && wait?.onChildFailure === 'fail' && attempt === 0 && isOfQueue(kind.group)
+}
+
+/** Where a {@link DOOMED} parent is published: a topic of its queue that no priority level reads. */
+export function doomedTopicOf({ group }: JobKind): string {
+  return `${group}/$doomed`
 }
 
 /** A dead parent keeps its children, because it may be redriven. */

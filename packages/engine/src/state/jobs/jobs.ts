@@ -240,13 +240,6 @@ export class Jobs implements Feature {
     return false
   }
 
-  /** @internal Whether a job with a message in [from, to) has `onChildFailure: 'fail'`. */
-  hasFailingParent(from: number, to: number): boolean {
-    for (let offset = from; offset < to && this.#waits.size > 0; offset++)
-      if (this.#waits.get(this.keyAt(offset))?.onChildFailure === 'fail') return true
-    return false
-  }
-
   /** The `unique` name of the group's job whose message is at this offset. */
   nameAt(group: string, offset: number): string | undefined {
     return this.#names.has(this.keyAt(offset)) ? this.ofMessage(group, offset)?.name : undefined

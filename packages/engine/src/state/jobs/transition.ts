@@ -31,7 +31,7 @@ const STEPS: { readonly [S in JobState]: { readonly [E in JobEvent['type']]?: Ne
   /** A handler runs. A worker that returns reports its start again. */
   inWork: IN_GROUP,
   /** Has no attempt left, until an operator retries it. */
-  dead: { retry: 'queued', ...UPDATES },
+  dead: { retry: 'queued', block: 'blocked', ...UPDATES },
   done: {},
   /** Also a job that is removed, just before it is forgotten. Its handler may still run. */
   cancelled: { log: 'same' },
@@ -47,6 +47,13 @@ export type JobEvent =
   | PassingEvent
   | { readonly type: 'unblock'; readonly isDoomed?: boolean }
   | { readonly type: 'retry'; readonly childLetterOffset?: number | undefined }
+  /** In place of `retry` and `requeue`, for a parent that has died of a child. */
+  | {
+      readonly type: 'block'
+      readonly kind: JobKind
+      readonly dueMs: number
+      readonly childLetterOffset?: number | undefined
+    }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
@@ -96,6 +103,16 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
   switch (event.type) {
     case 'unblock':
       return afterStep(row, { stage: 'delayed', offset, atMs, attempt: 0, detail: event.isDoomed ? DOOMED : detail })
+    case 'block': {
+      const job = { ...row, kind: event.kind, wait: { ...row.wait!, dueMs: event.dueMs } }
+      return afterStep(job, {
+        stage: 'blocked',
+        offset: row.key,
+        atMs,
+        attempt: 0,
+        detail: event.childLetterOffset ?? detail,
+      })
+    }
     case 'publish':
       return afterStep(row, { stage: 'queued', offset: event.offset, atMs, attempt: 0, detail: row.detail })
     case 'edit':
@@ -103,7 +120,13 @@ function storedAfter(row: JobRow, event: JobEvent, atMs: number): Job {
     case 'requeue': {
       const job = { ...row, kind: event.kind, wait: row.wait && { ...row.wait, dueMs: event.dueMs } }
       const stage = row.stage === 'blocked' ? 'blocked' : 'delayed'
-      return afterStep(job, { stage, offset: row.key, atMs, attempt: 0, detail })
+      return afterStep(job, {
+        stage,
+        offset: row.key,
+        atMs,
+        attempt: 0,
+        detail: stage === 'blocked' ? row.detail : detail,
+      })
     }
     case 'retry':
       return afterStep(row, { stage: 'queued', offset, atMs, attempt: 0, detail: event.childLetterOffset ?? detail })

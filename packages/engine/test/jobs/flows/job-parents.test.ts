@@ -3,7 +3,8 @@ import { idOf, numberOf } from '../../support/job-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
 /** Job 1 is dead, and its worker takes no other. */
-function withDeadJob(bench = new QueueBench()): QueueBench {
+function withDeadJob(): QueueBench {
+  const bench = new QueueBench()
   bench.work(1, { settings: {}, messages: 1 }, QUEUE)
   bench.add(queueJob(1))
   bench.settle(1, bench.takeHanded(1), 'dead', { reason: 'down' })
@@ -80,21 +81,21 @@ test.each([1, 5_000])('a parent that is retried alone dies of its dead child aga
   expect(workOff(bench)).toEqual([1, 2])
 })
 
-test.each([
-  ['broker', 7, true],
-  ['client', 8, false],
-])('with an older %s the level stays, and a parent frees its name but dies when dequeued', (_, level, failsAtOnce) => {
-  const bench = withDeadJob(new QueueBench({ readableLevel: () => ({ level, reason: 'b2 is older' }) }))
-  const parent = { after: [1], onChildFailure: 'fail', failsAtOnce } as const
-  bench.add(queueJob(2, { ...parent, name: 'import' }), queueJob(3, { ...parent, delay: 5_000 }))
-  bench.add(queueJob(4, { name: 'import' }))
-  bench.pass(100)
-  expect(statesOf(bench, 2, 3)).toEqual(['queued', 'delayed'])
-  bench.work(2, { settings: {} }, QUEUE)
-  bench.pass(5_000)
-  expect(workOff(bench)).toEqual([4])
-  expect(statesOf(bench, 2, 3)).toEqual(['dead', 'dead'])
+test('a parent dies and is retried at the feature level of 0.7.0', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  expect(statesOf(bench, 2)).toEqual(['dead'])
+  retryByFilter(bench, 2)
+  expect([...bench.state.groups.get(QUEUE)!.dead.keys()]).toHaveLength(1)
   expect(bench.state.featureLevel).toBe(7)
+})
+
+test('a retried parent that gets a new time still waits for its dead child', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  retryByFilter(bench, 2)
+  bench.update(2, { delay: 1_000 })
+  expect(statesOf(bench, 2)).toEqual(['blocked'])
 })
 
 test('a dead parent that gets a new time dies again', () => {
@@ -104,14 +105,15 @@ test('a dead parent that gets a new time dies again', () => {
   expect(statesOf(bench, 2)).toEqual(['dead'])
 })
 
-test('a delayed parent dies at once, and keeps its time when it is retried', () => {
+test('a delayed parent dies at once, and keeps its time and its ttlMs when it is retried', () => {
   const bench = withDeadJob()
-  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail', delay: 5_000 }))
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail', delay: 5_000, ttlMs: 1_000 }))
   expect(statesOf(bench, 2)).toEqual(['dead'])
+  bench.pass(2_000)
   bench.changeAll('retry')
   bench.work(2, { settings: {} }, QUEUE)
   expect(workOff(bench)).toEqual([1])
-  bench.pass(5_000)
+  bench.pass(3_000)
   expect(workOff(bench)).toEqual([2])
 })
 

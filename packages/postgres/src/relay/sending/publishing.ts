@@ -1,5 +1,5 @@
-import type { Queue, Transaction } from '@gomq/client'
-import { withJobId } from '@gomq/client/internal'
+import type { Job, Queue, Transaction } from '@gomq/client'
+import { childrenWithIds, withJobId } from '@gomq/client/internal'
 import { jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { dueMsOf, type Row, type Sending } from '../../entry.js'
 import { jobOf } from '../flow-rows.js'
@@ -63,6 +63,13 @@ function storedIds(rows: readonly Row[], duplicateIds: readonly string[]): Set<s
   return new Set([...counts].flatMap(([id, left]) => (left > 0 ? [id] : [])))
 }
 
+/** A child that has turned out to be a duplicate stands for the earlier job. */
+function childrenAtBroker({ options, borrowed }: Sending, earlierJobs: ReadonlyMap<string, string>): Job[] {
+  const [own, known] = [options.after as string[], new Set(borrowed)]
+  const ids = own.map((id) => earlierJobs.get(id) || id)
+  return childrenWithIds(ids, (i) => known.has(i) || ids[i] !== own[i])
+}
+
 /** @param laterParent  the job's last parent, if that comes in a later transaction */
 function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row, laterParent?: string): void {
   const { entry, createdMs, readMs } = row
@@ -72,7 +79,7 @@ function add({ dedupeMs, outcomes }: Sender, transaction: Transaction, row: Row,
     ...given,
     ...(given.dedupeId === undefined && given.unique === undefined && { dedupeId: id, dedupeMs }),
     ...(given.delayMs ? { delayMs: Math.max(1, given.delayMs - Math.max(0, Math.floor(readMs - createdMs))) } : {}),
-    ...(given.after && { after: (given.after as string[]).map((child) => outcomes.earlierJobs.get(child) || child) }),
+    ...(given.after && { after: childrenAtBroker(entry as Sending, outcomes.earlierJobs) }),
     ...(row.isReplaced && dueMsOf(row) < readMs + REVISION_MS && { delayMs: REVISION_MS, deliverAt: undefined }),
     // It waits for its cancellation. To leave it out would fail those who await the job, or name it in `after`.
     ...(isCancelled && { delayMs: YEAR_MS, deliverAt: undefined, maxWaitMs: undefined }),

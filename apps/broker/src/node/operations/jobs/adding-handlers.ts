@@ -50,6 +50,8 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
     } = fields
     if (onChildFailure !== 'run' && after === undefined)
       refuse('onChildFailure is for a parent; name its children in after')
+    const [named, duplicates] = [new Set(after), new Set(fields.duplicates)]
+    for (const id of duplicates) if (!named.has(id)) refuse(`the duplicate ${id} is not a child; name it in after too`)
     if (uniqueWhile !== undefined && unique === undefined) refuse('uniqueWhile needs a name in unique')
     const id = randomBytes(12).toString('hex')
     const headers = { ...fields.headers, [JOB_HEADER]: id }
@@ -79,6 +81,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       names: unique === undefined ? null : [unique],
       after: children,
       onChildFailure: children === null || onChildFailure === 'run' ? null : onChildFailure,
+      borrowed: children?.flatMap((child, i) => (duplicates.has(child) ? i : [])),
       isUniqueWhileWaiting: uniqueWhile === 'waiting',
     }
     return { batch: batchWith(topic), ids, jobs, followUpOf: fields.followUpOf, promoted }
