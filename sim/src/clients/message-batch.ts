@@ -11,7 +11,7 @@ interface BatchOptions {
 
 /** Builds a batch without a producer id, for messages that the simulator passes directly to a broker. */
 export function messageBatch(
-  { clock, crc32 }: World,
+  { clock, crc32 }: Pick<World, 'clock' | 'crc32'>,
   topic: string,
   values: readonly string[],
   { ttlMs = 0, delayMs = 0, keys }: BatchOptions = {},
