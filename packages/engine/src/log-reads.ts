@@ -49,16 +49,19 @@ export class LogReads {
     this.readMatching(from, bytesMax, topics, (name) => wanted.has(name), then)
   }
 
-  /** Reads batches from `from` on. @param wants  true only for topics that match one of the filters */
+  /** Reads batches from `from` on. @param wants  true only for topics that match one of the filters, if given */
   readMatching(
     from: number,
     bytesMax: number,
-    filters: readonly string[],
+    filters: readonly string[] | undefined,
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
   ): void {
     // With many filters it is faster to check each batch.
-    this.ask({ from: from as Offset, bytesMax, wants, ...(filters.length <= FILTERS_MAX && { filters }) }, then)
+    this.ask(
+      { from: from as Offset, bytesMax, wants, ...(filters && filters.length <= FILTERS_MAX && { filters }) },
+      then,
+    )
   }
 
   /**

@@ -4,7 +4,6 @@ import {
   type CreditPacket,
   compressionOf,
   GomqError,
-  type Offset,
   PacketType,
   type SettlePacket,
   type UnsubscribePacket,
@@ -428,8 +427,8 @@ export class ConsumerGroups {
   }
 
   /** Reads committed batches of the wanted topics. */
-  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then) =>
-    this.#reads.ask({ from: from as Offset, bytesMax, wants }, (stored) =>
+  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, filters) =>
+    this.#reads.readMatching(from, bytesMax, filters, wants, (stored) =>
       this.#context.jobPort.withNewValues(from, stored, then),
     )
 

@@ -35,6 +35,7 @@ export interface GroupReadsPort {
     bytesMax: number,
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
+    filters?: readonly string[],
   ): void
   /** Called after the result of a read was processed. There may be more to hand out. */
   handleTaken(): void
@@ -69,6 +70,7 @@ export class GroupReads {
   /**
    * Reads committed batches of the wanted topics, unless a read for this purpose is pending.
    * @param take  gets the batches, and the offset below which everything was searched
+   * @param filters  match all wanted topics. With them the log's index finds a few batches among many others
    */
   read(
     purpose: object,
@@ -76,11 +78,12 @@ export class GroupReads {
     bytesMax: number,
     wants: (topic: string) => boolean,
     take: (batches: readonly TopicBatch[], nextOffset: number) => void,
+    filters?: readonly string[],
   ): void {
     const reading = this.#reading
     if (reading.has(purpose)) return
     reading.add(purpose)
-    this.#port.read(from, bytesMax, wants, (result) => {
+    const handleRead = (result: EngineReadResult) => {
       if (reading !== this.#reading) return
       reading.delete(purpose)
       if (!('error' in result))
@@ -91,7 +94,8 @@ export class GroupReads {
       else if (result.logStartOffset !== undefined && result.logStartOffset > from) take([], result.logStartOffset)
       else return this.#port.handleFailed(GomqError.from(result.error))
       this.#port.handleTaken()
-    })
+    }
+    this.#port.read(from, bytesMax, wants, handleRead, filters)
   }
 
   /**

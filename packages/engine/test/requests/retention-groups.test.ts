@@ -1,4 +1,4 @@
-import type { Offset } from '@gomq/protocol'
+import { baseOffsetOf, type Offset } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { GROUPS_PASSING_PER_TURN } from '../../src/limits.js'
 import { GroupBench } from '../support/group-bench.js'
@@ -207,6 +207,55 @@ test('a policy with keepAckedMs removes only jobs that are both finished and old
   }
   expect([floorOf(bench), floorWith(b!.offset), floorWith(bench.logEnd)]).toEqual([0, b!.offset, c!.offset])
   expect(bench.engine.stats['featureLevel']).toBe(4)
+})
+
+describe('a group without members', () => {
+  /** The group has read the first of its two messages, which lives for a minute. */
+  function waiting() {
+    const bench = new GroupBench()
+    bench.putPolicy('jobs/#', { maxAgeMs: 3_600_000 })
+    bench.join(1, 'g')
+    bench.leave(1)
+    bench.publishFrom('jobs/a', ['first'], { ttlMs: 60_000 })
+    bench.publishFrom('jobs/a', ['second'])
+    const survey = () => {
+      bench.engine.commands.policies.handleSurvey([], bench.engine.retentionRules().version, bench.nowMs)
+      const filters = bench.reads.map(({ read }) => read.filters)
+      bench.commitAll()
+      return filters
+    }
+    expect(survey()).toEqual([['jobs/#']])
+    const [first, second] = bench.stored('jobs/a').map(({ offset }) => offset as Offset)
+    return { bench, survey, first: first!, second: second! }
+  }
+
+  test('does not read again while its first message waits', () => {
+    const { bench, survey } = waiting()
+    for (const topic of ['other', 'jobs/b']) bench.publishFrom(topic, ['x'])
+    bench.pass(30_000)
+    expect(survey()).toEqual([])
+  })
+
+  test.each<[string, (bench: GroupBench, offset: Offset) => void]>([
+    ['has expired', (bench) => bench.pass(60_000)],
+    ['is removed by a policy', (bench, offset) => bench.raise(['jobs/#', offset + 1])],
+    [
+      'is erased',
+      (bench, offset) => bench.command(({ erasing }, nowMs) => erasing.erase([{ offset, topic: 'jobs/a' }], nowMs)),
+    ],
+    [
+      'is compacted',
+      (bench, offset) => {
+        bench.putPolicy('jobs/#', { isCompacted: true })
+        bench.clean((batch) => baseOffsetOf(batch) === offset)
+      },
+    ],
+  ])('moves on when its first message %s', (_, remove) => {
+    const { bench, survey, first, second } = waiting()
+    remove(bench, first)
+    survey()
+    expect(bench.engine.listing.group('g')!.position).toBe(second)
+  })
 })
 
 test('a survey reads for a few groups without members in each turn, and for all of them in the end', () => {

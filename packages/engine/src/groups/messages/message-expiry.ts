@@ -1,4 +1,4 @@
-import { baseOffsetOf, nextOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, HEADER_BYTES, isExpired, nextOffsetOf } from '@gomq/protocol'
 import type { EngineContext } from '../../engine-context.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { Roster } from '../holders/roster.js'
@@ -37,6 +37,19 @@ export class MessageExpiry {
       this.#port.wake()
     }
     return true
+  }
+
+  /** Returns a function that tells without a read whether the batch may have lost messages. It keeps only the header. */
+  watch({ batch, topic }: TopicBatch): () => boolean {
+    const { state, delivery, isRemoved } = this.#port.context
+    const header = new Uint8Array(batch.subarray(0, HEADER_BYTES))
+    const { erasedAt } = state.erasures
+    return () =>
+      isExpired(header, delivery.nowMs) ||
+      isRemoved(topic, header) ||
+      state.erasures.erasedAt !== erasedAt ||
+      // No record tells what the cleaner has removed.
+      state.policies.for(topic)?.policy.isCompacted === true
   }
 
   /** Whether messages that were handed out before cannot be handed out again. */

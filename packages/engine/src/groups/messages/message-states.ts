@@ -214,6 +214,7 @@ export class MessageStates {
         crashHintOf: (offset) => this.suspects.hintOf(offset),
         isKnown: (offset) => this.attempts.has(offset),
         isGone: (batch) => this.#expiry.isGone(batch),
+        watch: (batch) => this.#expiry.watch(batch),
         isEnding: (batch) => this.#expiry.isEnding(batch, delivery.nowMs),
         endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),

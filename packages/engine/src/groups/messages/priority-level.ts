@@ -20,6 +20,8 @@ export class PriorityLevel {
   nextOffset: number
   /** Whether everything that has committed was searched. */
   isTailing: boolean = false
+  /** The first waiting message, as a group without members has last read it. */
+  first: { readonly offset: number; mayBeGone(): boolean } | undefined
   #bytes = 0
   /** The log may have messages of this level up to here that are not buffered. */
   #unreadTo: number
@@ -98,6 +100,7 @@ export class PriorityLevel {
     this.nextOffset = this.positionAt(highWatermark)
     if (this.slices.length > 0) this.#unreadTo = highWatermark
     this.isTailing &&= this.slices.length === 0
+    this.first = undefined
     this.slices.length = 0
     this.count = 0
     this.#bytes = 0

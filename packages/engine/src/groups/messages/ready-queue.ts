@@ -4,6 +4,7 @@ import { GROUP_BACKLOGS_MAX, GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTE
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
+import type { TopicBatch } from '../group-reads.js'
 import type { Demand } from '../tenants/aside-lanes.js'
 import { TenantQueues, type TenantQueuesPort, type TenantTurn } from '../tenants/tenant-queues.js'
 import type { BatchSlice } from './batch-slice.js'
@@ -23,6 +24,8 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   hasUnfinished(topic: string): boolean
   /** Whether a record, committed or pending, says that the message is to be handed out again. */
   isKnown(offset: number): boolean
+  /** See `MessageExpiry.watch`. */
+  watch(slice: BatchSlice): () => boolean
   /** Called when a read has changed the backlog of a key. */
   handleKeyFilled(name: string): void
   /** Whether so many messages have gone into backlogs that a record must come before more do. */
@@ -436,22 +439,26 @@ export class ReadyQueue {
   }
 
   #passGone(level: PriorityLevel): void {
-    if (level.isTailing) return
-    this.#readLevel(level, () => {
+    if (level.isTailing || (level.first?.offset === level.nextOffset && !level.first.mayBeGone())) return
+    const filters = this.#port.topics().filtersOf((index) => this.#levels[index] === level)
+    this.#readLevel(level, filters, () => {
       this.#dropGone(level)
-      if (level.count === 0) this.#passGone(level)
-      else level.release(this.#port.highWatermark)
+      const [slice] = level.slices
+      if (slice === undefined) return this.#passGone(level)
+      level.release(this.#port.highWatermark)
+      level.first = { offset: slice.firstOffset, mayBeGone: this.#port.watch(slice) }
     })
   }
 
-  #readLevel(level: PriorityLevel, then?: () => void): void {
+  #readLevel(level: PriorityLevel, filters?: readonly string[], then?: () => void): void {
     const index = this.#levels.indexOf(level)
     const wants = (topic: string) => this.#port.topics().levelOf(topic) === index
     const bytesMax = this.#tenantQueues === undefined ? this.#port.bufferBytes() : this.#port.readBytesMax()
-    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, (batches, nextOffset) => {
+    const take = (batches: readonly TopicBatch[], nextOffset: number) => {
       for (const found of batches) level.add(found.batch, found.topic, this.#reader.newIn(found, level.nextOffset))
       level.advance(nextOffset, this.#port.highWatermark)
       then?.()
-    })
+    }
+    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, take, filters)
   }
 }
