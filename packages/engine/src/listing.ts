@@ -438,6 +438,11 @@ export class Listing {
     return this.#context.state.groups.get(name)?.settings
   }
 
+  /** Whether an operator has paused the group. @internal */
+  isPaused(name: string): boolean {
+    return this.#context.state.groups.get(name)?.isPaused === true
+  }
+
   /** Begins to count the unfinished work that a removal would take. @internal */
   tallyOf(removal: Removal): UnfinishedTally {
     return new UnfinishedTally(this.#context, this.#groups, removal)
@@ -504,7 +509,7 @@ export class Listing {
   /** Those of `offsets` that are failed messages of the group which no consumer holds. */
   waitingAmong(name: string, offsets: readonly Offset[]): Offset[] {
     const waiting = this.#context.state.groups.get(name)?.waiting
-    const held = this.#workOf(name)?.holders.held
+    const held = this.#workOf(name)?.holders.heldLookup
     return offsets.filter((offset) => waiting?.has(offset) && !held?.has(offset))
   }
 

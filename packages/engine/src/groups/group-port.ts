@@ -48,7 +48,7 @@ export interface MessagesOfGroup {
   /** Number of messages that members hold. */
   readonly inWork: number
   /** The messages that members have, or may have from an earlier leader. Takes a pass over all members. */
-  held(): OffsetRanges | undefined
+  held(): Pick<OffsetRanges, 'has'> | undefined
 
   /** Undefined: it is new, done or dead. @param member  null: the caller knows that no member has it */
   stateOf(offset: number, member?: null): HandedState | undefined

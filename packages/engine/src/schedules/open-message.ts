@@ -19,14 +19,13 @@ export function openIn(
   offsets: readonly number[],
 ): number[] {
   if (group === undefined) return []
-  const held = work?.holders.held
   const aheadFrom = firstNewIn(state, group, work)(topic, key)
   return offsets.filter((offset) => {
     if (state.jobs.updates.byKey.has(offset)) return isOpen(state.jobs.get(offset))
     // `work` is asked directly, because no record lists a message that has just failed.
     if ((work?.messages.attempts.failuresOf(offset) ?? 0) > 0) return true
     if (group.dead.has(offset)) return false
-    if (held?.has(offset) || group.open.has(offset) || group.waiting.has(offset)) return true
+    if (work?.holders.of(offset).isInWork || group.open.has(offset) || group.waiting.has(offset)) return true
     return offset >= aheadFrom && !state.cancelled.of(group.name)?.has(offset) && !state.erasures.has(offset)
   })
 }

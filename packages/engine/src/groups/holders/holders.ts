@@ -105,8 +105,18 @@ export class Holders {
 
   /** The messages that are {@link inWork}, and those that an absent member may have. */
   get held(): OffsetRanges {
+    return this.#heldWith(this.all)
+  }
+
+  /** Like {@link held}, to look messages up. It visits no takers, of which there may be one for each message. */
+  get heldLookup(): Pick<OffsetRanges, 'has'> {
+    const others = this.#heldWith([...this.#port.memberSet.members, ...this.away.members])
+    return { has: (offset) => others.has(offset) || this.#port.taken().takerOf(offset)?.has(offset) === true }
+  }
+
+  #heldWith(members: readonly Member[]): OffsetRanges {
     const { inherited, heldBack } = this.#port.messages()
-    return rangeSetOf([...this.all.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
+    return rangeSetOf([...members.flatMap(({ held }) => held), ...inherited.within(0), ...heldBack.within(0)])
   }
 
   /** The messages that wait in the clients of members, as far as these report their starts. */

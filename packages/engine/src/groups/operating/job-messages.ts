@@ -60,8 +60,8 @@ export class JobMessages implements MessagesOfGroup {
     return this.#work?.holders.inWork ?? 0
   }
 
-  held(): OffsetRanges | undefined {
-    return this.#work?.holders.held
+  held(): Pick<OffsetRanges, 'has'> | undefined {
+    return this.#work?.holders.heldLookup
   }
 
   stateOf(offset: number, member?: null): HandedState | undefined {

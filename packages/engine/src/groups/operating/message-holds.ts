@@ -12,7 +12,12 @@ export class MessageHolds {
   constructor(work: GroupWork | undefined, offsets: readonly number[]) {
     this.#offsets = offsets.toSorted((a, b) => a - b)
     if (work === undefined || offsets.length === 0) return
-    for (const member of work.holders.all) this.#note(this.members, member.held, member)
+    for (const member of [...work.members, ...work.holders.away.members]) this.#note(this.members, member.held, member)
+    // There may be a taker for each message in work.
+    for (const offset of offsets) {
+      const taker = work.taken.takerOf(offset)
+      if (taker?.has(offset)) this.members.set(offset, taker)
+    }
     for (const [holder, ranges] of work.messages.places.keyLines(offsets)) this.#note(this.keyHolders, ranges, holder)
   }
 

@@ -61,7 +61,7 @@ export function consumerOf({ attempt, member }: InWork): Pick<MessageInWork, 'at
 /** Up to `countMax` messages of a group that wait for a retry, ordered by offset, from `from` on. */
 export function messagesWaiting(now: GroupNow, from: number, countMax: number): MessageWaiting[] {
   const found: MessageWaiting[] = []
-  const held = now.work?.holders.held
+  const held = now.work?.holders.heldLookup
   for (const [offset] of now.group.waiting.ascendingFrom(from)) {
     if (found.length === countMax) break
     const state =

@@ -52,7 +52,7 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
 /** What the rows do not tell. */
 interface Facts {
   /** The messages that workers have. */
-  readonly held: OffsetRanges | undefined
+  readonly held: Pick<OffsetRanges, 'has'> | undefined
   /** The messages whose `ttlMs` has passed. */
   readonly expired: ReadonlySet<number>
   /** By child, the holds of the parents that are chosen for removal. */

@@ -89,7 +89,7 @@ export class QueueWaits {
   ofKeys(name: string, keys: readonly number[], nowMs: number): [key: number, wait: JobWaitFacts][] {
     const { state, jobs } = this.#context
     const group = state.groups.get(name)
-    if (group === undefined || !isOfQueue(name)) return []
+    if (keys.length === 0 || group === undefined || !isOfQueue(name)) return []
     // A job whose end is about to commit has left its worker, and would seem to wait for one.
     const open = keys
       .map((key) => jobs.get(key))

@@ -21,8 +21,9 @@ export async function worstLags(broker: Broker): Promise<WorstLags | undefined> 
   let groupSec = await worst(broker, listing.groupsBehind(), ({ places }) => places)
   const lags = new LagCounter(broker)
   for (const name of [...listing.groupNames()]) {
+    if (listing.isPaused(name)) continue
     const lagSec = (await lags.waitsOf(name))?.lagSec ?? (await lags.keyLagSecOf(name))
-    if (lagSec > groupSec && !listing.group(name)?.isPaused) groupSec = lagSec
+    groupSec = Math.max(groupSec, lagSec)
   }
   const subscriptionSec = await worst(broker, listing.subscriptionsBehind(), (view) => [placeOf(view)])
   return { groupSec, subscriptionSec }

@@ -102,8 +102,8 @@ export class StatsRecorder {
     const [counts, work] = [new Map<string, GroupView['counts']>(), new LongWork()]
     for (const name of all) {
       if (work.isPauseDue) await work.pause()
-      const view = listing.group(name)
-      if (view !== undefined) counts.set(name, view.counts)
+      const own = listing.countsOfGroup(name)
+      if (own !== undefined) counts.set(name, { ...own })
     }
     this.#attempts.add(this.#broker.nowMs(), counts)
   }

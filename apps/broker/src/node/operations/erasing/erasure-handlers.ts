@@ -16,7 +16,7 @@ export function erasureHandlers(
       if ((query.offsets === undefined) === (query.key === undefined))
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by a key')
       const queue = queueOf(query.filter)
-      if (queue !== undefined && broker.listing.group(query.filter) === undefined) {
+      if (queue !== undefined && broker.listing.settingsOf(query.filter) === undefined) {
         // The jobs of a deleted queue may still be in the files or in the archive.
         const { problems, result } = await runs.preview(query, requester)
         if (problems.length + result.messages + result.copies === 0)

@@ -16,7 +16,7 @@ import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
 import { changeOnce, storedChange } from '../stored-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
-import { groupOf, managedGroupOf, visibleGroupNames } from './group-lookup.js'
+import { checkManages, groupOf, groupViewOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
 import { checkRedriveRights } from './redrive-rights.js'
 
@@ -32,7 +32,7 @@ export function groupHandlers(
     listGroups: async ({ name: only, after, limit }, { requester, hold }) => {
       const page = await answerPage<GroupInfo>(limit, hold, nameOf, async (countMax) => {
         const lags = new LagCounter(broker)
-        if (only !== undefined) return [await wholeGroupJson(groupOf(broker, only, requester), lags, requester)]
+        if (only !== undefined) return [await wholeGroupJson(groupViewOf(broker, only, requester), lags, requester)]
         const [found, work] = [[] as GroupInfo[], new LongWork()]
         for (const name of await smallestAbove(visibleGroupNames(broker, requester), after, countMax)) {
           if (work.isPauseDue) await work.pause()
@@ -54,30 +54,28 @@ export function groupHandlers(
 
     setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
-      const checkRights = () => checkSetsGroup(requester, name, broker.listing.group(name)?.settings, change, filters)
+      const checkRights = () => checkSetsGroup(requester, name, broker.listing.settingsOf(name), change, filters)
       checkRights()
       await checkRedriveRights(requester, name, change)
       const position = from === undefined ? undefined : await offsetOf(broker, from)
-      const isNew = broker.listing.group(name) === undefined && (from ?? 'new') === 'new'
+      const isNew = broker.listing.settingsOf(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null
-      if (
-        change.filters !== undefined &&
-        broker.listing.group(name)?.settings.filters.some((had) => !filters.includes(had))
-      )
+      if (change.filters !== undefined && broker.listing.filtersOf(name)?.some((had) => !filters.includes(had)))
         await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
       await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
-        const isByTeam = isTeamOf(requester, broker.listing.group(name)?.settings.filters ?? filters)
+        const isByTeam = isTeamOf(requester, broker.listing.filtersOf(name) ?? filters)
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
-      return groupJson(groupOf(broker, name), new LagCounter(broker), requester)
+      return groupJson(groupViewOf(broker, name), new LagCounter(broker), requester)
     },
 
     deleteGroup: async ({ name }, caller) => {
       const { requester, memory } = caller
-      const removed = await groupJson(managedGroupOf(broker, name, requester), new LagCounter(broker), requester)
+      checkManages(broker, name, requester)
+      const removed = await groupJson(groupViewOf(broker, name), new LagCounter(broker), requester)
       await storedChange(
         broker,
         memory,
@@ -90,7 +88,7 @@ export function groupHandlers(
 
     seekGroup: async ({ name, to, dryRun }, caller) => {
       const { requester, memory } = caller
-      managedGroupOf(broker, name, requester)
+      checkManages(broker, name, requester)
       if (isOfQueue(name)) refuse('a queue has no position to move; retry or remove its jobs')
       const movedTo = memory?.progress as Offset | undefined
       const position = movedTo ?? (await offsetOf(broker, to))
@@ -104,7 +102,7 @@ export function groupHandlers(
           ({ groups }, nowMs, reply) => groups.seek(name, position, nowMs, givenBy(caller, reply)),
         )
       }
-      const places = groupOf(broker, name).places.map((place) => ({ ...place, position }))
+      const places = groupViewOf(broker, name).places.map((place) => ({ ...place, position }))
       const backlog = await new LagCounter(broker).backlogOf(places, Math.max(0, broker.highWatermark - position))
       return { name, position, ...backlog, ...(dryRun && { dryRun }) }
     },

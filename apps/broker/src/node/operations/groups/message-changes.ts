@@ -7,7 +7,7 @@ import type { Caller, Handlers } from '../handler.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedChange } from '../stored-change.js'
 import { deadChooser } from './dead-causes.js'
-import { managedGroupOf } from './group-lookup.js'
+import { checkManages, groupViewOf } from './group-lookup.js'
 import { purgedWork } from './unfinished-work.js'
 
 /** Number of messages changed per step when a request changes all messages. A step takes a few milliseconds. */
@@ -41,7 +41,7 @@ export function messageChangeHandlers(
     choose = async (found: readonly Offset[]) => found,
   ): Promise<Progress> => {
     const { requester, memory } = caller
-    managedGroupOf(broker, name, requester)
+    checkManages(broker, name, requester)
     const batches = new StoredBatches(broker)
     // No message is changed twice, even if it is redriven and dies again meanwhile. Its offset is then below `from`.
     // Its new dead letter, which the group may also read, is at or above `end`.
@@ -87,7 +87,7 @@ export function messageChangeHandlers(
       const { name, offsets, dryRun } = input
       if (offsets === undefined || dryRun)
         return answer(input, { cancelled: (await change('cancel', input, caller)).changed })
-      managedGroupOf(broker, name, caller.requester)
+      checkManages(broker, name, caller.requester)
       // Scripts of release 0.3.0 send the same request and mean only retries, so it must not fail.
       let unsupported: string | undefined
       const handleUnsupported = ({ message }: Error) => {
@@ -104,8 +104,8 @@ export function messageChangeHandlers(
       return outcome.answer
     },
     purgeGroup: async (input, caller) => {
-      const view = managedGroupOf(broker, input.name, caller.requester)
-      const purged = answer(input, await purgedWork(broker, caller.requester, view))
+      checkManages(broker, input.name, caller.requester)
+      const purged = answer(input, await purgedWork(broker, caller.requester, groupViewOf(broker, input.name)))
       if (input.dryRun) return purged
       await storedChange(
         broker,

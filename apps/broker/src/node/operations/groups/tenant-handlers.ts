@@ -5,7 +5,7 @@ import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
 import { changeOnce } from '../stored-change.js'
-import { managedGroupOf } from './group-lookup.js'
+import { checkManages } from './group-lookup.js'
 
 /** The operations on the tenants of a group. */
 export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | 'setTenant'> {
@@ -23,7 +23,7 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
     },
 
     setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {
-      managedGroupOf(broker, name, requester)
+      checkManages(broker, name, requester)
       await changeOnce(broker, memory, ({ groups }, nowMs, reply) =>
         groups.tenants.set(name, tenant, change, nowMs, reply),
       )

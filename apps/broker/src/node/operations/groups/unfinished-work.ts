@@ -43,7 +43,7 @@ export async function lostWork(broker: Broker, requester: Requester, removal: Re
   const unfinished: Unfinished[] = []
   for (const [group, { count, running }] of tally.byGroup) {
     // The jobs that name a missing group are all of the topic that goes.
-    if (maySeeGroup(requester, broker.listing.group(group)?.settings.filters ?? []))
+    if (maySeeGroup(requester, broker.listing.filtersOf(group) ?? []))
       unfinished.push({ group, queue: queueOf(group) ?? null, count, running })
     else Object.assign(hidden, { count: hidden.count + count, running: hidden.running + running })
   }

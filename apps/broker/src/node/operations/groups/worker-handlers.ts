@@ -31,7 +31,7 @@ export function workerHandlers(
       const name = groupNamedBy({ queue, group }, 'name')
       if (kinds !== undefined && !isOfQueue(name))
         throw new GomqError('INVALID_ARGUMENT', 'only the jobs of a queue have kinds; give queue, or leave out kinds')
-      if (isOfQueue(name) && broker.listing.group(name) === undefined) {
+      if (isOfQueue(name) && broker.listing.settingsOf(name) === undefined) {
         caller.requester.reads(name)
         checkWorksIn(caller.requester, { name, settings: queueTopics(name) })
         await broker.command(({ groups }, nowMs) =>

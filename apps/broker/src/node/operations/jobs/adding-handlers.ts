@@ -95,7 +95,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
   ): Promise<Answer> {
     const { group } = batches[0]!.jobs
     const warning = queueNameWarning(queueOf(group) ?? '')
-    const warns = warning !== undefined && broker.listing.group(group) === undefined
+    const warns = warning !== undefined && broker.listing.settingsOf(group) === undefined
     const outcomeOf = ({ knownJobs }: Stored) => {
       const earlier = new Map<string, string>()
       for (let i = 0; i < (knownJobs?.length ?? 0); i += 2) earlier.set(knownJobs![i]!, knownJobs![i + 1]!)

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { ReceiptAnswer, TakenItem } from '@gomq/api/internal'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { startBroker } from '../../../harness/broker-process.js'
 import { basic, call, get, itemsOf, publish, publishEach, put } from '../../../harness/http-client.js'
 
@@ -39,6 +39,21 @@ async function withGroup(settings: object = {}) {
 
 const POLL = { timeout: 10_000, interval: 10 }
 const codes = (answers: readonly ReceiptAnswer[]) => answers.map(({ ok, code }) => (ok ? 'ok' : code))
+
+test('requests that show no consumers build no view of a group, which visits all messages in flight', async () => {
+  const { broker, take, extend, settle } = await withGroup()
+  const views = vi.spyOn(broker.broker.listing, 'group')
+  await call(broker, 'POST', '/v1/jobs', { queue: 'q', body: 1 })
+  const { receipt, id } = (await take({ name: undefined, queue: 'q', waitMs: 20_000 }))[0]!
+  await extend({ receipts: [receipt] })
+  for (const path of [`jobs?id=${id}`, 'jobs/counts?queue=q', 'groups/stats?name=g', 'groups/dead?name=g'])
+    expect((await get(broker, `/v1/${path}`)).status, path).toBe(200)
+  await settle([{ receipt, outcome: 'done' }])
+  expect((await put(broker, '/v1/groups/retry', { name: 'g', offsets: [1] })).status).toBe(200)
+  expect(views).not.toHaveBeenCalled()
+  await get(broker, '/v1/groups?limit=1')
+  expect(views.mock.calls.length, 'a page and the entry after it').toBeLessThanOrEqual(2)
+})
 
 test('a worker takes a message that comes while it waits, extends its lease and settles it', async () => {
   const { broker, take, extend, settle, view, untilWaiting } = await withGroup({ ackTimeoutMs: 45_000 })
