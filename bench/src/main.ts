@@ -41,6 +41,8 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
 
   --log-bytes n        bytes of the log                             (default: 10737418240)
   --entries n          entries of the state                         (default: 100000)
+  --round-trip-ms n    added to each round trip in network; even    (default: 2)
+  --sync-ms n          added to each sync in network                (default: 2)
   --data-dir path      keep the data there, for --made
   --made               --data-dir was filled by an earlier run
 `
@@ -145,12 +147,10 @@ function saveResults(): Results {
   return all
 }
 
-async function runOnState(name: string, { logBytes, entries, dataDirectory, made }: Options): Promise<Row[]> {
+async function runOnState(name: string, { made, ...sizes }: Options): Promise<Row[]> {
   const rows = await STATE_WORKLOADS[name]!({
     workDirectory,
-    logBytes,
-    entries,
-    dataDirectory,
+    ...sizes,
     isMade: made,
     onProgress: (what, share) => showProgress(`${name}: ${what} ${Math.floor(100 * share)} %`),
   })

@@ -27,6 +27,8 @@ export interface Options {
   readonly mayInstall: boolean
   readonly logBytes: number
   readonly entries: number
+  readonly roundTripMs: number
+  readonly syncMs: number
   readonly dataDirectory: string | undefined
   readonly made: boolean
 }
@@ -53,6 +55,8 @@ export function parseOptions(args: readonly string[]): Options {
       'no-install': { type: 'boolean', default: false },
       'log-bytes': { type: 'string', default: `${10 * 2 ** 30}` },
       entries: { type: 'string', default: '100000' },
+      'round-trip-ms': { type: 'string', default: '2' },
+      'sync-ms': { type: 'string', default: '2' },
       'data-dir': { type: 'string' },
       made: { type: 'boolean', default: false },
     },
@@ -80,6 +84,8 @@ export function parseOptions(args: readonly string[]): Options {
     mayInstall: !values['no-install'],
     logBytes: numberOf('--log-bytes', values['log-bytes'], 0),
     entries: numberOf('--entries', values.entries, 1),
+    roundTripMs: numberOf('--round-trip-ms', values['round-trip-ms'], 0),
+    syncMs: numberOf('--sync-ms', values['sync-ms'], 0, false),
     dataDirectory: values['data-dir'],
     made: values.made,
   }

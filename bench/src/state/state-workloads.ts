@@ -5,6 +5,7 @@ import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
 import { jobs } from './jobs.js'
 import { memory } from './memory.js'
+import { network } from './network.js'
 import { pauses } from './pauses.js'
 import { queueLists } from './queue-lists.js'
 import { recovery } from './recovery.js'
@@ -21,6 +22,7 @@ import { writeAmplification } from './write-amplification.js'
 export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) => Promise<Row[]>>> = {
   restart,
   recovery,
+  network,
   'backlog-start': backlogStart,
   'snapshot-pauses': snapshotPauses,
   pauses,
