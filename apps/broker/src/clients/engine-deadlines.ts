@@ -4,8 +4,8 @@ import type { EngineHost } from './engine-host.js'
 /** How late the engine may notice a deadline. */
 const DEADLINE_INTERVAL_MS = 100
 
-/** The wait of `Outbox.wakeLater`. A caller that adds one job after the other is back within it. */
-const LATER_MS = 4
+/** The wait of `Outbox.wakeLater`. A caller that adds one job after the other is back within it over a network. */
+const LATER_MS = 16
 
 /** Wakes the engine when one of its deadlines is due, or when it asks for another turn of the event loop. */
 export class EngineDeadlines {
