@@ -12,6 +12,9 @@ export const ANSWERS_BYTES_MAX: number = 64 * 1024 * 1024
 /** Remembered answers of one caller. Prevents a single client from displacing the answers of all others. */
 export const ANSWERS_PER_CALLER_MAX = 10_000
 
+/** Refusals of one connection that are kept in memory until the client is known to have them. */
+export const REFUSALS_PER_CONNECTION_MAX = 1_000
+
 /** Idle time after which a producer is forgotten: 7 days. Keeps random producer ids from filling the memory. */
 export const PRODUCER_IDLE_MS: number = 7 * 24 * 60 * 60 * 1000
 

@@ -126,6 +126,12 @@ export class ClientProcess {
     this.#connection?.cut()
   }
 
+  /** Lets requests arrive for `durationMs`, and then cuts the connection with all its answers. */
+  loseAnswers(durationMs: number): void {
+    this.#connection?.stall('toClient', durationMs + 1)
+    this.schedule(durationMs, () => this.cutOff(0))
+  }
+
   flush(): void {
     if (this.isRunning) this.session.flush(this.nowMs())
   }

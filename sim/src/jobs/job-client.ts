@@ -1,4 +1,4 @@
-import { delayedTopicOf, GomqError, PacketType } from '@gomq/protocol'
+import { delayedTopicOf, GomqError, PacketType, type TransactedPacket, topicOf } from '@gomq/protocol'
 import {
   columnOf,
   isOfQueue,
@@ -6,6 +6,7 @@ import {
   type JobrespPacket,
   type JobSelection,
   jobTopicOf,
+  laneOf,
   type QueuereqPacket,
   type QueuerespPacket,
 } from '@gomq/protocol/internal'
@@ -24,6 +25,9 @@ export class JobClient {
   readonly process: ClientProcess
   readonly #world: World
   readonly #plan: JobPlan
+  /** The calls of {@link add} that are known to be stored. */
+  readonly #stored: { readonly call: number; readonly lanes: readonly string[]; readonly offset: number }[] = []
+  #calls = 0
 
   constructor(name: string, world: World, plan: JobPlan) {
     this.process = new ClientProcess(name, name, world, () => world.report('service resumes', `${name} is expelled`))
@@ -41,11 +45,25 @@ export class JobClient {
     const form = hasColumns ? this.#formOf(joined(batches), true) : long
     return new Promise((settle) => {
       const reject = ({ code }: GomqError) => settle(code === 'OUTCOME_UNKNOWN' || code === 'TIMEOUT' ? 'info' : 'fail')
-      const waiter = { resolve: () => settle('ok'), reject }
+      const call = this.#calls++
+      const resolve = (answer: TransactedPacket) => {
+        this.#checkStored(call, long.batches.map(topicOf).map(laneOf), answer)
+        settle('ok')
+      }
+      const waiter = { resolve, reject }
       const options = { ids: form.ids, jobs: form.jobs, withLongTopics: hasColumns ? () => long : undefined }
       this.process.session.transact(form.batches, [], waiter, this.process.nowMs(), options)
       this.process.flush()
     })
+  }
+
+  #checkStored(call: number, lanes: readonly string[], { baseOffsets, knownJobs }: TransactedPacket): void {
+    if (knownJobs?.length) return this.#world.report('a resent add has the same answer', `add ${call} is a duplicate`)
+    const offset = baseOffsets[0]!
+    for (const other of this.#stored)
+      if (other.lanes.some((lane) => lanes.includes(lane)) && (other.call - call) * (other.offset - offset) < 0)
+        this.#world.report('adds are stored in order', `adds ${call} and ${other.call} are swapped`)
+    this.#stored.push({ call, lanes, offset })
   }
 
   #formOf(batches: readonly (readonly Job[])[], hasColumns: boolean) {

@@ -75,6 +75,16 @@ export class JobOffice implements Employer {
       { name: 'worker-blocks', weight: 4, strike: () => done(pick().block(absenceMs())) },
       { name: 'worker-cut-off', weight: 3, strike: () => done(pick().process.cutOff(absenceMs())) },
       {
+        name: 'broker-dies-during-adds',
+        weight: 3,
+        strike: (world, targets) => {
+          const afterMs = random.below(100)
+          this.client.process.loseAnswers(afterMs)
+          this.#pipeline()
+          return done(world.clock.schedule(afterMs, () => world.isFaulty && kill.strike(world, targets)))
+        },
+      },
+      {
         name: 'worker-blocks-and-broker-dies',
         weight: 3,
         strike: (world, targets) => {
@@ -150,7 +160,20 @@ export class JobOffice implements Employer {
       const [traits, isKeyed] = [isQueue ? randomTraits(random) : {}, isQueue && random.chance(0.4)]
       return some(() => this.history.add({ traits, after, dueMs, key: isKeyed ? random.pick(KEYS) : undefined }))
     })
-    const added = await this.client.add(batches, isQueue && this.history.jobs.size % 3 > 0)
+    await this.#send(batches)
+  }
+
+  /** Adds jobs without waiting for answers. One comes before its child, so only a resend could store it. */
+  #pipeline(): void {
+    if (this.#isStopped) return
+    const jobOf = (after: Job[]) =>
+      this.history.add({ traits: {}, after, dueMs: this.#world.clock.nowMs() + 1, key: undefined })
+    const child = jobOf([])
+    for (const job of [jobOf([]), jobOf([child]), child, jobOf([])]) this.#track(this.#send([[job]]))
+  }
+
+  async #send(batches: readonly (readonly Job[])[]): Promise<void> {
+    const added = await this.client.add(batches, isOfQueue(this.plan.group) && this.history.jobs.size % 3 > 0)
     for (const job of batches.flat()) {
       job.added = added
       const { id, traits, key, dueMs } = job

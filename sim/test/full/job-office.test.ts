@@ -26,6 +26,12 @@ it.each([
   },
 )
 
+it('pipelined adds are stored once and in order, although they are resent to new leaders', async () => {
+  const { violations, counts } = await run({ seed: 1, brokers: 3, steps: 300, faults: ['broker-dies-during-adds'] })
+  expect(violations).toEqual([])
+  expect(counts['reigns']).toBeGreaterThan(2)
+})
+
 it('the same seed gives the same run of a queue', async () => {
   expect((await run({ seed: 2, steps: 60 })).traceHash).toBe((await run({ seed: 2, steps: 60 })).traceHash)
 })

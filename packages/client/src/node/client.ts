@@ -78,6 +78,7 @@ import { silent } from './subscribing/silent.js'
 import { subscribeRequest } from './subscribing/subscribe-request.js'
 import type { Subscription } from './subscribing/subscription.js'
 import type { HandlerFile } from './threads/handler-file.js'
+import { after } from './timer.js'
 import type { FencePort } from './transactions/fence.js'
 import { Transaction } from './transactions/transaction.js'
 import { PublishOrder } from './typed/publish-order.js'
@@ -145,6 +146,8 @@ export class GomqClient {
       crc32,
       random: systemRandom,
       keepsOrder: options.keepsOrder,
+      canPipeline: () => this.#driver.session.canPipeline,
+      after,
       commit: (content, running, timeoutMs) => this.#transact(content, [], running, timeoutMs),
     })
     this.schedules = new Schedules({

@@ -270,6 +270,11 @@ export class ClientSession {
     return membership
   }
 
+  /** See {@link Transactions.canPipeline}. */
+  get canPipeline(): boolean {
+    return this.#transactions.canPipeline
+  }
+
   /** See {@link Transactions.transact}. The released signature has the options one by one, beginning with `ids`. */
   transact(
     batches: readonly Uint8Array[],

@@ -78,7 +78,7 @@ export class Calls {
     const known = this.answerTo(connection, call)
     if (known !== undefined && !maySee(known)) throw withheldAnswer()
     if (known !== undefined) return send(connection.id, { ...known, requestId })
-    const key = `${callerOf(connection, call)} ${call.number}`
+    const key = keyOf(connection, call)
     const asker = { connectionId: connection.id, requestId }
     if (this.#running.get(key)?.push(asker)) return
     if (this.mayBeForgotten(connection, call))
@@ -86,21 +86,29 @@ export class Calls {
         'OUTCOME_UNKNOWN',
         'the call was sent before, and the broker no longer knows its answer; check whether it took effect',
       )
-    const askers = [asker]
     let stored: Answer | undefined
-    const reply = (result: Result) => {
-      this.#running.delete(key)
-      const answer = told(stored ?? answerOf(result))
-      for (const each of askers) send(each.connectionId, { ...answer, requestId: each.requestId })
-    }
+    const reply = (result: Result) => this.#answer(key, told(stored ?? answerOf(result)))
     const records = (result: Result) => [this.record(connection, call, (stored = answerOf(result)))]
-    this.#running.set(key, askers)
+    this.#running.set(key, [asker])
     try {
       run(Object.assign(reply, { records, by }))
     } catch (error) {
       this.#running.delete(key)
       throw error
     }
+  }
+
+  /** Stores an answer that was sent already. Does nothing if the call has come again, and was not refused. */
+  remember(
+    connection: Connection,
+    call: Call,
+    answer: Answer,
+    append: (record: AnswerRecord, onCommitted: () => void) => void,
+  ): void {
+    const key = keyOf(connection, call)
+    if (this.#running.has(key) || this.answerTo(connection, call) !== undefined) return
+    this.#running.set(key, [])
+    append(this.record(connection, call, answer), () => this.#answer(key, answer))
   }
 
   /** The committed answer to a call; undefined if none is remembered. */
@@ -129,6 +137,16 @@ export class Calls {
       answer: encodeFrame(answer).subarray(FRAME_LENGTH_BYTES),
     }
   }
+
+  #answer(key: string, answer: Answer): void {
+    const askers = this.#running.get(key) ?? []
+    this.#running.delete(key)
+    for (const { connectionId, requestId } of askers) this.#port.send(connectionId, { ...answer, requestId })
+  }
+}
+
+function keyOf(connection: Connection, call: Call): string {
+  return `${callerOf(connection, call)} ${call.number}`
 }
 
 /** The name of a caller. It includes the user, so that no user gets the answers of another. */

@@ -393,6 +393,7 @@ export class SessionKeeper {
     connection.readsDeflate = options.inflate !== undefined && packet.features.includes(DEFLATE_FEATURE)
     connection.knowsLevel4 = packet.features.includes(JOBS_FEATURE)
     connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
+    connection.isPipelining = packet.features.includes(PIPELINING_FEATURE)
     connection.knowsLevel6 = packet.features.includes(JOB_ROWS_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)

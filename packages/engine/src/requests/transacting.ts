@@ -10,6 +10,7 @@ import {
 } from '@gomq/protocol'
 import { isBulk, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
+import { RefusedCalls } from '../calls/refused-calls.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { IdFilter } from '../dedupe/id-filter.js'
@@ -43,6 +44,7 @@ export class Transacting {
   readonly #naming: NamingPublishers
   readonly #filter: IdFilter
   readonly #adding: JobAdding
+  readonly #refused: RefusedCalls
 
   constructor(
     context: EngineContext,
@@ -54,6 +56,7 @@ export class Transacting {
     adding: JobAdding,
   ) {
     this.#adding = adding
+    this.#refused = new RefusedCalls(context)
     this.#context = context
     this.#publishing = publishing
     this.#acknowledging = acknowledging
@@ -81,7 +84,9 @@ export class Transacting {
       unapplied: unapplied() ?? null,
     })
     this.#context.calls.once(connection, packet, answerOf, (reply) =>
-      runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
+      this.#refused.watch(connection, packet, () =>
+        runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
+      ),
     )
   }
 
@@ -184,6 +189,7 @@ export class Transacting {
     if (isRepeated && own.size === 0 && this.#confirm(connection, ofGroups, given.length, reply)) return
     const done = ofGroups.map((ack) => this.#checkHeld(connection, ack))
     for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
+    this.#refused.storeBefore(connection, packet, nowMs)
     for (const { batch } of given) this.#naming.sign(batch, connection, nowMs)
     const { records } = this.#consumerGroups
     // The records of a large bulk leave no room for others in their control batch.

@@ -45,7 +45,7 @@ export class JobBench extends GroupBench {
   sendAdd(
     jobs: readonly NewJob[],
     connectionId = CALLER,
-    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> = {},
+    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy' | 'call'> = {},
   ): number {
     const requestId = this.requestId()
     this.packet(connectionId, {

@@ -24,12 +24,19 @@ import { Job, type JobPort } from './job.js'
 import type { JobRequest } from './job-options.js'
 import type { TrackedJob } from './tracked-job.js'
 
+/** For every so many transactions that are in flight, the next one follows a millisecond later. */
+const IN_FLIGHT_PER_MS = 4
+
 /** What adding jobs needs from the client. */
 export interface JobAdderPort extends JobPort {
   readonly crc32: Crc32
   readonly random: Random
   /** Whether messages of different topics keep their order. */
   readonly keepsOrder: boolean
+  /** Whether a transaction would go out at once, although an earlier one has no answer. */
+  canPipeline(): boolean
+  /** Calls `listener` after `ms`. Returns a function that cancels the call. */
+  after(ms: number, listener: () => void): () => void
   /** Hands a transaction to the session before it returns. */
   commit(content: TransactionContent, running: TrackedJob | undefined, timeoutMs: number): Promise<TransactedPacket>
 }
@@ -52,19 +59,28 @@ interface Gathering {
   bytes: number
   readonly stored: Promise<void>
   readonly settle: (outcome: Promise<void>) => void
+  stopTimer: (() => void) | undefined
+}
+
+/** The transactions of a topic that have no outcome yet. */
+interface InFlight {
+  count: number
+  /** The newest, until it has its outcome. */
+  last: Gathering | undefined
+  sentMs: number
 }
 
 /**
- * Gathers calls of `group.add` into transactions, because the broker stores the transactions of a topic one after the
- * other. Calls share a transaction if they come in the same turn, or while the one before is under way. They share only
- * what the broker accepts or refuses for all of them alike: the group and the topic.
+ * Gathers calls of `group.add` into transactions, and pipelines these (docs/decisions/0075). Calls share a transaction
+ * if they come in the same turn, or in the gap after the previous one. That gap grows with the number in flight, and
+ * ends with any answer. They share only what the broker accepts or refuses for all of them alike: the group and the
+ * topic.
  */
 export class JobAdder {
   readonly #port: JobAdderPort
   /** By topic: the jobs that are not handed to the session yet. */
   readonly #open = new Map<string, Gathering>()
-  /** By topic: the last transaction, until it has its outcome. */
-  readonly #sent = new Map<string, Gathering>()
+  readonly #inFlight = new Map<string, InFlight>()
   /** Number and bytes of the jobs without an outcome. */
   #count = 0
   #bytes = 0
@@ -114,13 +130,11 @@ export class JobAdder {
     // The name of a queue's group is the lane of its topics, and is found faster in a map than a new text.
     const topic = request.delay === undefined && isOfQueue(group) ? group : laneOf(request.topic)
     const nowMs = this.#port.nowMs()
-    const isAlike = (other: Gathering | undefined): other is Gathering =>
-      other?.group === group && other.timeoutMs === timeoutMs
     const open = this.#open.get(topic)
     const hasTimeLimits = !this.#takesTimeLimits && hasTimeLimit(request.topic)
     const { running } = followUps
     if (
-      isAlike(open) &&
+      isAlike(open, group, timeoutMs) &&
       open.hasTimeLimits === hasTimeLimits &&
       open.running?.handlePromoted === running?.handlePromoted &&
       open.running?.priority === running?.priority &&
@@ -144,11 +158,23 @@ export class JobAdder {
       bytes: 0,
       stored,
       settle,
+      stopTimer: undefined,
     }
     this.#open.set(topic, gathering)
-    // Behind a transaction with a longer timeout, these jobs could miss their own.
-    if (!isAlike(this.#sent.get(topic))) queueMicrotask(() => this.#send(gathering))
+    this.#sendSoon(gathering)
     return gathering
+  }
+
+  #sendSoon(gathering: Gathering): void {
+    const { topic, group, timeoutMs } = gathering
+    const send = () => this.#send(gathering)
+    const ahead = this.#inFlight.get(topic)
+    // Behind a transaction with a longer timeout, these jobs could miss their own.
+    if (ahead === undefined || !isAlike(ahead.last, group, timeoutMs)) return queueMicrotask(send)
+    if (!this.#port.canPipeline()) return
+    const waitMs = Math.ceil(ahead.sentMs + Math.floor(ahead.count / IN_FLIGHT_PER_MS) - this.#port.nowMs())
+    if (waitMs > 0) gathering.stopTimer = this.#port.after(waitMs, send)
+    else queueMicrotask(send)
   }
 
   /** Does nothing if the jobs are sent already. */
@@ -156,27 +182,35 @@ export class JobAdder {
     const { topic } = gathering
     if (this.#open.get(topic) !== gathering) return
     this.#open.delete(topic)
-    this.#sent.set(topic, gathering)
+    gathering.stopTimer?.()
     gathering.settle(this.#commit(gathering))
   }
 
   async #commit(gathering: Gathering): Promise<void> {
     const { topic, batches, jobs, timeoutMs, openedMs, addedBy } = gathering
     const running = gathering.running && { ...gathering.running, offsets: [...addedBy] }
+    const inFlight = this.#inFlight.get(topic) ?? { count: 0, last: undefined, sentMs: 0 }
+    this.#inFlight.set(topic, inFlight)
+    inFlight.count++
+    inFlight.last = gathering
+    inFlight.sentMs = this.#port.nowMs()
     try {
-      const leftMs = timeoutMs - (this.#port.nowMs() - openedMs)
+      const leftMs = timeoutMs - (inFlight.sentMs - openedMs)
       Job.handleStored(jobs, await this.#port.commit(batches.finish(), running, leftMs))
       this.#takesTimeLimits ||= gathering.hasTimeLimits
     } finally {
       this.#count -= jobs.length
       this.#bytes -= gathering.bytes
-      if (this.#sent.get(topic) === gathering) {
-        this.#sent.delete(topic)
-        const next = this.#open.get(topic)
-        if (next !== undefined) this.#send(next)
-      }
+      if (--inFlight.count === 0) this.#inFlight.delete(topic)
+      if (inFlight.last === gathering) inFlight.last = undefined
+      const next = this.#open.get(topic)
+      if (next !== undefined && (inFlight.last === undefined || this.#port.canPipeline())) this.#send(next)
     }
   }
+}
+
+function isAlike(other: Gathering | undefined, group: string, timeoutMs: number): other is Gathering {
+  return other?.group === group && other.timeoutMs === timeoutMs
 }
 
 /** Whether the broker checks something that other jobs lack: `after`, the right to a reply topic, or a far time. */

@@ -8,7 +8,7 @@ import {
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import { JOB_ROWS_FEATURE, laneOf, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { JOB_ROWS_FEATURE, laneOf, NO_ROOM_FOR_JOBS, PIPELINING_FEATURE } from '@gomq/protocol/internal'
 import { refusalOfNeeds } from '../broker-needs.js'
 import { reassigned } from '../groups/membership.js'
 import { LONG_TOPICS_MS } from '../limits.js'
@@ -120,6 +120,11 @@ export class Transactions {
 
   get isIdle(): boolean {
     return this.#pending.size === 0
+  }
+
+  /** Whether the broker keeps the order of transactions that overlap, and none waits to be sent. */
+  get canPipeline(): boolean {
+    return this.#unsent.size === 0 && this.#port.hasFeature(PIPELINING_FEATURE)
   }
 
   /** Sends a transaction. If it fails, the program can settle the messages as before. */

@@ -1,39 +1,67 @@
 import { PacketType } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
-import { expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { JobAdder } from '../../../src/node/jobs/job-adder.js'
 import { jobRequest } from '../../../src/node/jobs/job-options.js'
 import { PublishEncoder } from '../../../src/node/publishing/publish-encoder.js'
 
-test('adds share a transaction in one turn and while one is under way, within its limits', async () => {
-  const counts: number[] = []
-  const answers: (() => void)[] = []
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+/** An adder whose transactions are answered after `answerMs`. */
+function adding(canPipeline: boolean, answerMs: number) {
+  const [counts, tookMs]: [number[], number[]] = [[], []]
   const stored = { type: PacketType.TRANSACTED, requestId: 1, epoch: 1 as never, durability: 'synced' } as const
   const adder = new JobAdder({
-    ...{ crc32, random: new SeededRandom(1), keepsOrder: false, nowMs: () => 0 },
+    ...{ crc32, random: new SeededRandom(1), keepsOrder: false, nowMs: Date.now },
     ask: () => expect.fail('nothing is asked'),
+    canPipeline: () => canPipeline,
+    after: (ms, listener) => clearTimeout.bind(null, setTimeout(listener, ms)),
     commit: ({ jobs }) => {
       counts.push(jobs![0]!.ids.length)
-      return new Promise((resolve) => answers.push(() => resolve({ ...stored, baseOffsets: [] })))
+      return new Promise((resolve) => setTimeout(resolve, answerMs, { ...stored, baseOffsets: [] }))
     },
   })
-  const encoder = new PublishEncoder(1000)
-  const add = (count: number, value = 'a') => {
+  const encoder = new PublishEncoder(60_000)
+  const add = (count: number, thenMs = 0, value = 'a') => {
     for (let i = 0; i < count; i++) {
-      const { job } = jobRequest('g', {})
-      void adder.add(encoder.encode('t', value, {}, 0, true, null, job), job)
+      const [{ job }, startMs] = [jobRequest('g', {}), Date.now()]
+      void adder
+        .add(encoder.encode('t', value, {}, 0, true, null, job), job)
+        .then(() => tookMs.push(Date.now() - startMs))
     }
-    return new Promise(setImmediate)
+    return vi.advanceTimersByTimeAsync(thenMs)
   }
-  await add(3)
-  await add(2)
-  await add(2)
+  return { adder, add, counts, tookMs }
+}
+
+test('with an older broker, adds share a transaction while one is under way, within its limits', async () => {
+  const { adder, add, counts } = adding(false, 40)
+  for (const count of [3, 2, 2]) await add(count, 10)
   expect(counts).toEqual([3])
-  answers.shift()!()
-  await add(0)
+  await add(0, 10)
   expect(counts).toEqual([3, 4])
-  await add(3, 'x'.repeat(100_000))
+  await add(3, 0, 'x'.repeat(100_000))
   adder.sendBefore('t')
   expect(counts).toEqual([3, 4, 1, 1, 1])
+})
+
+test('an add does not wait for the answers to earlier ones', async () => {
+  const { add, tookMs } = adding(true, 40)
+  for (let i = 0; i < 50; i++) await add(1, 5)
+  expect(new Set(tookMs)).toEqual(new Set([40]))
+})
+
+test('transactions grow with the load, and no add waits long for one', async () => {
+  const { add, counts, tookMs } = adding(true, 40)
+  for (let i = 1; i <= 2_000; i++) await add(1, Number(i % 10 === 0))
+  expect(counts.length).toBeLessThan(120)
+  expect(Math.max(...tookMs)).toBeLessThanOrEqual(45)
+})
+
+test('a broker that hangs gets ever fewer transactions', async () => {
+  const { add, counts } = adding(true, 60_000)
+  for (let i = 0; i < 2_000; i++) await add(1, 1)
+  expect(counts.length).toBeLessThan(140)
 })

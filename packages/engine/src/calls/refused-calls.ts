@@ -1,0 +1,56 @@
+import { type Call, GomqError, PacketType, type TransactPacket } from '@gomq/protocol'
+import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import type { Connection } from '../connection.js'
+import type { EngineContext } from '../engine-context.js'
+import { REFUSALS_PER_CONNECTION_MAX } from '../limits.js'
+
+/**
+ * Keeps the order of pipelined transactions. A refusal may be lost with the connection, and the resent transaction
+ * would then be stored behind later ones. So a refusal that the client may not have yet is logged before them.
+ *
+ *     call 7   refused                                  both answers are lost
+ *     call 8   [the answer to call 7][the jobs of 8]
+ *     call 7   refused again, by any leader
+ */
+export class RefusedCalls {
+  readonly #context: EngineContext
+  readonly #refused = new WeakMap<Connection, { readonly call: Call; readonly error: GomqError }[]>()
+
+  constructor(context: EngineContext) {
+    this.#context = context
+  }
+
+  /** Runs a transaction, and notes its refusal. */
+  watch(connection: Connection, packet: TransactPacket, run: () => void): void {
+    try {
+      run()
+    } catch (error) {
+      const { call } = packet
+      if (connection.isPipelining && call != null && error instanceof GomqError && isFinal(packet, error)) {
+        const open = this.#refused.get(connection)?.filter((each) => each.call.number >= call.floor) ?? []
+        this.#refused.set(connection, [...open, { call, error }].slice(-REFUSALS_PER_CONNECTION_MAX))
+      }
+      throw error
+    }
+  }
+
+  /** Appends the refusals that the transaction is about to pass. */
+  storeBefore(connection: Connection, { call: later }: TransactPacket, nowMs: number): void {
+    const refused = this.#refused.get(connection)
+    if (refused === undefined) return
+    this.#refused.delete(connection)
+    const { calls, queue } = this.#context
+    for (const { call, error } of refused) {
+      if (call.number < (later?.floor ?? 0)) continue
+      const answer = { type: PacketType.ERROR, requestId: 0, code: error.code, message: error.message } as const
+      calls.remember(connection, call, answer, (record, onCommitted) =>
+        queue.appendControl([record], nowMs, onCommitted),
+      )
+    }
+  }
+}
+
+/** After other refusals a client sends the same call again, and holds later ones back itself. */
+function isFinal({ isFollowUp }: TransactPacket, { code, message }: GomqError): boolean {
+  return code !== 'UNSUPPORTED_FEATURE' && !(isFollowUp && message.startsWith(NO_ROOM_FOR_JOBS))
+}
