@@ -100,6 +100,16 @@ test('over HTTP a parent dies without a worker, and its cancelled flow spares it
   expect(await foreign.status()).toMatchObject({ state: 'queued' })
 })
 
+test('an erasure finds a parent that a child has failed twice', async () => {
+  const { mq, queue, dead } = await flowWorld()
+  const parent = await queue.add('parent', { after: [dead], onChildFailure: 'fail', key: 'ann' })
+  await reaches(parent, { state: 'dead' })
+  await parent.retry()
+  await reaches(parent, { state: 'dead' })
+  await admin(mq).messages.erase({ filter: '$queues/q', key: 'ann' })
+  await expect(parent.get()).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+})
+
 test("'fail' holds for the job of a group", async () => {
   const { group, work, dead } = await flowWorld()
   work(() => 'ran')

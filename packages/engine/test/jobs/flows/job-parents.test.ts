@@ -1,3 +1,4 @@
+import { topicOf } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { idOf, numberOf } from '../../support/job-bench.js'
 import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
@@ -88,6 +89,50 @@ test('a parent dies and is retried at the feature level of 0.7.0', () => {
   retryByFilter(bench, 2)
   expect([...bench.state.groups.get(QUEUE)!.dead.keys()]).toHaveLength(1)
   expect(bench.state.featureLevel).toBe(7)
+})
+
+test('a failed parent is published where its queue does not read, and keeps that copy when it is retried', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  expect(bench.log.map(topicOf)).toContain(`${QUEUE}/$doomed`)
+  const { jobs } = bench.state
+  const { key, offset } = jobs.get(jobs.keyOfId(idOf(2))!)!
+  retryByFilter(bench, 2)
+  expect(jobs.updates.sourceOf(key)).toBe(offset)
+})
+
+test('a failed flow can be retried after a purge', () => {
+  const bench = withDeadJob()
+  bench.add(queueJob(2, { after: [1], onChildFailure: 'fail' }))
+  bench.ask(({ groups }, reply) => groups.purge(QUEUE, bench.nowMs, reply))
+  bench.changeAll('retry')
+  bench.work(2, { settings: {} }, QUEUE)
+  expect(workOff(bench)).toEqual([1, 2])
+})
+
+test('a new time does not save a parent that is about to die', () => {
+  const bench = withDeadJob()
+  bench.sendAdd([queueJob(2, { after: [1], onChildFailure: 'fail' })])
+  bench.commit(bench.log.length)
+  bench.commit(bench.log.length)
+  const [parent, update] = [
+    { group: QUEUE, id: idOf(2), name: null },
+    { delay: 60_000, priority: null, value: null },
+  ]
+  bench.engine.command(bench.nowMs, ({ jobUpdating }) => jobUpdating!.update(OPERATOR, parent, update, () => {}))
+  bench.commitAll()
+  bench.pass(1_000)
+  expect(statesOf(bench, 2)).toEqual(['dead'])
+})
+
+test('outside a queue a failed parent frees its name at once, and dies when it is dequeued', () => {
+  const bench = withDeadJob()
+  bench.add({ number: 2, after: [1], onChildFailure: 'fail', name: 'import' })
+  bench.add({ number: 3, name: 'import' })
+  expect(bench.log.map(topicOf).join()).not.toContain('$doomed')
+  bench.work(2)
+  expect(workOff(bench)).toEqual([3])
+  expect(bench.state.groups.get('g')!.dead.size).toBe(1)
 })
 
 test('a retried parent that gets a new time still waits for its dead child', () => {
