@@ -67,6 +67,8 @@ export interface Outbox {
   findOffset(token: number, timeMs: number): void
   /** The last time at which the clock ran slow, because it was set back; 0 if never. Earlier times tell no age. */
   clockSlowUntilMs?(): number
+  /** Milliseconds on a clock that never jumps. May be missing if the time of the inputs never jumps either. */
+  monotonicMs?(): number
   /**
    * Milliseconds since anything was received from a connection, including parts of a packet; 0 while the driver does
    * not read from it. Called before a silent connection is closed. If this method is missing, only complete packets

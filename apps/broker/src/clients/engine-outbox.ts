@@ -6,7 +6,7 @@ import { CROWDED_OUTPUT_BYTES } from '../limits.js'
 import type { ClientMeasures } from '../measuring/client-measures.js'
 import type { JobMeasures } from '../measuring/job-measures.js'
 import { printable } from '../printable.js'
-import type { Scheduler, Timer } from '../scheduler.js'
+import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import type { ClientAudit } from './client-audit.js'
 import type { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
@@ -116,6 +116,10 @@ export class EngineOutbox implements Outbox {
 
   clockSlowUntilMs(): number {
     return this.#parts.scheduler.slowUntilMs?.() ?? 0
+  }
+
+  monotonicMs(): number {
+    return monotonicMsOf(this.#parts.scheduler)
   }
 
   silentMs(connectionId: number): number {

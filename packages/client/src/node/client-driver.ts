@@ -95,6 +95,8 @@ export class ClientDriver {
         handleOpen: () => this.session.handleOpen(this.clock.nowMs()),
         handlePacket: (packet) => {
           if (packet.type === PacketType.HANDOUT && packet.isNearlyFull) followUps.handleNearlyFull()
+          // A handout may be read before the first tick after a sleep, and would then look new.
+          if (packet.type === PacketType.HANDOUT) this.#noteSleep(this.clock.nowMs())
           this.session.handlePacket(packet, this.clock.nowMs())
         },
         handleProgress: () => this.session.handleProgress(this.clock.nowMs()),
@@ -255,10 +257,14 @@ export class ClientDriver {
     this.#tickMs = nowMs
     if (stillMs >= STILL_MS_MIN) this.session.handleStoodStill(stillMs)
     // After the machine has slept, the connection may be dead although the socket reported nothing.
-    const wallMs = this.clock.wallMs(nowMs)
-    if (this.clock.look()) this.session.handleSlept(nowMs, this.clock.wallMs(nowMs) - wallMs)
+    this.#noteSleep(nowMs)
     this.session.handleTick(nowMs)
     this.flushSoon()
+  }
+
+  #noteSleep(nowMs: number): void {
+    const wallMs = this.clock.wallMs(nowMs)
+    if (this.clock.look()) this.session.handleSlept(nowMs, this.clock.wallMs(nowMs) - wallMs)
   }
 
   async #drain(timeoutMs: number): Promise<void> {

@@ -34,6 +34,7 @@ import { GroupRecords } from './group-records.js'
 import { GroupWork, type GroupWorkPort } from './group-work.js'
 import type { Takeover } from './holders/absent-members.js'
 import { Idling } from './idling.js'
+import { ClockEcho } from './members/clock-echo.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
 import { RetentionLosses } from './retention-losses.js'
@@ -277,12 +278,15 @@ export class ConsumerGroups {
     }
     if (packet.type === PacketType.SETTLE || packet.isStored) this.records.dirty.add(work)
     if (canWait && !work.messages.places.holdsKeys) this.records.putOff(work)
+    // A slot stands idle until the start is stored. The record can still join the round of the outcome before it.
+    if (packet.type === PacketType.BEGIN && packet.isStored) this.records.flush(nowMs)
     if (packet.type === PacketType.BEGIN) work.review(nowMs)
     else this.handOutLater(work)
   }
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
-  credit(connection: Connection, { subscriptionId, messages, bytes, resetId, recalls, kinds }: CreditPacket): boolean {
+  credit(connection: Connection, packet: CreditPacket): boolean {
+    const { subscriptionId, messages, bytes, resetId, recalls, kinds, clockMs } = packet
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
@@ -292,6 +296,7 @@ export class ConsumerGroups {
     }
     member.recalls.answered += recalls ?? 0
     if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
+    if (clockMs != null) member.clock = new ClockEcho(this.#context, clockMs)
     member.addCredit(messages, bytes)
     work.handleWritable(member)
     return true

@@ -162,6 +162,7 @@ export class Dispatcher {
       subscriptionId: member.id,
       ...handout,
       isNearlyFull,
+      ...member.clock?.fields,
     })
   }
 }

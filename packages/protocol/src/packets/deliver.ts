@@ -1,7 +1,7 @@
 import { JOB_KIND_BYTES_MAX, WORKER_KINDS_MAX } from '../jobs/job-topics.js'
 import { ACK_RANGES_MAX, BATCH_RECORDS_MAX } from '../limits.js'
 import type { Offset } from '../numbers.js'
-import { addedLater, bytes, list, nullable, offsetField, ranges, text, u32 } from './field.js'
+import { addedLater, bytes, integer, list, nullable, offsetField, ranges, text, u32 } from './field.js'
 import type { PacketTable } from './packet-table.js'
 import type { PacketType } from './packet-type.js'
 
@@ -53,6 +53,8 @@ export interface CreditPacket {
   readonly recalls?: number | null | undefined
   /** Replaces `kinds` of the member's JOIN; empty: it takes all kinds. Brokers before 0.8.0 ignore it. */
   readonly kinds?: string[] | null | undefined
+  /** With the feature `pipelining`: the time on a member's monotonic clock, in ms. HANDOUT repeats it. */
+  readonly clockMs?: number | null | undefined
 }
 
 /**
@@ -125,6 +127,7 @@ export const CREDIT: PacketTable<CreditPacket> = {
     resetId: addedLater(u32),
     recalls: addedLater(u32),
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
+    clockMs: addedLater(integer(0, Number.MAX_SAFE_INTEGER)),
   },
 }
 

@@ -188,8 +188,8 @@ export interface JoinedPacket {
   readonly setByWorkers?: string[] | null | undefined
   /**
    * Half-open ranges of offsets that the member must give back unless it has started on them. It then confirms that
-   * with `recalls` in CREDIT. The broker waits one second for this, so a member starts a message only if the broker has
-   * answered a request that it sent within the last second.
+   * with `recalls` in CREDIT. The broker waits one second for this, so a member starts a message only if it has read a
+   * JOINED, SETTLED or HANDOUT that the broker made within the last second.
    */
   readonly recalled?: number[] | null | undefined
 }
@@ -222,6 +222,10 @@ export interface HandoutPacket {
   readonly turns?: number[] | null | undefined
   /** With the feature `job-rows`: the broker may soon refuse jobs, so handlers should set `isFollowUp` in TRANSACT. */
   readonly isNearlyFull?: boolean | null | undefined
+  /** The last `clockMs` that the member has sent in CREDIT. Missing or null: it has sent none. */
+  readonly clockMs?: number | null | undefined
+  /** At least so many ms have passed between the arrival of that CREDIT and the making of this packet. */
+  readonly sinceClockMs?: number | null | undefined
 }
 
 /**
@@ -489,6 +493,8 @@ export const HANDOUT: PacketTable<HandoutPacket> = {
     topics: addedLater(topicsField),
     turns: addedLater(list(u32, BATCH_RECORDS_MAX)),
     isNearlyFull: addedLater(bool),
+    clockMs: addedLater(counter),
+    sinceClockMs: addedLater(counter),
   },
 }
 

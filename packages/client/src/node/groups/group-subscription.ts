@@ -327,9 +327,13 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     this.#owner.flushSoon()
   }
 
-  /** Whether acknowledgements are sent in the next microtasks. @internal */
+  /**
+   * Whether the next handler must wait for acknowledgements that are sent in the next microtasks. If it must ask the
+   * broker anyway, both packets share a write, and so a sync.
+   * @internal
+   */
   get [internal.isFlushDue](): boolean {
-    return this.#owner.isFlushDue()
+    return this.#owner.isFlushDue() && !this.#membership.mustAskForNext(this.#owner.nowMs())
   }
 
   /**

@@ -17,6 +17,7 @@ import {
 import { type DescribedJob, diesOfInterruption, errorOfGroup, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
+import { HandoutTimes } from './handout-times.js'
 import { HeldMessages } from './held-messages.js'
 import { type Inbox, PlainInbox } from './inbox.js'
 import { ProgressReports } from './progress-reports.js'
@@ -143,6 +144,7 @@ export class Membership {
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
   readonly #starts = new Starts<HeldMessage>()
+  readonly #times = new HandoutTimes()
   readonly #line = new StartLine<HeldMessage>()
   readonly #shares = new TenantShares<Handout>(() => this.#stopFetchingAhead())
   readonly #held = new HeldMessages<HeldMessage>((message, change) => {
@@ -367,6 +369,7 @@ export class Membership {
    */
   handleClosed(asked: readonly Settlement[]): void {
     this.#starts.doubt()
+    this.#times.handleClosed()
     this.#giveBackUnbegun()
     this.#grantedBytes = this.#obeyedRecalls = 0
     this.handleRecalled()
@@ -375,11 +378,10 @@ export class Membership {
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
-  handleHandout(
-    { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull }: HandoutPacket,
-    records: DeliveredRecords,
-    nowMs: number,
-  ): void {
+  handleHandout(packet: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
+    const { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
+    const madeMs = this.#times.earliestMsOf(packet, nowMs)
+    if (madeMs !== undefined) this.#starts.handleHandout(madeMs, nowMs)
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
     // May fall below 0 after a message larger than the credit. The broker counts in the same way.
     this.#grantedBytes -= records.bytes
@@ -413,6 +415,7 @@ export class Membership {
 
   /** Called when the machine may have slept. The clock of this client does not show for how long. */
   handleSlept(): void {
+    this.#times.handleSlept()
     this.#starts.doubt()
   }
 
@@ -634,9 +637,14 @@ export class Membership {
     return this.#settlements.take()
   }
 
-  /** Credit for the messages that the program will need soon; undefined if the broker may already send enough. */
+  /** See {@link HandoutTimes.takeReading}. @internal */
+  takeReading(nowMs: number): number {
+    return this.#times.takeReading(nowMs)
+  }
+
+  /** Credit for the messages that the program will need soon; undefined if no CREDIT is to be sent. */
   takeCredit(): { readonly messages: number; readonly bytes: number } | undefined {
-    if (!this.#wantsCredit) return undefined
+    if (!this.#wantsCredit) return this.#isReadingDue ? { messages: 0, bytes: 0 } : undefined
     const messages = Math.max(0, this.#wantedMessages())
     const bytes = Math.max(0, this.request.bytesMax - this.#grantedBytes - this.#queue.bytes)
     this.#grantedMessages += messages
@@ -691,7 +699,7 @@ export class Membership {
     for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#returnRevoked(message)
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
     if (hasWaited || hasStoodStill || this.#mayHoldUpUrgent(nowMs)) this.#giveBack()
-    if (this.#wantsCredit || !this.#starts.isEmpty || !this.#progress.isEmpty) this.#markDirty()
+    if (this.#wantsCredit || this.#isReadingDue || !this.#starts.isEmpty || !this.#progress.isEmpty) this.#markDirty()
   }
 
   /**
@@ -750,6 +758,10 @@ export class Membership {
     if (this.#lastTickMs === undefined || this.#settings === undefined) return false
     // The broker's timeout starts at this client's last packet, which may be `GROUP_SIGN_MS` before the last tick.
     return nowMs - this.#lastTickMs >= Math.max(this.#settings.ackTimeoutMs - GROUP_SIGN_MS, GROUP_SIGN_MS)
+  }
+
+  get #isReadingDue(): boolean {
+    return !this.isOver && this.#times.isReadingDue(this.#nowMs)
   }
 
   get #wantsCredit(): boolean {

@@ -18,6 +18,7 @@ import {
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  PIPELINING_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
 import { needsOfGroup, refusalOfNeeds } from '../broker-needs.js'
@@ -183,8 +184,7 @@ export class Memberships {
       const recalls = membership.takeObeyedRecalls()
       if (recalls > 0)
         this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, messages: 0, bytes: 0, recalls })
-      const credit = membership.takeCredit()
-      if (credit !== undefined) this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit })
+      this.#sendCredit(membership)
     }
   }
 
@@ -354,6 +354,13 @@ export class Memberships {
     const packet = entry.membership.joinPacket(requestId, isNew)
     entry.kinds = packet.kinds ?? []
     this.#port.send(packet)
+  }
+
+  #sendCredit(membership: Membership): void {
+    const credit = membership.takeCredit()
+    if (credit === undefined) return
+    const clockMs = this.#port.hasFeature(PIPELINING_FEATURE) ? membership.takeReading(this.#port.nowMs()) : undefined
+    this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, ...credit, clockMs })
   }
 
   #sendChangedKinds(entry: Entry): void {

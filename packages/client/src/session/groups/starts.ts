@@ -62,15 +62,15 @@ export interface StartReport<M> {
  *
  * - The message is dead if it is interrupted. The start must be in the log, or a crash could cause one more attempt.
  * - The process was blocked or frozen. The news that the message is cancelled may still be unread.
- * - The broker has answered nothing for so long that it may have confirmed a pause without this member, or given the
+ * - The latest news from the broker is so old that it may have confirmed a pause without this member, or given the
  *   message to another. The news of that may be unread, or stuck in the network.
  */
 export class Starts<M extends Startable> {
   #unreported: M[] = []
   #unasked: M[] = []
   /**
-   * When the client sent the latest request that was answered. The broker heard from the client after that time, and
-   * has told it of all earlier losses.
+   * The earliest time at which the broker can have made its latest answer or handout. It counts the client's silence
+   * from no earlier time, and has told it of all earlier losses.
    */
   #reachedMs = Number.NEGATIVE_INFINITY
   /** Until then messages may start; see {@link START_PERMIT_MS}. */
@@ -96,6 +96,12 @@ export class Starts<M extends Startable> {
   handleAnswer(sentMs: number): void {
     this.#reachedMs = Math.max(this.#reachedMs, sentMs)
     this.#permitEndMs = Math.max(this.#permitEndMs, sentMs + START_PERMIT_MS)
+  }
+
+  /** Called when a handout is read that the broker has made at `madeMs` or later. */
+  handleHandout(madeMs: number, nowMs: number): void {
+    this.handleAnswer(madeMs)
+    if (nowMs - madeMs < START_PERMIT_MS) this.#lateAnswers = 0
   }
 
   /** Called when the answer to a BEGIN is read. */

@@ -1,6 +1,6 @@
 import { type CrashHint, GROUPS_FEATURE, type GroupSettings, PacketType } from '@gomq/protocol'
-import { START_PERMIT_MS } from '@gomq/protocol/internal'
-import { expect, test } from 'vitest'
+import { PIPELINING_FEATURE, START_PERMIT_MS } from '@gomq/protocol/internal'
+import { describe, expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { Starts } from '../../../src/session/groups/starts.js'
 import { GROUP_DRAIN_MS_MAX, GROUP_QUEUED_MS_MAX } from '../../../src/session/limits.js'
@@ -14,11 +14,11 @@ class Story extends SessionPair {
   readonly membership: Membership
   #offset = 10
 
-  constructor(settings: Partial<GroupSettings> = {}) {
+  constructor(settings: Partial<GroupSettings> = {}, features = [GROUPS_FEATURE]) {
     super()
     const request = { group: 'g', settings: {}, from: { kind: 'new' }, heldMax: 100, bytesMax: 1_000_000 } as const
     this.membership = this.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), this.nowMs)
-    this.connect({ features: [GROUPS_FEATURE] })
+    this.connect({ features })
     const { requestId, subscriptionId } = this.takeOnly(PacketType.JOIN)
     const answer = { settings: { ...SETTINGS, ...settings }, isKept: true, expectsBegin: true }
     this.receive({ type: PacketType.JOINED, requestId, subscriptionId, ...answer })
@@ -36,7 +36,7 @@ class Story extends SessionPair {
     return this.membership.begin(message, this.nowMs)
   }
 
-  flushed<Type extends typeof PacketType.BEGIN | typeof PacketType.SETTLE>(type: Type) {
+  flushed<Type extends typeof PacketType.BEGIN | typeof PacketType.SETTLE | typeof PacketType.CREDIT>(type: Type) {
     this.session.flush(this.nowMs)
     return this.takeAll(type)
   }
@@ -238,4 +238,36 @@ test('a member reports its last starts before it leaves', () => {
   story.begin(story.next())
   story.session.leave(story.membership, new Outcome<void>(), story.nowMs)
   expect(story.takeAll(PacketType.BEGIN)).toMatchObject([{ messages: [10, 10, 11] }])
+})
+
+describe('a worker that has been idle for four seconds', () => {
+  function idle() {
+    const story = new Story({}, [GROUPS_FEATURE, PIPELINING_FEATURE])
+    story.membership.handleReaders(1)
+    const { clockMs } = story.flushed(PacketType.CREDIT)[0]!
+    story.live(4000)
+    const begin = (sinceClockMs: number | null) => {
+      story.receive({ ...handoutOf(story.membership, 1, 1, batchAt(10, 't', 'x')), clockMs, sinceClockMs })
+      return story.begin(story.membership.take(story.nowMs)!)
+    }
+    return { story, begin }
+  }
+
+  test.each([
+    ['starts a handout that is new', 4000, 'after a flush'],
+    ['starts a handout that is less than a second old', 3020, 'after a flush'],
+    ['asks if a fast clock of the broker may hide that a handout is a second old', 3010, 'later'],
+    ['asks about a handout from the future', 4100, 'later'],
+    ['asks about a handout without a time', null, 'later'],
+  ])('%s', (_, sinceClockMs, answer) => {
+    expect(idle().begin(sinceClockMs)).toBe(answer)
+  })
+
+  test('replaces its reading after a sleep, and does not trust the old one', () => {
+    const { story, begin } = idle()
+    story.session.handleSlept(story.nowMs)
+    story.live(100)
+    expect(story.flushed(PacketType.CREDIT)).toMatchObject([{ messages: 0, clockMs: story.nowMs }])
+    expect(begin(4000)).toBe('later')
+  })
 })

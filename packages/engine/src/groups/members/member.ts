@@ -4,6 +4,7 @@ import { offsetsOf, pairsOf } from '../../flat-ranges.js'
 import { LEASE_AFTER_MS_MAX } from '../../limits.js'
 import { rangeSetOf } from '../range-sets.js'
 import { BegunMessages } from './begun-messages.js'
+import type { ClockEcho } from './clock-echo.js'
 import { HeldMessages } from './held-messages.js'
 import { HeldSuspects } from './held-suspects.js'
 import { Pace } from './pace.js'
@@ -45,6 +46,8 @@ export class Member {
   readonly answersRecalls: boolean
   /** The numbers of recalls so far. */
   readonly recalls = { asked: 0, answered: 0 }
+  /** Undefined: the member has not told its clock. */
+  clock: ClockEcho | undefined
   /** See `JoinPacket.process`. */
   readonly process: string | undefined
   /** Undefined: only its credit limits the member. */

@@ -1,0 +1,54 @@
+import type { HandoutPacket } from '@gomq/protocol'
+
+/** The broker's clock may run faster than the client's by this share. NTP slews a clock by a tenth of it. */
+const DRIFT_MAX = 0.005
+
+/** The broker gets a new reading after so many ms, when the allowance for drift has grown to 150 ms. */
+const READING_MS_MAX = 30_000
+
+/**
+ * Finds out when the broker has made a handout, on the client's clock. The clocks need not agree: each CREDIT carries a
+ * reading of the client's clock, and a handout repeats the last one with the time since its arrival.
+ *
+ *     CREDIT   clockMs 500
+ *     HANDOUT  clockMs 500, sinceClockMs 2000     made at 2490 or later
+ */
+export class HandoutTimes {
+  /** Whether a reading was sent on this connection. */
+  #isTold = false
+  #readingMs = Number.NEGATIVE_INFINITY
+  /** The readings up to this one are from before the clock stood still. */
+  #voidToMs = Number.NEGATIVE_INFINITY
+
+  /** Whether the broker has a reading that should be replaced. */
+  isReadingDue(nowMs: number): boolean {
+    if (!this.#isTold) return false
+    return this.#readingMs === this.#voidToMs || nowMs - this.#readingMs >= READING_MS_MAX
+  }
+
+  /** The `clockMs` of a CREDIT that is sent at `nowMs` or later. */
+  takeReading(nowMs: number): number {
+    this.#isTold = true
+    this.#readingMs = Math.floor(nowMs)
+    return this.#readingMs
+  }
+
+  /** The next broker may be too old to take readings. */
+  handleClosed(): void {
+    this.#isTold = false
+  }
+
+  handleSlept(): void {
+    this.#voidToMs = this.#readingMs
+  }
+
+  /** A time that is not after the making of the handout; undefined: none is known. */
+  earliestMsOf({ clockMs, sinceClockMs }: HandoutPacket, nowMs: number): number | undefined {
+    if (clockMs == null || sinceClockMs == null || clockMs <= this.#voidToMs) return undefined
+    const madeMs = clockMs + sinceClockMs * (1 - DRIFT_MAX)
+    if (madeMs <= nowMs) return madeMs
+    // The client's clock has lost time.
+    this.#voidToMs = clockMs
+    return undefined
+  }
+}
