@@ -107,6 +107,11 @@ export class JobClient {
     return this.#ask({ type: PacketType.QUEUEREQ, action, ...this.#plan, id, selection })
   }
 
+  /** Repeats the call until it succeeds. */
+  async insist(action: 'pause' | 'resume'): Promise<void> {
+    while ((await this.askQueue(action)) instanceof GomqError) await this.sleep(100)
+  }
+
   /** Lists or removes jobs, page by page. */
   async askPages(
     action: 'list' | 'remove',

@@ -66,6 +66,8 @@ export class JobHistory {
   readonly jobs: Map<string, Job> = new Map()
   /** The sweeps that may have met any job of their kind. */
   readonly sweeps: Change[] = []
+  /** Each lasts from the answer to `pause` until the call of `resume`. */
+  readonly pauses: { readonly fromMs: number; readonly toMs: number }[] = []
 
   constructor(plan: JobPlan) {
     this.plan = plan

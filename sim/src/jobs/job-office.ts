@@ -11,6 +11,7 @@ import { JobInspector } from './job-inspector.js'
 import { type JobPlan, randomTraits, SWEPT_KIND } from './job-plan.js'
 import { JobTaker } from './job-taker.js'
 import { type Employer, JobWorker } from './job-worker.js'
+import { QueuePauses } from './queue-pauses.js'
 
 const WORKERS = 3
 const KEYS = ['ann', 'bob', 'eve', 'joe', 'kim', 'max']
@@ -21,6 +22,7 @@ export class JobOffice implements Employer {
   readonly plan: JobPlan
   readonly history: JobHistory
   readonly client: JobClient
+  readonly pauses: QueuePauses
   readonly #world: World
   readonly #site: Site
   readonly #random: SeededRandom
@@ -42,6 +44,7 @@ export class JobOffice implements Employer {
     this.#taker = new JobTaker(world, site, random, this)
     this.#inspector = new JobInspector(world, site, random)
     this.history = new JobHistory(plan)
+    this.pauses = new QueuePauses(world, random, this.client, this.history)
     this.#actLater()
   }
 
@@ -70,7 +73,9 @@ export class JobOffice implements Employer {
     const pick = () => random.pick(this.#workers)
     const absenceMs = () => random.below(1.5 * this.plan.settings.ackTimeoutMs)
     const kill = this.#site.faults.find(({ name }) => name === 'kill')!
+    const pause = { name: 'queue-pauses', weight: 6, strike: () => this.pauses.strike(pick().name) }
     return [
+      ...(isOfQueue(this.plan.group) ? [pause] : []),
       { name: 'worker-dies', weight: 3, strike: () => done(this.#replace(random.below(WORKERS))) },
       { name: 'worker-blocks', weight: 4, strike: () => done(pick().block(absenceMs())) },
       { name: 'worker-cut-off', weight: 3, strike: () => done(pick().process.cutOff(absenceMs())) },

@@ -1,4 +1,3 @@
-import { GomqError } from '@gomq/protocol'
 import { type DescribedJob, isJobEnd } from '@gomq/protocol/internal'
 import type { Site } from '../site.js'
 import type { World } from '../world.js'
@@ -32,20 +31,18 @@ export async function endQueue(
     void work.then(() => (isDone = true))
     return wait(what, () => isDone)
   }
-  const insist = async (action: 'pause' | 'resume') => {
-    while ((await client.askQueue(action)) instanceof GomqError) await client.sleep(100)
-  }
   office.stop()
-  await complete('the pause', insist('pause'))
+  await wait('an earlier pause', () => office.pauses.isIdle)
+  await complete('the pause', client.insist('pause'))
   await wait('the recovery', () => site.serving !== undefined && site.isWell)
   await complete('the first census', takeCensus(world, client, history))
-  await complete('the call of resume', insist('resume'))
+  await complete('the call of resume', client.insist('resume'))
   // A cancelled job is kept while its worker may still run it.
   await wait('the work', () => office.isIdle && office.isConnected)
   site.changeHands()
   await complete(
     'the change of leaders',
-    insist('pause').then(() => client.sleep(KEEP_WAIT_MS)),
+    client.insist('pause').then(() => client.sleep(KEEP_WAIT_MS)),
   )
   const census = takeCensus(world, client, history).then((all) => checkLeft(world, history, all))
   await complete('the last census', census)

@@ -23,6 +23,9 @@ export function checkRuns(history: JobHistory, report: World['report']): void {
 function* checkStart(history: JobHistory, job: Job, run: JobRun): Generator<Finding> {
   if (run.begunMs < job.dueMs && history.changesOf(job, 'runNow').length === 0)
     yield ['a delayed job waits', `began ${job.dueMs - run.begunMs} ms early`]
+  for (const { fromMs, toMs } of history.pauses)
+    if (fromMs < run.begunMs && run.begunMs < toMs)
+      yield ['no job starts in a paused queue', `began ${run.begunMs - fromMs} ms after the pause`]
   const { maxAttempts = history.plan.settings.maxAttempts } = job.traits
   const { maxInterruptions = 0 } = history.plan.settings
   // A job survives the losses that it shares with others, until halving has singled it out.

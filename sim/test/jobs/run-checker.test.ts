@@ -56,3 +56,13 @@ it('a job starts after its delay, and within its own attempts', () => {
   expect(findings({ dueMs: 100, changes: confirmed('runNow'), runs: [runAt(60)] })).toEqual([])
   expect(findings({ traits: { maxAttempts: 1 }, runs: [runAt(60, { attempt: 2 })] })).toEqual(['attempts are right'])
 })
+
+it('no job starts during a pause, even if it was handed out before', () => {
+  const history = new JobHistory(queuePlan(2))
+  history.pauses.push({ fromMs: 50, toMs: 70 })
+  for (const begunMs of [40, 60, 80])
+    history.add({ traits: {}, key: undefined, after: [], dueMs: 0 }).runs.push(runAt(begunMs, { handedMs: 30 }))
+  const found: string[] = []
+  checkRuns(history, (invariant) => found.push(invariant))
+  expect(found).toEqual(['no job starts in a paused queue'])
+})
