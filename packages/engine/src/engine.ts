@@ -33,6 +33,7 @@ import { ConsumerGroups } from './groups/consumer-groups.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
 import { HeldPackets } from './groups/held-packets.js'
 import { Joining } from './groups/members/joining.js'
+import { mayRecall } from './groups/members/recalls.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
 import { Taking } from './groups/taking/taking.js'
@@ -174,6 +175,8 @@ export class Engine extends DeprecatedEngineMethods {
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,
         send: (connectionId, packet) => this.#context.send(connectionId, packet),
+        whenInForce: (request, then) =>
+          'type' in request && mayRecall(request) ? this.#consumerGroups.afterAllRecalls(request.group, then) : then(),
         handleDone: (connection, request, answer) => this.#context.tellEnded(connection, request, undefined, answer),
       }),
       needFeatureLevel: (level, what, nowMs) => needFeatureLevel(this.#context, level, what, nowMs),

@@ -28,6 +28,8 @@ export interface CallsPort {
   readonly answers: CallAnswers
   nowMs(): number
   send(connectionId: number, packet: Packet): void
+  /** Calls `then` when the stored change of a request is in force, usually at once. */
+  whenInForce(request: Request | (Request & EngineRequest), then: () => void): void
   /** Called once for each request that has succeeded, however often it is sent. */
   handleDone(connection: Connection, request: EngineRequest, answer: Packet): void
 }
@@ -77,7 +79,7 @@ export class Calls {
     if (call == null) return run(Object.assign((result: Result) => send(connection.id, told(answerOf(result))), { by }))
     const known = this.answerTo(connection, call)
     if (known !== undefined && !maySee(known)) throw withheldAnswer()
-    if (known !== undefined) return send(connection.id, { ...known, requestId })
+    if (known !== undefined) return this.#port.whenInForce(request, () => send(connection.id, { ...known, requestId }))
     const key = keyOf(connection, call)
     const asker = { connectionId: connection.id, requestId }
     if (this.#running.get(key)?.push(asker)) return

@@ -187,9 +187,19 @@ export class ConsumerGroups {
     const later = (result: Result) => {
       const work = this.#works.get(name)
       if (work === undefined) reply(result)
+      else if (this.#context.state.groups.get(name)?.isPaused) this.afterAllRecalls(name, () => reply(result))
       else work.recalls.whenOver(() => reply(result))
     }
     return Object.assign(later, reply)
+  }
+
+  /** For a repeated change, which recalls nothing. An earlier leader may not have finished the first one's recall. */
+  afterAllRecalls(name: string, then: () => void): void {
+    const work = this.#works.get(name)
+    if (work === undefined) return then()
+    work.recalls.recall(() => false)
+    work.recalls.whenOver(then)
+    this.handOutLater(work)
   }
 
   /** The key of a stored message. */

@@ -1,4 +1,4 @@
-import { ACK_RANGES_MAX } from '@gomq/protocol'
+import { ACK_RANGES_MAX, type EngineRequest, PacketType } from '@gomq/protocol'
 import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { filterRanges } from '../../flat-ranges.js'
 import type { Member } from './member.js'
@@ -91,4 +91,10 @@ export class Recalls {
       notices.send(member, { recalled: ranges.length > 2 * ACK_RANGES_MAX ? ALL_OFFSETS : ranges })
     return () => recalls.answered < number && member.heldCount > 0
   }
+}
+
+/** Whether the answer to a request is stored with its change, but must wait for the recall that follows. */
+export function mayRecall(request: EngineRequest): request is EngineRequest & { readonly group: string } {
+  if (request.type === PacketType.QUEUEREQ) return request.action === 'pause' || request.action === 'set'
+  return request.type === PacketType.TENANTREQ
 }

@@ -84,16 +84,40 @@ describe.each([
   })
 })
 
-test('a new leader confirms a pause only when the permits of absent workers have ended', () => {
+test.each(['a pause', 'a second pause'])(
+  'a new leader confirms %s only when the permits of absent workers have ended',
+  (what) => {
+    const bench = new JobBench({ groupReturnMs: 2000 })
+    bench.work(WORKER, { answersRecalls: true })
+    bench.add({ number: 1 })
+    if (what === 'a second pause') bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs))
+    bench.crash()
+    let answers = 0
+    bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs, () => void answers++))
+    expect(answers).toBe(0)
+    bench.pass(START_PERMIT_MS)
+    expect(answers).toBe(1)
+  },
+)
+
+test.each(['the same', 'a new'])('%s leader answers a resent pause only after the recall', (leader) => {
   const bench = new JobBench({ groupReturnMs: 2000 })
-  bench.work(WORKER, { answersRecalls: true })
-  bench.add({ number: 1 })
-  bench.crash()
-  let answers = 0
-  bench.command(({ groups }, nowMs) => groups.pause('g', true, nowMs, () => void answers++))
-  expect(answers).toBe(0)
+  bench.work(WORKER, { settings: { filters: ['jobs/#'], tenants: { by: 'key' } }, answersRecalls: true, member: 7 })
+  bench.publishFrom('jobs/a', ['a'], { keys: ['a'] })
+  const call = { caller: 1, number: 1, floor: 1, heldMs: 0 }
+  const request = { requestId: 9, group: 'g', tenant: 'a', countMax: 1, change: { isPaused: true }, call }
+  const pause = (connectionId: number) => {
+    bench.connect(connectionId, `operator-${connectionId}`)
+    bench.packet(connectionId, { type: PacketType.TENANTREQ, ...request })
+    bench.commitAll()
+  }
+  pause(20)
+  if (leader === 'a new') bench.crash()
+  pause(21)
+  const isAnswered = () => bench.take(21).some(({ type }) => type === PacketType.TENANTRESP)
+  expect(isAnswered()).toBe(false)
   bench.pass(START_PERMIT_MS)
-  expect(answers).toBe(1)
+  expect(isAnswered()).toBe(true)
 })
 
 test.each<GroupChange>([
