@@ -108,6 +108,7 @@ export {
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'
+export { encodeAroundPayload } from './packets/packet.js'
 export type { DeathreqPacket, DeathsPacket, JobHolder, JobUpdate, ListedWorker, LoggedLine } from './packets/queue.js'
 export {
   type DescribedJob,

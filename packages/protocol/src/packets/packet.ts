@@ -250,8 +250,8 @@ export function encodeFrame(packet: Packet): Uint8Array {
 
 /**
  * Encodes the frame of a packet whose last field is bytes (PUBLISH, DELIVER, HANDOUT), without these bytes. The caller
- * must send them directly after the result, so that they need not be copied. A HANDOUT must have no
- * `afterCrash`, `interruptions`, `topics` or `turns`, which follow the bytes.
+ * must send them directly after the result, so that they need not be copied. The fields of a HANDOUT that follow the
+ * bytes are left out.
  */
 export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutPacket): Uint8Array {
   const payload = packet.type === PacketType.PUBLISH ? packet.batch : packet.payload
@@ -270,6 +270,17 @@ export function encodeFrameHead(packet: PublishPacket | DeliverPacket | HandoutP
   head[at + 3] = payload.byteLength >>> 8
   head[at + 4] = payload.byteLength
   return head
+}
+
+/** Encodes the parts of a HANDOUT's frame before and after its payload, so that the payload need not be copied. */
+export function encodeAroundPayload(packet: HandoutPacket): readonly [head: Uint8Array, tail: Uint8Array] {
+  const head = encodeFrameHead(packet)
+  const later = toArray(packet, Number.POSITIVE_INFINITY).slice(2 + layouts[packet.type]!.names.indexOf('payload'))
+  // These elements continue the array of the head, so they lose their own tag.
+  const tail = new Uint8Array(encodeMsgpack(later).subarray(1))
+  head[FRAME_LENGTH_BYTES]! += later.length
+  writeU32(head, 0, head.byteLength - FRAME_LENGTH_BYTES + packet.payload.byteLength + tail.byteLength)
+  return [head, tail]
 }
 
 /**

@@ -1,4 +1,5 @@
-import { encodeFrame, encodeFrameHead, type Packet, PacketType } from '@gomq/protocol'
+import { encodeFrame, type Packet, PacketType } from '@gomq/protocol'
+import { encodeAroundPayload } from '@gomq/protocol/internal'
 import { JOINED_FRAME_BYTES_MAX } from '../../limits.js'
 import { SharedFrames } from './shared-frames.js'
 
@@ -15,20 +16,12 @@ export class FrameWriter {
   #small: Uint8Array[] = []
 
   add(packet: Packet): void {
-    const endsInPayload =
-      packet.type === PacketType.DELIVER ||
-      (packet.type === PacketType.HANDOUT &&
-        (packet.afterCrash ?? packet.interruptions ?? packet.topics ?? packet.turns ?? packet.isNearlyFull) == null)
-    if (!endsInPayload) {
-      this.#small.push(encodeFrame(packet))
-      return
-    }
-    this.#small.push(packet.type === PacketType.DELIVER ? SHARED.headOf(packet) : encodeFrameHead(packet))
-    if (packet.payload.byteLength <= JOINED_FRAME_BYTES_MAX) this.#small.push(packet.payload)
-    else {
-      this.#joinSmall()
-      this.#chunks.push(packet.payload)
-    }
+    if (packet.type === PacketType.DELIVER) this.#addPayload(SHARED.headOf(packet), packet.payload)
+    else if (packet.type === PacketType.HANDOUT) {
+      const [head, tail] = encodeAroundPayload(packet)
+      this.#addPayload(head, packet.payload)
+      if (tail.byteLength > 0) this.#small.push(tail)
+    } else this.#small.push(encodeFrame(packet))
   }
 
   /** Adds bytes that are not a frame, for a client that speaks another protocol. */
@@ -42,6 +35,15 @@ export class FrameWriter {
     const chunks = this.#chunks
     this.#chunks = []
     return chunks
+  }
+
+  #addPayload(head: Uint8Array, payload: Uint8Array): void {
+    this.#small.push(head)
+    if (payload.byteLength <= JOINED_FRAME_BYTES_MAX) this.#small.push(payload)
+    else {
+      this.#joinSmall()
+      this.#chunks.push(payload)
+    }
   }
 
   #joinSmall(): void {

@@ -33,12 +33,17 @@ test.each([
   { topics: [['a'], []] },
   { turns: [1, 0] },
   { isNearlyFull: true },
+  { clockMs: 2 ** 40, sinceClockMs: 0 },
 ])('a handout with %j is read as it was written', (more) => {
   const writer = new FrameWriter()
   const packet = { ...delivery(10_000), type: PacketType.HANDOUT, handout: 1, attempt: 2, ...more } as Packet
   writer.add(packet)
   const missing = { afterCrash: null, interruptions: null, topics: null, turns: null, isNearlyFull: null }
-  expect(decodePacket(concatBytes(writer.take()).subarray(4))).toEqual({ ...missing, ...packet })
+  const chunks = writer.take()
+  expect(chunks[1]).toBe('payload' in packet && packet.payload)
+  const splitter = new FrameSplitter(1_000_000)
+  splitter.push(concatBytes(chunks))
+  expect(decodePacket(splitter.next()!)).toEqual({ ...missing, clockMs: null, sinceClockMs: null, ...packet })
 })
 
 test('subscribers share the bytes of a delivery, but only if their frames are the same', () => {
