@@ -2,7 +2,7 @@ import { connect, type QueueJobOptions } from '@gomq/client'
 import { expect, test } from 'vitest'
 import { NO_JOBS } from '../support/clients/queue-world.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
-import { ClusterProcesses, PATIENT } from '../support/processes/cluster-processes.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
 const [COUNT, MIB, HOUR_MS] = [20_000, 1024 * 1024, 3_600_000]
@@ -15,8 +15,7 @@ function jobsOf(count: number, bytes: number, optionsOf: (i: number) => QueueJob
 skipWithoutEtcd()
 
 test('a cluster stores 20,000 jobs of 32 MiB with all options of their own at once, and the next leader has them', async () => {
-  // This bulk is one step of seconds for each broker. On a busy machine that would outlast the usual lease.
-  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off', ...PATIENT] })
+  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', 'off'] })
   await using mq = await connect(cluster.urls, { publishTimeoutMs: 600_000, requestTimeoutMs: 600_000 })
   const queue = mq.queue('q')
   const after = [await queue.add('child')]

@@ -48,6 +48,7 @@ import { LogReads } from './log-reads.js'
 import { MemoryBudget } from './memory/memory-budget.js'
 import type { EngineReadResult } from './outbox.js'
 import { Acknowledging } from './requests/acknowledging.js'
+import { checkInTurns, needsTurns } from './requests/bulk-checks.js'
 import { Erasing } from './requests/erasing.js'
 import { Fences } from './requests/fences.js'
 import { LookingBack } from './requests/looking-back.js'
@@ -401,6 +402,15 @@ export class Engine extends DeprecatedEngineMethods {
   handleProved(connectionId: number, user: string): void {
     const connection = this.#context.connections.get(connectionId)
     if (connection !== undefined) connection.user = user
+  }
+
+  /**
+   * Checks that shorten the step of a large packet; undefined for other packets. The driver may run them, one part in
+   * each turn, before {@link handlePacket}. They neither read nor change the state. @internal
+   */
+  checksAhead(packet: EngineRequest, nowMs: number): Iterator<void> | undefined {
+    if (packet.type !== PacketType.TRANSACT || !needsTurns(packet)) return undefined
+    return checkInTurns(packet, this.#context.options, this.#publishing.checkedAhead, nowMs)
   }
 
   /** A packet has arrived. An error affects only its own connection. */

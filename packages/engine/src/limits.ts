@@ -272,6 +272,9 @@ export const DELAYED_LOOK_MS = 100
 /** Number of groups without members that begin a read in one turn, to pass what is gone. Each may search the log. */
 export const GROUPS_PASSING_PER_TURN = 8
 
+/** Number of topics of a bulk that are checked in one turn, in about 10 ms. Other clients wait meanwhile. */
+export const BULK_CHECKS_PER_TURN = 1_000
+
 /** Largest number of connections of clients, by default. */
 export const CONNECTIONS_MAX = 10_000
 

@@ -24,6 +24,8 @@ export interface ConnectionHost {
   monotonicMs(): number
   /** Runs one input of the engine, then sends the answers. */
   step(run: () => void): void
+  /** See `Engine.checksAhead`. */
+  checksAhead(packet: EngineRequest, nowMs: number): Iterator<void> | undefined
   /** Handles a packet of the client, within a step. @param nowMs  the same for all packets of a chunk */
   handlePacket(connection: ClientConnection, packet: EngineRequest, nowMs: number): void
   /** A request of the connection was refused. The protocol may have no way to tell the client. */
@@ -73,6 +75,8 @@ export class ClientConnection implements Peer, WireHandler {
   #isGone = false
   /** Whether the translator may still contain requests that must wait. */
   #isHeld = false
+  /** A large packet that is checked over several turns. Later packets wait behind it. */
+  #checking: { readonly packet: EngineRequest; readonly checks: Iterator<void> } | undefined
   /** When output was last sent, or when the unsent output last exceeded the limit. */
   #progressMs = 0
   /** When the client last sent something, or reading from it was last resumed. */
@@ -292,10 +296,11 @@ export class ClientConnection implements Peer, WireHandler {
       for (;;) {
         this.#isHeld = this.#mustWait
         if (this.#isHeld) return
-        const packet = translator.next()
+        const packet = this.#checking?.packet ?? translator.next()
         if (packet === undefined) break
         if (isNews) this.#heardMs = this.#host.monotonicMs()
         isNews = false
+        if (!this.#checkSome(packet, nowMs)) continue
         this.#host.handlePacket(this, packet, nowMs)
         if (!this.#isOpen) return
         if (isJobCommand(packet) && ++commands === JOB_COMMANDS_PER_TURN) this.#host.handleTurnOver(this)
@@ -310,12 +315,23 @@ export class ClientConnection implements Peer, WireHandler {
     }
   }
 
+  /** Runs this turn's part of the checks of a packet. @returns whether none are left */
+  #checkSome(packet: EngineRequest, nowMs: number): boolean {
+    const checks = this.#checking?.checks ?? this.#host.checksAhead(packet, nowMs)
+    this.#checking = undefined
+    if (checks === undefined || checks.next().done) return true
+    this.#checking = { packet, checks }
+    this.#handleGrowth()
+    this.#host.handleTurnOver(this)
+    return false
+  }
+
   #tellRefusal(): void {
     const refusal = this.#translator.takeRefusal?.()
     if (refusal !== undefined) this.#host.handleRefusal(this, refusal)
   }
 
-  /** Must be called when more of a large request has arrived. */
+  /** Must be called when more of a large request has arrived, or is checked. */
   #handleGrowth(): void {
     this.#heardMs = this.#host.monotonicMs()
     if (this.#heardMs - this.#toldMs >= RECEIVING_INTERVAL_MS) this.tellReceiving()

@@ -274,6 +274,10 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.step(() => this.engine.handleClosed(client.connectionId, this.nowMs()))
   }
 
+  checksAhead(packet: EngineRequest, nowMs: number): Iterator<void> | undefined {
+    return this.engine.checksAhead(packet, nowMs)
+  }
+
   handlePacket(connection: ClientConnection, packet: EngineRequest, nowMs: number): void {
     this.#identification.checkProved(connection, packet)
     if (packet.type === PacketType.CONNECT && !connection.isEstablished) {

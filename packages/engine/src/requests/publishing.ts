@@ -87,6 +87,8 @@ const NOT_GRANTED = `the batch is compressed and the connection was not granted 
  * Unlogged batches are delivered directly.
  */
 export class Publishing {
+  /** The batches of bulks whose form was checked in an earlier turn, each with its topic. */
+  readonly checkedAhead: WeakMap<Uint8Array, string> = new WeakMap()
   readonly #context: EngineContext
   readonly #naming: NamingPublishers
   /**
@@ -308,7 +310,7 @@ export class Publishing {
   /** The part of {@link check} that needs no room: the form of the batch, and the rights of its publisher. */
   checkAllowed(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
     const { options } = this.#context
-    const topic = checkBatch(batch, options.limits, options.crc32)
+    const topic = this.checkedAhead.get(batch) ?? checkBatch(batch, options.limits, options.crc32)
     if (producerIdOf(batch) !== 0 || (attributesOf(batch) & Attribute.QOS_MASK) === 0)
       throw new GomqError(
         'INVALID_ARGUMENT',

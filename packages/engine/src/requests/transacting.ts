@@ -168,6 +168,7 @@ export class Transacting {
         jobs: jobs?.[i] ?? null,
         delays: jobs?.[i]?.columns?.delays,
         isRelayed: fence != null,
+        isFormChecked: this.#publishing.checkedAhead.delete(batch),
       }))
     checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
     this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))

@@ -29,6 +29,8 @@ export interface JobBatch extends IdentifiedBatch {
   readonly jobs: BatchJobs | null
   /** Whether the relay of an outbox sends it, which may have sent it before. */
   readonly isRelayed?: boolean
+  /** Whether it has passed {@link checkForm} in an earlier turn. */
+  readonly isFormChecked?: boolean
 }
 
 /** The distinct topics of the jobs of a batch. */
@@ -38,6 +40,7 @@ export function topicsIn({ batch, topic, jobs }: JobBatch): readonly string[] {
 
 /** Checks what needs no state. @throws GomqError INVALID_ARGUMENT */
 export function checkForm(given: JobBatch, nowMs: number): void {
+  if (given.isFormChecked) return
   const { batch, ids: dedupeIds } = given
   const { group, ids, names, after, keepMs, columns, laterParent } = given.jobs!
   const topic = publishedTopicOf(batch, given.topic)
