@@ -39,15 +39,13 @@ export class MessageExpiry {
     return true
   }
 
-  /** Returns a function that tells without a read whether the batch may have lost messages. It keeps only the header. */
+  /** Returns a function that tells without a read whether the batch may be gone by now. It keeps only the header. */
   watch({ batch, topic }: TopicBatch): () => boolean {
     const { state, delivery, isRemoved } = this.#port.context
     const header = new Uint8Array(batch.subarray(0, HEADER_BYTES))
-    const { erasedAt } = state.erasures
     return () =>
       isExpired(header, delivery.nowMs) ||
       isRemoved(topic, header) ||
-      state.erasures.erasedAt !== erasedAt ||
       // No record tells what the cleaner has removed.
       state.policies.for(topic)?.policy.isCompacted === true
   }

@@ -20,7 +20,7 @@ export class PriorityLevel {
   nextOffset: number
   /** Whether everything that has committed was searched. */
   isTailing: boolean = false
-  /** The first waiting message, as a group without members has last read it. */
+  /** The first waiting message, as a group without members has last read it. An erasure drops it with the buffer. */
   first: { readonly offset: number; mayBeGone(): boolean } | undefined
   #bytes = 0
   /** The log may have messages of this level up to here that are not buffered. */

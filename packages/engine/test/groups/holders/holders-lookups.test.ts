@@ -1,3 +1,4 @@
+import { baseOffsetOf } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TakenLeases } from '../../../src/groups/taking/taken-leases.js'
 import { idOf } from '../../support/job-bench.js'
@@ -15,6 +16,7 @@ test('a take, and a request about one job, do not visit the takers of the other 
   const waits = bench.engine.listing.waits.ofJobs(QUEUE, [idOf(2), idOf(3)], bench.nowMs)
   expect([...waits.values()].map(({ reason }) => reason)).toEqual(['running', 'busy'])
   expect(bench.change('remove', 3)).toMatchObject([{ count: 1 }])
-  expect(bench.engine.listing.waitingOf(QUEUE, 0, 10), 'a lease is no retry').toEqual([])
+  const taken = bench.dataBatches().slice(0, 2).map(baseOffsetOf)
+  expect(bench.engine.listing.waitingAmong(QUEUE, taken), 'a lease is no retry').toEqual([])
   expect(visits).not.toHaveBeenCalled()
 })
