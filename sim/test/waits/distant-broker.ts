@@ -99,6 +99,11 @@ export class DistantBroker {
       brokerVersion: '0.0.0',
       messageBytesMax: 64 * 1024,
       retainedTopicsMax: 100,
+      segmentBytes: 16 * 1024 * 1024,
+      tailCacheBytes: 1024 * 1024,
+      snapshotIntervalBytes: 16 * 1024 * 1024,
+      unsyncedBytesMax: 1024 * 1024,
+      cleanIntervalMs: 3_600_000,
       onFailure: fail,
     })
   }
