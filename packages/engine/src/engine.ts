@@ -482,6 +482,7 @@ export class Engine extends DeprecatedEngineMethods {
         for (const run of pending.followers?.splice(0) ?? []) run()
       }
       queue.runWaiters(highWatermark)
+      this.#consumerGroups.answerProducers()
       this.#users.handleCommitted(nowMs)
       this.#acknowledging.flush(nowMs)
       this.#jobs.work(nowMs)

@@ -122,6 +122,8 @@ export interface Outbox {
    * inputs.
    */
   wake(): void
+  /** Writes the output so far of these connections, which would otherwise wait for the end of the input. */
+  flushEarly?(isMeant: (connectionId: number) => boolean): void
   /** Asks for a call of `handleLater` in a few milliseconds. Without this method the engine puts nothing off. */
   wakeLater?(): void
 }

@@ -8,6 +8,7 @@ import type { JobMeasures } from '../measuring/job-measures.js'
 import { printable } from '../printable.js'
 import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 import type { ClientAudit } from './client-audit.js'
+import { ClientConnection } from './client-connection.js'
 import type { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
 import { PauseReason, type Peer } from './peer.js'
@@ -29,7 +30,7 @@ export interface EngineOutboxParts {
   readonly audit: ClientAudit
   readonly measures: ClientMeasures
   readonly peers: ReadonlyMap<number, Peer>
-  readonly steps: Pick<StepLoop, 'markDirty'>
+  readonly steps: Pick<StepLoop, 'markDirty' | 'flushEarly'>
   readonly unsynced: UnsyncedBytes
   readonly output: PendingOutput
   readonly deadlines: EngineDeadlines
@@ -57,6 +58,10 @@ export class EngineOutbox implements Outbox {
     peer.send(packet)
     if (packet.type === PacketType.ERROR || packet.type === PacketType.DISCONNECT) audit.handleRefusal(peer, packet)
     steps.markDirty(peer)
+  }
+
+  flushEarly(isMeant: (connectionId: number) => boolean): void {
+    this.#parts.steps.flushEarly((peer) => peer instanceof ClientConnection && isMeant(peer.connectionId))
   }
 
   close(connectionId: number): void {

@@ -58,6 +58,12 @@ export class StepLoop {
     this.#dirty.add(peer)
   }
 
+  /** Flushes these peers within a step, if output may leave now. */
+  flushEarly(isMeant: (peer: Pick<Peer, 'flush'>) => boolean): void {
+    if (this.#isSuspended || this.#options.mayFlush?.() === false) return
+    for (const peer of this.#dirty) if (isMeant(peer) && this.#dirty.delete(peer)) peer.flush()
+  }
+
   /** Makes inputs wait and peers keep their output. Calling it again does nothing. */
   suspend(): void {
     if (this.#isSuspended || this.#isStopped) return

@@ -58,3 +58,14 @@ test('a held loop handles nothing, and a stop drops its waiting inputs', () => {
   loop.resume()
   expect(events).toEqual(['held'])
 })
+
+test.for([true, false])('output leaves early only if it may leave at all: %s', (isOpen) => {
+  const { events, loop, peer, gate } = recorder()
+  gate.isOpen = isOpen
+  loop.step(() => {
+    for (const each of [{ flush: () => void events.push('other') }, peer]) loop.markDirty(each)
+    loop.flushEarly((each) => each === peer)
+    events.push('rest')
+  })
+  expect(events).toEqual(isOpen ? ['flush', 'rest', 'other', 'after'] : ['rest', 'held', 'after'])
+})

@@ -233,6 +233,14 @@ export class ConsumerGroups {
     else this.records.flushIfIdle(nowMs)
   }
 
+  /**
+   * Lets the answers to producers leave before their messages are handed out. Their next requests then arrive before
+   * the workers' reports, and the broker handles these during the sync. A member gets all its packets in one write.
+   */
+  answerProducers(): void {
+    if (this.#marked.size > 0) this.#context.options.outbox.flushEarly?.((id) => !this.#memberships.has(id))
+  }
+
   /** The member with this subscription id on the connection, and its group; undefined: there is none. */
   membershipOf(connection: Connection, subscriptionId: number): Membership | undefined {
     return this.#memberships.get(connection.id)?.get(subscriptionId)
