@@ -214,6 +214,8 @@ tests:
         values: 0x4 stale
       - series: gomq_group_missed_messages{instance="b2", group="slow"}
         values: _x5 50x80
+      - series: gomq_group_jobs_expired{instance="b2", group="$queues/mail"}
+        values: _x5 0 0 1x60
       - series: gomq_expired_subscriptions_total{instance="b2"}
         values: _x5 0 0 1x80
     alert_rule_test:
@@ -234,6 +236,14 @@ tests:
               summary: Retention has removed messages that the group slow had not delivered.
               runbook: docs/operating/monitoring.md#gomqgroupmissedmessages
       - { eval_time: 70m, alertname: GomqGroupMissedMessages, exp_alerts: [] }
+      - { eval_time: 6m, alertname: GomqJobsExpired, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: GomqJobsExpired
+        exp_alerts:
+          - exp_labels: { severity: warning, group: $queues/mail }
+            exp_annotations:
+              summary: Jobs of $queues/mail have expired before a worker finished them.
+              runbook: docs/operating/monitoring.md#gomqjobsexpired
       - { eval_time: 6m, alertname: GomqSubscriptionExpired, exp_alerts: [] }
       - eval_time: 8m
         alertname: GomqSubscriptionExpired

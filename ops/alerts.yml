@@ -154,6 +154,13 @@ groups:
           summary: Retention has removed messages that the group {{ $labels.group }} had not delivered.
           runbook: docs/operating/monitoring.md#gomqgroupmissedmessages
 
+      - alert: GomqJobsExpired
+        expr: max by (job, group) (gomq_group_jobs_expired) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Jobs of {{ $labels.group }} have expired before a worker finished them.
+          runbook: docs/operating/monitoring.md#gomqjobsexpired
+
       - alert: GomqSubscriptionExpired
         expr: |
           max by (job) (

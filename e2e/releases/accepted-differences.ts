@@ -613,6 +613,14 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['restored', 'A producer of 0.6.0 counted no jobs.', 'Unfiltered `counts()` gives the totals'],
       ['unsafe', 'Each save converted the payload again.', 'A checkpoint stores only what the handler has changed'],
       ['unsafe', 'A job ran twice although its worker lived.', "The broker's downtime does not count against a lease"],
+      ['unsafe', 'Jobs expired in a queue without retention.', 'The retention period of SQS belongs to the queue'],
+      ['unsafe', 'A job with one attempt ran many times.', 'A redrive policy and `maxAttempts` are one limit'],
+      ['wrong', 'A deleted job ran again, and died.', 'An SQS delete that succeeds ends the job'],
+      [
+        'unsafe',
+        'Other messages waited until they expired.',
+        'A message that keeps failing at SQS workers goes to the back',
+      ],
       ['unsafe', 'Deleted keys stayed, and the disk filled up.', 'Compressed messages are compacted too'],
       ['unsafe', 'It started without acknowledged messages.', 'A single broker that has found its log truncated'],
       [

@@ -8,6 +8,8 @@ import type { JobCommands } from './jobs/operating/job-commands.js'
 import type { JobQueries } from './jobs/operating/job-queries.js'
 import type { JobRequests } from './jobs/operating/job-requests.js'
 import type { JobUpdating } from './jobs/operating/job-updating.js'
+import type { JobMoves } from './jobs/redriving/job-moves.js'
+import type { LateFinishes } from './jobs/redriving/late-finishes.js'
 import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import type { Publishing } from './requests/publishing.js'
@@ -63,6 +65,10 @@ export interface Commands {
   >
   /** @internal Changes of jobs. Each method checks the rights of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
+  /** @internal */
+  readonly jobMoves?: JobMoves
+  /** @internal */
+  readonly lateFinishes?: LateFinishes
   /** @internal */
   readonly jobUpdating?: Pick<JobUpdating, 'update' | 'save'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */

@@ -170,6 +170,7 @@ export class Engine extends DeprecatedEngineMethods {
         isRefusing: () => this.#jobs.isRefusing,
         withNewValues: (...given) => updatedReads.apply(...given),
         changing: (group, records) => events.changing(group, records),
+        copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         notes: jobs,
       },
       calls: new Calls({
@@ -287,6 +288,8 @@ export class Engine extends DeprecatedEngineMethods {
       },
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,
+      jobMoves: this.#jobs.moves,
+      lateFinishes: this.#jobs.lateFinishes,
       jobUpdating: this.#jobs.updating,
       whenJobsReviewed: (then) => this.#jobs.whenSwept(then),
       storeSamples: (samples, nowMs) => {
@@ -361,7 +364,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#scheduling.start(this.#context.delivery.nowMs)
       this.#delayed.deletedTopics.remove()
       this.#jobs.start()
-      this.#groupCommands.restoreKeyOrders(this.#context.delivery.nowMs)
+      this.#groupCommands.upgradeQueues(this.#context.delivery.nowMs)
       for (const found of this.#context.budget.overLimit()) outbox.tableOverLimit?.(found)
     })
     this.#sessions.start(nowMs)

@@ -596,6 +596,9 @@ export const JOB_LOOK_MS = 100
 /** Number of jobs that one turn of the event loop sweeps, and of those that it forgets. Each takes 10 to 20 µs. */
 export const JOBS_SWEPT_PER_TURN = 500
 
+/** For how long monitoring shows that a job has expired. */
+export const EXPIRY_SHOWN_MS = 3_600_000
+
 /** Most jobs that one step of a retry, run or removal of many changes. A larger step would delay other clients. */
 export const JOBS_CHANGED_AT_ONCE = 1_000
 

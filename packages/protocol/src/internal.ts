@@ -25,6 +25,7 @@ export {
   diesOfInterruption,
   lastAttemptOf,
 } from './jobs/attempt-limits.js'
+export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
 export {
   hasTimeLimit,
@@ -132,6 +133,15 @@ export { storedGroupSettings, unappliedSettings, validateRetry } from './setting
 export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
 export { LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
 export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
+export {
+  nameInArn,
+  parseRedrivePolicy,
+  RETENTION_SEC,
+  type RedrivePolicy,
+  redrivePolicyOf,
+  retentionOf,
+  upgradeOfLabels,
+} from './settings/sqs-labels.js'
 export {
   fromRateField,
   hasBurst,

@@ -5,6 +5,7 @@ import { RECEIPT_ACTIONS } from './messages/receipts.js'
 import { receiveMessage } from './messages/receiving.js'
 import { sendMessage, sendMessageBatch } from './messages/sending.js'
 import type { QueuePort } from './queue-port.js'
+import { MOVE_ACTIONS } from './queues/move-tasks.js'
 import { QUEUE_ACTIONS } from './queues/queue-actions.js'
 import { TAG_ACTIONS } from './queues/tags.js'
 import { SqsError, shortened, sqsErrorOf } from './sqs-error.js'
@@ -14,9 +15,6 @@ import { type Protocol, type SqsAnswer, type SqsRequest, TARGET_HEADER } from '.
 import { QUERY_PROTOCOL } from './wire/query-protocol.js'
 
 const noPermissions = unsupported('GoMQ has no queue policies. Give permissions with gomqctl users and gomqctl roles.')
-const noMoves = unsupported(
-  'GoMQ has no move tasks. Retry the dead jobs of the source queue, in the console or with gomqctl jobs retry.',
-)
 
 const ACTIONS = new Map<string, Action>(
   Object.entries({
@@ -26,11 +24,9 @@ const ACTIONS = new Map<string, Action>(
     ...RECEIPT_ACTIONS,
     ...QUEUE_ACTIONS,
     ...TAG_ACTIONS,
+    ...MOVE_ACTIONS,
     AddPermission: noPermissions,
     RemovePermission: noPermissions,
-    StartMessageMoveTask: noMoves,
-    CancelMessageMoveTask: noMoves,
-    ListMessageMoveTasks: noMoves,
   }),
 )
 

@@ -1,4 +1,4 @@
 export { answerRequest, errorAnswer } from './door.js'
-export type { QueuePort } from './queue-port.js'
-export { redriveTargetIn } from './queues/queue-attributes.js'
+export type { MoveRoute, MoveTask, QueuePort } from './queue-port.js'
+export { checkRedriveAllowed } from './queues/queue.js'
 export type { SqsAnswer, SqsRequest } from './wire/protocol.js'

@@ -19,6 +19,12 @@ export const VISIBILITY_SEC_MAX = 43_200
 /** Most tags of a queue, as at Amazon. */
 export const TAGS_MAX = 50
 
+/** Most move tasks that are listed for a queue, as at Amazon. */
+export const MOVE_TASKS_MAX = 10
+
+/** Highest rate that a move task can be given, as at Amazon. Also the most messages in one of its steps. */
+export const MOVES_PER_SEC_MAX = 500
+
 /** Most queues in one page of a list, as at Amazon. */
 export const LISTED_QUEUES_MAX = 1000
 

@@ -1,7 +1,27 @@
 import type { AnswerOf, CheckedInputOf, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
-import type { GroupSettings } from '@gomq/protocol'
+import type { GroupSettings, Headers } from '@gomq/protocol'
 
 type Called = 'addJobs' | 'extendLeases' | 'settleMessages' | 'countJobs' | 'getJob'
+
+/** From a job's headers: its destination, its headers there, and the job that it is a copy of. @throws SqsError */
+export type MoveRoute = (headers: Headers) => {
+  readonly queue: string
+  readonly headers: Headers
+  readonly originalId: string
+}
+
+/** A message move task, as `ListMessageMoveTasks` shows it. */
+export interface MoveTask {
+  readonly TaskHandle: string
+  readonly SourceArn: string
+  readonly DestinationArn: string | undefined
+  readonly MaxNumberOfMessagesPerSecond: number | undefined
+  readonly StartedTimestamp: number
+  readonly ApproximateNumberOfMessagesToMove: number
+  ApproximateNumberOfMessagesMoved: number
+  Status: 'RUNNING' | 'COMPLETED' | 'CANCELLING' | 'CANCELLED' | 'FAILED'
+  FailureReason?: string
+}
 
 /** The broker's queues, with the rights of one request's user. Each method may throw a `GomqError`. */
 export interface QueuePort {
@@ -22,6 +42,17 @@ export interface QueuePort {
   change(queue: string, settings: SomeGroupSettings): Promise<void>
   /** Leases jobs. It never makes the queue, and takes nothing if the client has gone. */
   take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]>
+  /**
+   * Ends the job of a receipt that `settleMessages` has answered with `MESSAGE_REASSIGNED`.
+   * @param evenIfHeld  false: a job stays with another worker that has it
+   * @returns whether the job gets no further attempt
+   */
+  finishLate(queue: string, receipt: string, evenIfHeld: boolean): Promise<boolean>
+  /** The move tasks of a queue that the user manages, the newest first. The caller changes the list. */
+  moveTasksOf(queue: string): MoveTask[]
+  /** Moves some of the oldest waiting jobs, also after the request is answered. @returns how many; 0: none is left */
+  move(queue: string, countMax: number, route: MoveRoute): Promise<number>
+  sleep(ms: number): Promise<void>
   /** Cancels all jobs, frees their keys and forgets their `dedupeId`s. */
   purge(queue: string): Promise<void>
   /** Deletes a queue although SQS clients poll it or hold its jobs. */

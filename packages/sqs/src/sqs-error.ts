@@ -24,6 +24,7 @@ type ErrorType =
   | 'ReceiptHandleIsInvalid'
   | 'RequestExpired'
   | 'RequestThrottled'
+  | 'ResourceNotFoundException'
   | 'ServiceUnavailable'
   | 'SignatureDoesNotMatch'
   | 'TooManyEntriesInBatchRequest'

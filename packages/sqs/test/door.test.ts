@@ -18,7 +18,8 @@ const policy = (queue: string, maxReceiveCount = 1) =>
 function door(jobs: TakenItem[] = [], labels: Record<string, string> = {}) {
   const change = vi.fn().mockResolvedValue({ jobs: [JOB, JOB], items: [{ ok: true }] })
   const port: QueuePort = {
-    ...{ call: change, create: change, change, purge: change, delete: change, list: vi.fn() },
+    ...{ call: change, create: change, change, purge: change, delete: change, list: async () => [] },
+    ...{ finishLate: change, move: change, sleep: change, moveTasksOf: () => [] },
     nowMs: () => 1000,
     settingsOf: (name) =>
       name === 'missing' ? undefined : { ...completeGroupSettings(`$queues/${name}`, {}), labels },
@@ -59,7 +60,11 @@ test.each<[string, string, unknown]>([
   ['CreateQueue', 'ends with .fifo', { QueueName: 'q.fifo' }],
   ['SetQueueAttributes', 'gomqctl users', { Attributes: { Policy: '{}' } }],
   ['SetQueueAttributes', 'Unknown Attribute', { Attributes: { CreatedTimestamp: '1' } }],
-  ['SetQueueAttributes', '1 to 999', { Attributes: { RedrivePolicy: policy('dead', 1000) } }],
+  ['SetQueueAttributes', '1 to 1000', { Attributes: { RedrivePolicy: policy('dead', 1001) } }],
+  ['SetQueueAttributes', 'sourceQueueArns', { Attributes: { RedriveAllowPolicy: '{"redrivePermission":"byQueue"}' } }],
+  ['StartMessageMoveTask', 'ResourceNotFound', { SourceArn: 'arn:aws:sqs:::missing' }],
+  ['StartMessageMoveTask', 'as a Dead Letter Queue', { SourceArn: 'arn:aws:sqs:::q' }],
+  ['CancelMessageMoveTask', 'TaskHandle is invalid', { TaskHandle: 'x' }],
   ['SetQueueAttributes', 'does not exist', { Attributes: { RedrivePolicy: policy('missing') } }],
   ['SetQueueAttributes', 'same type', { Attributes: { RedrivePolicy: policy('q.fifo') } }],
   ['TagQueue', 'reserved', { Tags: { 'sqs:RedrivePolicy': policy('dead') } }],
@@ -86,10 +91,7 @@ test('the entries of a form go by their numbers, and attributes have the MD5 tha
   )
   const fields = ['10.Id=b', '10.MessageBody=b', '2.Id=a', '2.MessageBody=a+%2B=', ...attributes]
   const xml = await form(['Action=SendMessageBatch', ...fields].join('&SendMessageBatchRequestEntry.'))
-  expect(change.mock.lastCall![1].jobs).toMatchObject([
-    { body: 'a +=', headers: { k: 'x' }, ttlMs: 4 * 86_400_000 },
-    { body: 'b' },
-  ])
+  expect(change.mock.lastCall![1].jobs).toMatchObject([{ body: 'a +=', headers: { k: 'x' } }, { body: 'b' }])
   expect(xml).toMatch(/<SendMessageBatchResultEntry><Id>a<.*>a45daa70926828a2f0a1db3418e6feb4</)
 })
 
@@ -110,30 +112,6 @@ test.each(['{', 'null', '{"type:a":1}'])('a job with bytes, odd headers and the 
   expect([Body, MessageAttributes]).toEqual(['AA==', { a: { DataType: 'String', StringValue: 'b' } }])
 })
 
-test.each<[ErrorCode, string[]]>([
-  ['LIMIT_EXCEEDED', ['addJobs']],
-  ['NOT_AUTHORIZED', ['addJobs', 'settleMessages']],
-])('a dead letter whose copy gets %s leads to %j, and the next message arrives', async (code, calls) => {
-  const { json, change } = door(
-    [
-      { ...JOB, attempt: 2 },
-      { ...JOB, value: 'next' },
-    ],
-    { 'sqs:RedrivePolicy': policy('dead') },
-  )
-  change.mockRejectedValueOnce(new GomqError(code, 'why'))
-  expect((await json('ReceiveMessage')).Messages).toMatchObject([{ Body: 'next' }])
-  expect(change.mock.calls.map(([name]) => name)).toEqual(calls)
-})
-
-test('a move that is repeated after a crash has the same dedupeId', async () => {
-  const attempts = [2, 3].map((attempt) => ({ ...JOB, attempt, receipt: `r${attempt}` }))
-  const { json, change } = door(attempts, { 'sqs:RedrivePolicy': policy('dead') })
-  await json('ReceiveMessage')
-  const ids = change.mock.calls.flatMap(([, { jobs }]) => jobs?.[0].dedupeId ?? [])
-  expect(ids).toEqual([expect.any(String), ids[0]])
-})
-
 test.each([
   ['queue', 1],
   ['messageGroup', 2],
@@ -144,34 +122,10 @@ test.each([
   expect(new Set(change.mock.calls.map(([, { jobs }]) => jobs[0].dedupeId)).size).toBe(count)
 })
 
-test('only a FIFO queue reports a deletion whose message another worker has', async () => {
-  const { json, change } = door()
-  change.mockResolvedValue({ items: [{ ok: false, code: 'MESSAGE_REASSIGNED' }] })
-  const deleteIn = (QueueUrl: string) => json('DeleteMessage', { QueueUrl, ReceiptHandle: btoa(`${QueueUrl} r`) })
-  expect(await deleteIn('q')).toEqual({})
-  expect((await deleteIn('q.fifo')).message).toContain('has expired')
-})
-
 test('an object with characters that XML forbids arrives as JSON', async () => {
   const value = { a: '\0\ud800\ufffe\uffff😀' }
   const { Messages } = await door([{ ...JOB, value, encoding: 'json' }]).json('ReceiveMessage')
   expect(JSON.parse(Messages[0].Body)).toEqual(value)
-})
-
-test.each([
-  ['a retried dead job is copied again', 2, [true, false]],
-  ['a repeated move makes no second copy', 3, [true]],
-])('%s', async (_, attempt, deduplicated) => {
-  const { json, change } = door([{ ...JOB, attempt }], { 'sqs:RedrivePolicy': policy('dead') })
-  change.mockResolvedValueOnce({ jobs: [{ isDuplicate: true }] })
-  await json('ReceiveMessage')
-  expect(change.mock.calls.flatMap(([, { jobs }]) => (jobs ? 'dedupeId' in jobs[0] : []))).toEqual(deduplicated)
-})
-
-test('a redrive policy lifts the limits that would end a job without a copy', async () => {
-  const { json, change } = door()
-  await json('SetQueueAttributes', { Attributes: { RedrivePolicy: policy('dead') } })
-  expect(change.mock.lastCall![1]).toMatchObject({ maxAttempts: 1000, maxInterruptions: false })
 })
 
 test('the first receive is the start of the first attempt, or else the time of sending', async () => {

@@ -88,7 +88,13 @@ export async function leaveSqs(
 /** Checks that a broker says the same about the queues of {@link leaveSqs}, and delivers their messages. */
 export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<void> {
   await using mq = await today(broker.url, LOGIN)
-  expect(await describeQueues(broker, mq)).toMatchObject(left.queues)
+  // Release 0.7.0 stored 1,000 beside a `maxReceiveCount` of 1.
+  const queues = JSON.parse(JSON.stringify(left.queues))
+  for (const half of HALVES) {
+    const { settings, jobs } = queues[`${half}-source`]
+    for (const each of [settings, ...jobs]) if ('maxAttempts' in each) each.maxAttempts = 1
+  }
+  await expect.poll(() => describeQueues(broker, mq)).toMatchObject(queues)
   let sqs = clientSoonAfter(broker, left)
   expect(await describeSqs(sqs)).toMatchObject(left.described)
   for (const half of HALVES) {
@@ -105,6 +111,9 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
     }
     for (const Body of ['second', 'purged']) expect(await fifo.take()).toMatchObject({ Body })
   }
+
+  // The period that was set before the upgrade holds for new jobs.
+  for (const half of HALVES) await (await queueOf(sqs, `${half}-brief`)).send('expired too')
 
   const writtenAtMs = left.writtenAtMs + 3 * HOUR_MS
   await stopHoursLater(broker)
@@ -124,7 +133,14 @@ export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<v
       await expect.poll(afterReceive).toMatchObject({ queued: 0, inWork: 0, retrying: 0 })
       expect(bodies.filter(Boolean), name).toEqual([])
     }
-    for (const Body of ['redriven', 'received once']) expect(await take('dead')).toMatchObject({ Body })
+    const [dead, bodies] = [await queueOf(sqs, `${half}-dead`), ['redriven', 'received once']]
+    const copies = [await dead.receive(), await dead.receive()]
+    expect(copies).toMatchObject(bodies.map((Body) => ({ Body, Attributes: { ApproximateReceiveCount: '2' } })))
+    for (const { ReceiptHandle } of copies)
+      await sqs.changeMessageVisibility({ QueueUrl: dead.QueueUrl, ReceiptHandle, VisibilityTimeout: 0 })
+    await sqs.startMessageMoveTask({ SourceArn: (await dead.attributes())?.QueueArn })
+    for (const Body of bodies)
+      expect(await take('source')).toMatchObject({ Body, Attributes: { ApproximateReceiveCount: '1' } })
   }
 }
 

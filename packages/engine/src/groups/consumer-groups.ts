@@ -120,12 +120,14 @@ export class ConsumerGroups {
         else this.#deadlines.set(work, nextMs)
       },
       flush: (nowMs) => this.records.flush(nowMs),
-      post: (topic, letters, nowMs) =>
+      post: (topic, letters, nowMs, copies) =>
         // The dead letters and the progress record form one atomic unit. Otherwise a crash between them could lose a
         // message, or cause a second dead letter for it.
         void this.records.write(
-          letters.map((batch) => ({ batch, topic })),
+          [...letters.map((batch) => ({ batch, topic })), ...(copies?.batches ?? [])],
           nowMs,
+          copies?.handleCommitted,
+          copies?.records,
         ),
     }
   }

@@ -28,6 +28,7 @@ import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import type { Takeover } from './holders/absent-members.js'
 import { Holders } from './holders/holders.js'
 import { LeaseWatch } from './holders/lease-watch.js'
+import type { TakenChanges } from './job-port.js'
 import type { HeldByStart, Member } from './members/member.js'
 import { MemberChoice } from './members/member-choice.js'
 import { MemberSet } from './members/member-set.js'
@@ -78,7 +79,7 @@ export interface GroupWorkPort {
   /** Records all changes so far. */
   flush(nowMs: number): void
   /** Appends dead letters, and records in the same atomic unit that their messages are dead. */
-  post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
+  post(topic: string, letters: readonly Uint8Array[], nowMs: number, copies?: TakenChanges): void
 }
 
 /** Counts of a group since this broker became the leader, or since the group was created. */
@@ -581,6 +582,7 @@ export class GroupWork {
       kinds: (countMax) => this.#choice.readyKinds(countMax),
     }
     const takes = (need: Need) => this.#choice.nextFor(need, nowMs) !== undefined
+    const hasWorker = (kind?: string) => this.#memberSet.nextAmong((each) => each.hasKind(kind)) !== undefined
     messages.resumeAside(wants)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
@@ -595,7 +597,7 @@ export class GroupWork {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wants)) continue
         // This loop may have freed keys, or made room for more tenants.
-        if (!messages.readAhead()) return
+        if (!messages.readAhead() && !messages.resumeBack(free, hasWorker)) return
         continue
       }
       const { batch, count, firstOffset } = source.slices[0]!
@@ -617,6 +619,7 @@ export class GroupWork {
       const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
+      messages.handleDelivered(given)
       this.rates.take(given, nowMs)
     }
   }

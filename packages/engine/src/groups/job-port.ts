@@ -20,6 +20,15 @@ export interface JobPort {
   withNewValues(from: number, read: EngineReadResult, then: (read: EngineReadResult) => void): void
   /** Must be called just before records that create, change or delete a group are appended. The result joins them. */
   changing(group: string, records: readonly ControlRecord[]): Omit<TakenChanges, 'batches'> | undefined
+  /**
+   * Copies jobs that have just died to the target of their queue's redrive policy. The result joins their dead letters.
+   * @param offset  where the first copy will be
+   */
+  copyDead(
+    group: string,
+    dead: readonly { readonly batch: Uint8Array; readonly index: number }[],
+    offset: number,
+  ): TakenChanges | undefined
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly notes: {
     readonly hasNotes: boolean
@@ -59,6 +68,8 @@ export interface JobsOfGroup {
   readonly rules: JobRules
   /** The numbers of open jobs whose messages are published, and are not. Undefined: the group has no job. */
   readonly counts: { readonly published: number; readonly unpublished: number } | undefined
+  /** Number of jobs that are queued or retrying. */
+  readonly waitingCount: number
   /** Whether a message in [from, to) is that of an open job. */
   hasOpen(from: number, to: number): boolean
   /**

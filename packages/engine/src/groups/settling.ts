@@ -168,7 +168,16 @@ export class Settling {
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const why = isPostponed ? 'postponed' : 'retry'
     const lacksRoom = !isPostponed && reportsNoRoom(packet, this.#port.context.jobPort)
-    const how = { clientId, reason: why, lacksRoom, isFinal: outcome === 'dead', delayMs, atMs: nowMs } as const
+    const { sendsToBack } = member
+    const how = {
+      clientId,
+      sendsToBack,
+      reason: why,
+      lacksRoom,
+      isFinal: outcome === 'dead',
+      delayMs,
+      atMs: nowMs,
+    } as const
     const cause = reason ?? groupMessages.policy.worded(CAUSES.noReason)
     groupMessages.fail(failed, { cause, details: reserve.detailsToStore(packet.details), letterCause, ...how }, () =>
       this.#failed.push({ triples: messages, answer: answerLater }),

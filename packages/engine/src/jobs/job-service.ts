@@ -22,6 +22,9 @@ import { JobUpdating } from './operating/job-updating.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
 import { RecordReads } from './operating/record-reads.js'
+import { JobCopies } from './redriving/job-copies.js'
+import { JobMoves } from './redriving/job-moves.js'
+import { LateFinishes } from './redriving/late-finishes.js'
 import { JobSweep } from './upkeep/job-sweep.js'
 import { verifyJobs } from './verify-jobs.js'
 import { ComingStarts } from './waiting/coming-starts.js'
@@ -37,6 +40,9 @@ export class JobService {
   readonly queueRequests: QueueRequests
   readonly queueWaits: QueueWaits
   readonly deaths: DeathNotices
+  readonly copies: JobCopies
+  readonly moves: JobMoves
+  readonly lateFinishes: LateFinishes
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
@@ -78,6 +84,10 @@ export class JobService {
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
     this.adding = new JobAdding(context, groups, ids, { parents, room, sweep })
+    this.copies = new JobCopies(context, groups, this.adding, room)
+    const redriving = { groups, waits, cancelling, copies: this.copies }
+    this.moves = new JobMoves(context, redriving, reports)
+    this.lateFinishes = new LateFinishes(context, redriving)
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep })
     this.queries = queries
     this.commands = commands

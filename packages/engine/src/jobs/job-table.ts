@@ -1,7 +1,7 @@
 import { type Crc32, invariant } from '@gomq/protocol'
-import { BLOCKED_DUE_MS, isJobEnd, type JobResult } from '@gomq/protocol/internal'
+import { BLOCKED_DUE_MS, BoundedMap, isJobEnd, isOfQueue, type JobResult } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
-import { JOB_COPIES_MAX, NOTED_RESULTS_BYTES_MAX } from '../limits.js'
+import { GROUPS_MAX, JOB_COPIES_MAX, NOTED_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -28,6 +28,10 @@ export interface TableWatcher {
   restore(job: Job, member?: null): PassingEvent
   /** Asks for a look at a job at this time, or earlier. */
   lookAt(key: number, atMs: number): void
+  /** Whether the group is a queue with a retention period. */
+  hasRetention(group: string): boolean
+  /** Whether a queued job is older than that period. */
+  isOutlived(job: Job): boolean
   /** Whether there is memory for more failed attempts of the job, and lines of its log. */
   admitNotes(job: Job, count: number): boolean
   /** See {@link JobsOfGroup.handlePassed}. */
@@ -58,6 +62,8 @@ export class JobTable {
   readonly results: JobResults = new JobResults()
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
+  /** By queue: when this leader has last cancelled a job because it had expired. */
+  readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
   /** Set before the first input. */
   watcher!: TableWatcher
   readonly #earlyDrops: EarlyDrops
@@ -189,6 +195,8 @@ export class JobTable {
   step(job: JobRow, event: JobEvent): void {
     if (event.type === 'begin' || event.type === 'wait') return void this.#pass(job, event)
     if (event.type === 'cancel') this.runs.keepProgress(job.key)
+    if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.kind.group))
+      this.expiredMs.set(job.kind.group, this.#nowMs())
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
     else this.#noted.set(job.key, this.#change(job, event))
     this.#isUrgent = true

@@ -2,7 +2,6 @@ import {
   completeScheduleSettings,
   GomqError,
   isDelayed,
-  type Random,
   type ScheduleSettings,
   type ScheduleSettingsPart,
   topicOf,
@@ -24,6 +23,7 @@ import { Deadlines } from '../deadlines.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ScheduleChanges } from '../groups/operating/group-commands.js'
 import type { JobAdding } from '../jobs/adding/job-adding.js'
+import { newJobId } from '../jobs/adding/job-id.js'
 import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
 import type { Publishing } from '../requests/publishing.js'
 import {
@@ -505,14 +505,6 @@ const NEW_PROGRESS = { publishedMs: null, offset: null, lastMs: 0, nextMs: 0 }
 
 const NO_CALENDAR: NextRun = () => {
   throw new GomqError('UNSUPPORTED_FEATURE', 'this broker has no calendar; give everyMs in place of cron')
-}
-
-function newJobId(random: Random): string {
-  return Array.from({ length: 6 }, () =>
-    Math.floor(random.next() * 0x1_0000)
-      .toString(16)
-      .padStart(4, '0'),
-  ).join('')
 }
 
 function progressOf({ lastMs, nextMs, publishedMs, offset, runCount }: ScheduleProgress): ScheduleProgress {

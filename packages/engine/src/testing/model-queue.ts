@@ -1,6 +1,7 @@
 import { DEDUPE_MS_DEFAULT, type ErrorCode, GomqError, type RetryDelays } from '@gomq/protocol'
 import { inQueueWords, isJobEnd, JOB_KEEP_MS_MIN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import { CAUSES } from '../groups/failures/causes.js'
+import { FAILURES_TO_BACK } from '../groups/messages/back-of-queue.js'
 import { CANCEL_REASONS, type CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
@@ -105,6 +106,7 @@ export class ModelQueue implements QueueCalls {
     const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && !this.#shareLine(a, b)
     const mayWait = (row: Row) =>
       (isStoring && !isInLine(row)) ||
+      (chosen !== undefined && row.isReceived && row.attempt >= FAILURES_TO_BACK) ||
       this.mayIsolate(row, beside) ||
       this.rows.some((other) => isWaiting(other) && isRival(row, other))
     const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
@@ -165,7 +167,7 @@ export class ModelQueue implements QueueCalls {
   }
 
   /** A worker begins one of {@link next}. @returns the number of the attempt */
-  start(id: number): number {
+  start(id: number, isReceived = false): number {
     const row = this.#row(id)
     const { rate, tenants } = this.settings
     if (rate) this.#spent.push(undefined)
@@ -175,6 +177,7 @@ export class ModelQueue implements QueueCalls {
       attempt: row.attempt + 1,
       isRunning: true,
       hasRun: true,
+      isReceived,
       movedMs: this.now.ms,
     })
     return row.attempt
@@ -198,7 +201,7 @@ export class ModelQueue implements QueueCalls {
     const row = this.#row(id)
     row.isRunning = false
     this.#lastStep = this.now
-    if (row.state === 'cancelled') return
+    if (!isOpen(row)) return
     if (outcome.is === 'done') return this.#end(row, 'done', { result: outcome.result })
     if (outcome.is === 'returned' && !outcome.delayMs) row.returnedMs = this.now.ms
     if (outcome.is === 'returned') return this.#wait(row, outcome.delayMs ?? 0, row.attempt - 1)
@@ -208,6 +211,13 @@ export class ModelQueue implements QueueCalls {
     if (outcome.is === 'dead' || failures >= maxAttempts!) return this.#end(row, 'dead')
     this.#publish('failed', row)
     this.#wait(row, outcome.delayMs ?? delayOf(retry!, failures))
+  }
+
+  /** An SQS worker deletes a job with the receipt of an earlier attempt. Another worker may go on for a while. */
+  deleteLate(id: number): void {
+    const row = this.#row(id)
+    if (row.isReceived && row.key === undefined) row.isRunning = false
+    this.#end(row, 'done', { result: null, isUnheard: false, isDiscarded: false })
   }
 
   /** The worker of these jobs has been away for too long. */
@@ -443,7 +453,7 @@ export class ModelQueue implements QueueCalls {
   // Questions
 
   /** The reasons of which an open job must have one, each with its tenant or the job that holds it up. */
-  reasonsOf(row: Row, hasIdleWorker: boolean): string[] {
+  reasonsOf(row: Row, hasIdleWorker: boolean, hasWorker: boolean = hasIdleWorker): string[] {
     const { inWorkMax, tenants } = this.settings
     const [running, tenant] = [this.#running(), row.tenant ?? '']
     if (row.isRunning) return ['running']
@@ -452,7 +462,7 @@ export class ModelQueue implements QueueCalls {
     if (row.dueMs > this.now.ms) return [row.attempt > 0 ? 'retry' : 'delay']
     if (this.paused.has(undefined)) return ['pause']
     if (tenants && this.paused.has(tenant)) return [`pause ${tenant}`]
-    if (!hasIdleWorker && running.length === 0) return ['noWorker']
+    if (!hasWorker && running.length === 0) return ['noWorker']
     const ofKey = this.rows.filter((other) => other !== row && row.key !== undefined && other.key === row.key)
     const holders = ofKey.filter(
       (other) => this.#holdsUp(other, row) || (isWaiting(other) && !this.#shareLine(other, row)),

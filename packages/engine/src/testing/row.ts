@@ -24,6 +24,8 @@ export interface Row extends NewJob {
   /** Whether a handler runs. It may still do so after the job was cancelled. */
   isRunning?: boolean
   hasRun?: boolean
+  /** Whether an SQS worker has its running or last attempt. */
+  isReceived?: boolean
   /** Whether it had run before an update gave it a new place. */
   hadRun?: boolean
   /** Whether it had its place under fair shares. Ending them gives a key's jobs of different tenants no order. */

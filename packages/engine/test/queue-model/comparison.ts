@@ -14,6 +14,9 @@ const TINY_LIMITS: Limits = {
   backlogLimits: { groupQueueRangesMax: 2, groupCrowdedRanges: 2 },
 }
 
+const DELETED = { is: 'done', result: null } as const
+const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
+
 /** The steps in which time passes, in ms. */
 const TICK_MS = 500
 /** How late the engine's timers may be, in ms. */
@@ -216,6 +219,16 @@ class Comparison {
           (row) => (step.job < 45 ? row.isRunning : row.hasRun && !this.#mayExpire),
           (id) => this.#both('save', id, `place ${step.job}`),
         )
+      case 'receive':
+        return this.#receive()
+      case 'release':
+      case 'delete': {
+        const outcome = step.does === 'delete' ? DELETED : RELEASED
+        if (!model.rows.some(isInFlight)) this.#receive()
+        return this.#withJob(step.job, isInFlight, (id) => this.#both('settle', id, outcome))
+      }
+      case 'deleteLate':
+        return this.#deleteLate(step.job)
       case 'killWorker':
         return this.#withJob(step.job, isRunning, (id) => this.#killWorker(id))
       case 'wait':
@@ -262,6 +275,9 @@ class Comparison {
     const { reason, sinceMs, heldBy, tenant } = this.#engine.waitOf(row.id)
     const told = [reason, heldBy ?? tenant ?? []].flat().join(' ')
     const reasons = this.#model.reasonsOf(row, this.#engine.hasIdleWorker)
+    // An SQS worker counts for a while after its last request.
+    if (reasons.includes('noWorker') && this.calls.some(([call]) => call === 'receive'))
+      reasons.push(...this.#model.reasonsOf(row, false, true))
     if (this.#engine.hasKilledWorker && reasons.includes('noWorker')) reasons.push('lostWorker')
     const running = this.#model.rows.filter(isRunning).map(({ id }) => id)
     const beside = this.#engine.hasIdleWorker ? this.#engine.jobsOfIdleWorker : running
@@ -279,12 +295,16 @@ class Comparison {
     model.pass(0)
     if (!engine.hasIdleWorker) return
     const beside = engine.jobsOfIdleWorker
-    const job = engine.begin()
+    this.#start(engine.begin(), beside, false)
+  }
+
+  #start(job: ReturnType<EngineQueue['begin']>, beside: readonly number[], isReceived: boolean): void {
+    const model = this.#model
     const next = model.next(job?.id, beside).map(({ id }) => id)
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
-    assert.equal(job.attempt, model.start(job.id))
+    assert.equal(job.attempt, model.start(job.id, isReceived))
   }
 
   #startWorker(): void {
@@ -292,6 +312,25 @@ class Comparison {
     this.calls.push(['startWorker'])
     this.#engine.startWorker()
     this.#rest()
+  }
+
+  #receive(): void {
+    this.#rest()
+    this.#engine.stopIdleWorker()
+    this.calls.push(['receive'])
+    this.#start(this.#engine.receive(), [], true)
+  }
+
+  #deleteLate(n: number): void {
+    const [model, engine] = [this.#model, this.#engine]
+    this.#rest()
+    const hasOldReceipt = (row: Row) =>
+      (isOpen(row) || row.state === 'dead') && (engine.receipts.get(row.id)?.length ?? 0) > Number(isInFlight(row))
+    this.#withJob(n, hasOldReceipt, (id) => {
+      this.calls.push(['deleteLate', id])
+      engine.deleteLate(id)
+      model.deleteLate(id)
+    })
   }
 
   /** Gives a job's worker more slots. If one stays free, each job must name what keeps it from that slot. */
@@ -383,7 +422,10 @@ class Comparison {
 }
 
 const isParent = (row: Row) => row.after !== undefined
-const isRunning = (row: Row) => row.isRunning
+/** At a Node.js worker. */
+const isRunning = (row: Row) => row.isRunning && !row.isReceived
+/** At an SQS worker. */
+const isInFlight = (row: Row) => Boolean(row.isRunning && row.isReceived)
 const shown = (value: unknown) =>
   typeof value === 'string'
     ? value

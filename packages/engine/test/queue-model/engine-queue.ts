@@ -26,6 +26,7 @@ import {
   tenantLevelOf,
 } from '@gomq/protocol/internal'
 import type { Commands } from '../../src/commands.js'
+import type { ReceiptErrors } from '../../src/groups/taking/taking.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/stored-record.js'
@@ -45,8 +46,10 @@ import { GroupBench, type Handed } from '../support/group-bench.js'
 import { CALLER, idOf, numberOf } from '../support/job-bench.js'
 import { OPERATOR, QUEUE } from '../support/queue-bench.js'
 import { storedEvents } from '../support/stored-events.js'
+import { itemsOf } from '../support/taking-bench.js'
 
 const FEATURES = ['jobs', 'queues', 'calls', 'tenants']
+const SQS_WORKER = { principal: OPERATOR, remote: 'sqs' }
 const PAGE_JOBS = 3
 /** Far below the default, so that a crash takes next to no time. */
 const RETURN_MS = 5
@@ -72,6 +75,8 @@ interface Worker {
 export class EngineQueue implements QueueCalls {
   hasKilledWorker = false
   readonly bench: GroupBench
+  /** By job id: what SQS workers have received, the newest first. */
+  readonly receipts: Map<number, { readonly receipt: string; readonly offset: number }[]> = new Map()
   /** If set, the broker crashes after so many turns of the next change, and the client sends that call again. */
   crashesAfter: number | undefined
   /** By the id of its job. */
@@ -303,7 +308,33 @@ export class EngineQueue implements QueueCalls {
     this.rest()
   }
 
+  /** An SQS worker asks for one job, as the door does. */
+  receive(): ReturnType<EngineQueue['begin']> {
+    const request = { ...SQS_WORKER, sendsToBack: true, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
+    const [item] = itemsOf(this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)))
+    if (item === undefined) return undefined
+    const id = Number(item.text.split(' ')[1])
+    this.receipts.set(id, [item, ...(this.receipts.get(id) ?? [])])
+    return { id, attempt: item.attempt }
+  }
+
+  /** Deletes a job with its first receipt, as the door does. */
+  deleteLate(id: number): void {
+    const { receipt, offset } = this.receipts.get(id)!.at(-1)!
+    if (this.#settleReceipt(receipt, { is: 'done', result: null })?.code === 'MESSAGE_REASSIGNED')
+      assert(this.#command(({ lateFinishes }, reply) => lateFinishes!.finish(QUEUE, offset, true, reply)))
+  }
+
+  #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
+    const { is, error, delayMs } = { error: null, delayMs: null, ...outcome }
+    const item = { receipt, outcome: is, delayMs, reason: error, result: null, mayBeLate: true }
+    return this.#command<ReceiptErrors>(({ taking }, reply) =>
+      taking.settle(SQS_WORKER, [item], this.bench.nowMs, reply),
+    )[0]
+  }
+
   settle(id: number, outcome: Outcome): void {
+    if (!this.#workers.has(id)) return void this.#settleReceipt(this.receipts.get(id)![0]!.receipt, outcome)
     const { connection, job } = this.#workers.get(id)!
     const { handout, offset } = job
     const { is, result, error, delayMs } = { result: null, error: null, delayMs: null, ...outcome }

@@ -19,6 +19,7 @@ export type Deed =
   | { readonly does: 'add' | 'addElsewhere'; readonly jobs: readonly JobPlan[] }
   | { readonly does: 'cancel' | 'erase' | 'log' | 'progress' | 'save' | 'killWorker'; readonly job: number }
   | { readonly does: 'cancelFlow' | 'removeFlow' | 'removeChild' | 'addSlots' | 'replaceWorker'; readonly job: number }
+  | { readonly does: 'receive' | 'release' | 'delete' | 'deleteLate'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
   | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
@@ -244,4 +245,31 @@ export const programs: fc.Arbitrary<Program> = record({
   const unused = LEFT_OUT.filter((names) => !used.includes(names)).flat()
   const plain = (plan: JobPlan) => Object.fromEntries(Object.entries(plan).filter(([key]) => !unused.includes(key)))
   return { ...program, steps: steps.map((each) => ('jobs' in each ? { ...each, jobs: each.jobs.map(plain) } : each)) }
+})
+
+const sqsJob = someOf<JobPlan>(3, [
+  record({ maxAttempts: of(9) }),
+  record({ key: name }),
+  record({ kind: name, tenant: name }),
+  record({ priority: of(3) }),
+  record({ after, onChildFailure: of('wait', 'fail') }),
+])
+
+const sqsStep = weighted(
+  [4, stepOf('add', { jobs: fc.array(sqsJob, { minLength: 1, maxLength: 2 }) })],
+  [3, stepOf('receive', { job })],
+  [12, stepOf('release', { job })],
+  [1, stepOf('delete', { job })],
+  [4, stepOf('deleteLate', { job })],
+  [3, stepOf('startWorker')],
+  [3, stepOf('settle', { job, outcome })],
+  [3, fc.oneof(stepOf('cancel', { job }), stepOf('change', { action, job }), stepOf('killWorker', { job }))],
+  [3, fc.oneof(stepOf('wait'), stepOf('crash'), stepOf('snapshot'), stepOf('clean'))],
+)
+
+/** Random programs with SQS workers beside those of Node.js. */
+export const sqsPrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc.array(sqsStep, { maxLength: 60, size: 'max' }),
+  settings: record<Settings>({ ...SETTINGS, maxAttempts: of(1, 2, 9), keep: of({ done: KEEP_ALL, dead: KEEP_ALL }) }),
+  hasTinyLimits: fc.boolean(),
 })

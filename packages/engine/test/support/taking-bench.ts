@@ -116,7 +116,8 @@ function answerTo(asked: Asked<string[]>): (errors: ReceiptErrors | GomqError) =
   }
 }
 
-function itemsOf({ parts, messages }: Taken): Item[] {
+/** The messages in the answer to a take. */
+export function itemsOf({ parts, messages }: Taken): Item[] {
   return parts.flatMap((part) => {
     const records = DeliveredRecords.ofPacket(part, crc32, inflate)
     return Array.from({ length: records.count }, (_, i) => i).flatMap((i) => {

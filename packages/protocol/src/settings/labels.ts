@@ -1,7 +1,7 @@
 import { GomqError } from '../errors.js'
 import { shown } from '../text/shown-value.js'
 
-/** Texts by name that are stored with a group's settings. The engine does not read them. */
+/** Texts by name that are stored with a group's settings. A few are rules of queues: see `sqs-labels.ts`. */
 export type Labels = Readonly<Record<string, string>>
 
 /** Labels to set. Null removes a label, and those that are not named stay. */

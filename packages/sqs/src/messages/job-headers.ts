@@ -1,8 +1,12 @@
 import type { TakenItem } from '@gomq/api/internal'
+import type { Headers } from '@gomq/protocol'
+import { COPY_HEADERS, queueOf } from '@gomq/protocol/internal'
+import { arnOf } from '../queues/addresses.js'
 import { brokenRuleOf, type MessageAttribute } from './message-attributes.js'
+import { messageIdOf } from './message-id.js'
 
 /** Holds a {@link Note} as JSON. A plain message needs none. */
-export const NOTE_HEADER = 'gomq-sqs'
+const NOTE_HEADER = 'gomq-sqs'
 
 /** Headers that mean something to GoMQ or to JavaScript. */
 const RESERVED = /^(gomq-|dead-|nest-|(content-type|reply-to|correlation-id|__proto__)$)/
@@ -35,10 +39,31 @@ export function headersOf(attributes: readonly MessageAttribute[], note: Note): 
   return headers
 }
 
+/** The note of a job, with what the engine tells of a dead job's copy. Release 0.7.0 wrote that into the note. */
+export function noteOf({ headers = {} }: { readonly headers?: Headers | undefined }): Note {
+  const note = storedNote(headers)
+  const source = queueOf(String(headers[COPY_HEADERS.topic]))
+  if (source === undefined) return note
+  return {
+    MessageId: messageIdOf(String(headers[COPY_HEADERS.firstId])),
+    ...note,
+    DeadLetterQueueSourceArn: arnOf(source),
+    earlierReceives: String((Number(note.earlierReceives) || 0) + Number(headers[COPY_HEADERS.attempts])),
+  }
+}
+
+/** The headers of a job that leaves a dead-letter queue, and begins as a new message. */
+export function headersAfterMove(headers: Headers): Headers {
+  const { MessageId, SentTimestamp, DeadLetterQueueSourceArn, earlierReceives, ...note } = storedNote(headers)
+  const dropped: string[] = [NOTE_HEADER, ...Object.values(COPY_HEADERS)]
+  const kept = Object.entries(headers).filter(([name]) => !dropped.includes(name))
+  return { ...Object.fromEntries(kept), ...headersOf([], note) }
+}
+
 /** Any producer can write the header, so a damaged note is ignored. */
-export function noteOf({ headers }: Pick<TakenItem, 'headers'>): Note {
-  const text = headers?.[NOTE_HEADER]
-  if (text === undefined) return {}
+function storedNote(headers: Headers): Note {
+  const text = headers[NOTE_HEADER]
+  if (typeof text !== 'string') return {}
   try {
     const note: Note = JSON.parse(text)
     return Object.values(note).every((value) => typeof value === 'string') ? note : {}

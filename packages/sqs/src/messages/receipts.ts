@@ -70,13 +70,18 @@ function changeIn(queue: Queue, input: Input): VisibilityChange {
   return { ...receiptIn(queue, input), visibilitySec }
 }
 
-async function deleteAll(port: QueuePort, { isFifo }: Queue, receipts: readonly Receipt[]) {
+async function deleteAll(port: QueuePort, { name, isFifo }: Queue, receipts: readonly Receipt[]) {
   const items = receipts.map(({ receipt }): SettleItem => ({ receipt, outcome: 'done', late: true }))
   const answers = await port.call('settleMessages', { items })
-  return answers.items.map((answer, i) => {
-    const isGone = answer.code === 'JOB_CANCELLED' || (answer.code === 'MESSAGE_REASSIGNED' && !isFifo)
-    return isGone ? undefined : errorOf(answer, receipts[i]!.handle, 'The receipt handle has expired')
+  const errors = answers.items.map(async (answer, i) => {
+    const { receipt, handle } = receipts[i]!
+    const hasEnded =
+      answer.code === 'MESSAGE_REASSIGNED'
+        ? await port.finishLate(name, receipt, !isFifo)
+        : answer.code === 'JOB_CANCELLED'
+    return hasEnded ? undefined : errorOf(answer, handle, 'The receipt handle has expired')
   })
+  return Promise.all(errors)
 }
 
 async function changeVisibility(port: QueuePort, { handle, receipt, visibilitySec }: VisibilityChange) {

@@ -7,15 +7,11 @@ import { ACCOUNT } from '../queues/addresses.js'
 import { type Queue, queueOf } from '../queues/queue.js'
 import { leaseMsOf } from '../queues/queue-attributes.js'
 import { isAllowedText, jsonText } from '../wire/characters.js'
-import { withoutDeadLetters } from './dead-letters.js'
 import { attributesIn, type Note, noteOf } from './job-headers.js'
 import { attributesJson, attributesMd5, chosenAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 import { handleOf, releaseOf } from './receipts.js'
 import { storedJob } from './stored-job.js'
-
-/** For how long a receive that does not wait may move dead letters to find a message behind them. */
-const MOVING_MS_MAX = 1000
 
 /** The action `ReceiveMessage`. */
 export async function receiveMessage(call: Call): Promise<object> {
@@ -27,7 +23,7 @@ export async function receiveMessage(call: Call): Promise<object> {
   const systemNames = [...input.texts('AttributeNames'), ...input.texts('MessageSystemAttributeNames')]
   const filters = input.texts('MessageAttributeNames')
 
-  const items = await take(port, queue, max, 1000 * waitSec, leaseMsOf(visibilitySec || 1))
+  const items = await port.take(queue.name, max, 1000 * waitSec, leaseMsOf(visibilitySec || 1))
   if (items.length === 0) return {}
   if (visibilitySec === 0) await port.call('settleMessages', { items: items.map(({ receipt }) => releaseOf(receipt)) })
 
@@ -48,17 +44,6 @@ export async function receiveMessage(call: Call): Promise<object> {
     }
   })
   return { Messages }
-}
-
-async function take(port: QueuePort, queue: Queue, max: number, waitMs: number, leaseMs: number) {
-  const startMs = port.nowMs()
-  for (let spentMs = 0; spentMs < Math.max(waitMs, MOVING_MS_MAX); spentMs = port.nowMs() - startMs) {
-    const taken = await port.take(queue.name, max, Math.max(0, waitMs - spentMs), leaseMs)
-    if (taken.length === 0 || queue.redrive === undefined) return taken
-    const items = await withoutDeadLetters(port, queue.name, queue.redrive, taken)
-    if (items.length > 0) return items
-  }
-  return []
 }
 
 /** A job from Node.js may have any value. What is no text for SQS arrives in base64. */

@@ -27,8 +27,3 @@ export function nameInUrl(url: string): string {
 export function arnOf(name: string): string {
   return `arn:aws:sqs:us-east-1:${ACCOUNT}:${name}`
 }
-
-/** Undefined: the text is not the ARN of a queue. */
-export function nameInArn(arn: string): string | undefined {
-  return /^arn:[\w-]{1,32}:sqs:[\w-]{0,32}:\d{0,12}:([\w.-]{1,200})$/.exec(arn)?.[1]
-}

@@ -1,5 +1,5 @@
 import { GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, tenantLevelOf } from '@gomq/protocol/internal'
+import { groupOfQueue, parseRedrivePolicy, RETENTION_SEC, tenantLevelOf } from '@gomq/protocol/internal'
 import type { Action, Call } from '../action.js'
 import { LISTED_QUEUES_MAX } from '../limits.js'
 import type { QueuePort } from '../queue-port.js'
@@ -7,7 +7,6 @@ import { invalid, invalidValue, SqsError } from '../sqs-error.js'
 import { arnOf, isFifo, isServed, urlOf } from './addresses.js'
 import { queueNamed, queueOf, queueWith } from './queue.js'
 import { type Attributes, checkedAttributes, defaultOf, settingsFor, unknownAttribute } from './queue-attributes.js'
-import { parseRedrivePolicy } from './redrive-policy.js'
 import { labelsFor } from './tags.js'
 
 /** The actions on whole queues. */
@@ -51,10 +50,11 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
   },
 
   async SetQueueAttributes(call) {
-    const [{ name, attributes }, { input, port }] = [queueOf(call), call]
+    const [queue, { input, port }] = [queueOf(call), call]
+    const { name } = queue
     const wanted = checkedAttributes(name, input.pairs('Attributes'))
     checkRedriveTarget(port, name, wanted)
-    await port.change(name, settingsFor({ ...wanted, LastModifiedTimestamp: timestampOf(port) }, attributes))
+    await port.change(name, settingsFor({ ...wanted, LastModifiedTimestamp: timestampOf(port) }, queue))
   },
 
   async ListQueues(call) {
@@ -77,7 +77,7 @@ function create(port: QueuePort, name: string, wanted: Attributes, tags: Record<
   checkRedriveTarget(port, name, wanted)
   const now = timestampOf(port)
   const first = { VisibilityTimeout: defaultOf('VisibilityTimeout'), CreatedTimestamp: now, LastModifiedTimestamp: now }
-  const settings = settingsFor({ ...first, ...wanted }, {})
+  const settings = settingsFor({ ...first, ...wanted }, { retentionMs: 1000 * RETENTION_SEC.byDefault })
   return port.create(name, {
     ...settings,
     labels: { ...settings.labels, ...tags },

@@ -1,9 +1,10 @@
 import type { SomeGroupSettings } from '@gomq/api/internal'
 import { GROUP_ACK_TIMEOUT_MS_MIN, GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
+import { parseRedrivePolicy, RETENTION_SEC } from '@gomq/protocol/internal'
 import { DELAY_SEC_MAX, MESSAGE_BYTES_MAX, VISIBILITY_SEC_MAX, WAIT_SEC_MAX } from '../limits.js'
 import { SqsError, shortened } from '../sqs-error.js'
 import { isFifo } from './addresses.js'
-import { parseRedrivePolicy, RECEIVE_COUNT_MAX } from './redrive-policy.js'
+import { parseAllowPolicy } from './redrive-allow-policy.js'
 
 /** Attributes of a queue by name. An empty text means that the queue has no such attribute. */
 export type Attributes = Readonly<Record<string, string>>
@@ -30,20 +31,24 @@ const ATTRIBUTES = new Map(
   Object.entries<Attribute>({
     DelaySeconds: integer(0, DELAY_SEC_MAX, 0),
     MaximumMessageSize: integer(1024, MESSAGE_BYTES_MAX, MESSAGE_BYTES_MAX),
-    MessageRetentionPeriod: integer(60, 14 * 86_400, 4 * 86_400),
+    MessageRetentionPeriod: integer(RETENTION_SEC.min, RETENTION_SEC.max, RETENTION_SEC.byDefault),
     ReceiveMessageWaitTimeSeconds: integer(0, WAIT_SEC_MAX, 0),
     VisibilityTimeout: integer(0, VISIBILITY_SEC_MAX, 30),
     RedrivePolicy: {
       byDefault: '',
       parse: (text) => text && parseRedrivePolicy(text)?.text,
-      rule: `Must be JSON with a deadLetterTargetArn, and a maxReceiveCount from 1 to ${RECEIVE_COUNT_MAX}`,
+      rule: `Must be JSON with a deadLetterTargetArn, and a maxReceiveCount from 1 to ${GROUP_ATTEMPTS_MAX}`,
     },
     FifoQueue: { ...choice('true'), rule: 'Modifying queue type is not supported', ofFifo: 'unknown' },
     ContentBasedDeduplication: { ...choice('false', 'true'), ofFifo: 'unknown' },
     DeduplicationScope: { ...choice('queue', 'messageGroup'), ofFifo: 'explained' },
     FifoThroughputLimit: { ...choice('perQueue', 'perMessageGroupId'), ofFifo: 'explained' },
     Policy: { ...choice(''), rule: NO_POLICIES },
-    RedriveAllowPolicy: { ...choice(''), rule: NO_POLICIES },
+    RedriveAllowPolicy: {
+      byDefault: '',
+      parse: (text) => text && parseAllowPolicy(text)?.text,
+      rule: 'Must be JSON with the redrivePermission allowAll or denyAll, or byQueue with 1 to 10 sourceQueueArns',
+    },
     SqsManagedSseEnabled: { ...choice('false'), rule: NO_ENCRYPTION },
     KmsMasterKeyId: { ...choice(''), rule: NO_ENCRYPTION },
     KmsDataKeyReusePeriodSeconds: { ...choice('', '300'), rule: NO_ENCRYPTION },
@@ -78,29 +83,23 @@ export function attributesOf(queue: string, { labels, ackTimeoutMs }: GroupSetti
   return attributes
 }
 
-/** The change of settings that gives a queue these attributes. @param known  those that the queue has now */
+/**
+ * The change of settings that gives a queue these attributes. The engine takes `maxAttempts` from the redrive policy.
+ * A dead job that has a copy is kept for the retention period.
+ * @param known  what the queue has now
+ */
 export function settingsFor(
   { VisibilityTimeout: visibility, ...changed }: Attributes,
-  known: Attributes,
+  known: { readonly retentionMs: number | undefined; readonly redrive?: object | undefined },
 ): SomeGroupSettings {
-  const { RedrivePolicy: policy, MessageRetentionPeriod: retention = defaultOf('MessageRetentionPeriod') } = {
-    ...known,
-    ...changed,
-  }
+  const { RedrivePolicy: policy, MessageRetentionPeriod: retention } = changed
+  const keepMs = retention ? 1000 * Number(retention) : policy ? known.retentionMs : undefined
   return {
     labels: Object.fromEntries(Object.entries(changed).map(([name, value]) => [ATTRIBUTE_LABEL + name, value || null])),
     ...(visibility && { ackTimeoutMs: leaseMsOf(Number(visibility)) }),
-    ...(policy && {
-      maxAttempts: GROUP_ATTEMPTS_MAX,
-      maxInterruptions: false,
-      keep: { dead: { ms: 1000 * Number(retention) } },
-    }),
+    ...(policy && { maxInterruptions: false }),
+    ...((policy ?? known.redrive) && keepMs !== undefined && { keep: { dead: { ms: keepMs } } }),
   }
-}
-
-/** The dead-letter queue that these labels name, if any. */
-export function redriveTargetIn(labels: Readonly<Record<string, string | null>>): string | undefined {
-  return parseRedrivePolicy(labels[`${ATTRIBUTE_LABEL}RedrivePolicy`] ?? '')?.target
 }
 
 /** The value of an attribute that was never set. */

@@ -1,10 +1,11 @@
 import type { GroupSettings } from '@gomq/protocol'
+import { groupOfQueue, type RedrivePolicy, redrivePolicyOf, retentionOf } from '@gomq/protocol/internal'
 import type { Call } from '../action.js'
 import type { QueuePort } from '../queue-port.js'
-import { missing, noSuchQueue } from '../sqs-error.js'
+import { invalidValue, missing, noSuchQueue } from '../sqs-error.js'
 import { isFifo, isServed, nameInUrl } from './addresses.js'
 import { type Attributes, attributesOf } from './queue-attributes.js'
-import { parseRedrivePolicy, type RedrivePolicy } from './redrive-policy.js'
+import { parseAllowPolicy } from './redrive-allow-policy.js'
 
 /** A queue of GoMQ in the terms of SQS. */
 export interface Queue {
@@ -12,7 +13,8 @@ export interface Queue {
   readonly isFifo: boolean
   readonly labels: Readonly<Record<string, string>>
   readonly attributes: Attributes
-  readonly retentionMs: number
+  /** Undefined: its jobs do not expire. */
+  readonly retentionMs: number | undefined
   readonly redrive: RedrivePolicy | undefined
 }
 
@@ -38,17 +40,21 @@ export function queueWith(name: string, settings: GroupSettings): Queue {
   const known = KNOWN.get(settings)
   if (known !== undefined) return known
   const attributes = attributesOf(name, settings)
-  const { RedrivePolicy: policy, MessageRetentionPeriod: retentionSec } = attributes
-  const redrive = policy ? parseRedrivePolicy(policy) : undefined
   const queue = {
     name,
     isFifo: isFifo(name),
     labels: settings.labels ?? {},
     attributes,
-    retentionMs: 1000 * Number(retentionSec),
-    // SQS lets a queue be its own target. Its messages then stay where they are.
-    redrive: redrive?.target === name ? undefined : redrive,
+    retentionMs: retentionOf(groupOfQueue(name), settings.labels)?.ms,
+    redrive: redrivePolicyOf(groupOfQueue(name), settings.labels),
   }
   KNOWN.set(settings, queue)
   return queue
+}
+
+/** @throws SqsError  the `RedriveAllowPolicy` of the target, which has these settings, excludes the source */
+export function checkRedriveAllowed(source: string, { target, text }: RedrivePolicy, settings: GroupSettings): void {
+  const sources = parseAllowPolicy(queueWith(target, settings).attributes['RedriveAllowPolicy']!)?.sources
+  if (sources?.includes(source) === false)
+    throw invalidValue('RedrivePolicy', text, `The RedriveAllowPolicy of ${target} does not allow the queue ${source}`)
 }

@@ -103,6 +103,6 @@ function xmlOf(action: string, content: unknown): string {
 }
 
 function singularOf(action: string, plural: string): string {
-  if (plural === 'Successful') return `${action}ResultEntry`
+  if (plural === 'Successful' || plural === 'Results') return `${action}ResultEntry`
   return plural === 'Failed' ? 'BatchResultErrorEntry' : plural[0]!.toUpperCase() + plural.slice(1, -1)
 }

@@ -27,6 +27,7 @@ interface Scene {
   readonly group?: Partial<Omit<GroupFacts, 'view' | 'jobs'>>
   readonly view?: Partial<GroupFacts['view']>
   readonly unreadTopic?: string
+  readonly hasExpiredJobs?: boolean
   /** What happens in each minute. */
   readonly each?: Partial<
     Record<'done' | 'failed' | 'dead' | 'missed' | 'expired' | 'quick' | 'slow' | 'bytes', number>
@@ -63,6 +64,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   publishSlow: [{ each: { quick: 985, slow: 15 } }],
   subscriptionExpired: [{ each: { expired: 1 } }],
   missed: [{ each: { missed: 1 } }],
+  jobsExpired: [{ hasExpiredJobs: true }],
   atRisk: [{ group: { isAtRisk: true } }],
   dead: [{ each: { dead: 1 } }],
   windowFull: [{ view: { isWindowFull: true } }],
@@ -175,7 +177,12 @@ function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; 
     ...scene.view,
   }
   const group = {
-    ...{ nowMs, view, attempts, jobs: { counts: {}, unreadTopic: scene.unreadTopic } },
+    ...{
+      nowMs,
+      view,
+      attempts,
+      jobs: { counts: {}, unreadTopic: scene.unreadTopic, hasExpiredJobs: scene.hasExpiredJobs },
+    },
     ...{ lag: 0, lagMin: 0, lagSec: 0, isLagExact: true, inWorkSec: 0, isAtRisk: false, ...scene.group },
   }
   return { broker, group: group as unknown as GroupFacts }

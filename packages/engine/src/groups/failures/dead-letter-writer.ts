@@ -3,6 +3,7 @@ import type { EngineContext } from '../../engine-context.js'
 import { pairsOf } from '../../flat-ranges.js'
 import { SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import { type FoundAgain, type GroupReads, rangesIn } from '../group-reads.js'
+import type { TakenChanges } from '../job-port.js'
 import type { MessageStates } from '../messages/message-states.js'
 import { authorOf, type DeadMessage, deadLetterBatches } from './dead-letter.js'
 
@@ -18,7 +19,7 @@ export interface DeadLetterWriterPort {
   /** Appends a progress record with all changes so far. */
   flush(nowMs: number): void
   /** Appends dead letters and, in the same atomic unit, the record that marks their messages as dead. */
-  post(topic: string, letters: readonly Uint8Array[], nowMs: number): void
+  post(topic: string, letters: readonly Uint8Array[], nowMs: number, copies?: TakenChanges): void
   /** Must be called when `count` messages have become dead. */
   handleDead(count: number): void
 }
@@ -80,7 +81,9 @@ export class DeadLetterWriter {
     options.outbox.messagesDied?.(name, { messages: dead.length, first })
     const letters = deadLetterBatches(deadLetterTopic, name, [...others], nowMs, options.crc32)
     for (const { byteLength } of letters) context.reserve.letterBytes -= byteLength
-    post(deadLetterTopic, letters, nowMs)
+    const copies = context.jobPort.copyDead(name, dead, letterOffset)
+    for (const { batch: copy } of copies?.batches ?? []) context.reserve.letterBytes -= copy.byteLength
+    post(deadLetterTopic, letters, nowMs, copies)
   }
 
   #isLetter(message: DeadMessage): boolean {

@@ -40,6 +40,8 @@ export class Member {
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
   readonly isRequest: boolean = false
+  /** Whether a message that keeps failing here goes to the back of the queue, as in SQS. */
+  sendsToBack = false
   /** Whether the member reports the end of its work on a message that a seek has taken from it. */
   readonly returnsRevoked: boolean
   /** See `JoinPacket.answersRecalls`. */

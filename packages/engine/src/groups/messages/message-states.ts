@@ -1,5 +1,5 @@
 import { baseOffsetOf, Compression, compressionOf, isExpired, nextOffsetOf } from '@gomq/protocol'
-import { diesOfFailure } from '@gomq/protocol/internal'
+import { diesOfFailure, redrivePolicyOf } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { countOf, filterRanges, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
@@ -36,6 +36,7 @@ import type { HeldByStart } from '../members/member.js'
 import type { Pauses } from '../tenants/pauses.js'
 import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
+import { BackOfQueue, FAILURES_TO_BACK } from './back-of-queue.js'
 import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
@@ -104,6 +105,7 @@ export interface MessageStatesPort
  * - _held back_: an absent member of an earlier leader may have it, so it takes the places of a message in work
  *   ({@link heldBack}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
+ * - _at the back_: it has failed often at SQS workers, and waits for other messages ({@link BackOfQueue}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
  * A cancelled message that is new, in work or dying is only marked, and so is one that a member of an earlier leader
@@ -131,6 +133,7 @@ export class MessageStates {
   /** The inherited leases whose time is over. They last while a member is awaited. */
   readonly #outlasting = new Set<number>()
   readonly #aside: SetAside
+  readonly #back: BackOfQueue
   readonly #failed = new FailureQueue()
   readonly #notes = new ProgressNotes()
   readonly #expiry: MessageExpiry
@@ -154,6 +157,7 @@ export class MessageStates {
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.jobs = context.jobPort.of(group.name)
     this.#aside = new SetAside(this.jobs)
+    this.#back = new BackOfQueue(this.jobs)
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     this.#expiry = new MessageExpiry(port, this.jobs)
@@ -386,12 +390,26 @@ export class MessageStates {
     }
     const free = this.revoked.withhold(base, taken)
     const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
-    const admitted = this.places.admitByKey(batch, this.#withoutExpired(batch, left))
+    const admitted = this.places.admitByKey(
+      batch,
+      this.#withoutExpired(batch, isNew ? left : this.#withoutSpent(base, left)),
+    )
     const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
     return this.places.admitByJob(base, inOrder, (offset) => {
       const cause = this.jobs.childFailureAt(offset)
       if (cause === undefined) this.finish([offset, offset + 1])
       else this.#giveUp(offset, cause)
+    })
+  }
+
+  /** A redrive policy also holds for the jobs that were ready when it was set. @returns the other record positions */
+  #withoutSpent(base: number, positions: number[]): number[] {
+    if (!redrivePolicyOf(this.#group.name, this.#port.settings().labels)) return positions
+    return filterRanges(positions, (position) => {
+      const wait = this.attempts.waitOf(base + position)
+      if (wait === undefined || !isSpent(wait, this.policy.limitsOf(base + position))) return true
+      this.#handleDue(base + position)
+      return false
     })
   }
 
@@ -484,6 +502,20 @@ export class MessageStates {
   /** Like {@link resumeAside}, at any time, for the jobs that the one at `offset` must not pass. */
   resumeBefore(offset: number, wants: Wants): boolean {
     return this.#aside.count > 0 && this.jobs.rules.ownsMessages && this.#resume(wants, offset)
+  }
+
+  /** At the back -> ready, for the messages whose turn has come. Must be called after each handout. */
+  handleDelivered(count: number): void {
+    if (!this.#back.isEmpty)
+      for (const offset of this.#back.takeAfter(count)) this.ready.addGivenBack(offset, offset + 1)
+  }
+
+  /** At the back -> ready, when members find no other message. @returns whether any became ready */
+  resumeBack(countMax: number, isWanted: (kind: string | undefined) => boolean): boolean {
+    if (this.#back.isEmpty || this.#port.reads.isAnyPending || this.ready.isReadingAhead) return false
+    const offsets = this.#back.takeEarly(countMax, isWanted)
+    for (const offset of offsets) this.ready.addAgain(offset, offset + 1)
+    return offsets.length > 0
   }
 
   /** Number of a queue's jobs that are set aside, or held back: a new leader does that with all that were set aside. */
@@ -894,6 +926,7 @@ export class MessageStates {
 
   /** Removes a message from those that wait for a time, such as the end of a lease. @returns whether it was there */
   #unschedule(offset: number): boolean {
+    if (this.#back.delete(offset)) return true
     const dueMs = this.attempts.waitOf(offset)?.dueMs
     const isKept = this.heldBack.has(offset) || this.#outlasting.delete(offset)
     if (!isKept && (dueMs === undefined || !this.#dueTimes.delete(offset, dueMs))) return false
@@ -952,6 +985,7 @@ export class MessageStates {
     const dueMs = atMs + waitMs
     this.#noteWait(offset, { ...wait, dueMs })
     if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#notes.retrying.push([offset, count])
+    if (waitMs <= 0 && failure.sendsToBack && count >= FAILURES_TO_BACK) return this.#back.add(offset)
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, dueMs, this.#keepsPlace({ reason, dueMs }))
   }

@@ -6,7 +6,7 @@ import {
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
-import { QUEUE_CALLS_LEVEL, queueOf, shown } from '@gomq/protocol/internal'
+import { QUEUE_CALLS_LEVEL, queueOf, shown, upgradeOfLabels } from '@gomq/protocol/internal'
 import { checkCopiesJobs } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -125,11 +125,19 @@ export class GroupCommands {
     this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 
-  /** Gives each queue its order of keys back: in release 0.5.0 a change of settings could turn it off. @internal */
-  restoreKeyOrders(nowMs: number): void {
-    for (const { name, settings } of this.#context.state.groups.values())
-      if (settings.orderBy !== 'key' && this.#ownsMessages(name))
-        this.put(name, { by: 'the broker', isImplicit: true }, undefined, nowMs)
+  /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. @internal */
+  upgradeQueues(nowMs: number): void {
+    const { state, queue } = this.#context
+    for (const { name, settings } of state.groups.values()) {
+      const change = upgradeOfLabels(name, settings, queue.logEndOffset)
+      if (change === undefined && (settings.orderBy === 'key' || !this.#ownsMessages(name))) continue
+      try {
+        this.put(name, { ...change, by: 'the broker', isImplicit: true }, undefined, nowMs)
+      } catch (error) {
+        // A queue without room for one more label must not keep the broker from leading. Its jobs do not expire.
+        if (!(error instanceof GomqError)) throw error
+      }
+    }
   }
 
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */

@@ -21,6 +21,8 @@ export interface TakeRequest extends Worker {
   readonly process?: string
   /** See `JoinPacket.kinds`. */
   readonly kinds?: readonly string[] | undefined
+  /** See `Member.sendsToBack`. */
+  readonly sendsToBack?: boolean | undefined
   readonly messagesMax: number
   /** The most bytes of all messages together, unless there is only one. */
   readonly bytesMax: number
@@ -87,6 +89,7 @@ export class WaitingTakes {
     const origin = { user: principal.user ?? '', remote, process }
     const taker = new Taker(origin, nowMs, { messages, bytes, kinds: request.kinds?.slice(), takes: wants, receive })
     taker.connection.identity = principal.identity
+    taker.sendsToBack = request.sendsToBack ?? false
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
     const waiting: Waiting = { request, taker, parts: [], untilMs, searchUntilMs, then }
     this.#waiting.add(waiting)

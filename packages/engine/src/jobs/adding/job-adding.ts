@@ -161,16 +161,21 @@ export class JobAdding {
    * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
    */
   addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
-    const topic = topicOf(batch)
-    const group = laneOf(topic)
+    const group = laneOf(topicOf(batch))
     this.#room.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
     this.#groups.of(group).makeQueue({}, undefined, nowMs)
-    const jobKind = { group, topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
+    return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs)
+  }
+
+  /** Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its room is not checked. */
+  expectOwn(batch: Uint8Array, id: string, offset: number, nowMs: number): ReturnType<JobAdding['addOwn']> {
+    const topic = topicOf(batch)
+    const jobKind = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
     const record: JobsAddedRecord = {
       kind: 'jobsAdded',
       jobKind,
       stage: 'queued',
-      offset: this.#context.queue.logEndOffset,
+      offset,
       atMs: nowMs,
       ids: [id],
       names: null,

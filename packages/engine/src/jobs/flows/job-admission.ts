@@ -25,7 +25,8 @@ export class JobAdmission implements Admission {
   }
 
   admitsAll(from: number, to: number): boolean {
-    const { stored, withheld } = this.#table
+    const { stored, withheld, watcher } = this.#table
+    if (watcher.hasRetention(this.#group)) return false
     const open = stored.ofGroup(this.#group)?.open
     if (this.#needsRows && open?.countIn(from, to) !== to - from) return false
     return (
@@ -42,6 +43,11 @@ export class JobAdmission implements Admission {
     if (job.stage === 'queued' && table.stored.ending.of(job.key)) {
       this.#parked.set(offset, 'command')
       return 'parked'
+    }
+    // The sweep may never find it free, if a worker takes it again as soon as it has failed.
+    if (table.watcher.isOutlived(job)) {
+      table.step(job, { type: 'cancel', reason: 'expired' })
+      return 'refused'
     }
     const isParent = job.wait !== undefined && job.stage === 'queued'
     const waits = isParent && table.parents.waits(job)

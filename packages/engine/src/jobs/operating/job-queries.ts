@@ -6,7 +6,7 @@ import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { QueuedOfTopic } from '../../groups/job-port.js'
-import { JOBS_SCANNED_AT_ONCE } from '../../limits.js'
+import { EXPIRY_SHOWN_MS, JOBS_SCANNED_AT_ONCE } from '../../limits.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
 import type { JobKind } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
@@ -259,11 +259,13 @@ export class JobQueries {
     const lists = this.#context.jobs.states
     if (jobs.ofGroup(name) === undefined && !jobRulesOf(name).ownsMessages) return undefined
     const counts = this.#countsFor(principal?.isMonitor ? undefined : principal, name)
+    const expiredMs = this.#context.jobs.expiredMs.get(name)
     const [oldest = -1] = lists.oldest(name, 'queued', 1)
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
     return {
       counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
       isComplete: this.#parts.sweep.hasFiledAll,
+      hasExpiredJobs: expiredMs !== undefined && this.#context.delivery.nowMs - expiredMs < EXPIRY_SHOWN_MS,
       unreadTopic:
         topic !== undefined && group !== undefined && topicsOf(group).levelOf(topic) >= 0 ? undefined : topic,
     }

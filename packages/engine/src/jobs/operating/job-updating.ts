@@ -281,7 +281,9 @@ export class JobUpdating {
     const refusal = this.#whyBusy(job.key)
     if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
     const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)
-    return fate === 'open' || fate === 'overlooked' ? undefined : `the job will not run: ${CANCEL_REASONS[fate]}`
+    return fate === 'open' || fate === 'overlooked'
+      ? undefined
+      : `the job will not run: ${CANCEL_REASONS[fate === 'outlived' ? 'expired' : fate]}`
   }
 
   /** @throws GomqError  nothing is changed */

@@ -1,3 +1,4 @@
+import { retentionOf } from '@gomq/protocol/internal'
 import type { GroupPort } from '../../groups/group-port.js'
 import { GROUP_TOPIC_AWAY_MS, JOB_TOPIC_RETURN_MS } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
@@ -7,9 +8,10 @@ import type { CancelReason, Job } from '../../state/jobs/job.js'
 
 /**
  * What has become of an open job. `open`: it can still run, or its group will report its end. `overlooked`: its group
- * stands behind it without a reason, for example because the group or its topic came later.
+ * stands behind it without a reason, for example because the group or its topic came later. `outlived`: it is older
+ * than the retention period of its queue.
  */
-export type JobFate = 'open' | 'overlooked' | CancelReason
+export type JobFate = 'open' | 'overlooked' | 'outlived' | CancelReason
 
 /**
  * Finds the fate of an open job from the committed state alone. So a feature that removes messages need not know of
@@ -35,6 +37,7 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
   if (ttlMs > 0 && nowMs >= atMs + ttlMs && !group?.waiting.has(offset))
     return isPurged && !isUnfinished ? 'skipped' : 'expired'
   if (group === undefined) return 'open'
+  if (nowMs >= retentionEndMs(state, job) && (isUnfinished || !isPurged)) return 'outlived'
   const topics = topicsOf(group)
   if (nowMs >= topicDeadlineMs(group, topics, job, ledSinceMs)) return 'topicLeft'
   if (isUnfinished) return 'open'
@@ -52,9 +55,15 @@ export function fateOf(state: CommittedState, groups: GroupPort, job: Job, ledSi
 /** The first time after `nowMs` at which the fate of a queued job changes without a record; infinity: never. */
 export function nextFateMs(state: CommittedState, job: Job, ledSinceMs: number, nowMs: number): number {
   const group = state.groups.get(job.kind.group)
-  const expiryMs =
-    job.kind.ttlMs > 0 && job.atMs + job.kind.ttlMs > nowMs ? job.atMs + job.kind.ttlMs : Number.POSITIVE_INFINITY
+  const endMs = job.kind.ttlMs > 0 ? job.atMs + job.kind.ttlMs : retentionEndMs(state, job)
+  const expiryMs = endMs > nowMs ? endMs : Number.POSITIVE_INFINITY
   return group === undefined ? expiryMs : Math.min(expiryMs, topicDeadlineMs(group, topicsOf(group), job, ledSinceMs))
+}
+
+/** When the retention period of a queued job ends; infinity: never. A job's own `ttlMs` replaces that period. */
+export function retentionEndMs({ groups }: CommittedState, { key, kind, atMs }: Job): number {
+  const retention = retentionOf(kind.group, groups.get(kind.group)?.settings.labels)
+  return retention && kind.ttlMs === 0 && key >= retention.fromOffset ? atMs + retention.ms : Number.POSITIVE_INFINITY
 }
 
 /** Whether the job's group reads its topic, and has yet to come to its message. */

@@ -1,4 +1,4 @@
-import { isJobEnd, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol/internal'
 import type { IdFilter } from '../../dedupe/id-filter.js'
 import type { DelayedMessages } from '../../delays/delayed-messages.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -18,7 +18,7 @@ import type { JobParents } from '../flows/job-parents.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobRoom } from '../job-room.js'
 import type { TableWatcher } from '../job-table.js'
-import { fateOf, isAhead, type JobFate, nextFateMs } from './job-fate.js'
+import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
 import { KeptJobs } from './kept-jobs.js'
 
 /** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
@@ -52,7 +52,7 @@ export class JobSweep implements Timed, TableWatcher {
   readonly #sweeps = new Map<unknown, Iterator<number>>()
   /** By key: when to look at a single job. */
   readonly #looks = new DueOffsets()
-  /** The setting `keep` of each group that has one, as text. */
+  /** The setting `keep` of each group that has one, with its retention period, as text. */
   readonly #keeps = new Map<string, string>()
   /** Overlooked and doomed jobs that this leader has handed to their group. If that passes one again, it is gone. */
   readonly #handed = new Set<number>()
@@ -214,6 +214,14 @@ export class JobSweep implements Timed, TableWatcher {
     return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
   }
 
+  hasRetention(group: string): boolean {
+    return retentionOf(group, this.#context.state.groups.get(group)?.settings.labels) !== undefined
+  }
+
+  isOutlived(job: Job): boolean {
+    return this.#context.delivery.nowMs >= retentionEndMs(this.#context.state, job)
+  }
+
   admitNotes({ kind }: Job, count: number): boolean {
     return this.#room.admitNotes(kind, count)
   }
@@ -265,7 +273,8 @@ export class JobSweep implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     const job = state.jobs.get(key)!
     jobs.handleAdded(job)
-    const waitsForWorker = job.stage === 'queued' && job.kind.ttlMs === 0 && isAhead(state, job)
+    const mayExpire = job.kind.ttlMs > 0 || this.hasRetention(job.kind.group)
+    const waitsForWorker = job.stage === 'queued' && !mayExpire && isAhead(state, job)
     const waitsForTime = job.stage === 'delayed' && state.delays.has(key)
     if (!waitsForWorker && !waitsForTime) this.lookAt(key, 0)
   }
@@ -313,11 +322,12 @@ export class JobSweep implements Timed, TableWatcher {
       }
   }
 
-  /** Notes the setting `keep` of a group. @returns whether it has changed */
+  /** Notes `keep` and the retention period of a group. @returns whether either has changed */
   #hasNewKeep(name: string): boolean {
-    const [known, keep] = [this.#keeps.get(name), this.#context.state.groups.get(name)?.settings.keep]
+    const known = this.#keeps.get(name)
+    const { keep, labels } = this.#context.state.groups.get(name)?.settings ?? {}
     if (keep === undefined) this.#keeps.delete(name)
-    else this.#keeps.set(name, JSON.stringify(keep))
+    else this.#keeps.set(name, JSON.stringify([keep, retentionOf(name, labels)]))
     return known !== this.#keeps.get(name)
   }
 
@@ -467,7 +477,7 @@ export class JobSweep implements Timed, TableWatcher {
   #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
     const { groups, cancelling } = this.#parts
     const { key, offset, kind } = job
-    const reason = fate === 'overlooked' ? 'gone' : fate
+    const reason = fate === 'overlooked' ? 'gone' : fate === 'outlived' ? 'expired' : fate
     const { jobs, droppers } = this.#context.state
     const by = jobs.ending.of(key)?.by || droppers.of(kind, reason)
     if (job.stage !== 'queued') {
@@ -487,6 +497,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (messages.holderOf(offset).mayBeInWork && !OPERATORS_REASONS.includes(reason)) return false
     // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
     const isInGroup =
+      fate === 'outlived' ||
       (reason === 'expired' && isNoted) ||
       ['erased', 'topicDeleted', 'topicLeft', 'withParent'].includes(reason) ||
       (reason === 'skipped' && offset !== key)

@@ -34,6 +34,11 @@ export const JOB_METRICS: readonly LabelledMetric<MeasuredJobs>[] = [
     valuesOf: ({ waits }) => waits && unhandledJobs(waits),
   },
   {
+    name: 'gomq_group_jobs_expired',
+    help: '1 for an hour after a job of a queue was cancelled by its `ttlMs` or the retention period.',
+    valuesOf: ({ hasExpiredJobs = false }) => Number(hasExpiredJobs),
+  },
+  {
     name: 'gomq_group_jobs_unread',
     help: '1 while the oldest queued job waits for a group that does not exist, or that does not read its topic.',
     valuesOf: ({ unreadTopic }) => Number(unreadTopic !== undefined),

@@ -1,9 +1,11 @@
+import { setTimeout } from 'node:timers/promises'
 import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
-import { maySeeGroup, noSuchGroup } from '@gomq/engine/internal'
+import { maySeeGroup, noSuchGroup, parseReceipt } from '@gomq/engine/internal'
 import { GomqError, type GroupSettings } from '@gomq/protocol'
 import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
-import type { QueuePort } from '@gomq/sqs/internal'
+import type { MoveRoute, MoveTask, QueuePort } from '@gomq/sqs/internal'
 import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../../operations/command-answer.js'
 import { checkRedriveRights } from '../../operations/groups/redrive-rights.js'
 import type { Caller, Handlers } from '../../operations/handler.js'
 import { jobsReviewed } from '../../operations/jobs/jobs-reviewed.js'
@@ -13,6 +15,13 @@ import type { Poll, Polls } from './polls.js'
 /** Writes the audit line of a change. */
 type Audit = (change: string, queue: string, answer?: object) => void
 
+/** What outlasts a request. It is not stored. */
+export interface SqsMemory {
+  readonly polls: Polls
+  /** By the queue that they empty. */
+  readonly moveTasks: Map<string, MoveTask[]>
+}
+
 /**
  * The queues for one SQS request, through the handlers of the HTTP API. Some methods check a right before their handler
  * does, because the handler would tell a producer that its queue does not exist.
@@ -21,15 +30,15 @@ export class SqsQueues implements QueuePort {
   readonly #broker: Broker
   readonly #handlers: Handlers
   readonly #polls: Polls
+  readonly #moveTasks: Map<string, MoveTask[]>
   readonly #caller: Caller
   readonly #audit: Audit
-  /** A receive takes again after it has moved dead letters, and must count only once among the requests that wait. */
-  #hasTaken = false
 
-  constructor(broker: Broker, handlers: Handlers, polls: Polls, caller: Caller, audit: Audit) {
+  constructor(broker: Broker, handlers: Handlers, { polls, moveTasks }: SqsMemory, caller: Caller, audit: Audit) {
     this.#broker = broker
     this.#handlers = handlers
     this.#polls = polls
+    this.#moveTasks = moveTasks
     this.#caller = caller
     this.#audit = audit
   }
@@ -56,7 +65,7 @@ export class SqsQueues implements QueuePort {
   async create(queue: string, settings: SomeGroupSettings): Promise<void> {
     const [name, { requester }] = [groupOfQueue(queue), this.#caller]
     if (!requester.mayManage([name])) requester.publishes(jobTopicOf(name, {}))
-    await checkRedriveRights(requester, name, settings)
+    await checkRedriveRights(this.#broker, requester, name, settings)
     await this.#broker.command(({ groups }, nowMs) =>
       groups.makeQueue(name, settings, requester, nowMs, 'an SQS client'),
     )
@@ -76,8 +85,7 @@ export class SqsQueues implements QueuePort {
       poll.end = giveUp
       this.#caller.ifUnanswered?.(giveUp)
     }
-    const caller = { ...this.#caller, ifUnanswered, ...(this.#hasTaken && { willWait: () => undefined }) }
-    this.#hasTaken = true
+    const caller = { ...this.#caller, ifUnanswered, sendsToBack: true }
     this.#polls.waiting.add(poll)
     try {
       return (await this.#handlers.takeMessages({ queue, max, waitMs, leaseMs }, caller)).items
@@ -87,6 +95,36 @@ export class SqsQueues implements QueuePort {
     } finally {
       this.#polls.waiting.delete(poll)
     }
+  }
+
+  async finishLate(queue: string, receipt: string, evenIfHeld: boolean): Promise<boolean> {
+    const { group, offset } = parseReceipt(receipt)!
+    if (group !== groupOfQueue(queue)) return false
+    return this.#broker.whileServing(
+      commandAnswer<boolean>(this.#broker, ({ lateFinishes }, _, then) =>
+        lateFinishes!.finish(group, offset, evenIfHeld, then),
+      ),
+    )
+  }
+
+  moveTasksOf(queue: string): MoveTask[] {
+    this.#caller.requester.manages(groupOfQueue(queue))
+    if (!this.#moveTasks.has(queue)) this.#moveTasks.set(queue, [])
+    return this.#moveTasks.get(queue)!
+  }
+
+  async move(queue: string, countMax: number, route: MoveRoute): Promise<number> {
+    const request = { principal: this.#caller.requester, group: groupOfQueue(queue), countMax, route }
+    request.principal.staysKnown()
+    const count = await this.#broker.whileServing(
+      commandAnswer<number>(this.#broker, ({ jobMoves }, _, then) => jobMoves!.move(request, then)),
+    )
+    this.#audit('move', queue, { count })
+    return count
+  }
+
+  sleep(ms: number): Promise<void> {
+    return setTimeout(ms, undefined, { ref: false })
   }
 
   async purge(queue: string): Promise<void> {
@@ -105,6 +143,7 @@ export class SqsQueues implements QueuePort {
       await this.purge(queue)
       await this.call('deleteGroup', { name })
       await jobsReviewed(broker)
+      this.#moveTasks.delete(queue)
       this.#audit('delete', queue)
     })
   }

@@ -8,7 +8,7 @@ import { clientHostOf, clientOf } from '../access/request-clients.js'
 import { auditOf } from '../access/requester.js'
 import { answerProblemsWith } from '../problem.js'
 import { Polls } from './polls.js'
-import { SqsQueues } from './sqs-queues.js'
+import { type SqsMemory, SqsQueues } from './sqs-queues.js'
 
 /** Older SDKs post to the URL of the queue, and newer ones to the root. */
 const QUEUE_PATH = '/:account(^\\d+$)/:queue'
@@ -31,7 +31,7 @@ interface SqsParts {
 /** The API of Amazon SQS on the HTTP server. Its translator is loaded at the first request. */
 export class SqsRoutes {
   readonly #parts: SqsParts
-  readonly #polls = new Polls()
+  readonly #memory: SqsMemory = { polls: new Polls(), moveTasks: new Map() }
   /** The signatures that wait for their bodies. */
   readonly #proofs = new WeakMap<FastifyRequest, (body: string, nowMs: number) => void>()
   #loaded: ReturnType<typeof load> | undefined
@@ -84,7 +84,7 @@ export class SqsRoutes {
     const { answerRequest } = await this.#door()
     const body = String(request.body ?? '')
     this.#proofs.get(request)?.(body, Date.now())
-    const queues = new SqsQueues(broker, handlers, this.#polls, callerOf(request, reply), (change, queue, answer) =>
+    const queues = new SqsQueues(broker, handlers, this.#memory, callerOf(request, reply), (change, queue, answer) =>
       logChange(log, { ...auditOf(request), request: `SQS ${change}` }, { queue }, { ...answer }),
     )
     send(reply, await answerRequest(sqsRequestOf(request), body, queues))

@@ -56,7 +56,7 @@ export function groupHandlers(
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
       const checkRights = () => checkSetsGroup(requester, name, broker.listing.settingsOf(name), change, filters)
       checkRights()
-      await checkRedriveRights(requester, name, change)
+      await checkRedriveRights(broker, requester, name, change)
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.settingsOf(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null

@@ -1,20 +1,26 @@
 import type { SomeGroupSettings } from '@gomq/api/internal'
-import { groupOfQueue, jobTopicOf } from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf, queueOf, redrivePolicyOf } from '@gomq/protocol/internal'
+import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 
 /**
- * Checks the right to set the label with a redrive policy of SQS. Its copies are made with a worker's rights, so a
- * user could otherwise read one queue, or write to another, without the right.
- * @throws GomqError NOT_AUTHORIZED
+ * Checks the right to set the label with a redrive policy of SQS. The broker makes the copies, so a user could
+ * otherwise read one queue, or write to another, without the right.
+ * @throws GomqError NOT_AUTHORIZED; INVALID_ARGUMENT  the target does not allow this source
  */
 export async function checkRedriveRights(
+  broker: Broker,
   requester: Requester,
   group: string,
   { labels }: SomeGroupSettings,
 ): Promise<void> {
-  if (labels === undefined || requester.isAdministrator) return
-  const target = (await import('@gomq/sqs/internal')).redriveTargetIn(labels)
-  if (target === undefined) return
-  requester.reads(group)
-  requester.publishes(jobTopicOf(groupOfQueue(target), {}))
+  const policy = redrivePolicyOf(group, labels)
+  if (policy === undefined) return
+  const target = groupOfQueue(policy.target)
+  if (!requester.isAdministrator) {
+    requester.reads(group)
+    requester.publishes(jobTopicOf(target, {}))
+  }
+  const settings = broker.listing.settingsOf(target)
+  if (settings) (await import('@gomq/sqs/internal')).checkRedriveAllowed(queueOf(group)!, policy, settings)
 }

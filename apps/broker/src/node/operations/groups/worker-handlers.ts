@@ -44,6 +44,7 @@ export function workerHandlers(
         ...workerOf(caller),
         process,
         kinds,
+        sendsToBack: caller.sendsToBack,
         messagesMax: max,
         bytesMax: TAKE_BYTES_MAX,
         waitMs,

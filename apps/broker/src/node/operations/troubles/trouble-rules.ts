@@ -217,6 +217,12 @@ export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
       `has missed ${counted(missed.count, 'message')}, which a policy removed`,
   },
   {
+    kind: 'jobsExpired',
+    alert: 'GomqJobsExpired',
+    textOf: ({ jobs }) =>
+      jobs?.hasExpiredJobs === true && 'has cancelled jobs that expired before a worker finished them',
+  },
+  {
     kind: 'atRisk',
     alert: 'GomqGroupAtRisk',
     textOf: ({ isAtRisk }) => isAtRisk && 'is so far behind that a policy may remove its messages',

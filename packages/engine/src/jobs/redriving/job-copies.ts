@@ -1,0 +1,154 @@
+import {
+  ATOMIC_UNIT_BYTES_MAX,
+  Attribute,
+  BatchBuilder,
+  baseOffsetOf,
+  baseTimestampMsOf,
+  type DecodedRecord,
+  GomqError,
+  isExpired,
+  RECORD_HEADERS_MAX,
+  recordsBytesOf,
+} from '@gomq/protocol'
+import {
+  COPY_HEADERS,
+  groupOfQueue,
+  JOB_HEADER,
+  jobTopicOf,
+  jobTraitsOf,
+  laneOf,
+  NO_PRODUCER,
+  redrivePolicyOf,
+} from '@gomq/protocol/internal'
+import type { EngineContext } from '../../engine-context.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { JobPort, TakenChanges } from '../../groups/job-port.js'
+import { type Holding, NOTHING, sumOf } from '../../state/holdings.js'
+import type { Job } from '../../state/jobs/job.js'
+import type { JobRow } from '../../state/jobs/transition.js'
+import { headerOf, storedRecord } from '../../stored-record.js'
+import type { JobAdding } from '../adding/job-adding.js'
+import { newJobId } from '../adding/job-id.js'
+import type { JobRoom } from '../job-room.js'
+
+const QOS = 1
+
+/** A new job with the content of another. */
+export interface Copy {
+  /** Undefined: a random one. */
+  readonly id?: string
+  readonly topic: string
+  readonly record: DecodedRecord
+  readonly timestampMs: number
+}
+
+/** Copies jobs to other queues, in one atomic unit with the end of the originals. */
+export class JobCopies {
+  readonly #context: EngineContext
+  readonly #groups: GroupPort
+  readonly #adding: JobAdding
+  readonly #room: JobRoom
+
+  constructor(context: EngineContext, groups: GroupPort, adding: JobAdding, room: JobRoom) {
+    this.#context = context
+    this.#groups = groups
+    this.#adding = adding
+    this.#room = room
+  }
+
+  /** See {@link JobPort.copyDead}. A death cannot be refused, so in a full table the copy replaces the dead job. */
+  ofDead(...[group, dead, offset]: Parameters<JobPort['copyDead']>): TakenChanges | undefined {
+    const { state, jobs, delivery } = this.#context
+    const policy = redrivePolicyOf(group, state.groups.get(group)?.settings.labels)
+    const target = policy && groupOfQueue(policy.target)
+    if (target === undefined || this.#groups.of(target).topics === undefined) return undefined
+    const [originals, copies]: [Job[], Copy[]] = [[], []]
+    for (const { batch, index } of dead) {
+      const job = jobs.ofMessage(group, baseOffsetOf(batch) + index)
+      if (job?.state !== 'dead' || isExpired(batch, delivery.nowMs)) continue
+      // Its copy and its dead letter must fit into one atomic unit.
+      if (recordsBytesOf(batch, index, index + 1) > ATOMIC_UNIT_BYTES_MAX) continue
+      originals.push(job)
+      copies.push(this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch)))
+    }
+    const hasRoom = this.book(copies) === undefined
+    const added = this.add(copies, offset)
+    const handleCommitted = () => {
+      added.handleCommitted()
+      if (hasRoom) return
+      this.#groups.of(group).whenReady(() => {
+        for (const { key } of originals) this.discard(key)
+      })
+    }
+    return { ...added, handleCommitted }
+  }
+
+  /** The copy that a job got when it died; undefined: there is none, or it is forgotten. */
+  copyOf(dead: Job): JobRow | undefined {
+    return this.#context.jobs.withId(this.#copyIdOf(dead))
+  }
+
+  /** Gives up a job that a copy replaces, if it is dead and no parent needs it. Its group must be ready. */
+  discard(key: number): void {
+    const { jobs, state } = this.#context
+    const job = jobs.get(key)
+    if (job?.state === 'dead' && !jobs.parents.isHeld(key) && state.groups.get(job.kind.group)?.dead.has(job.offset))
+      this.#groups.of(job.kind.group).discard([job.offset])
+  }
+
+  /** Takes room for copies that are appended at once. @returns the refusal of a full table */
+  book(copies: readonly Copy[]): GomqError | undefined {
+    const byGroup = new Map<string, Holding>()
+    for (const group of copies.map(({ topic }) => laneOf(topic)))
+      byGroup.set(group, sumOf(byGroup.get(group) ?? NOTHING, { count: 1, extraBytes: 0 }))
+    try {
+      return void this.#room.book({ user: null, byGroup })
+    } catch (error) {
+      if (error instanceof GomqError) return error
+      throw error
+    }
+  }
+
+  /** The caller must append the result at once. @param offset  where the first copy will be */
+  add(copies: readonly Copy[], offset: number): TakenChanges {
+    const { jobs, options, delivery } = this.#context
+    const added = copies.map(({ id: wanted, topic, record, timestampMs }, i) => {
+      // Clients choose their ids, and the log must never have two jobs with one id.
+      const id = wanted === undefined || jobs.withId(wanted) ? newJobId(options.random) : wanted
+      const others = Object.entries(record.headers ?? {}).filter(([name]) => name !== JOB_HEADER)
+      const headers = Object.fromEntries([[JOB_HEADER, id], ...others].slice(0, RECORD_HEADERS_MAX))
+      const { key, value, isText } = record
+      const builder = new BatchBuilder(topic, QOS | (key === null ? 0 : Attribute.KEYED))
+      builder.append({ timestampDeltaMs: 0, key, value, isText, headers })
+      const batch = builder.finish({ baseTimestampMs: timestampMs, ...NO_PRODUCER }, options.crc32)
+      return { batch, topic, ...this.#adding.expectOwn(batch, id, offset + i, delivery.nowMs) }
+    })
+    const handleCommitted = () => {
+      for (const each of added) each.handleCommitted()
+    }
+    return { batches: added, records: added.map(({ record }) => record), handleCommitted }
+  }
+
+  #copyFor(target: string, job: Job, record: DecodedRecord, baseTimestampMs: number): Copy {
+    const id = this.#context.jobs.idOf(job.key)!
+    const { kind, tenant } = jobTraitsOf(job.kind.topic)
+    const headers = {
+      ...record.headers,
+      [COPY_HEADERS.topic]: job.kind.topic,
+      [COPY_HEADERS.id]: id,
+      [COPY_HEADERS.firstId]: headerOf(record, COPY_HEADERS.firstId) ?? id,
+      [COPY_HEADERS.attempts]: String((Number(headerOf(record, COPY_HEADERS.attempts)) || 0) + job.attempt),
+    }
+    return {
+      id: this.#copyIdOf(job),
+      topic: jobTopicOf(target, { kind, tenant }),
+      record: { ...record, headers },
+      timestampMs: baseTimestampMs + record.timestampDeltaMs,
+    }
+  }
+
+  /** Half of the job's id, and the offset of its dead letter. So each death has its own copy, and its row names it. */
+  #copyIdOf({ key, detail }: Job): string {
+    return this.#context.jobs.idOf(key)!.slice(12) + detail.toString(16).padStart(12, '0').slice(-12)
+  }
+}

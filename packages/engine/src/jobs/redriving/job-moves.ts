@@ -1,0 +1,131 @@
+import { GomqError, type Headers } from '@gomq/protocol'
+import { COPY_HEADERS, type DescribedJob, groupOfQueue, jobTopicOf, jobTraitsOf, laneOf } from '@gomq/protocol/internal'
+import { noSuchGroup } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { EngineContext } from '../../engine-context.js'
+import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
+import type { JobRow } from '../../state/jobs/transition.js'
+import { headerOf, storedRecord } from '../../stored-record.js'
+import type { JobReports } from '../operating/job-reports.js'
+import type { Copy } from './job-copies.js'
+import type { RedriveParts } from './late-finishes.js'
+
+/** Which jobs leave a dead-letter queue, and where they go. */
+export interface MoveRequest {
+  readonly principal: Principal
+  readonly group: string
+  readonly countMax: number
+  /** From a job's headers: its destination, its headers there, and the job that it is a copy of. @throws GomqError */
+  route(headers: Headers): { readonly queue: string; readonly headers: Headers; readonly originalId: string }
+}
+
+interface Move extends Copy {
+  readonly job: JobRow
+  /** The job of the destination that this one is a copy of. */
+  readonly original: JobRow | undefined
+  /** Whether the original runs in place of a new job. So its callers and parents get the result. */
+  readonly usesOriginal: boolean
+}
+
+type Answer = (count: number | GomqError) => void
+
+/** Moves waiting jobs out of a dead-letter queue. Each leaves in the atomic unit in which it arrives. */
+export class JobMoves {
+  readonly #context: EngineContext
+  readonly #parts: RedriveParts
+  readonly #reports: JobReports
+
+  constructor(context: EngineContext, parts: RedriveParts, reports: JobReports) {
+    this.#context = context
+    this.#parts = parts
+    this.#reports = reports
+  }
+
+  /**
+   * Moves some of the oldest jobs that no worker has.
+   * @param then  gets their number after the commit; 0: none is left
+   * @throws GomqError NOT_AUTHORIZED
+   */
+  move(request: MoveRequest, then: Answer): void {
+    request.principal.manages(request.group)
+    this.#choose(request, then)
+  }
+
+  #choose(request: MoveRequest, then: Answer): void {
+    const { jobs, state } = this.#context
+    const { principal, group, countMax } = request
+    const valueAt = ({ offset }: JobRow) => state.jobs.updates.sources.get(offset)
+    this.#parts.waits.whenSure(group, true, () => {
+      const keys = (['queued', 'retrying'] as const).flatMap((each) =>
+        jobs.states.oldest(group, each, JOBS_CHANGED_AT_ONCE),
+      )
+      const chosen = keys
+        .sort((a, b) => a - b)
+        .flatMap((key) => this.#ifFree(key) ?? [])
+        .slice(0, countMax)
+      if (chosen.length === 0) return then(0)
+      const values = chosen.map(valueAt)
+      this.#reports.describe(principal, chosen, (described) => {
+        if (described instanceof GomqError) return then(described)
+        const moves: Move[] = []
+        try {
+          for (const [i, each] of described.entries()) {
+            const job = this.#ifFree(chosen[i]!.key)
+            if (job && valueAt(job) === values[i]) moves.push(this.#moveOf(request, job, each))
+          }
+        } catch (error) {
+          if (!(error instanceof GomqError)) throw error
+          if (moves.length === 0) return then(error)
+        }
+        const names = [group, ...moves.map(({ topic }) => laneOf(topic))]
+        const busy = moves.length === 0 ? group : names.find((name) => !this.#parts.groups.of(name).prepare())
+        if (busy === undefined) this.#apply(moves, then)
+        else this.#parts.groups.of(busy).whenReady(() => this.#choose(request, then))
+      })
+    })
+  }
+
+  #ifFree(key: number): JobRow | undefined {
+    const { jobs } = this.#context
+    const job = jobs.isPending(key) ? undefined : jobs.get(key)
+    if (job?.stage !== 'queued') return undefined
+    return this.#parts.groups.of(job.kind.group).holderOf(job.offset).mayBeInWork ? undefined : job
+  }
+
+  #moveOf({ principal, route }: MoveRequest, job: JobRow, { message }: DescribedJob): Move {
+    const { jobs, state, delivery } = this.#context
+    if (message === null)
+      throw new GomqError('NO_SUCH_JOB', `the payload of the job ${jobs.idOf(job.key)} cannot be read; remove the job`)
+    const record = storedRecord(message, 0)
+    const { queue, headers, originalId } = route(record.headers ?? {})
+    const group = groupOfQueue(queue)
+    const topic = jobTopicOf(group, jobTraitsOf(headerOf(record, COPY_HEADERS.topic) ?? job.kind.topic))
+    principal.publishes(topic)
+    if (this.#parts.groups.of(group).topics === undefined) throw noSuchGroup(group)
+    const found = jobs.withId(originalId)
+    const isThere = found?.kind.group === group && !state.jobs.isOfDeletedQueue(found) && !state.isErased(found)
+    const original = isThere && found.state !== 'cancelled' ? found : undefined
+    const mayHaveExpired = original?.state === 'dead' && original.kind.ttlMs > 0
+    const usesOriginal = original !== undefined && !mayHaveExpired && !state.jobs.updates.sources.has(job.offset)
+    return { job, original, usesOriginal, topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
+  }
+
+  #apply(moves: readonly Move[], then: Answer): void {
+    const { jobs, queue, reserve, delivery } = this.#context
+    const { groups, copies, cancelling } = this.#parts
+    const fresh = moves.filter(({ usesOriginal }) => !usesOriginal)
+    groups.flush()
+    const refusal = reserve.noRoom ?? copies.book(fresh)
+    if (refusal !== undefined) return then(refusal)
+    for (const { job, original, usesOriginal } of moves) {
+      cancelling.cancel(job, 'asked', 'a message move task')
+      // An original that was retried already must not run twice.
+      if (original === undefined || jobs.get(original.key)?.state !== 'dead') continue
+      if (usesOriginal) groups.of(original.kind.group).revive([original.offset])
+      else copies.discard(original.key)
+    }
+    const { batches, records, handleCommitted } = copies.add(fresh, queue.logEndOffset)
+    cancelling.flush(records, delivery.nowMs, handleCommitted, batches)
+    queue.whenCommitted(() => then(moves.length))
+  }
+}
