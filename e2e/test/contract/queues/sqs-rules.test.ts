@@ -14,8 +14,8 @@ const redrive = (maxReceiveCount: number) => ({
 })
 
 /** A test broker with the SQS queues `dead` and `q`. A receive hides its message for an hour. */
-async function sqsWorld(attributes = {}) {
-  const { mq, broker } = await queueWorld({ http: true, options: { sqs: 'on' } })
+async function sqsWorld(attributes = {}, options = {}) {
+  const { mq, broker } = await queueWorld({ http: true, options: { sqs: 'on', ...options } })
   const sqs = sqsClient({ httpUrl: broker.httpUrl! })
   const open = (name: string) => {
     const [QueueUrl, node] = [`${broker.httpUrl}/0/${name}`, mq.queue(name)]
@@ -188,6 +188,35 @@ describe('a redrive policy', () => {
       MessageId,
       Attributes: { SentTimestamp, ApproximateReceiveCount: '2', DeadLetterQueueSourceArn: arnOf('q') },
     })
+  })
+
+  test('loses no job in a full broker, where copies replace dead jobs', async () => {
+    const { sqs, q, dead } = await sqsWorld(redrive(1), { 'jobs-max': '4' })
+    for (const body of 'abcd') await q.send(body)
+    for (const _ of 'abcd') await q.fail()
+    await dead.has({ queued: 4 })
+    await expect.poll(async () => (await q.node.counts()).dead).toBeLessThan(2)
+    await sqs.startMessageMoveTask({ SourceArn })
+    await Promise.all([q.has({ queued: 4 }), dead.has({ queued: 0 })])
+  })
+
+  test('leaves a job dead whose target is deleted', async () => {
+    const { sqs, q, dead } = await sqsWorld(redrive(1))
+    await sqs.deleteQueue({ QueueUrl: dead.QueueUrl })
+    await q.send('x')
+    await q.fail()
+    await Promise.all([q.has({ dead: 1 }), dead.has({ queued: 0 })])
+  })
+
+  test('copies a message whose last visibility timeout ends after a crash, without a receive', async () => {
+    const { broker, q, dead } = await sqsWorld(redrive(1))
+    await q.send('x')
+    await q.receive()
+    await broker.crash()
+    await broker.start()
+    await dead.has({ queued: 0 })
+    broker.moveClock(2 * HOUR_MS)
+    await dead.has({ queued: 1 })
   })
 
   test.each([1, 5])('copies the dead job of a Node.js worker, which is moved back after %i days', async (days) => {

@@ -57,7 +57,9 @@ function whyNotEnded({ state }: EngineContext, { stage, offset, kind }: Job): st
   const group = state.groups.get(kind.group)
   if (group === undefined || !jobRulesOf(kind.group).ownsMessages || (stage !== 'done' && stage !== 'dead'))
     return undefined
-  if (group.open.has(offset) || group.waiting.has(offset)) return 'its message is unfinished'
+  // After a late finish another worker may still have the message, which is then cancelled.
+  const isStopping = stage === 'done' && state.cancelled.of(kind.group)?.has(offset)
+  if (!isStopping && (group.open.has(offset) || group.waiting.has(offset))) return 'its message is unfinished'
   return stage === 'done' && group.dead.has(offset) ? 'its message is dead' : undefined
 }
 

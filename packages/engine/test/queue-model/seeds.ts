@@ -16,5 +16,5 @@ export function testSeeds(first: number, count: number): void {
     if (errorInstance !== null) throw errorInstance
   }
   test.for(seeds)('a queue does what its model does: GOMQ_SEED=%i', (seed) => check(seed, programs, 15))
-  test.for(seeds)('it does so with SQS workers too: GOMQ_SEED=%i', (seed) => check(seed, sqsPrograms, 4))
+  test.for(seeds)('it does so with SQS workers too: GOMQ_SEED=%i', (seed) => check(seed, sqsPrograms, 8))
 }

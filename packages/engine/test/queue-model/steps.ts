@@ -252,6 +252,7 @@ const sqsJob = someOf<JobPlan>(3, [
   record({ key: name }),
   record({ kind: name, tenant: name }),
   record({ priority: of(3) }),
+  record({ unique: name }),
   record({ after, onChildFailure: of('wait', 'fail') }),
 ])
 

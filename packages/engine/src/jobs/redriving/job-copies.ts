@@ -16,14 +16,12 @@ import {
   JOB_HEADER,
   jobTopicOf,
   jobTraitsOf,
-  laneOf,
   NO_PRODUCER,
   redrivePolicyOf,
 } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobPort, TakenChanges } from '../../groups/job-port.js'
-import { type Holding, NOTHING, sumOf } from '../../state/holdings.js'
 import type { Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
@@ -71,7 +69,7 @@ export class JobCopies {
       originals.push(job)
       copies.push(this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch)))
     }
-    const hasRoom = this.book(copies) === undefined
+    const hasRoom = this.#book(target, copies.length)
     const added = this.add(copies, offset)
     const handleCommitted = () => {
       added.handleCommitted()
@@ -96,19 +94,6 @@ export class JobCopies {
       this.#groups.of(job.kind.group).discard([job.offset])
   }
 
-  /** Takes room for copies that are appended at once. @returns the refusal of a full table */
-  book(copies: readonly Copy[]): GomqError | undefined {
-    const byGroup = new Map<string, Holding>()
-    for (const group of copies.map(({ topic }) => laneOf(topic)))
-      byGroup.set(group, sumOf(byGroup.get(group) ?? NOTHING, { count: 1, extraBytes: 0 }))
-    try {
-      return void this.#room.book({ user: null, byGroup })
-    } catch (error) {
-      if (error instanceof GomqError) return error
-      throw error
-    }
-  }
-
   /** The caller must append the result at once. @param offset  where the first copy will be */
   add(copies: readonly Copy[], offset: number): TakenChanges {
     const { jobs, options, delivery } = this.#context
@@ -127,6 +112,17 @@ export class JobCopies {
       for (const each of added) each.handleCommitted()
     }
     return { batches: added, records: added.map(({ record }) => record), handleCommitted }
+  }
+
+  /** Takes room for copies that are appended at once. @returns false if the table is full */
+  #book(group: string, count: number): boolean {
+    try {
+      this.#room.book({ user: null, byGroup: new Map([[group, { count, extraBytes: 0 }]]) })
+      return true
+    } catch (error) {
+      if (error instanceof GomqError) return false
+      throw error
+    }
   }
 
   #copyFor(target: string, job: Job, record: DecodedRecord, baseTimestampMs: number): Copy {

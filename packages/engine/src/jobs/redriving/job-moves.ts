@@ -110,13 +110,13 @@ export class JobMoves {
     return { job, original, usesOriginal, topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
   }
 
+  /** A job ends for each new one, so a full table of jobs refuses no move. */
   #apply(moves: readonly Move[], then: Answer): void {
     const { jobs, queue, reserve, delivery } = this.#context
     const { groups, copies, cancelling } = this.#parts
     const fresh = moves.filter(({ usesOriginal }) => !usesOriginal)
     groups.flush()
-    const refusal = reserve.noRoom ?? copies.book(fresh)
-    if (refusal !== undefined) return then(refusal)
+    if (reserve.noRoom !== undefined) return then(reserve.noRoom)
     for (const { job, original, usesOriginal } of moves) {
       cancelling.cancel(job, 'asked', 'a message move task')
       // An original that was retried already must not run twice.
