@@ -259,13 +259,13 @@ export class JobQueries {
     const lists = this.#context.jobs.states
     if (jobs.ofGroup(name) === undefined && !jobRulesOf(name).ownsMessages) return undefined
     const counts = this.#countsFor(principal?.isMonitor ? undefined : principal, name)
-    const expiredMs = this.#context.jobs.expiredMs.get(name)
+    const expiredMs = this.#context.jobs.expiredMs.get(name) ?? Number.NEGATIVE_INFINITY
     const [oldest = -1] = lists.oldest(name, 'queued', 1)
     const [topic, group] = [jobs.get(oldest)?.kind.topic, groups.get(name)]
     return {
       counts: Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobsView['counts'],
       isComplete: this.#parts.sweep.hasFiledAll,
-      hasExpiredJobs: expiredMs !== undefined && this.#context.delivery.nowMs - expiredMs < EXPIRY_SHOWN_MS,
+      ...(this.#context.delivery.nowMs - expiredMs < EXPIRY_SHOWN_MS && { hasExpiredJobs: true }),
       unreadTopic:
         topic !== undefined && group !== undefined && topicsOf(group).levelOf(topic) >= 0 ? undefined : topic,
     }
