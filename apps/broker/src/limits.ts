@@ -88,6 +88,12 @@ export const PINNED_SLICE_OFFSETS = 8_192
  */
 export const HANDOVER_TIMEOUT_MS = 5_000
 
+/** Time that a stopping leader gives the HTTP requests that it has begun. Keeps a slow one from delaying a handover. */
+export const HTTP_DRAIN_MS_MAX = 1_000
+
+/** Time that an HTTP request waits for a leader. After it, the client should try another broker. */
+export const LEADER_WAIT_MS_MAX = 5_000
+
 /**
  * Time that a failed broker may take to leave its cluster, so that another broker can lead at once. After this time the
  * process exits in any case.

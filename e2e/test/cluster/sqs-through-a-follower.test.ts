@@ -33,3 +33,37 @@ test('a follower serves a signed SQS client under its own address, and a receipt
   const { Attributes } = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })
   expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: '0', ApproximateNumberOfMessagesNotVisible: '0' })
 })
+
+test('a planned handover fails no request at a follower, and repeats none', async () => {
+  await using cluster = await ClusterProcesses.start({ args: [...SQS_ARGS, ...PATIENT] })
+  await cluster.settled()
+  const leader = await cluster.leader()
+  const followers = cluster.others(leader)
+  const sqs = sqsClient(followers[0]!)
+  const { QueueUrl } = await sqs.createQueue({ QueueName: 'mail' })
+  const calls = followers.flatMap((follower) => {
+    const client = sqsClient(follower)
+    const [headers, body] = [{ 'content-type': 'application/json' }, '{"queue":"mail","body":"x"}']
+    const add = async () => {
+      const answer = await fetch(`${follower.httpUrl}/v1/jobs`, { method: 'POST', headers, body })
+      expect(answer.status, await answer.text()).toBe(200)
+    }
+    return [add, add, add, () => client.sendMessage({ QueueUrl, MessageBody: 'x' })]
+  })
+  const poll = sqs.receiveMessage({
+    ...((await sqs.createQueue({ QueueName: 'idle' })) as { QueueUrl: string }),
+    WaitTimeSeconds: 20,
+  })
+  let [sent, sentMax] = [0, Number.POSITIVE_INFINITY]
+  const stop = async () => {
+    await expect.poll(() => sent).toBeGreaterThan(100)
+    await leader.stop()
+    sentMax = sent + 50
+  }
+  const callers = calls.map(async (call) => {
+    for (; sent < sentMax; sent++) await call()
+  })
+  await Promise.all([poll, stop(), ...callers])
+  const { Attributes } = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })
+  expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: String(sent) })
+})

@@ -376,7 +376,13 @@ export class BrokerProcess {
       this.#clients.close()
       // A member only forwards its clients to the leader. It cannot send them a DISCONNECT, so it cuts them off.
       if (this.broker.state === 'following') this.#clients.destroyConnections()
-      await Promise.all([this.#charts.store(), this.#http?.close(), this.broker.shutdown()])
+      const handsOver = this.broker.state === 'serving' && this.#configuration.etcd.length > 0
+      const shutDown = async () => {
+        // A request whose body has come here cannot go to the next leader.
+        if (handsOver) await this.#http?.drained()
+        await this.broker.shutdown()
+      }
+      await Promise.all([this.#charts.store(), this.#http?.close(), shutDown()])
     } finally {
       clearTimeout(deadline)
       this.#clients.destroyConnections()

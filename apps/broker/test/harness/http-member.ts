@@ -11,6 +11,7 @@ export async function startMember(
   epoch: () => number = () => 1,
   onMade?: (broker: { state: string }) => void,
   connectionsMax: number = HTTP_CONNECTIONS_MAX,
+  leaderWaitMs = 50,
 ): Promise<string> {
   const broker = {
     id: 'member',
@@ -28,6 +29,7 @@ export async function startMember(
     messageBytesMax: 1024 ** 2,
     httpHosts: [],
     connectionsMax,
+    leaderWaitMs,
     log: pino({ level: 'silent' }),
   })
   onTestFinished(async () => {

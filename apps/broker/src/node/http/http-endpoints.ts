@@ -4,7 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import { ADMIN_PREAMBLE } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { FastifyInstance } from 'fastify'
-import { HTTP_CONNECTIONS_MAX } from '../../limits.js'
+import { HTTP_CONNECTIONS_MAX, HTTP_DRAIN_MS_MAX } from '../../limits.js'
 import type { Endpoint } from '../configuration/values.js'
 import { TroubleWatch } from '../operations/troubles/trouble-watch.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
@@ -14,7 +14,9 @@ import { NativePortClients } from './access/native-port-clients.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
 import { createHttpServer, type HttpServerOptions } from './http-server.js'
 import { HttpsListener } from './https-listener.js'
+import { dropForwardedIf } from './leader-proxy.js'
 import { StatsRecorder } from './operating/stats-recorder.js'
+import { WaitingRequests } from './waiting-requests.js'
 import { WebSocketClients } from './websocket-clients.js'
 
 /** Options of the HTTP endpoints. */
@@ -36,12 +38,17 @@ export interface HttpEndpointsOptions extends HttpServerOptions {
 /** Interval at which idle connections are closed while the server closes. */
 const IDLE_LOOK_INTERVAL_MS = 50
 
+/** Interval at which a stopping leader looks whether its requests are answered. */
+const DRAIN_LOOK_INTERVAL_MS = 10
+
 /** The HTTP server and its addresses: one with TLS, one without, or both. */
 export class HttpEndpoints {
   readonly #server: FastifyInstance
   readonly #https: HttpsListener | undefined
   readonly #recorder: StatsRecorder
   readonly #nativePort = new NativePortClients()
+  readonly #waiting: WaitingRequests
+  #openRequests = 0
   #isClosed = false
 
   constructor(options: HttpEndpointsOptions) {
@@ -52,8 +59,23 @@ export class HttpEndpoints {
     this.#recorder = new StatsRecorder(options.broker, troubles)
     const { history } = this.#recorder
     const nativePort = this.#nativePort
-    this.#server = createHttpServer({ ...options, connectionsMax, uncertified, nativePort, history, troubles })
+    this.#waiting = new WaitingRequests(connectionsMax)
+    this.#server = createHttpServer({
+      ...options,
+      connectionsMax,
+      uncertified,
+      nativePort,
+      history,
+      troubles,
+      waiting: this.#waiting,
+    })
     const http = this.#server.server
+    dropForwardedIf(http, () => this.#isClosed)
+    const handleAnswered = () => this.#openRequests--
+    http.on('request', (_, response) => {
+      this.#openRequests++
+      response.on('close', handleAnswered)
+    })
     const { webSocketIntake: intake, webSocketOrigins: origins } = options
     if (intake !== undefined)
       new WebSocketClients({
@@ -132,6 +154,12 @@ export class HttpEndpoints {
     } finally {
       clearInterval(closing)
     }
+  }
+
+  /** Resolves when only long polls and streams are unanswered, or after {@link HTTP_DRAIN_MS_MAX}. */
+  async drained(): Promise<void> {
+    for (let ms = 0; ms < HTTP_DRAIN_MS_MAX && this.#openRequests > this.#waiting.size; ms += DRAIN_LOOK_INTERVAL_MS)
+      await sleep(DRAIN_LOOK_INTERVAL_MS)
   }
 
   async #untilNativePortIsFree(): Promise<void> {

@@ -67,6 +67,10 @@ export interface HttpServerOptions extends AdminParts {
   readonly connectionsMax?: number
   /** Largest number of bytes that the bodies and answers of all requests may use together; 256 MiB by default. */
   readonly heldBytesMax?: number
+  /** Longest time that a request waits for a leader; 5 s by default. */
+  readonly leaderWaitMs?: number
+  /** Counts the requests that wait for jobs or events. */
+  readonly waiting?: WaitingRequests
 }
 
 /** The HTTP server. It refuses web pages of other origins, and limits the size of every answer. */
@@ -102,7 +106,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   const held = new HeldBytes(heldBytesMax)
   const pace = new BodyPace()
   takeJsonBodies(server, bodyBytesMax, held)
-  const waiting = new WaitingRequests(server.server.maxConnections)
+  const waiting = options.waiting ?? new WaitingRequests(server.server.maxConnections)
   const handlers = adminHandlers(options)
   const sqs = options.hasSqs
     ? new SqsRoutes(server, {
@@ -127,7 +131,10 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     else next(clients.handleRequest(request) ?? guard(request) ?? uncertified.refusalOf(request))
   })
   const anonymous = new AnonymousRequests(log)
-  server.addHook('onRequest', leaderProxy(broker, clients, server.server.maxConnections, options.certificates))
+  server.addHook(
+    'onRequest',
+    leaderProxy(broker, clients, server.server.maxConnections, options.certificates, options.leaderWaitMs),
+  )
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }

@@ -4,7 +4,9 @@ import {
   request as httpRequest,
   type IncomingHttpHeaders,
   type IncomingMessage,
+  type Server,
 } from 'node:http'
+import { performance } from 'node:perf_hooks'
 import type { RequiredRight } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
@@ -12,12 +14,13 @@ import { CertificateError, TlsAgent } from '@gomq/protocol/node'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify'
 import type { Broker } from '../../broker.js'
-import { HTTP_SILENCE_MS_MAX } from '../../limits.js'
+import { HTTP_SILENCE_MS_MAX, LEADER_WAIT_MS_MAX } from '../../limits.js'
 import { endpoint } from '../configuration/values.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { CLIENT_HEADERS, type RequestClients } from './access/request-clients.js'
 import { CONSOLE_PATHS } from './console-route.js'
 import { ForwardedRequests } from './forwarded-requests.js'
+import { LeaderWait } from './leader-wait.js'
 import { sendProblem } from './problem.js'
 
 /** Header with the number of brokers that have forwarded the request. */
@@ -60,15 +63,17 @@ function isOwn(request: FastifyRequest): boolean {
 /**
  * Forwards requests to the leader while another broker leads, over TLS if this broker has certificates. Headers and
  * body are forwarded as they arrive, and so is the answer, which may be a stream. If no leader can be reached, this
- * broker answers `/v1/cluster` and `/v1/troubles` itself.
+ * broker answers `/v1/cluster` and `/v1/troubles` itself, and holds other requests for up to `waitMsMax`.
  *
- * The hook runs before any of the body is read.
+ * The hook runs before any of the body is read. The body stays unread until a leader answers `100 Continue`, so a
+ * request that a stopping leader drops can still go to the next one.
  */
 export function leaderProxy(
   broker: Broker,
   clients: RequestClients,
   connectionsMax: number,
   certificates?: ServerCertificates,
+  waitMsMax: number = LEADER_WAIT_MS_MAX,
 ): onRequestHookHandler {
   // Uses a new connection for each request. The leader could close a keep-alive connection just as the next request is
   // sent, and that request must not be repeated, because it may have been carried out.
@@ -78,38 +83,44 @@ export function leaderProxy(
       : new TlsAgent(() => certificates.towardsBrokers, CONNECT_TIMEOUT_MS)
   const requests = new ForwardedRequests(broker)
   const forwardedMax = Math.ceil(FORWARDED_SHARE * connectionsMax)
-  return (request, reply, next) => {
-    const { leader } = broker
-    if (leader === undefined || leader.addresses.http === '' || broker.state === 'serving' || isOwn(request))
-      return next()
+  const wait = new LeaderWait(waitMsMax)
+  return (request, reply, next) => route(request, reply, next)
+
+  function route(request: FastifyRequest, reply: FastifyReply, next: (error?: Error) => void, sinceMs?: number): void {
+    const { leader, state } = broker
+    if (state === 'serving') wait.handleReached()
+    if (state === 'serving' || leader?.addresses.http === '' || isOwn(request)) return void next()
     const answersAlone = ['/v1/cluster', '/v1/troubles'].includes(request.url.split('?', 1)[0]!)
-    const hops = Number(request.headers[HOPS_HEADER] ?? 0)
-    if (!(hops < HOPS_MAX)) {
-      if (answersAlone) return next()
-      return next(new GomqError('NO_LEADER', 'no broker leads at the moment; try again in a moment'))
-    }
-    if (requests.size >= forwardedMax) {
+    if (requests.size + wait.size >= forwardedMax) {
       reply.header('connection', 'close')
-      if (answersAlone) return next()
-      return next(
-        new GomqError(
-          'LIMIT_EXCEEDED',
-          `${forwardedMax} requests at this broker wait for the leader, and that is the limit; try again later, or start the broker with a higher --http-connections-max`,
-        ),
-      )
+      const why = `${forwardedMax} requests at this broker wait for the leader, and that is the limit; try again later, or start the broker with a higher --http-connections-max`
+      return void next(answersAlone ? undefined : new GomqError('LIMIT_EXCEEDED', why))
     }
+    const arrivedMs = sinceMs ?? performance.now()
+    const retry = () => {
+      if (!request.raw.socket.destroyed) route(request, reply, next, arrivedMs)
+    }
+    /** @param why  for the refusal when the time is up; undefined: the request's own route answers then */
+    const hold = (why?: string): void => {
+      const mayWait = !answersAlone && (state === 'following' || state === 'recovering')
+      if (mayWait && wait.hold(arrivedMs, performance.now(), retry)) return
+      next(answersAlone || why === undefined ? undefined : new GomqError('NO_LEADER', `${why}; try again in a moment`))
+    }
+    if (leader === undefined) return void hold()
+    const hops = Number(request.headers[HOPS_HEADER] ?? 0)
+    if (!(hops < HOPS_MAX)) return void hold('no broker leads at the moment')
     const forwarded = forward(request, leader.addresses.http, agent, {
       ...clients.headersFor(request),
       [HOPS_HEADER]: String(hops + 1),
     })
     requests.add(forwarded.upstream, leader.epoch, isOfWorker(request))
+    forwarded.upstream.once('continue', () => wait.handleReached())
     pass(request, reply, forwarded, (failure) => {
       if (answersAlone) return next()
       const { where, isSent, error } = failure
       if (error instanceof CertificateError)
         return next(new GomqError('UNAVAILABLE', `the leader at ${where} ${errorMessage(error)}`))
-      if (!isSent)
-        return next(new GomqError('NO_LEADER', `the leader at ${where} cannot be reached; try again in a moment`))
+      if (!isSent) return hold(`the leader at ${where} cannot be reached`)
       const lost = `the leader at ${where} was lost before it answered`
       if (mayRepeat(request)) sendProblem(reply, 'UNAVAILABLE', `${lost}; send the request again`)
       else
@@ -120,6 +131,19 @@ export function leaderProxy(
         )
     })
   }
+}
+
+/** Makes a server that is closing drop forwarded requests before their bodies, so that their brokers hold them. */
+export function dropForwardedIf(server: Server, isClosing: () => boolean): void {
+  server.on('checkContinue', (request, response) => {
+    if (isClosing() && HOPS_HEADER in request.headers) return void request.socket.destroy()
+    response.writeContinue()
+    server.emit('request', request, response)
+  })
+}
+
+function hasBody({ headers }: FastifyRequest): boolean {
+  return headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0
 }
 
 /** Whether it is safe to repeat a request: all are, except a POST without an idempotency key that is no worker's. */
@@ -152,6 +176,8 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
     headers: {
       ...headers,
       host: where,
+      expect: '100-continue',
+      ...(!hasBody(request) && { 'content-length': '0' }),
       ...told,
       // If the client sent a chunked body, set this header for every HTTP method, even GET or DELETE. Without it, the
       // leader would parse the body as the next request.
@@ -166,7 +192,7 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
  * an answer has arrived.
  */
 function pass(
-  { raw: incoming }: FastifyRequest,
+  request: FastifyRequest,
   reply: FastifyReply,
   { where, upstream }: Forwarded,
   onFailure: (failure: { readonly where: string; readonly isSent: boolean; readonly error?: Error }) => void,
@@ -175,21 +201,28 @@ function pass(
   let isSent = false
   let isOver = false
   const connecting = setTimeout(() => upstream.destroy(), CONNECT_TIMEOUT_MS)
+  const abort = () => upstream.destroy()
   const fail = (error?: Error): void => {
     clearTimeout(connecting)
     if (isOver) return
     isOver = true
+    outgoing.off('close', abort)
     if (!outgoing.destroyed) onFailure({ where, isSent, ...(error && { error }) })
   }
-  const send = (): void => {
+  const connected = (): void => {
     clearTimeout(connecting)
-    isSent = true
-    // The body is read only after connecting. If connecting fails, this broker may still need it to answer.
-    incoming.pipe(upstream)
+    // A request without a body is complete with its headers.
+    isSent = !hasBody(request) && !mayRepeat(request)
   }
   upstream.once('socket', (socket) => {
-    if (socket.connecting) socket.once('connect', send)
-    else send()
+    // Node.js would write headers that precede their body as UTF-8, and so change their bytes.
+    socket.setDefaultEncoding('latin1')
+    if (socket.connecting) socket.once('connect', connected)
+    else connected()
+  })
+  upstream.once('continue', () => {
+    isSent = true
+    request.raw.pipe(upstream)
   })
   upstream.setTimeout(SILENCE_TIMEOUT_MS, () => upstream.destroy())
   upstream.once('error', fail)
@@ -206,7 +239,7 @@ function pass(
       if (!answer.complete) outgoing.destroy()
     })
   })
-  outgoing.once('close', () => upstream.destroy())
+  outgoing.once('close', abort)
 }
 
 function endToEnd(headers: IncomingHttpHeaders): IncomingHttpHeaders {

@@ -22,6 +22,10 @@ export class WaitingRequests {
     )
   }
 
+  get size(): number {
+    return this.#all.held.count
+  }
+
   /**
    * Counts a request until its response or its socket closes. A response that waits behind another has no events.
    * @throws GomqError LIMIT_EXCEEDED

@@ -1,9 +1,11 @@
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import { type AddressInfo, Socket } from 'node:net'
+import { text } from 'node:stream/consumers'
 import { GomqError } from '@gomq/protocol'
 import { JOB_WAIT_MS_MAX, TAKE_WAIT_MS_MAX } from '@gomq/protocol/internal'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { dropForwardedIf } from '../../../src/node/http/leader-proxy.js'
 import { startBroker } from '../../harness/broker-process.js'
 import { put } from '../../harness/http-client.js'
 import { startMember } from '../../harness/http-member.js'
@@ -198,5 +200,49 @@ describe('HTTP at a broker that does not lead', () => {
       expect([again.status, await again.json()]).toMatchObject([503, { code: 'UNAVAILABLE', retriable: true }])
       expect(again.headers.get('retry-after')).toBe('1')
     }
+  })
+})
+
+describe('while the leader changes', () => {
+  const patientMember = (leader: () => string | undefined, onMade?: (broker: { state: string }) => void) =>
+    startMember(leader, {}, undefined, onMade, 64, 600_000)
+
+  async function echoingLeader(isClosing: boolean) {
+    const server = createServer(async (request, response) =>
+      response.end(request.headers['note'] + (await text(request))),
+    )
+    dropForwardedIf(server, () => isClosing)
+    onTestFinished(() => void server.close())
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return `127.0.0.1:${(server.address() as AddressInfo).port}`
+  }
+
+  test.each([
+    ['POST', 300_000],
+    ['DELETE', 0],
+  ])('a %s that a stopping leader drops reaches the next one unchanged', async (method, bytes) => {
+    const leaders = [await echoingLeader(true), undefined, await echoingLeader(false)]
+    const [member, body] = [await patientMember(() => leaders.shift()), 'x'.repeat(bytes)]
+    const answer = await fetch(`${member}/pub`, { method, body, headers: { note: 'ü' } })
+    expect([answer.status, (await answer.text()) === `ü${body}`, leaders]).toEqual([200, true, []])
+  })
+
+  test('held requests are limited, leave health checks alone, and end when their broker stops', async () => {
+    let known = { state: '' }
+    const member = await patientMember(
+      () => undefined,
+      (broker) => {
+        known = broker
+      },
+    )
+    const statuses = Array.from({ length: 63 }, async () => (await fetch(`${member}/pub`, { method: 'POST' })).status)
+    expect(await Promise.race(statuses)).toBe(429)
+    expect((await fetch(`${member}/healthz`)).status).toBe(200)
+    known.state = 'stopping'
+    expect((await Promise.all(statuses)).filter((status) => status === 503)).toHaveLength(62)
+  })
+
+  test('the state of the cluster is shown at once', async () => {
+    expect((await fetch(`${await patientMember(() => undefined)}/v1/cluster`)).status).toBe(200)
   })
 })

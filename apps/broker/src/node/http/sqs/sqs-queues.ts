@@ -90,7 +90,7 @@ export class SqsQueues implements QueuePort {
     try {
       return (await this.#handlers.takeMessages({ queue, max, waitMs, leaseMs }, caller)).items
     } catch (error) {
-      if (error instanceof GomqError && error.code === 'ABORTED') return []
+      if (error instanceof GomqError && ['ABORTED', 'SHUTTING_DOWN'].includes(error.code)) return []
       throw error
     } finally {
       this.#polls.waiting.delete(poll)
