@@ -99,6 +99,7 @@ export {
   type JobreqPacket,
   type JobrespPacket,
   type JobState,
+  jobIdIn,
   LISTED_JOBS_MAX,
   type ListedJob,
   logLineOf,
@@ -106,6 +107,7 @@ export {
   type ProgressPacket,
   RESULTS_PREFIX,
   SETTLE_RESULTS_MAX,
+  SQS_HEADER_PREFIX,
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from './packets/job.js'

@@ -1,6 +1,6 @@
 import type { Erasure, ScrubStatus } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { groupOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { groupOfQueue, jobIdIn } from '@gomq/protocol/internal'
 import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
@@ -51,7 +51,7 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
     ) => {
       // With a queue there is no filter, so the first argument names a job.
-      const isOfJob = queue !== undefined && topics !== undefined && JOB_ID_PATTERN.test(topics)
+      const isOfJob = queue !== undefined && topics !== undefined && jobIdIn(topics) !== undefined
       if (!isOfJob && (topics === undefined) === (queue === undefined))
         throw usageError('name either a filter, or a queue with --queue')
       const filter = queue === undefined ? topics! : groupOfQueue(queue)

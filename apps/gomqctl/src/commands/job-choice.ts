@@ -1,7 +1,7 @@
 import type { JobChoice, JobOwner, JobParent, JobQuery } from '@gomq/api/internal'
 import { parsePosition } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { JOB_ID_PATTERN, JOB_STATES, type JobState, stateNamed, stateWord } from '@gomq/protocol/internal'
+import { JOB_STATES, type JobState, jobIdIn, stateNamed, stateWord } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { usageError } from '../output/exit.js'
 import { parseGroupName, parseQueueName } from '../program/options.js'
@@ -62,7 +62,7 @@ export async function forJob<T>(
   try {
     return await call({ queue, group, name: job })
   } catch (error) {
-    if (GomqError.from(error).code !== 'NO_SUCH_JOB' || !JOB_ID_PATTERN.test(job)) throw error
+    if (GomqError.from(error).code !== 'NO_SUCH_JOB' || jobIdIn(job) === undefined) throw error
     return call({ queue, group, id: job })
   }
 }

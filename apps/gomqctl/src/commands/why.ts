@@ -1,7 +1,7 @@
 import type { FailedAttempt, MessageHistory, MessageInGroup } from '@gomq/api/internal'
 import { tenantHoldText } from '@gomq/api/internal'
 import type { FailureDetails } from '@gomq/protocol'
-import { isOfQueue, JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { isOfQueue, jobIdIn } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { printable, shellWord, timeText } from '../output/format.js'
@@ -49,7 +49,7 @@ Examples:
       parseOffsetOrJob,
     )
     .hook('preAction', (why) => {
-      if (why.args.length === 1 && !JOB_ID_PATTERN.test(why.args[0]!))
+      if (why.args.length === 1 && jobIdIn(why.args[0]!) === undefined)
         why.error("error: missing required argument 'offset'")
     })
 }

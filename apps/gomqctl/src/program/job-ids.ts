@@ -1,5 +1,5 @@
 import type { LogPosition } from '@gomq/api/internal'
-import { JOB_ID_PATTERN } from '@gomq/protocol/internal'
+import { jobIdIn } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { globalsOf } from '../connecting/globals.js'
@@ -18,7 +18,7 @@ class JobId<Value> {
 
 /** Parses an offset, or the id of a job. The action gets an offset. */
 export function parseOffsetOrJob(text: string): number | JobId<number> {
-  if (JOB_ID_PATTERN.test(text)) return new JobId(text, (offset) => offset)
+  if (jobIdIn(text) !== undefined) return new JobId(text, (offset) => offset)
   try {
     return parseOffset(text)
   } catch {
@@ -28,7 +28,7 @@ export function parseOffsetOrJob(text: string): number | JobId<number> {
 
 /** Like {@link parseFrom}, and takes the id of a job for its offset. */
 export function parseFromOrJob(text: string): LogPosition | JobId<LogPosition> {
-  return JOB_ID_PATTERN.test(text) ? new JobId(text, (offset) => ({ offset })) : parseFrom(text)
+  return jobIdIn(text) !== undefined ? new JobId(text, (offset) => ({ offset })) : parseFrom(text)
 }
 
 /** Help for an argument that {@link parseFromOrJob} parses. */

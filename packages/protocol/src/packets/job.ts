@@ -23,6 +23,15 @@ export const RESULTS_PREFIX = '$results/'
 /** The id of a job: 96 random bits in hexadecimal. The client chooses it, so that it is known before the commit. */
 export const JOB_ID_PATTERN: RegExp = /^[\da-f]{24}$/
 
+/** The id that a text names: itself, or the id inside a `MessageId` of SQS. Undefined: it has neither form. */
+export function jobIdIn(text: string): string | undefined {
+  const id = /^.{8}(-.{4}){4}0{8}$/.test(text) ? text.slice(0, -8).replaceAll('-', '').toLowerCase() : text
+  return JOB_ID_PATTERN.test(id) ? id : undefined
+}
+
+/** Begins the header of an SQS attribute whose name means something to GoMQ. No attribute has a colon in its name. */
+export const SQS_HEADER_PREFIX = 'sqs:'
+
 /** For how long a job is kept after its end by default, in ms. */
 export const JOB_KEEP_MS_DEFAULT = 3_600_000
 

@@ -31,7 +31,7 @@ export interface RedrivePolicy {
 
 /** Undefined: the text is not the ARN of a queue. */
 export function nameInArn(arn: string): string | undefined {
-  return /^arn:[\w-]{1,32}:sqs:[\w-]{0,32}:\d{0,12}:([\w.-]{1,200})$/.exec(arn)?.[1]
+  return /^arn:[\w-]{1,32}:sqs:[\w-]{0,32}:\d{0,12}:(?=.{1,200}$)([\w.-]+(?:\/[\w.-]+){0,15})$/.exec(arn)?.[1]
 }
 
 /** Undefined: the text is no valid policy. */

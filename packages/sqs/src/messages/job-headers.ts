@@ -1,7 +1,8 @@
 import type { TakenItem } from '@gomq/api/internal'
 import type { Headers } from '@gomq/protocol'
-import { COPY_HEADERS, queueOf } from '@gomq/protocol/internal'
+import { COPY_HEADERS, queueOf, SQS_HEADER_PREFIX } from '@gomq/protocol/internal'
 import { arnOf } from '../queues/addresses.js'
+import { typeOf } from './job-type.js'
 import { brokenRuleOf, type MessageAttribute } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 
@@ -10,9 +11,6 @@ const NOTE_HEADER = 'gomq-sqs'
 
 /** Headers that mean something to GoMQ or to JavaScript. */
 const RESERVED = /^(gomq-|dead-|nest-|(content-type|reply-to|correlation-id|__proto__)$)/
-
-/** Begins the header of an attribute with a reserved name. No attribute has a colon in its name. */
-const ESCAPE = 'sqs:'
 
 /** What SQS knows of a message and a job does not. */
 export type Note = {
@@ -32,7 +30,7 @@ export type Note = {
 export function headersOf(attributes: readonly MessageAttribute[], note: Note): Record<string, string> {
   const headers: Record<string, string> = {}
   for (const { name, type, value } of attributes) {
-    headers[RESERVED.test(name) ? ESCAPE + name : name] = value
+    headers[RESERVED.test(name) ? SQS_HEADER_PREFIX + name : name] = value
     if (type !== 'String') note[`type:${name}`] = type
   }
   if (Object.keys(note).length > 0) headers[NOTE_HEADER] = JSON.stringify(note)
@@ -72,15 +70,16 @@ function storedNote(headers: Headers): Note {
   }
 }
 
-/** The headers of a job that are valid attributes. */
-export function attributesIn({ headers = {} }: TakenItem, note: Note): MessageAttribute[] {
-  const attributes: MessageAttribute[] = []
-  for (const header in headers) {
+/** The headers, kind and content type of a job, as far as they are valid attributes. */
+export function attributesIn(item: TakenItem, note: Note): MessageAttribute[] {
+  const values = new Map<string, string>()
+  for (const [header, value] of Object.entries(item.headers ?? {})) {
     if (RESERVED.test(header)) continue
-    const isEscaped = header.startsWith(ESCAPE) && RESERVED.test(header.slice(ESCAPE.length))
-    const name = isEscaped ? header.slice(ESCAPE.length) : header
-    const attribute = { name, type: note[`type:${name}`] ?? 'String', value: headers[header]! }
-    if (brokenRuleOf(attribute) === undefined) attributes.push(attribute)
+    const isEscaped = header.startsWith(SQS_HEADER_PREFIX) && RESERVED.test(header.slice(SQS_HEADER_PREFIX.length))
+    values.set(isEscaped ? header.slice(SQS_HEADER_PREFIX.length) : header, value)
   }
-  return attributes
+  for (const [name, value] of Object.entries(typeOf(item))) if (value) values.set(name, value)
+  return [...values]
+    .map(([name, value]) => ({ name, type: note[`type:${name}`] ?? 'String', value }))
+    .filter((attribute) => brokenRuleOf(attribute) === undefined)
 }

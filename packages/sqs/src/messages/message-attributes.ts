@@ -3,6 +3,7 @@ import { MESSAGE_ATTRIBUTES_MAX } from '../limits.js'
 import { invalid, shortened } from '../sqs-error.js'
 import { isAllowedText } from '../wire/characters.js'
 import type { Input } from '../wire/input.js'
+import { TYPE_ATTRIBUTES } from './job-type.js'
 
 /** An attribute of a message. */
 export interface MessageAttribute {
@@ -16,7 +17,8 @@ export interface MessageAttribute {
 /** Reads a map of attributes. @throws SqsError */
 export function parseAttributes(map: Input): MessageAttribute[] {
   const names = map.names()
-  if (names.length > MESSAGE_ATTRIBUTES_MAX)
+  // A receive may add these to ten others, and a worker may send them all on.
+  if (names.filter((name) => !TYPE_ATTRIBUTES.includes(name)).length > MESSAGE_ATTRIBUTES_MAX)
     throw invalid(
       `Number of message attributes [${names.length}] exceeds the allowed maximum [${MESSAGE_ATTRIBUTES_MAX}].`,
     )

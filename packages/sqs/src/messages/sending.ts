@@ -9,6 +9,7 @@ import { isAllowedText } from '../wire/characters.js'
 import type { Input } from '../wire/input.js'
 import { Batch } from './batch.js'
 import { headersOf, type Note, noteOf } from './job-headers.js'
+import { kindIn } from './job-type.js'
 import { attributeBytes, attributesMd5, type MessageAttribute, parseAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 import { storedJob } from './stored-job.js'
@@ -59,7 +60,10 @@ export function sendMessageBatch(call: Call): Promise<object> {
 
 async function send(call: Call, queue: Queue, messages: readonly Message[]): Promise<object[]> {
   const notes = messages.map((message) => noteFor(call, message))
-  const jobs = messages.map((message, i) => jobFor(queue, message, notes[i]!))
+  const jobs = messages.map((message, i) => ({
+    ...jobFor(queue, message, notes[i]!),
+    kind: kindIn(message.attributes),
+  }))
   const added = await call.port.call('addJobs', { queue: queue.name, jobs })
   for (const [i, { id, isDuplicate }] of added.jobs.entries())
     if (isDuplicate) Object.assign(notes[i]!, noteOf((await storedJob(call.port, id)) ?? {}))

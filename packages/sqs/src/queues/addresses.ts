@@ -1,11 +1,25 @@
-import type { SqsRequest } from '../wire/protocol.js'
+import { prefixOf, type SqsRequest } from '../wire/protocol.js'
 
 /** URLs and ARNs must name an account. Requests may name any. */
 export const ACCOUNT = '000000000000'
 
-/** Whether a queue of GoMQ can be the last part of a URL and of an ARN. */
+/** Stands for `/`, which tools such as Terraform and Celery do not allow in the name of a queue. */
+const SLASH = '__'
+
+/** Whether a queue of GoMQ has an SQS name that leads back to it. */
 export function isServed(name: string): boolean {
-  return /^[\w.-]{1,200}$/.test(name)
+  if (name.length > 200 || !/^[\w.-]+(\/[\w.-]+){0,15}$/.test(name)) return false
+  return !name.includes('/') || withSlashes(sqsNameOf(name)) === name
+}
+
+/** `shop__emails` for `shop/emails`. */
+export function sqsNameOf(name: string): string {
+  return name.replaceAll('/', SLASH)
+}
+
+/** `shop/emails` for `shop__emails`. */
+export function withSlashes(sqsName: string): string {
+  return sqsName.replaceAll(SLASH, '/')
 }
 
 /** The name decides the type of a queue, also if Node.js has made it. */
@@ -14,16 +28,16 @@ export function isFifo(name: string): boolean {
 }
 
 /** The URL of a queue at the address that the client has used. */
-export function urlOf({ scheme, host }: SqsRequest, name: string): string {
-  return `${scheme}://${host}/${ACCOUNT}/${name}`
+export function urlOf(request: SqsRequest, name: string): string {
+  return `${request.scheme}://${request.host}${prefixOf(request)}/${ACCOUNT}/${sqsNameOf(name)}`
 }
 
-/** The queue that a URL or a path names. */
+/** The SQS name in a URL or a path. */
 export function nameInUrl(url: string): string {
   return url.slice(url.lastIndexOf('/') + 1)
 }
 
-/** The ARN of a queue. */
+/** The ARN of a queue. It keeps the slashes, because a stored policy must mean the same queue to every user. */
 export function arnOf(name: string): string {
   return `arn:aws:sqs:us-east-1:${ACCOUNT}:${name}`
 }

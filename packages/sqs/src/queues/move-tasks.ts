@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { GomqError } from '@gomq/protocol'
-import { COPY_HEADERS, nameInArn } from '@gomq/protocol/internal'
+import { COPY_HEADERS, jobIdIn, nameInArn } from '@gomq/protocol/internal'
 import type { Action } from '../action.js'
 import { MOVE_TASKS_MAX, MOVES_PER_SEC_MAX } from '../limits.js'
 import { headersAfterMove, noteOf } from '../messages/job-headers.js'
@@ -87,7 +87,7 @@ function routeOf(port: QueuePort, source: string, destination: string | undefine
     // Any producer can write headers. They must not lead to a queue that has nothing to do with this one.
     if (queue === undefined || (queue !== destination && queueNamed(port, queue).redrive?.target !== source))
       throw invalid('CouldNotDetermineMessageSource')
-    const originalId = String(headers[COPY_HEADERS.id] ?? MessageId.replaceAll('-', '').slice(0, 24))
+    const originalId = String(headers[COPY_HEADERS.id] ?? jobIdIn(MessageId) ?? '')
     return { queue, originalId, headers: headersAfterMove(headers) }
   }
 }

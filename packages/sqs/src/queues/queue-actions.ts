@@ -1,11 +1,11 @@
-import { GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
+import { GomqError, GROUP_ATTEMPTS_MAX, type GroupSettings } from '@gomq/protocol'
 import { groupOfQueue, parseRedrivePolicy, RETENTION_SEC, tenantLevelOf } from '@gomq/protocol/internal'
 import type { Action, Call } from '../action.js'
 import { LISTED_QUEUES_MAX } from '../limits.js'
 import type { QueuePort } from '../queue-port.js'
 import { invalid, invalidValue, SqsError } from '../sqs-error.js'
-import { arnOf, isFifo, isServed, urlOf } from './addresses.js'
-import { queueNamed, queueOf, queueWith } from './queue.js'
+import { arnOf, isFifo, isServed, sqsNameOf, urlOf, withSlashes } from './addresses.js'
+import { queueNamed, queueOf, queueWith, resolveName } from './queue.js'
 import { type Attributes, checkedAttributes, defaultOf, settingsFor, unknownAttribute } from './queue-attributes.js'
 import { labelsFor } from './tags.js'
 
@@ -17,9 +17,15 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     checkName(name, new Map(given).get('FifoQueue')?.toLowerCase() === 'true')
     const wanted = checkedAttributes(name, given)
     const tags = labelsFor([...input.pairs('tags'), ...input.pairs('Tags')])
-    if (port.settingsOf(name) === undefined) await create(port, name, wanted, tags)
+    if (port.settingsOf(resolveName(port, name)) === undefined)
+      await create(port, name, wanted, tags).catch((error) => {
+        // A team that may use only `shop/#` means `shop/emails` by `shop__emails`.
+        const [nested, isDenied] = [withSlashes(name), GomqError.from(error).code === 'NOT_AUTHORIZED']
+        if (!isDenied || nested === name || !isServed(nested)) throw error
+        return create(port, nested, wanted, tags)
+      })
     // Also after creating it, because another request may have been first.
-    const { attributes } = queueNamed(port, name)
+    const { attributes } = queueNamed(port, resolveName(port, name))
     const differing = Object.keys(wanted).find((each) => wanted[each] !== attributes[each])
     if (differing === undefined) return { QueueUrl: urlOf(request, name) }
     throw new SqsError(
@@ -29,7 +35,7 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
   },
 
   async GetQueueUrl({ input, port, request }) {
-    return { QueueUrl: urlOf(request, queueNamed(port, input.required('QueueName')).name) }
+    return { QueueUrl: urlOf(request, queueNamed(port, resolveName(port, input.required('QueueName'))).name) }
   },
 
   async GetQueueAttributes(call) {
@@ -59,7 +65,7 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
 
   async ListQueues(call) {
     const prefix = call.input.text('QueueNamePrefix') ?? ''
-    const { urls, NextToken } = await pageOf(call, (name) => name.startsWith(prefix))
+    const { urls, NextToken } = await pageOf(call, (name) => sqsNameOf(name).startsWith(prefix))
     return urls.length === 0 ? {} : { QueueUrls: urls, NextToken }
   },
 
@@ -107,7 +113,7 @@ async function pageOf({ input, port, request }: Call, isWanted: (name: string, s
   const [after, count] = [input.text('NextToken') ?? '', asked ?? LISTED_QUEUES_MAX]
   const names = await port.list((name, settings) => isServed(name) && isWanted(name, settings), after, count + 1)
   return {
-    urls: names.slice(0, count).map((name) => urlOf(request, name)),
+    urls: [...new Set(names.slice(0, count).map((name) => urlOf(request, name)))],
     NextToken: asked !== undefined && names.length > count ? names[count - 1] : undefined,
   }
 }

@@ -49,7 +49,10 @@ const ATTRIBUTES = new Map(
       parse: (text) => text && parseAllowPolicy(text)?.text,
       rule: 'Must be JSON with the redrivePermission allowAll or denyAll, or byQueue with 1 to 10 sourceQueueArns',
     },
-    SqsManagedSseEnabled: { ...choice('false'), rule: NO_ENCRYPTION },
+    SqsManagedSseEnabled: {
+      ...choice('false'),
+      rule: `${NO_ENCRYPTION}. In the Terraform module terraform-aws-modules/sqs, set sqs_managed_sse_enabled and dlq_sqs_managed_sse_enabled to false`,
+    },
     KmsMasterKeyId: { ...choice(''), rule: NO_ENCRYPTION },
     KmsDataKeyReusePeriodSeconds: { ...choice('', '300'), rule: NO_ENCRYPTION },
     CreatedTimestamp: TIMESTAMP,

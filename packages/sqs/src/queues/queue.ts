@@ -3,7 +3,7 @@ import { groupOfQueue, type RedrivePolicy, redrivePolicyOf, retentionOf } from '
 import type { Call } from '../action.js'
 import type { QueuePort } from '../queue-port.js'
 import { invalidValue, missing, noSuchQueue } from '../sqs-error.js'
-import { isFifo, isServed, nameInUrl } from './addresses.js'
+import { isFifo, isServed, nameInUrl, withSlashes } from './addresses.js'
 import { type Attributes, attributesOf } from './queue-attributes.js'
 import { parseAllowPolicy } from './redrive-allow-policy.js'
 
@@ -25,7 +25,15 @@ const KNOWN = new WeakMap<GroupSettings, Queue>()
 export function queueOf({ input, request, port }: Call): Queue {
   const name = nameInUrl(input.text('QueueUrl') ?? request.url.split('?', 1)[0]!)
   if (name === '') throw missing('QueueUrl')
-  return queueNamed(port, name)
+  return queueNamed(port, resolveName(port, name))
+}
+
+/** The name in GoMQ for an SQS name: the one with slashes if the user has only that queue, else the name itself. */
+export function resolveName(port: QueuePort, sqsName: string): string {
+  if (sqsName.includes('/')) throw noSuchQueue()
+  const nested = withSlashes(sqsName)
+  const exists = (name: string) => isServed(name) && port.settingsOf(name) !== undefined
+  return nested !== sqsName && !exists(sqsName) && exists(nested) ? nested : sqsName
 }
 
 /** @throws SqsError  there is no such queue */

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import { sha256 } from '../digest.js'
 import { CLOCK_SKEW_MS_MAX } from '../limits.js'
 import { SqsError } from '../sqs-error.js'
-import { type SqsRequest, TARGET_HEADER } from '../wire/protocol.js'
+import { prefixOf, type SqsRequest, TARGET_HEADER } from '../wire/protocol.js'
 
 const AUTHORIZATION =
   /^AWS4-HMAC-SHA256 +Credential=([^/]*)\/(\d{8}\/[^/]{0,64}\/sqs\/aws4_request), *SignedHeaders=([^,]+), *Signature=([0-9a-f]{64})$/
@@ -52,15 +52,16 @@ export class SignatureCheck {
     if (timingSafeEqual(hmac(this.#derived.key, signed), Buffer.from(hex, 'hex'))) return
     throw new SqsError(
       'SignatureDoesNotMatch',
-      'The signature does not match. Check the secret access key, and that no proxy changes the path or the header Host.',
+      'The signature does not match. Check the secret access key. A proxy must keep the header Host, and name a path prefix that it removes in X-Forwarded-Prefix.',
       403,
     )
   }
 }
 
 /** Paths need no encoding, because the names of served queues are plain. */
-function canonicalOf({ method, url, host, headers }: SqsRequest, body: string, names: readonly string[]): string {
-  const [path, query = ''] = url.split('?', 2)
+function canonicalOf(request: SqsRequest, body: string, names: readonly string[]): string {
+  const { method, url, host, headers } = request
+  const [path, query = ''] = (prefixOf(request) + url).split('?', 2)
   const lines = names.map((name) => `${name}:${name === 'host' ? host : String(headers[name]).replace(/\s+/g, ' ')}\n`)
   return [method, path, query.split('&').sort().join('&'), lines.join(''), names.join(';'), sha256(body)].join('\n')
 }

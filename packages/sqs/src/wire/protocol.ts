@@ -15,6 +15,14 @@ export interface SqsRequest {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
 }
 
+/**
+ * The start of the path that a reverse proxy has removed, such as `/gomq`; empty without one. Any client may claim one,
+ * because it only changes the path that the client must sign, and the URLs in its own answer.
+ */
+export function prefixOf({ headers }: SqsRequest): string {
+  return /^((?:\/[\w.~-]{1,64}){1,8})\/?$/.exec(String(headers['x-forwarded-prefix']))?.[1] ?? ''
+}
+
 /** An HTTP response. */
 export interface SqsAnswer {
   readonly status: number

@@ -32,7 +32,7 @@ import { callerOf, operationRoutes } from './operation-routes.js'
 import { errorHandler, sendProblem } from './problem.js'
 import { describeKeys, RepeatedRequests, withChangeKey } from './repeated-requests.js'
 import type { Route } from './route.js'
-import { SqsRoutes } from './sqs/sqs-routes.js'
+import { refuseSqs, SqsRoutes } from './sqs/sqs-routes.js'
 import { WaitingRequests } from './waiting-requests.js'
 
 /** Largest size of a request's headers. */
@@ -135,6 +135,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     'onRequest',
     leaderProxy(broker, clients, server.server.maxConnections, options.certificates, options.leaderWaitMs),
   )
+  if (sqs === undefined) server.addHook('onRequest', refuseSqs)
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }

@@ -1,4 +1,6 @@
-import { JOB_KIND_BYTES_MAX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
+import { CONTENT_TYPE_HEADER, type DecodedRecord } from '@gomq/protocol'
+import { JOB_KIND_BYTES_MAX, SQS_HEADER_PREFIX, shown, WORKER_KINDS_MAX } from '@gomq/protocol/internal'
+import { isJson } from '../../session/value-codec.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOnce } from '../options/option-rules.js'
@@ -14,6 +16,8 @@ type Handler = ((work: never) => unknown) | HandlerFile
 /** A job of an unknown kind waits as long as it is old, within these milliseconds. So its waits double. */
 const UNKNOWN_KIND_MS_MIN = 2_000
 const UNKNOWN_KIND_MS_MAX = 60_000
+
+const SQS_TYPE_HEADER = SQS_HEADER_PREFIX + CONTENT_TYPE_HEADER
 
 /**
  * What the worker of a queue calls: the program's handler, behind the checks of kind and schema.
@@ -57,7 +61,23 @@ export function parseJob(
     onValid?.(valid)
     return valid
   }
-  return own && new MessageChecker(own, onInvalid, accept).check(job)
+  if (own === undefined) return undefined
+  const json = jsonFromSqs(job[internal.record])
+  const check = () => {
+    if (json !== undefined) job[internal.handleUpdated](json)
+    return new MessageChecker(own, onInvalid, accept).check(job)
+  }
+  if (json === undefined || kinds !== undefined) return check()
+  // The text goes first, because a program of 0.7.0 parses it in its schema or its handler.
+  return new MessageChecker(own, () => undefined, accept).check(job).then((valid) => valid ?? check())
+}
+
+/** The record with the content type that an SQS client has given it; undefined unless that is JSON. */
+function jsonFromSqs(record: DecodedRecord): DecodedRecord | undefined {
+  const type = record.headers?.[SQS_TYPE_HEADER]
+  if (type === undefined || !record.isText) return undefined
+  const headers = { ...record.headers, [CONTENT_TYPE_HEADER]: type }
+  return isJson(headers) ? { ...record, headers } : undefined
 }
 
 function byKind(kinds: JobKinds, handlers: Readonly<Record<string, (job: QueueJob) => unknown>>): Handler {

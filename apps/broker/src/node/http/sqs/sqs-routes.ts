@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import type { SqsAnswer, SqsRequest } from '@gomq/sqs/internal'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { logChange } from '../../../audited-change.js'
@@ -40,14 +41,7 @@ export class SqsRoutes {
   constructor(server: FastifyInstance, parts: SqsParts) {
     this.#parts = parts
     server.addHook('onRequest', (request, reply, next) => {
-      if (this.has(request))
-        answerProblemsWith(request, (error) => {
-          this.#door().then(
-            ({ errorAnswer }) => void send(reply, errorAnswer(sqsRequestOf(request), error)),
-            () => void reply.code(500).send(),
-          )
-          return reply
-        })
+      if (this.has(request)) answerProblemsAsSqs(request, reply)
       next()
     })
   }
@@ -96,10 +90,30 @@ export class SqsRoutes {
   }
 }
 
+/** The hook of a broker that does not serve SQS. It tells an SQS client so, in a form that its SDK shows. */
+export function refuseSqs(request: FastifyRequest, reply: FastifyReply, next: (error?: Error) => void): void {
+  const { authorization, 'x-amz-target': target = '' } = request.headers
+  const isSqs =
+    request.is404 && (authorization?.includes('/sqs/aws4_request') || String(target).startsWith('AmazonSQS.'))
+  if (!isSqs) return void next()
+  answerProblemsAsSqs(request, reply)
+  next(new GomqError('UNSUPPORTED_FEATURE', 'This broker does not serve SQS. Start every broker with --sqs on.'))
+}
+
+function answerProblemsAsSqs(request: FastifyRequest, reply: FastifyReply): void {
+  answerProblemsWith(request, (error) => {
+    import('@gomq/sqs/internal').then(
+      ({ errorAnswer }) => void send(reply, errorAnswer(sqsRequestOf(request), error)),
+      () => void reply.code(500).send(),
+    )
+    return reply
+  })
+}
+
 async function load(secret: string | undefined) {
   const { AccessKeys } = await import('@gomq/sqs')
-  const { answerRequest, errorAnswer } = await import('@gomq/sqs/internal')
-  return { keys: new AccessKeys(secret), answerRequest, errorAnswer }
+  const { answerRequest } = await import('@gomq/sqs/internal')
+  return { keys: new AccessKeys(secret), answerRequest }
 }
 
 function sqsRequestOf(request: FastifyRequest): SqsRequest {

@@ -1,5 +1,5 @@
 import { type JobChoice, type JobOwner, refuse } from '@gomq/api/internal'
-import { groupOfQueue, type JobreqPacket } from '@gomq/protocol/internal'
+import { groupOfQueue, type JobreqPacket, jobIdIn } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 
 /**
@@ -17,7 +17,11 @@ export function addressOf({ id, name, ...owner }: JobChoice): Pick<JobreqPacket,
   const hasOwner = (owner.queue ?? owner.group) !== undefined
   if (id === undefined ? !hasOwner || name === undefined : name !== undefined)
     refuse('name the job either by id, or by group and name, or by queue and name')
-  return { group: hasOwner ? groupNamedBy(owner) : '', id: id ?? null, name: name ?? null }
+  return {
+    group: hasOwner ? groupNamedBy(owner) : '',
+    id: id === undefined ? null : (jobIdIn(id) ?? id),
+    name: name ?? null,
+  }
 }
 
 /** The field `jobId` of a listed message, if that is a job. @param group  only a job of this group counts */

@@ -17,6 +17,7 @@ import {
 import {
   isOfQueue,
   type JobState,
+  jobIdIn,
   laneOf,
   QUEUES_PREFIX,
   queueOf,
@@ -96,7 +97,10 @@ export function messageSearch(broker: Broker): Handlers['searchMessages'] {
     // Another condition may be one that the job itself does not meet.
     const isByText = text !== undefined && !delayed && (key ?? header ?? offset) === undefined
     const isByName = isByText && before === undefined && match !== 'part'
-    const named = isByName ? await broker.command(({ jobQueries }) => jobQueries!.idsNamed(requester, text)) : []
+    const names = isByName ? [...new Set([jobIdIn(text) ?? text, text])] : []
+    const named = isByName
+      ? await broker.command(({ jobQueries }) => names.flatMap((name) => jobQueries!.idsNamed(requester, name)))
+      : []
     const { items: found, next } = await search.run({ ...query, topic, isDelayed: delayed, mayRead, isDeniedLetter })
     const all = await withJobs(broker, requester, found, {
       named,
