@@ -1,4 +1,5 @@
 import { GomqError, PacketType } from '@gomq/protocol'
+import { START_PERMIT_MS } from '@gomq/protocol/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { Broker } from '../../../src/broker.js'
 import { ErasureSearch } from '../../../src/node/operations/erasing/erasure-search.js'
@@ -102,6 +103,22 @@ test('a change of a policy, a role or settings gets its answer from the next bro
     [{ inWorkMax: 3 }],
     [{ everyMs: 180_000 }],
   ])
+})
+
+test.for<Request>([
+  ['PUT', '/v1/groups', { name: 'g', isPaused: true }],
+  ['PUT', '/v1/groups/tenants', { name: 'g', tenant: 't', isPaused: true }],
+])('the next broker answers a repeated pause only when absent workers can start no job: %s %s', async (pause) => {
+  const directory = await temporaryDirectory()
+  const broker = await startBroker([], directory)
+  const consumer = await GroupConsumer.join(broker.tcp.port, 'g', { filters: ['jobs'], tenants: { by: 'key' } })
+  await publish(broker, { topic: 'jobs', key: 't', body: 'x' })
+  await consumer.take(1)
+  await interrupt(broker, pause)
+  await broker.stop()
+  const stoppedMs = Date.now()
+  expect((await send(await startBroker([], directory), pause)).json).toMatchObject({ isPaused: true })
+  expect(Date.now() - stoppedMs).toBeGreaterThanOrEqual(START_PERMIT_MS)
 })
 
 test('a redrive that was interrupted between two steps goes on, and counts each message once', async () => {

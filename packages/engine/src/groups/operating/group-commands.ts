@@ -105,6 +105,11 @@ export class GroupCommands {
     this.#consumerGroups.whenMembersAreKnown(name, () => then())
   }
 
+  /** Calls `then` when no member can start a message that this leader or an earlier one has recalled. @internal */
+  afterAllRecalls(name: string, then: () => void): void {
+    this.#consumerGroups.afterAllRecalls(name, then)
+  }
+
   /**
    * Makes the group of a queue unless it exists, for a user who may add jobs. It is in the log before what follows.
    * @param principal  undefined: the broker itself

@@ -14,7 +14,8 @@ import { LagCounter } from '../lag-counter.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
-import { changeOnce, storedChange } from '../stored-change.js'
+import { storedChange } from '../stored-change.js'
+import { changeGroupOnce } from './group-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
 import { checkManages, groupOf, groupViewOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
@@ -63,7 +64,7 @@ export function groupHandlers(
       if (change.filters !== undefined && broker.listing.filtersOf(name)?.some((had) => !filters.includes(had)))
         await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
-      await changeOnce<void>(broker, memory, ({ groups }, nowMs, reply) => {
+      await changeGroupOnce<void>(broker, name, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
         const isByTeam = isTeamOf(requester, broker.listing.filtersOf(name) ?? filters)

@@ -4,7 +4,7 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
 import type { Requester } from '../requester.js'
-import { changeOnce } from '../stored-change.js'
+import { changeGroupOnce } from './group-change.js'
 import { checkManages } from './group-lookup.js'
 
 /** The operations on the tenants of a group. */
@@ -24,7 +24,7 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
 
     setTenant: async ({ name, tenant, ...change }, { requester, memory }) => {
       checkManages(broker, name, requester)
-      await changeOnce(broker, memory, ({ groups }, nowMs, reply) =>
+      await changeGroupOnce(broker, name, memory, ({ groups }, nowMs, reply) =>
         groups.tenants.set(name, tenant, change, nowMs, reply),
       )
       // Another request may have removed the tenants meanwhile.
