@@ -69,3 +69,13 @@ test.for([true, false])('output leaves early only if it may leave at all: %s', (
   })
   expect(events).toEqual(isOpen ? ['flush', 'rest', 'other', 'after'] : ['rest', 'held', 'after'])
 })
+
+test('no output leaves early from a loop that was suspended during the step', () => {
+  const { events, loop, peer } = recorder()
+  loop.step(() => {
+    loop.markDirty(peer)
+    loop.suspend()
+    loop.flushEarly(() => true)
+  })
+  expect(events).toEqual(['held', 'after'])
+})

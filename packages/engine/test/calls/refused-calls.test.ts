@@ -1,5 +1,7 @@
-import { PacketType } from '@gomq/protocol'
-import { expect, test } from 'vitest'
+import { GomqError, PacketType } from '@gomq/protocol'
+import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { JobAdding } from '../../src/jobs/adding/job-adding.js'
 import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
 
 /** The first is refused until the second is stored. */
@@ -50,4 +52,39 @@ test('a client without the feature may repeat a refused call', () => {
   send(1, 0)
   send(1, 1)
   expect(bench.answerTo(send(1, 0), 1)?.type).toBe(PacketType.TRANSACTED)
+})
+
+test('each of several refusals in a row keeps its place', () => {
+  const { bench, connect } = pipeline()
+  const sendAll = (id: number) =>
+    [JOBS[0]!, { number: 2, after: [1] }, JOBS[1]!].map((job, number) =>
+      bench.sendAdd([job], id, { call: { caller: 9, number, floor: 0, heldMs: 0 } }),
+    )
+  sendAll(1)
+  bench.commitAll()
+  connect(2)
+  const answers = sendAll(2).map((requestId) => bench.answerTo(requestId, 2)?.type)
+  expect(answers).toEqual([PacketType.ERROR, PacketType.ERROR, PacketType.TRANSACTED])
+})
+
+test('a refusal that the client has confirmed is not logged', () => {
+  const [after, alone] = [true, false].map((isRefused) => {
+    const { bench, send } = pipeline()
+    if (isRefused) send(1, 0)
+    return bench.answerTo(send(1, 1, 1), 1)
+  })
+  expect(after).toEqual({ ...alone, type: PacketType.TRANSACTED, requestId: expect.any(Number) })
+})
+
+test.for([true, false])('only a follow-up job that found no room is stored behind a later call: %s', (isFollowUp) => {
+  const { bench, send } = pipeline()
+  const check = vi.spyOn(JobAdding.prototype, 'check').mockImplementationOnce(() => {
+    throw new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
+  })
+  onTestFinished(() => check.mockRestore())
+  const call = { caller: 9, number: 0, floor: 0, heldMs: 0 }
+  const add = () => bench.answerTo(bench.sendAdd([{ number: 0 }], 1, { isFollowUp, call }), 1)?.type
+  expect(add()).toBe(PacketType.ERROR)
+  send(1, 1)
+  expect(add()).toBe(isFollowUp ? PacketType.TRANSACTED : PacketType.ERROR)
 })

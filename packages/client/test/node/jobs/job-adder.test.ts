@@ -12,28 +12,30 @@ afterEach(() => void vi.useRealTimers())
 /** An adder whose transactions are answered after `answerMs`. */
 function adding(canPipeline: boolean, answerMs: number) {
   const [counts, tookMs]: [number[], number[]] = [[], []]
+  const timeoutsMs: number[] = []
   const stored = { type: PacketType.TRANSACTED, requestId: 1, epoch: 1 as never, durability: 'synced' } as const
   const adder = new JobAdder({
     ...{ crc32, random: new SeededRandom(1), keepsOrder: false, nowMs: Date.now },
     ask: () => expect.fail('nothing is asked'),
     canPipeline: () => canPipeline,
     after: (ms, listener) => clearTimeout.bind(null, setTimeout(listener, ms)),
-    commit: ({ jobs }) => {
+    commit: ({ jobs }, _running, timeoutMs) => {
+      timeoutsMs.push(timeoutMs)
       counts.push(jobs![0]!.ids.length)
       return new Promise((resolve) => setTimeout(resolve, answerMs, { ...stored, baseOffsets: [] }))
     },
   })
   const encoder = new PublishEncoder(60_000)
-  const add = (count: number, thenMs = 0, value = 'a') => {
+  const add = (count: number, thenMs = 0, value = 'a', options = {}) => {
     for (let i = 0; i < count; i++) {
       const [{ job }, startMs] = [jobRequest('g', {}), Date.now()]
       void adder
-        .add(encoder.encode('t', value, {}, 0, true, null, job), job)
+        .add(encoder.encode('t', value, options, 0, true, null, job), job)
         .then(() => tookMs.push(Date.now() - startMs))
     }
     return vi.advanceTimersByTimeAsync(thenMs)
   }
-  return { adder, add, counts, tookMs }
+  return { adder, add, counts, tookMs, timeoutsMs }
 }
 
 test('with an older broker, adds share a transaction while one is under way, within its limits', async () => {
@@ -64,4 +66,27 @@ test('a broker that hangs gets ever fewer transactions', async () => {
   const { add, counts } = adding(true, 60_000)
   for (let i = 0; i < 2_000; i++) await add(1, 1)
   expect(counts.length).toBeLessThan(140)
+})
+
+test('any answer ends the gap, and its timer', async () => {
+  const { adder, add, counts } = adding(true, 40)
+  await add(1, 39)
+  for (let i = 0; i < 20; i++) {
+    await add(1)
+    adder.sendAll()
+  }
+  await add(2)
+  expect(counts.at(-1)).toBe(1)
+  await add(0, 1)
+  expect(counts.at(-1)).toBe(2)
+  // Only those of the missing answers are left.
+  expect(vi.getTimerCount()).toBe(21)
+})
+
+test('the wait for an earlier add counts towards the timeout, and an add with another timeout does not wait', async () => {
+  const { add, timeoutsMs } = adding(false, 40)
+  await add(1, 10)
+  await add(1, 30)
+  await add(1, 0, 'a', { timeoutMs: 20 })
+  expect(timeoutsMs).toEqual([60_000, 59_970, 20])
 })
