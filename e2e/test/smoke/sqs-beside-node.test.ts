@@ -29,7 +29,15 @@ test.each<[string, object, unknown]>([
 ])('a worker with %s gets JSON in the form that it expects', async (name, options, value) => {
   await using mq = await connect(broker.url)
   await send(name, { ...AS_JSON, 'gomq-kind': text('refund') })
-  expect(await new Promise((got) => void mq.queue(name, options).work((job) => got(job.value)))).toEqual(value)
+  expect(
+    await new Promise(
+      (got) =>
+        void mq
+          .queue(name, options)
+          .work((job) => got(job.value))
+          .on('dead', () => got('dead')),
+    ),
+  ).toEqual(value)
 })
 
 test('a checkpoint keeps the input of parsed JSON, and broken or undeclared JSON is dead', async () => {
