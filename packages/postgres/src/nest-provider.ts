@@ -25,7 +25,8 @@ export function provideOutbox(options: OutboxProviderOptions): {
     provide: Outbox,
     inject: [options.pool, options.client],
     async useFactory(pool, mq) {
-      const outbox = new Outbox(options)
+      const { schema, hooks, notify, onceKeepMs, messageBytesMax } = options
+      const outbox = new Outbox({ schema, hooks, notify, onceKeepMs, messageBytesMax })
       if (options.migrate !== false) await outbox.migrate(pool)
       let relay: Relay | undefined
       return Object.assign(outbox, {

@@ -21,6 +21,7 @@ import {
   type QueueTarget,
   queueJobRequest,
   queueTarget,
+  warnOfOthers,
 } from '@gomq/client/internal'
 import { dedupeFrom, GomqError, NO_OFFSET, validateGroupName, validateTopicName } from '@gomq/protocol'
 import { isOfQueue, JOB_ID_PATTERN, laneOf } from '@gomq/protocol/internal'
@@ -120,6 +121,7 @@ export class Outbox {
 
   /** The same as {@link createOutbox}. */
   constructor(options: OutboxOptions = {}) {
+    warnOfOthers(options, ['schema', 'hooks', 'notify', 'onceKeepMs', 'messageBytesMax'])
     this.#tables = new Tables(options.schema ?? 'gomq')
     this.#hooks = options.hooks ?? []
     this.#notifies = options.notify ?? true
@@ -260,6 +262,7 @@ export class Outbox {
 
   /** Starts to move committed rows to the broker. Any number of processes may run a relay; one works at a time. */
   relay(pool: Database, mq: GomqClient, options: RelayOptions = {}): Relay {
+    warnOfOthers(options, ['pollMs', 'dedupeMs', 'keepSentMs', 'onRefused', 'onError'])
     return startRelay(this.#tables, pool, mq, options)
   }
 

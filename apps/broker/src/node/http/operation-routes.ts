@@ -43,6 +43,8 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       usesMemory: STORED_CHANGES.has(name),
       dropsJobs: DROPPING_JOBS.has(name),
       handle: (request, reply, memory) => {
+        if (!hasQuery && method !== 'GET' && (Object(request.query).dryRun ?? 'false') !== 'false')
+          throw new GomqError('INVALID_ARGUMENT', 'this route has no dryRun, and has changed nothing; leave it out')
         const given = {
           // Released brokers ignore the query of a route without parameters.
           ...(hasQuery && parseQuery(request, query)),

@@ -1,5 +1,5 @@
 import { GomqError, type TlsCredentials } from '@gomq/protocol'
-import { refuse } from '../options/option-rules.js'
+import { refuse, warnOnce } from '../options/option-rules.js'
 
 /** The port if the address names none. */
 export const DEFAULT_PORT = 9000
@@ -51,6 +51,12 @@ export function parseAddress(text: string): Address {
       `'${shown}' is not the address of a broker; expected gomq://host:port or gomqs://host:port`,
     )
   }
+  // The path is not shown, because it may be the rest of a password.
+  if (`${url.pathname}${url.search}`.length > 1)
+    warnOnce(
+      'path of an address',
+      "the path or query of a broker's address is ignored, so all clients of that broker share its queues; give each environment its own broker, or a prefix in the names of its queues",
+    )
   return {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: url.port === '' ? DEFAULT_PORT : Number(url.port),

@@ -24,6 +24,7 @@ import {
   listJobs,
 } from '../jobs/job-lists.js'
 import { type JobOptions, NAME_RULE } from '../jobs/job-options.js'
+import { checkExtraOptions } from '../options/extra-options.js'
 import { checkOptions, integer, listOf, optionRules, refuse } from '../options/option-rules.js'
 import type { SchemaInput, StandardSchema } from '../typed/standard-schema.js'
 import type { TypedJobArguments, ValueMustMatchTheSchema } from '../typed/typed-job-arguments.js'
@@ -111,6 +112,10 @@ export interface GroupPort extends JobPort {
  *     await mailer.retry(failed.map(({ offset }) => offset))
  */
 export class Group {
+  static {
+    checkExtraOptions('group', Group.prototype, { retry: () => 0, cancel: () => 0 })
+  }
+
   /** The name of the group. */
   readonly name: string
   readonly #ask: (inquiry: Inquiry) => Promise<InquiryAnswer>

@@ -18,6 +18,7 @@ import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
+import { checkExtraOptions, isDryRun } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
 import type { RulesOf } from '../options/option-rules.js'
 import {
@@ -147,6 +148,7 @@ interface Wait {
  */
 export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   static {
+    checkExtraOptions('job', Job.prototype, { retry: () => undefined, runNow: () => undefined })
     printAs(Job, 'Job', (job) => {
       const { group, ...names } = job.toJSON()
       return job.queue === undefined ? { ...names, group } : names
@@ -262,6 +264,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @typeParam Ignored  any other argument, which the method gets as a callback
    */
   async cancel<Ignored = never>(options?: JobEndOptions | Ignored): Promise<boolean> {
+    if (isDryRun('job.cancel', options)) return false
     return (await this.#ask({ action: 'cancel', ...scopeOf(options) })).isCancelled
   }
 
@@ -334,6 +337,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
    * @typeParam Ignored  any other argument, which the method gets as a callback
    */
   async remove<Ignored = never>(options?: JobEndOptions | Ignored): Promise<void> {
+    if (isDryRun('job.remove', options)) return
     await this.#do('remove', scopeOf(options))
   }
 
@@ -424,8 +428,8 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     get: async () => (await finding).get(),
     update: async (change: JobUpdateOptions) => (await finding).update(change),
     logs: async () => (await finding).logs(),
-    retry: async () => (await finding).retry(),
-    runNow: async () => (await finding).runNow(),
+    retry: async (...extra: []) => (await finding).retry(...extra),
+    runNow: async (...extra: []) => (await finding).runNow(...extra),
     remove: async (options?: unknown) => (await finding).remove(options),
     async *watch(options?: JobWaitOptions) {
       yield* (await finding).watch(options)
@@ -467,8 +471,10 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
 
 /** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
 function scopeOf(options: unknown): { withChildren?: true } {
-  if (!isRecord(options) || !Object.keys(options!).some((name) => /child/i.test(name))) return {}
-  return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
+  if (!isRecord(options)) return {}
+  return checkOptions(options as JobEndOptions, END_RULES).children && Object.hasOwn(options!, 'children')
+    ? { withChildren: true }
+    : {}
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {

@@ -17,6 +17,7 @@ export const FOREIGN_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['opts', 'put options such as delayMs into the message itself'],
   ['priority', 'a job of mq.queue has one; or publish to a topic of its own, and give priorities to the worker'],
   ['startAfter', 'publish with delayMs or deliverAt'],
+  ['prefix', "put it into the names of your queues, as in mq.queue('staging/emails')"],
   ['repeat', 'use schedule()'],
   ['removeChildren', 'children stay unless you call job.remove({ children: true })'],
   ['removeOnComplete', 'use mq.queue, which removes ended jobs; for a topic, set a retention policy'],

@@ -46,9 +46,8 @@ export function optionRules<Options>(
 }
 
 /**
- * Checks the options that a program gave. Ignores unknown names, but warns once if one is misspelt, or belongs to
- * another call or another queue. Also warns once about a value that only earlier releases accepted. Reads only the
- * known names from an instance of a class.
+ * Checks the options that a program gave. Ignores unknown names, and warns once of each. Also warns once about a
+ * value that only earlier releases accepted. Reads only the known names from an instance of a class.
  *
  * @param where  name of the surrounding option with a dot, such as `prefetch.`
  * @returns the options to use: a copy if a value was replaced, or an option of another call was left out
@@ -247,14 +246,20 @@ export function closest(name: string, names: readonly string[]): string | undefi
 const reported = new Set<string>()
 const REPORTED_MAX = 1000
 
+/** A program may use data as names, so these warnings must not use up the others' room. */
+const unknownNames = new Set<string>()
+const UNKNOWN_NAMES_MAX = 100
+
 function noteUnknown(where: string, name: string, rules: OptionRules): void {
   // Checks each name only once, because a program usually passes the same names with every message.
-  if (reported.has(name) || reported.size >= REPORTED_MAX) return
-  reported.add(name)
+  if (unknownNames.has(name) || unknownNames.size >= UNKNOWN_NAMES_MAX) return
+  unknownNames.add(name)
   const meant = closest(name, Object.keys(rules))
   const advice = meant === undefined ? FOREIGN_OPTIONS.get(name) : `did you mean ${where}${meant}?`
-  if (advice !== undefined)
-    warn(`there is no option ${where}${describe(name).slice(1, -1)}, and it is ignored; ${advice}`)
+  const option = `${where}${describe(name).slice(1, -1)}`
+  warn(
+    `there is no option ${option}, and it is ignored; ${advice ?? `remove it from ${callByRules.get(rules) ?? 'the call'}`}`,
+  )
 }
 
 /** Warns once for each call about an option that belongs to another call, or into an option of this one. */
@@ -265,6 +270,7 @@ function noteMisplaced(where: string, name: string, rules: OptionRules): void {
   const calls = callsByName.get(name)!
   if (outer !== undefined) warnOfIgnoredName(call, name, `write ${outer}: { ${name} }`)
   else if (calls.length > 0) warnOfIgnoredName(call, name, `it is an option of ${calls.toSorted().join(', ')}`)
+  else noteUnknown(where, name, rules)
 }
 
 /** Warns once about each of `names` among the options of a call that ignores it. Earlier releases did so silently. */

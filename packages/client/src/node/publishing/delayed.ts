@@ -1,6 +1,7 @@
 import { delayedTopicOf, type Offset, validateTopicName } from '@gomq/protocol'
 import type { Inquiry } from '../../session/inquiries.js'
 import { Group, type GroupListOptions } from '../groups/group.js'
+import { checkExtraOptions } from '../options/extra-options.js'
 
 /** A message that waits to be delivered. */
 export interface DelayedMessage {
@@ -17,6 +18,10 @@ export interface DelayedMessage {
  *     await mq.delayed('mails').cancel(offset)
  */
 export class Delayed {
+  static {
+    checkExtraOptions('delayed', Delayed.prototype, { deliverNow: () => 0, cancel: () => 0 })
+  }
+
   /** The topic that the messages were published to. */
   readonly topic: string
   /** The broker treats delayed messages like a group's messages that wait for a retry, so the same requests work. */

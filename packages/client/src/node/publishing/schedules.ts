@@ -16,6 +16,7 @@ import type { PublishRequest } from '../../session/publishing/publish-request.js
 import { contentOf } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'
 import { scheduleRefusal } from '../older-brokers.js'
+import { checkExtraOptions } from '../options/extra-options.js'
 import {
   checkOptions,
   optionRules,
@@ -137,6 +138,15 @@ export interface SchedulesPort {
 
 /** Lists and controls the broker's schedules. Available as `client.schedules`. */
 export class Schedules {
+  static {
+    checkExtraOptions('schedules', Schedules.prototype, {
+      pause: null,
+      resume: null,
+      run: null,
+      remove: async (self, name) => (await self.list()).find((each) => each.name === name),
+    })
+  }
+
   readonly #port: SchedulesPort
   /** What the broker's names of a queue's schedules begin with; empty for all schedules. */
   readonly #prefix: string

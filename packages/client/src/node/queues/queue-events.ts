@@ -1,3 +1,4 @@
+import { GomqError } from '@gomq/protocol'
 import { type EventValue, eventsTopicOf } from '@gomq/protocol/internal'
 import type { GroupPort } from '../groups/group.js'
 import { askAboutQueue } from '../jobs/job-details.js'
@@ -6,6 +7,9 @@ import { checkOptions, refuse } from '../options/option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeOptions } from '../options/options.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import type { QueueTarget } from './queue-options.js'
+
+/** A reader needs neither the right to create its queue nor room for it. */
+const CANNOT_CREATE = ['NOT_AUTHORIZED', 'DISK_FULL', 'LIMIT_EXCEEDED', 'UNSUPPORTED_FEATURE']
 
 /** What has happened to a job, in any worker. For its value, result or error, ask `queue.job(id)`. */
 export interface QueueEvent<Progress = unknown, Kind = string | null> {
@@ -52,7 +56,7 @@ export interface EventsPort extends Pick<GroupPort, 'ask'> {
 /** See `queue.events`. */
 export async function openEvents(
   port: EventsPort,
-  { group }: QueueTarget,
+  { group, settings }: QueueTarget,
   options: QueueEventsOptions,
 ): Promise<QueueEvents> {
   const topic = eventsTopicOf(group)
@@ -62,7 +66,10 @@ export async function openEvents(
     checkNames('events', options, ['name', 'from', 'untilEnd', 'signal']),
     SUBSCRIBE_RULES,
   )
-  // An older broker refuses this question, and a queue without the setting causes a warning.
+  await askAboutQueue(port, group, { action: 'create', settings: { events: true, ...settings } }).catch((error) => {
+    if (!CANNOT_CREATE.includes(GomqError.from(error).code)) throw error
+  })
+  // An older broker refuses this question, and a queue that is missing or lacks the setting causes a warning.
   await askAboutQueue(port, group, { action: 'counts', settings: { events: true } })
   const subscription = await port.subscribe!(topic, {
     ...rest,

@@ -9,6 +9,7 @@ import type { JobCounts, JobFilter, JobListOptions, JobPage, JobRemoveOptions } 
 import { changeJobs, pageOfJobs, whenEmpty } from '../jobs/job-lists.js'
 import { TRAIT_NAMES } from '../jobs/job-options.js'
 import * as internal from '../member-keys.js'
+import { checkExtraOptions } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
 import { listOf, refuse } from '../options/option-rules.js'
 import type { Schedule, ScheduledMessageOptions, ScheduleOptions, Schedules } from '../publishing/schedules.js'
@@ -76,6 +77,7 @@ const SCHEDULED_NAMES = [...TRAIT_NAMES, 'key', 'headers', 'ttlMs']
  */
 export class Queue<Value = unknown, Result = unknown, Input = Value> {
   static {
+    checkExtraOptions('queue', Queue.prototype, { addAll: null, pause: null, resume: null, delete: () => undefined })
     keepFormerNames(Queue, 'target')
   }
 

@@ -4,6 +4,7 @@ import type { AckGroup } from '../../session/subscribing/ack-group.js'
 import type { SubscriptionListener, SubscriptionState } from '../../session/subscribing/subscription-state.js'
 import type { HookedDeliveries } from '../hooks.js'
 import * as internal from '../member-keys.js'
+import { isDryRun } from '../options/extra-options.js'
 import { checkOptions, flag, optionRules } from '../options/option-rules.js'
 import { Message, type MessageOwner } from './message.js'
 import { MessageBatches } from './message-batches.js'
@@ -182,6 +183,7 @@ export class Subscription<T = unknown> implements AsyncIterable<Message<T>> {
    *   subscription had already ended
    */
   async unsubscribe(options: { readonly forget?: boolean } = {}): Promise<void> {
+    if (isDryRun('unsubscribe', options)) return
     const { forget } = checkOptions(options, UNSUBSCRIBE_RULES)
     return this.#owner.unsubscribe(this.#state, Boolean(forget))
   }

@@ -65,7 +65,9 @@ test('values that released clients accepted are accepted, and a probable mistake
     for (const [given, counts] of calls) expect(checkOptions(given, rules)).toEqual(counts)
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     'there is no option form, and it is ignored; did you mean from?',
+    'there is no option customer_id, and it is ignored; remove it from the call',
     'retain is "true"; expected true, false, 1 or 0; it counts as true',
+    'there is no option other, and it is ignored; remove it from the call',
     'waitMs is "5000"; expected milliseconds above 0, or Infinity; it counts as 5000',
     'sizes is false and is ignored; expected an object of options',
     'the last argument is 5 and is ignored; expected an object of options',
@@ -107,9 +109,9 @@ test('a name is close to another if one or two letters differ', () => {
   ]).toEqual(['retain', undefined, undefined, undefined, 'delayMs'])
 })
 
-test('an option of another queue is ignored with advice, and other unknown options in silence', () => {
+test('an option of another queue is ignored with advice', () => {
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
-  checkOptions({ retryLimit: 3, customer: 'a' }, rules)
+  checkOptions({ retryLimit: 3 }, rules)
   expect(warn.mock.calls.map(([message]) => message)).toEqual([
     'there is no option retryLimit, and it is ignored; give maxAttempts to the worker, or to one job of mq.queue',
   ])

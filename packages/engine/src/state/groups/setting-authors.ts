@@ -36,13 +36,18 @@ export function withoutAuthor(queue: KnownGroup | undefined, own: GroupSettingsP
 /** The settings in a request that its existing queues do not have; undefined: none. */
 export function unappliedIn(
   groups: Groups,
-  named: readonly ({ readonly group: string; readonly settings?: GroupSettingsPart | null | undefined } | null)[],
+  named: readonly ({
+    readonly group: string
+    readonly action?: string
+    readonly settings?: GroupSettingsPart | null | undefined
+  } | null)[],
 ): UnappliedSettings[] | undefined {
   const byGroup = new Map<string, string[]>()
   for (const each of named) {
     if (!each?.settings || byGroup.has(each.group) || !jobRulesOf(each.group).ownsMessages) continue
     const known = groups.get(each.group)
     if (known) byGroup.set(each.group, unappliedSettings(known.settings, each.settings))
+    else if (each.action === 'counts' && each.settings.events) byGroup.set(each.group, ['events'])
   }
   const unapplied = [...byGroup].flatMap(([group, names]) => (names.length > 0 ? { group, names } : []))
   return unapplied.length > 0 ? unapplied.slice(0, TRANSACTION_BATCHES_MAX) : undefined

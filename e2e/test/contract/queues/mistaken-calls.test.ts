@@ -1,0 +1,60 @@
+import { connect } from '@gomq/client'
+import { afterEach, expect, test, vi } from 'vitest'
+import { queueWorld } from '../../support/clients/queue-world.js'
+
+afterEach(() => void vi.restoreAllMocks())
+
+function warnings(): () => unknown[] {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  return () => warn.mock.calls.map(([message]) => message)
+}
+
+/** Calls a method as a JavaScript program may. */
+const call = (on: object, method: string, ...args: unknown[]) => Reflect.apply(Reflect.get(on, method), on, args)
+
+test('a call that is given dryRun destroys nothing, and says so', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const [queue, warned, dry] = [mq.queue('q'), warnings(), { dryRun: true }]
+  const job = await queue.add(1)
+  await queue.schedule('daily', { everyMs: 86_400_000 })
+  const { offset } = await mq.publish('later', 1, { delayMs: 3_600_000 })
+  const calls: Parameters<typeof call>[] = [
+    [job, 'cancel'],
+    [job, 'remove'],
+    [queue, 'delete'],
+    [queue.schedules, 'remove', 'daily'],
+    [mq.delayed('later'), 'cancel', offset],
+  ]
+  for (const each of calls) await call(...each, dry)
+  expect(warned()).toEqual(calls.map(() => expect.stringContaining('has changed nothing')))
+  await expect(call(queue, 'remove', { states: ['queued'], ...dry })).rejects.toThrow('no option "dryRun"')
+  const request = {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ id: job.id }),
+  }
+  const answer = await fetch(`${broker.httpUrl}/v1/jobs/remove?dryRun=true`, request)
+  expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining('dryRun')])
+  const left = [await queue.schedules.list(), await mq.delayed('later').list()]
+  expect([(await job.status()).state, ...left.map(({ length }) => length)]).toEqual(['queued', 1, 1])
+})
+
+test('each option that a call ignores gets one warning, and so does a path in the address', async () => {
+  const { broker } = await queueWorld()
+  const warned = warnings()
+  for (let round = 0; round < 2; round++) {
+    await using mq = await connect(`${broker.url}/staging`, { prefix: 'staging' } as object)
+    await call(mq.queue('q'), 'pause', { local: true })
+    await (await mq.queue('q').add(1)).remove({ force: true })
+  }
+  const names = ['the path', 'prefix', 'local', 'force']
+  expect(warned()).toEqual(names.map((name) => expect.stringContaining(name)))
+})
+
+test.for([{ events: true }, {}])('a reader of events creates its queue, with the settings %j', async (settings) => {
+  const { mq } = await queueWorld()
+  await using events = await mq.queue('q', settings).events()
+  await mq.queue('q').work(() => 'sent').ready
+  await mq.queue('q').add(1)
+  expect((await events[Symbol.asyncIterator]().next()).value).toMatchObject({ type: 'completed' })
+})
