@@ -9,6 +9,7 @@ import {
   parseAddresses,
   parseHttpAddress,
 } from '../program/options.js'
+import { warnOfApplicationAddress } from './application-address.js'
 import {
   type AddressKind,
   type GivenAddresses,
@@ -37,7 +38,9 @@ export function globalsOf(command: Command): GlobalOptions {
   type Given = Partial<GlobalOptions> &
     Pick<GlobalOptions, 'connect' | 'http' | 'qos' | 'retain'> & { context?: string }
   const { context: _, topic = [], ...given } = dropWeakerPassword(program, program.opts<Given>())
-  return { ...given, ...(namedBy && { namedBy }), topic, ...outputOptionsOf(program) }
+  const globals = { ...given, ...(namedBy && { namedBy }), topic, ...outputOptionsOf(program) }
+  warnOfApplicationAddress(program, globals)
+  return globals
 }
 
 /** `--json` and `--quiet`, for commands that need no broker and no context. */

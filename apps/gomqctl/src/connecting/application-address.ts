@@ -1,0 +1,28 @@
+import type { Command } from 'commander'
+import { Notes } from '../output/notes.js'
+import type { GlobalOptions } from '../program/options.js'
+import { isSameAddress, sharesHost } from './broker-address.js'
+
+const warned = new WeakSet<Command>()
+
+/** Applications usually take their broker from GOMQ_URL, which gomqctl does not use. Warns once if the two differ. */
+export function warnOfApplicationAddress(program: Command, { connect, http, namedBy }: GlobalOptions): void {
+  const named = addressesIn(process.env['GOMQ_URL'] ?? '')
+  if (named.length === 0 || warned.has(program)) return
+  warned.add(program)
+  const isUsed = (url: string) =>
+    namedBy === 'http' ? sharesHost(url, http) : connect.some((used) => isSameAddress(url, used))
+  if (named.some(isUsed)) return
+  new Notes(process.stderr, false).warn(
+    `GOMQ_URL names ${named}, but this command goes to ${namedBy === 'http' ? http : connect}; gomqctl takes its broker from --connect, GOMQ_CONNECT or a context`,
+  )
+}
+
+/** The addresses without users and paths. A password may contain commas, so only those after the last user count. */
+function addressesIn(text: string): string[] {
+  return text.split(/,(?=\s*gomqs?:\/\/)/).flatMap((part) => {
+    const [, scheme = 'gomq://', hosts] = /^(gomqs?:\/\/)?(?:.*@)?([^/?#]*)/s.exec(part.trim())!
+    const all = hosts!.split(',').flatMap((host) => host.trim() || [])
+    return all.map((host) => `${scheme}${host}${/:\d+$/.test(host) ? '' : ':9000'}`)
+  })
+}
