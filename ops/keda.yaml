@@ -20,9 +20,9 @@ spec:
   pollingInterval: 10
   advanced:
     scalingModifiers:
-      # The lag would be 0 while jobs run or wait for a retry, and their workers would be stopped.
-      # Delayed and blocked jobs need no worker until they are queued.
-      formula: queued + inWork + retrying
+      # Running jobs count, or their workers would be stopped. Of the others only those count that can start:
+      # more workers do not help a job that waits for its time, a pause, a limit or its key.
+      formula: queued + inWork
       # Jobs for each worker.
       target: "10"
       metricType: AverageValue
@@ -31,7 +31,7 @@ spec:
       type: metrics-api
       authenticationRef: { name: gomq }
       metadata:
-        url: http://mq-gomq-clients.default.svc:8000/v1/jobs/counts?queue=emails
+        url: http://mq-gomq-clients.default.svc:8000/v1/jobs/counts?queue=emails&startable=true
         valueLocation: queued
         authMode: basic
     - name: inWork
@@ -40,11 +40,4 @@ spec:
       metadata:
         url: http://mq-gomq-clients.default.svc:8000/v1/jobs/counts?queue=emails
         valueLocation: inWork
-        authMode: basic
-    - name: retrying
-      type: metrics-api
-      authenticationRef: { name: gomq }
-      metadata:
-        url: http://mq-gomq-clients.default.svc:8000/v1/jobs/counts?queue=emails
-        valueLocation: retrying
         authMode: basic

@@ -47,12 +47,24 @@ test('the KEDA example counts the jobs that need a worker, as a user with the ro
   await emails.add('runs', { delayMs: 100 })
   // No worker has ever connected.
   await expect.poll(metric).toBe(2)
+  await emails.pause()
+  await expect.poll(metric).toBe(0)
+  await emails.resume()
 
   let finish = () => {}
   const running = new Promise<void>((resolve) => (finish = resolve))
-  emails.work(({ value }) => (value === 'runs' ? running : Promise.reject(new Error('no such user'))))
+  const worker = emails.work(({ value }) => (value === 'runs' ? running : Promise.reject(new Error('no such user'))))
   await expect.poll(() => emails.counts()).toMatchObject({ queued: 0, inWork: 1, retrying: 1 })
-  expect(await metric()).toBe(2)
+  await expect.poll(metric).toBe(1)
   finish()
+  await worker.close()
+  await expect.poll(metric).toBe(0)
+
+  // A retry that becomes due brings a worker back.
+  const failing = emails.work(async (job) => void (await Promise.all([job.nack({ delayMs: 2_000 }), emails.pause()])))
+  await emails.add('fails again')
+  await expect.poll(() => emails.isPaused()).toBe(true)
+  await failing.close()
+  await emails.resume()
   await expect.poll(metric).toBe(1)
 })

@@ -160,6 +160,8 @@ const FILTER_FIELDS = {
 export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind'>, JobParent {
   /** First waits until none of these jobs is open, at most for so many milliseconds. */
   readonly waitMs?: number | undefined
+  /** For an autoscaler: `queued` counts only the due jobs that another worker could start. */
+  readonly startable?: boolean | undefined
 }
 
 export const countJobs: Operation<JobCounting, JobCounts> = {
@@ -172,6 +174,9 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
     ...FILTER_FIELDS,
     parent,
     waitMs: digits(0, JOB_WAIT_MS_MAX, 'Milliseconds to wait for all these jobs to finish before counting them.'),
+    startable: flag(
+      'For an autoscaler, with only a `queue`: `queued` counts the due jobs that wait for a worker, and none that a pause, limit, rate or key holds.',
+    ),
   },
   answer: { description: 'The counts. A queue that does not exist has no jobs.', shape: COUNTS },
   problems: [403, 404],

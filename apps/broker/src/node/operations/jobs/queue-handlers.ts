@@ -34,7 +34,7 @@ import { LongWork } from '../long-work.js'
 import { contentOf, MSGPACK_HEADERS } from '../messages/publish-request.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
-import { measureWaits, waitsJson, withWaits } from '../waits/wait-json.js'
+import { measureWaits, startableJobs, waitsJson, withWaits } from '../waits/wait-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
 import { wholeJobJson, withShortValues } from './job-json.js'
 
@@ -108,13 +108,16 @@ export function queueHandlers(
         return items
       }),
 
-    countJobs: async ({ waitMs = 0, ...query }, { requester, whenGone, willWait }) => {
+    countJobs: async ({ waitMs = 0, startable, ...query }, { requester, whenGone, willWait }) => {
+      if (startable && String(Object.keys(query).filter((name) => Object(query)[name] !== undefined)) !== 'queue')
+        refuse('startable counts a whole queue; give queue, and no filter')
       if (waitMs > 0) willWait?.('watch')
       const endMs = broker.nowMs() + waitMs
       for (let gone: Promise<never>[] | undefined; ; requester.askAgain()) {
         const counts = await countsOf(broker, requester, ownerOf(query), query)
         const leftMs = endMs - broker.nowMs()
-        if (leftMs <= 0 || openCountOf(counts) === 0) return counts
+        if (leftMs <= 0 || openCountOf(counts) === 0)
+          return startable ? { ...counts, queued: startableJobs(broker, QUEUES_PREFIX + query.queue) } : counts
         gone ??= whenGone ? [whenGone()] : []
         await Promise.race([sleep(Math.min(leftMs, COUNT_AGAIN_MS)), ...gone])
       }

@@ -68,3 +68,11 @@ function waitJson<Wait extends JobWaitFacts>(
     ...(!seesJobs && { tenant: undefined, kind: undefined }),
   }
 }
+
+/** Number of a queue's due jobs that wait only for a worker. */
+export function startableJobs(broker: Broker, group: string): number {
+  const waits = measureWaits(broker, group)!.waits.filter(({ reason }) =>
+    ['noWorker', 'lostWorker', 'busy'].includes(reason),
+  )
+  return waits.reduce((sum, { count }) => sum + count, 0)
+}
