@@ -1,10 +1,12 @@
-import { execFileSync } from 'node:child_process'
-import { rmSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
 import { expect, test, vi } from 'vitest'
 import { CertificateAuthority } from '../support/clients/certificates.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
 import { addUser } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
@@ -79,4 +81,45 @@ test('a SIGHUP during the start does not end the broker, and the users file is r
   await pipe.close()
   await starting
   await expect.poll(() => broker.stderr).toContain('users and roles are as --users-file says')
+})
+
+function declareAdministrators(directory: string, ...names: string[]): string[] {
+  const users = names.map((name) => ({ name, administer: ['#'], passwordFile: 'password' }))
+  writeFileSync(join(directory, 'password'), 'correct horse')
+  writeFileSync(join(directory, 'users.json'), JSON.stringify({ users }))
+  return ['--users-file', join(directory, 'users.json')]
+}
+
+test('a user who was deleted from the file raises an alert, until its command has removed that user', async () => {
+  using files = new CertificateAuthority()
+  const start = (...names: string[]) =>
+    BrokerProcess.start({
+      dataDirectory: join(files.directory, 'data'),
+      args: declareAdministrators(files.directory, ...names),
+    })
+  const env = { GOMQ_USERNAME: 'ann', GOMQ_PASSWORD: 'correct horse' }
+  await using first = await start('ann', 'leaver')
+  expect(await gomqctl(first, ['users', 'add', 'by-command', '--generate'], { env })).toMatchObject({ code: 0 })
+  await first.stop()
+  await using broker = await start('ann')
+  const headers = { authorization: `Basic ${btoa('ann:correct horse')}` }
+  const read = async (path: string) => (await fetch(broker.httpUrl + path, { headers })).text()
+  expect(await read('/v1/troubles')).toContain('run: gomqctl users remove leaver')
+  expect(await read('/metrics')).toContain('\ngomq_users_left 1\n')
+  await gomqctl(broker, ['users', 'remove', 'leaver'], { env })
+  await expect.poll(() => read('/metrics')).toContain('\ngomq_users_left 0\n')
+})
+
+test.for<[string, string[], number, string]>([
+  ['ann', [], 0, 'the configuration is valid'],
+  ['a/b', [], 78, 'cannot be the name of a user'],
+  ['ann', ['--tls-cert', 'missing.pem', '--tls-key', 'missing.key'], 78, 'missing.'],
+])('--check with the user %s and %j exits with %i, and starts nothing', ([name, more, code, text]) => {
+  using files = new CertificateAuthority()
+  const [program, data] = [new URL('../../../apps/broker/bin/gomq.js', import.meta.url), join(files.directory, 'data')]
+  const args = ['--check', '--data-dir', data, ...declareAdministrators(files.directory, name), ...more]
+  const { status, stdout, stderr } = spawnSync(process.execPath, [fileURLToPath(program), ...args], {
+    encoding: 'utf8',
+  })
+  expect([status, stdout + stderr, existsSync(data)]).toEqual([code, expect.stringContaining(text), false])
 })

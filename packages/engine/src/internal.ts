@@ -47,3 +47,4 @@ export { jobsInSnapshot, type SnapshotJob } from './state/retention/snapshot-job
 export { redactedEntry } from './state/retention/snapshot-redaction.js'
 export { countSkipped } from './state/skipped-offsets.js'
 export { PACKET_RIGHTS } from './users/packet-rights.js'
+export { checkRole, checkUser } from './users/user-rules.js'

@@ -71,7 +71,11 @@ export function replicationAddress({ replication, advertiseReplication }: Config
   return formatEndpoint(advertiseReplication ?? replication)
 }
 
-async function etcdCertificatesOf({ etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration, log: BrokerLog) {
+/** Reads the certificates for etcd, if any are configured. @throws GomqError CONFIG_INVALID */
+export async function etcdCertificatesOf(
+  { etcdCa: ca, etcdCert: cert, etcdKey: key }: Configuration,
+  log: BrokerLog,
+): Promise<CertificateFiles | undefined> {
   if (ca === undefined && cert === undefined && key === undefined) return undefined
   const read = () => readCredentials({ ca, cert, key }, 'etcd')
   return new CertificateFiles('etcd', await read(), read, log)

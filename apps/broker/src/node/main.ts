@@ -1,6 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { BrokerProcess } from './broker-process.js'
+import type { Configuration } from './configuration/configuration.js'
 import type { LoadedConfiguration } from './configuration/load-configuration.js'
 import { configureProcess } from './configuration/process-configuration.js'
 import { DiagnosticOutput } from './logging/diagnostic-output.js'
@@ -22,9 +23,12 @@ const IS_WINDOWS = process.platform === 'win32'
 for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
 
 const loaded = configureProcess()
-if (loaded !== undefined) await run(loaded)
+if (loaded !== undefined) await run(loaded, loaded.isCheck)
 
-async function run({ configuration, emptyFile, unknownVariables }: LoadedConfiguration): Promise<void> {
+async function run(
+  { configuration, emptyFile, unknownVariables }: LoadedConfiguration,
+  isCheck: boolean,
+): Promise<void> {
   const stderr = createStderrLogger(configuration)
   const { log, output } = stderr
   exitOnBugs(stderr)
@@ -36,6 +40,7 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
       'environment variables begin with GOMQ_ and are not options; they are ignored',
     )
   }
+  if (isCheck) return check(configuration, stderr)
   const readyFile = new ReadyFile(configuration.readyFile, log)
   process.on('exit', () => readyFile.remove())
   const startedMs = performance.now()
@@ -61,6 +66,17 @@ async function run({ configuration, emptyFile, unknownVariables }: LoadedConfigu
   if (stderr.isCalm) output.write(firstScreen(GOMQ_VERSION, configuration.dataDir, started))
   readyFile.write(started.readyLine)
   new DiagnosticOutput(1).write(`${started.readyLine}\n`)
+}
+
+async function check(configuration: Configuration, { log, output }: StderrLogger): Promise<void> {
+  try {
+    await (await import('./configuration/check-files.js')).checkFiles(configuration, log)
+    process.stdout.write('gomq: the configuration is valid\n')
+  } catch (error) {
+    output.write(`gomq: ${errorMessage(error)}\n`)
+    process.exitCode = exitCodeFor(error)
+  }
+  output.flushSync()
 }
 
 /** Ends the process after a bug. Its memory can no longer be trusted, but the next start reads the log on disk. */

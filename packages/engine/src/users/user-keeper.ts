@@ -28,6 +28,7 @@ export type UserChange =
       readonly oldUntilMs?: number
     }
   | { readonly kind: 'removeUser'; readonly name: string }
+  | Extract<UserRecord, { readonly kind: 'usersFile' }>
   /** Replaces a role with the same name. */
   | { readonly kind: 'putRole'; readonly role: Role }
   | { readonly kind: 'removeRole'; readonly name: string }
@@ -140,6 +141,8 @@ function userRecordsOf(change: UserChange, users: Users): UserRecord[] {
 
 function recordOf(change: UserChange, users: Users): UserRecord {
   switch (change.kind) {
+    case 'usersFile':
+      return change
     case 'addUser': {
       const { user } = change
       if (users.get(user.name) !== undefined)

@@ -91,6 +91,7 @@ const LOG: readonly Uint8Array[] = [
     ids: ['d'.repeat(24)],
     wait: { after: [7, 8], dueMs: 1, borrowed: [8] },
   }),
+  control({ kind: 'usersFile', names: ['bob'], isInFile: false }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

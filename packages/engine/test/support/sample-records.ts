@@ -78,6 +78,7 @@ export const RECORDS: ControlRecord[] = [
   },
   { kind: 'removeUser', name: 'ann' },
   { kind: 'role', role: { name: 'readers', publish: [], subscribe: ['#'], administer: ['orders/#'] } },
+  { kind: 'usersFile', names: ['ann'], isInFile: false },
   { kind: 'removeRole', name: 'readers' },
   { kind: 'token', token: { user: 'ann', name: 'ci', secret: 'aGFzaA', expiresAtMs: 1_700_000_000_000 } },
   {

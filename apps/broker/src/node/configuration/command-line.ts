@@ -5,7 +5,12 @@ import { flagOf, OPTION_KEYS, OPTIONS } from './option-table.js'
 
 /** Result of reading the command line: run the broker, or print a text and exit. */
 export type CommandLine =
-  | { readonly kind: 'run'; readonly configFile: string | undefined; readonly values: ReadonlyMap<string, string> }
+  | {
+      readonly kind: 'run'
+      readonly configFile: string | undefined
+      readonly values: ReadonlyMap<string, string>
+      readonly isCheck?: true
+    }
   | { readonly kind: 'print'; readonly text: string }
 
 /** Options of gomqctl that users may give to the broker by mistake, and the broker's option to suggest instead. */
@@ -26,6 +31,7 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
   const command = new Command('gomq')
     .version(`gomq ${version}`, '-v, --version')
     .option('--config <file>')
+    .option('--check')
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeOut: (text) => (printed += text), writeErr: () => undefined })
@@ -50,5 +56,10 @@ export function parseCommandLine(args: readonly string[], version: string): Comm
     const value = given[key]
     if (value !== undefined) values.set(flagOf(key), String(value))
   }
-  return { kind: 'run', configFile: given['config'] as string | undefined, values }
+  return {
+    kind: 'run',
+    configFile: given['config'] as string | undefined,
+    values,
+    ...(given['check'] === true && { isCheck: true }),
+  }
 }

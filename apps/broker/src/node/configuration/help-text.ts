@@ -26,6 +26,7 @@ one line on stdout when it is ready, and logs to stderr.
 
   --config <file>  TOML file with the options below as keys, without the dashes.
                    [GOMQ_CONFIG]
+  --check          Check the options, certificates and users file, and exit.
   -v, --version    Print the version.
   -h, --help       Print this help.
 

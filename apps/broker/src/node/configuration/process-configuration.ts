@@ -11,18 +11,19 @@ import { type LoadedConfiguration, loadConfiguration } from './load-configuratio
 import { environmentName, flagOf, SECRETS } from './option-table.js'
 
 /** Loads this process's options. Returns undefined after printing help, the version or a configuration error. */
-export function configureProcess(): LoadedConfiguration | undefined {
+export function configureProcess(): (LoadedConfiguration & { readonly isCheck: boolean }) | undefined {
   try {
     const commandLine = parseCommandLine(process.argv.slice(2), GOMQ_VERSION)
     if (commandLine.kind === 'run') {
       unmarkVariables(process.env)
       const environment = { ...process.env }
       hideSecrets()
-      return loadConfiguration(commandLine, {
+      const loaded = loadConfiguration(commandLine, {
         memoryBytes: memoryLimit(),
         environment,
         readFile: (path) => decodeFileText(readFileSync(path)),
       })
+      return { ...loaded, isCheck: commandLine.isCheck === true }
     }
     process.stdout.write(commandLine.text)
     return undefined

@@ -4,11 +4,14 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
 import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'
+import { leftUsersText } from './left-users.js'
 import { isPassword } from './secrets.js'
 import { type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
 
 /** Interval between checks whether this broker of a cluster has begun to lead, and must apply the file. */
 const LOOK_INTERVAL_MS = 250
+
+const NAMES_PER_RECORD = 1_000
 
 /** Options and dependencies of declared users. */
 export interface DeclaredUsersOptions {
@@ -20,7 +23,8 @@ export interface DeclaredUsersOptions {
 
 /**
  * Users and roles that a file declares. A broker creates or changes them as the file says when it begins to lead, and
- * when it reads the file again as the leader. Users and roles that are not in the file stay.
+ * when it reads the file again as the leader. Users and roles that are not in the file stay. The log notes
+ * which users the file has, so that one who is deleted from it can be told from one who was added by a command.
  */
 export class DeclaredUsers {
   readonly #options: DeclaredUsersOptions
@@ -96,8 +100,16 @@ export class DeclaredUsers {
           })
         count++
       }
+      await this.#noteNames(declaration)
       this.#saidIn = epoch
-      if (count > 0) log.info({ changes: count }, 'users and roles are as --users-file says')
+      const left = broker.users!.declared(false)
+      const otherUsers = broker.users!.count - declaration.users.length
+      const outcome =
+        otherUsers === 0
+          ? 'users and roles are as --users-file says'
+          : '--users-file is applied, and other users exist too'
+      if (count > 0) log.info({ changes: count, otherUsers }, outcome)
+      if (left.length > 0) log.warn({}, leftUsersText(left))
     } catch (error) {
       // No retry in this epoch: it would fail in the same way, and hashing passwords is slow.
       if (!(error instanceof GomqError && error.retriable)) this.#saidIn = epoch
@@ -107,6 +119,17 @@ export class DeclaredUsers {
       // The file was read again meanwhile. The timer applies the new content.
       if (this.#declaration !== declaration) this.#saidIn = undefined
     }
+  }
+
+  async #noteNames({ users }: UsersFile): Promise<void> {
+    const { broker } = this.#options
+    const noted = new Set(broker.users!.declared(true))
+    const added = users.map(({ name }) => name).filter((name) => !noted.delete(name))
+    for (const [isInFile, all] of [[true, added] as const, [false, [...noted]] as const])
+      for (let at = 0; at < all.length; at += NAMES_PER_RECORD) {
+        const change = { kind: 'usersFile', names: all.slice(at, at + NAMES_PER_RECORD), isInFile } as const
+        await broker.command(({ users }, nowMs) => users.change(change, nowMs))
+      }
   }
 
   /**

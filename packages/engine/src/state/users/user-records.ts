@@ -12,6 +12,8 @@ export type UserRecord =
   | { readonly kind: 'role'; readonly role: Role }
   | { readonly kind: 'removeRole'; readonly name: string }
   | { readonly kind: 'token'; readonly token: Token }
+  /** These users are in the users file, or were deleted from it. Older versions skip it. */
+  | { readonly kind: 'usersFile'; readonly names: readonly string[]; readonly isInFile: boolean }
 
 /** The feature level that these records need. */
 export const USERS_FEATURE_LEVEL = 2
@@ -56,6 +58,11 @@ export const USER_RECORDS: RecordFormats<UserRecord> = {
     level: USERS_FEATURE_LEVEL,
     toBody: ({ name }) => [name],
     fromBody: ([name]) => ({ kind: 'removeRole', name }),
+  },
+  usersFile: {
+    type: 133,
+    toBody: ({ names, isInFile }) => [names, isInFile],
+    fromBody: ([names, isInFile]) => ({ kind: 'usersFile', names, isInFile }),
   },
   token: {
     type: 24,

@@ -48,7 +48,14 @@ export class Users implements Feature {
       entries: () => rowsOf(this.#tokens, tokenWithListOfSecret),
       restore: (rows) => this.#restoreToken(rows),
     },
+    {
+      kind: 133,
+      isSkippable: true,
+      entries: () => Array.from(this.#isInFile, ([name, isInFile]) => [name, Number(isInFile)]),
+      restore: (rows) => this.#isInFile.set(rows.text(), rows.number() === 1),
+    },
   ]
+  readonly #isInFile = new Map<string, boolean>()
   readonly #users = new Map<string, Entry<User>>()
   readonly #roles = new Map<string, Entry<Role>>()
   /** By user and name of the token. */
@@ -93,6 +100,11 @@ export class Users implements Feature {
   /** Whether clients without a user name are accepted: see {@link ANONYMOUS}. */
   get admitsAnonymous(): boolean {
     return this.get(ANONYMOUS.name)?.secret === ANONYMOUS.secret
+  }
+
+  /** The users that a users file has declared, and that it still has (true) or no longer has (false). */
+  declared(isInFile: boolean): string[] {
+    return [...this.#isInFile.keys()].filter((name) => this.#isInFile.get(name) === isInFile)
   }
 
   role(name: string): Role | undefined {
@@ -164,10 +176,13 @@ export class Users implements Feature {
     if (record.kind === 'user') this.#putUser(record.user, offset)
     else if (record.kind === 'role') this.#putRole(record.role, offset)
     else if (record.kind === 'token') this.#putToken(record.token, offset)
-    else if (record.kind === 'removeRole') {
+    else if (record.kind === 'usersFile') {
+      for (const name of record.names) if (this.#users.has(name)) this.#isInFile.set(name, record.isInFile)
+    } else if (record.kind === 'removeRole') {
       if (this.#remove(this.#roles, record.name, offset)) this.#rolesVersion++
     } else if (record.kind === 'removeUser') {
       if (this.#remove(this.#users, record.name, offset)) this.#secretChangedAt.delete(record.name)
+      this.#isInFile.delete(record.name)
       this.#removeTokens(record.name, offset)
     }
   }

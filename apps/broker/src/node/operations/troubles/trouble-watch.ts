@@ -131,6 +131,7 @@ export class TroubleWatch {
       cluster,
       archiveError: archive?.progress.error,
       certificateEndMs: this.#certificates?.endMs,
+      leftUsers: this.#broker.users?.declared(false) ?? [],
       publishes: { all: recent('all', seconds?.count), slow: recent('slow', seconds?.countAbove(SLOW_SEC)) },
       expired: this.#expired.of('', stats['expiredSubscriptions'] ?? 0, nowMs),
     }

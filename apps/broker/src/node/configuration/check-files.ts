@@ -1,0 +1,34 @@
+import { checkRole, checkUser } from '@gomq/engine/internal'
+import { GomqError } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
+import type { BrokerLog } from '../../broker-log.js'
+import { archiveAt } from '../archive.js'
+import { etcdCertificatesOf } from '../cluster-ports.js'
+import { certificatesOf } from '../tls/server-certificates.js'
+import { passwordIn } from '../users/password-file.js'
+import { readUsersFile } from '../users/users-file.js'
+import type { Configuration } from './configuration.js'
+
+/**
+ * Reads the files that the configuration names, as a start does. It opens no port and leaves the data directory alone,
+ * so it can run beside the broker.
+ * @throws GomqError CONFIG_INVALID
+ */
+export async function checkFiles(configuration: Configuration, log: BrokerLog): Promise<void> {
+  const { adminPasswordFile, usersFile, archive } = configuration
+  await certificatesOf(configuration, log)
+  await etcdCertificatesOf(configuration, log)
+  if (archive !== undefined) await archiveAt(archive, configuration)
+  if (adminPasswordFile !== undefined) await passwordIn(adminPasswordFile)
+  if (usersFile === undefined) return
+  const { roles, users } = await readUsersFile(usersFile)
+  try {
+    for (const role of roles) checkRole(role)
+    for (const user of users) checkUser({ ...user, secret: null })
+  } catch (cause) {
+    throw new GomqError('CONFIG_INVALID', `--users-file ${usersFile}: ${errorMessage(cause)}`, { cause })
+  }
+  const withoutLogin = users.filter(({ password }) => password === undefined).map(({ name }) => name)
+  if (withoutLogin.length > 0)
+    log.warn({ users: withoutLogin }, 'these users have no passwordFile or login, so a start fails unless they exist')
+}
