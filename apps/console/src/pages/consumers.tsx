@@ -1,5 +1,5 @@
 import type { GroupInfo } from '@gomq/api/internal'
-import { isOfQueue, workerText } from '@gomq/protocol/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Table } from '../parts.js'
@@ -21,8 +21,15 @@ export function Consumers({ group }: { readonly group: GroupInfo }): JSX.Element
         entries={memberList}
         keyOf={({ remote, clientId, pid }) => `${remote} ${clientId} ${pid}`}
         columns={[
-          { head: isOfQueue(name) ? 'Worker' : 'Client', cell: (member) => workerText(member.clientId, member) },
+          { head: isOfQueue(name) ? 'Worker' : 'Client', cell: ({ clientId }) => clientId },
+          { head: 'Host', cell: ({ host = '–', pid }) => (pid === undefined ? host : `${host}, pid ${pid}`) },
           { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
+          {
+            head: 'Slots in use',
+            isNumber: true,
+            cell: ({ slots, slotsInUse = 0 }) =>
+              slots === undefined ? '–' : `${countText(slotsInUse)} of ${countText(slots)}`,
+          },
           { head: 'Running or prefetched', isNumber: true, cell: ({ inWork }) => countText(inWork) },
           {
             head: 'Last activity',

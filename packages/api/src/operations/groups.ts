@@ -69,6 +69,10 @@ export interface ConsumerInfo extends WorkerProcess {
   readonly inWork: number
   /** When it last got or finished a message, in ms since 1970. Missing: not yet. */
   readonly activeAt?: number
+  /** How many messages it can run at a time. Missing: it is no worker, or its client is older than 0.8.0. */
+  readonly slots?: number
+  /** With `slots`: how many of its messages it has started. */
+  readonly slotsInUse?: number
 }
 
 const GROUP = object<GroupInfo>({
@@ -113,6 +117,8 @@ const GROUP = object<GroupInfo>({
         remote: string('Remote address.'),
         ...PROCESS_SHAPES,
         inWork: count('Its running messages.'),
+        slots: optional(count('How many messages it can run at a time. Only workers of the client since 0.8.0 tell.')),
+        slotsInUse: optional(count('With `slots`: how many of its messages it has started.')),
         activeAt: optional(count('When it last got or finished a message, ms since 1970.')),
       }),
       'Present if the request names a group: its consumers, 1000 at most; without permission to administer its topics, only your own.',

@@ -464,7 +464,8 @@ export class GomqClient {
     this.#driver.assertOpen()
     const hooks = this.#hookedDeliveries(filters, { group: options?.group, isWorker: true })
     const consumer = (options as { batch?: unknown })?.batch == null ? 'worker' : 'batchWorker'
-    const join = (how: GroupOptions) => this.#consumers.join<T>(filters, how, undefined, consumer, kinds)
+    const join = (how: GroupOptions, slots?: () => number) =>
+      this.#consumers.join<T>(filters, how, undefined, consumer, kinds, slots)
     return new Worker(join, options, handler as WorkHandler<T> | HandlerFile, hooks)
   }
 

@@ -77,11 +77,13 @@ export class Consumers {
     hooks?: HookedDeliveries,
     consumer: 'loop' | 'worker' | 'batchWorker' = 'loop',
     kinds?: () => string[] | undefined,
+    slots?: () => number,
   ): Promise<GroupSubscription<T>> {
     const request = {
       ...groupRequest(filters, options),
       consumer,
       process: thisProcess(),
+      slots,
       get kinds() {
         return kinds?.()
       },

@@ -306,7 +306,7 @@ export class ConsumerGroups {
 
   /** Handles CREDIT. @returns whether the packet was for a membership */
   credit(connection: Connection, packet: CreditPacket): boolean {
-    const { subscriptionId, messages, bytes, resetId, recalls, kinds, clockMs } = packet
+    const { subscriptionId, messages, bytes, resetId, recalls, kinds, clockMs, slots } = packet
     const membership = this.membershipOf(connection, subscriptionId)
     if (membership === undefined) return false
     const { member, work } = membership
@@ -316,6 +316,7 @@ export class ConsumerGroups {
     }
     member.recalls.answered += recalls ?? 0
     if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
+    if (slots != null) member.slots = slots
     if (clockMs != null) member.clock = new ClockEcho(this.#context, clockMs)
     member.addCredit(messages, bytes)
     work.handleWritable(member)

@@ -55,6 +55,8 @@ export interface CreditPacket {
   readonly kinds?: string[] | null | undefined
   /** With the feature `pipelining`: the time on a member's monotonic clock, in ms. HANDOUT repeats it. */
   readonly clockMs?: number | null | undefined
+  /** Replaces `slots` of the member's JOIN. */
+  readonly slots?: number | null | undefined
 }
 
 /**
@@ -128,6 +130,7 @@ export const CREDIT: PacketTable<CreditPacket> = {
     recalls: addedLater(u32),
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
     clockMs: addedLater(integer(0, Number.MAX_SAFE_INTEGER)),
+    slots: addedLater(u32),
   },
 }
 

@@ -139,6 +139,8 @@ export interface JoinPacket {
   readonly answersRecalls?: boolean | null | undefined
   /** For a queue: the member gets only jobs of these kinds. Brokers before 0.7.0 ignore it. */
   readonly kinds?: string[] | null | undefined
+  /** How many messages a worker can run at a time. It is shown to people. */
+  readonly slots?: number | null | undefined
 }
 
 /**
@@ -456,6 +458,7 @@ export const JOIN: PacketTable<JoinPacket> = {
     process: addedLater(message(PROCESS_NAME_LENGTH_MAX)),
     answersRecalls: addedLater(bool),
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
+    slots: addedLater(u32),
   },
 }
 

@@ -159,7 +159,7 @@ export class Worker<T = unknown> {
 
   /** @ignore */
   constructor(
-    subscribe: (options: GroupOptions) => Promise<GroupSubscription<T>>,
+    subscribe: (options: GroupOptions, slots?: () => number) => Promise<GroupSubscription<T>>,
     given: WorkerOptions & { readonly batch?: BatchOptions },
     handler: WorkHandler<T> | HandlerFile | CheckedFile,
     hooks?: HookedDeliveries,
@@ -186,7 +186,8 @@ export class Worker<T = unknown> {
     this.#hooks = hooks
     this.#left = new Promise((resolve) => (this.#leave = resolve))
     this.#isClosing = signal?.aborted === true
-    this.#subscribing = this.#isClosing ? Promise.resolve(undefined) : this.#join(() => subscribe(options))
+    const slots = () => this.#loops.wanted * (batch?.size ?? 1)
+    this.#subscribing = this.#isClosing ? Promise.resolve(undefined) : this.#join(() => subscribe(options, slots))
     this.#loops = new WorkerLoops(concurrency ?? 1)
     this.done = this.#run()
     if (signal) this.#forgetSignal = onAbort(signal, () => this.#cancel(signal.reason))

@@ -57,6 +57,8 @@ export interface MembershipRequest {
   readonly consumer?: 'loop' | 'worker' | 'batchWorker'
   /** See `JoinPacket.kinds`. May be a getter, because a program can add kinds while its worker runs. */
   readonly kinds?: string[] | undefined
+  /** See `JoinPacket.slots`. A program can change the concurrency while its worker runs. */
+  readonly slots?: (() => number) | undefined
   /** See `JoinPacket.process`. */
   readonly process?: string | undefined
 }
@@ -296,6 +298,7 @@ export class Membership {
       ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
       process: this.request.process,
       answersRecalls: true,
+      slots: this.request.slots?.(),
     }
   }
 

@@ -64,6 +64,8 @@ interface Entry {
   isListening: boolean
   /** The kinds that the client has last named to the broker; empty: all. */
   kinds?: readonly string[]
+  /** The slots that the client has last named. */
+  slots?: number | undefined
 }
 
 /** A request of this connection that has no answer. */
@@ -317,7 +319,10 @@ export class Memberships {
     for (const entry of [...this.#entries.values()]) {
       const { membership, opening, leaving } = entry
       membership.handleTick(nowMs)
-      if (entry.isStanding && !membership.isOver) this.#sendChangedKinds(entry)
+      if (entry.isStanding && !membership.isOver) {
+        this.#sendChangedKinds(entry)
+        this.#sendChangedSlots(entry)
+      }
       if (leaving !== null && nowMs >= leaving.deadlineMs) this.#end(entry, null)
       else if (opening !== null && nowMs >= opening.deadlineMs)
         this.#end(entry, new GomqError('TIMEOUT', `the broker did not answer within ${this.#port.requestTimeoutMs} ms`))
@@ -353,6 +358,7 @@ export class Memberships {
     this.#asked.set(requestId, { what: 'join', entry, isNew, sentMs: entry.membership.knownMs })
     const packet = entry.membership.joinPacket(requestId, isNew)
     entry.kinds = packet.kinds ?? []
+    entry.slots = packet.slots ?? undefined
     this.#port.send(packet)
   }
 
@@ -369,6 +375,13 @@ export class Memberships {
     if (kinds.length === named?.length && kinds.every((kind, i) => kind === named[i])) return
     entry.kinds = kinds
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: membership.id, messages: 0, bytes: 0, kinds })
+  }
+
+  #sendChangedSlots(entry: Entry): void {
+    const slots = entry.membership.request.slots?.()
+    if (slots === entry.slots) return
+    entry.slots = slots
+    this.#port.send({ type: PacketType.CREDIT, subscriptionId: entry.membership.id, messages: 0, bytes: 0, slots })
   }
 
   #sendProgress(membership: Membership): void {

@@ -52,6 +52,8 @@ export class Member {
   clock: ClockEcho | undefined
   /** See `JoinPacket.process`. */
   readonly process: string | undefined
+  /** See `JoinPacket.slots`. */
+  slots: number | undefined
   /** Undefined: only its credit limits the member. */
   readonly pace: Pace | undefined
   /**
@@ -117,6 +119,7 @@ export class Member {
     this.returnsRevoked = join.returnsRevoked ?? false
     this.answersRecalls = join.answersRecalls ?? false
     this.process = join.process ?? undefined
+    this.slots = join.slots ?? undefined
     this.pace = join.isPaced ? new Pace() : undefined
     this.filters = join.filters ?? join.settings.filters ?? undefined
     this.kinds = join.kinds ? new Set(join.kinds) : undefined
@@ -364,12 +367,13 @@ export class Member {
    */
   handleReturn(
     connection: Connection,
-    { creditMessages, creditBytes, claims, givenUp, done }: Omit<MemberJoin, 'subscriptionId' | 'settings'>,
+    { creditMessages, creditBytes, claims, givenUp, done, slots }: Omit<MemberJoin, 'subscriptionId' | 'settings'>,
     nowMs: number,
   ): { readonly free: number[]; readonly lost: number[] } {
     this.connection = connection
     this.creditMessages = creditMessages
     this.creditBytes = creditBytes
+    this.slots = slots ?? undefined
     this.isSilent = false
     // A client gives back what it has not started when its connection ends.
     this.recalls.answered = this.recalls.asked

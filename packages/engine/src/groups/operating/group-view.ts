@@ -1,7 +1,7 @@
 import type { GroupSettings, Offset } from '@gomq/protocol'
 import { partsOfProcess } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
-import { pairsOf } from '../../flat-ranges.js'
+import { countOf, pairsOf } from '../../flat-ranges.js'
 import type { GroupHistory } from '../../state/groups/group-history.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'
@@ -21,6 +21,10 @@ export interface MemberView {
   readonly inWork: number
   /** When it last got or settled a message, in ms. Missing: not yet. */
   readonly activeAt?: number
+  /** How many messages it can run at a time. Missing: it is no worker, or its client is older than 0.8.0. */
+  readonly slots?: number
+  /** With `slots`: how many of its messages it has started. */
+  readonly slotsInUse?: number
 }
 
 /** The position of a group in some of its topics. */
@@ -152,7 +156,7 @@ export function placesOf(
 function membersOf(work: GroupWork, connections: EngineContext['connections']): MemberView[] {
   const views = new Map<object | string, MemberView>()
   for (const member of [...work.members, ...work.taken.takers]) {
-    const { connection, heldCount, isRequest, process } = member
+    const { connection, heldCount, isRequest, process, slots } = member
     const remote = isRequest ? connection.remote : (connections.get(connection.id)?.remote ?? '')
     const key = isRequest ? `${connection.clientId} ${remote} ${process}` : member
     const inWork = heldCount + (views.get(key)?.inWork ?? 0)
@@ -162,6 +166,7 @@ function membersOf(work: GroupWork, connections: EngineContext['connections']): 
       remote,
       ...partsOfProcess(process),
       inWork,
+      ...(slots !== undefined && { slots, slotsInUse: countOf(member.heldByStart.begun) }),
       ...(activeAt > 0 && { activeAt }),
     })
   }
