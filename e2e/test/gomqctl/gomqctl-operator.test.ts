@@ -146,3 +146,24 @@ test('the lists of messages print the id of a job, and commands take it in place
   expect((await run(`topics erase --queue secrets ${secret.id}`)).err).toMatch('1 message and 0 copies are erased')
   expect((await gomqctl(broker, ['groups', 'retry', 'reports', '0'.repeat(24)])).stderr).toMatch('no job has the id')
 })
+
+test('jobs are listed and cancelled by payload in all queues, but only on request', async () => {
+  const ids = [(await mq.queue('east').add('initech')).id, (await mq.queue('west').add('initech')).id]
+  await mq.queue('west').add('globex')
+  const line = 'jobs cancel --state queued --payload initech'
+  for (const wrong of [
+    line,
+    `${line} ${ids[0]}`,
+    `${line} --all-queues --topic east`,
+    `jobs cancel ${ids[0]} --dry-run`,
+  ])
+    expect((await gomqctl(broker, wrong.split(' '))).code, wrong).toBe(64)
+  expect((await run(`${line} --all-queues --dry-run`)).err).toMatch('2 jobs would be cancelled')
+  expect((await run(`${line} --all-queues`)).err).toMatch('2 jobs are cancelled')
+  expect((await run('jobs list --payload initech')).rows.map((row) => row.slice(0, 2))).toEqual(
+    ids.map((id) => [id, 'cancelled']),
+  )
+  expect((await gomqctl(broker, ['jobs', 'list', '--payload', 'globex'], { isTerminal: true })).stdout).toMatch(
+    /QUEUE.*west/s,
+  )
+})

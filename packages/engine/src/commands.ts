@@ -61,7 +61,7 @@ export interface Commands {
   /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */
   readonly jobQueries?: Pick<
     JobQueries,
-    'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf' | 'linesOf'
+    'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf' | 'linesOf' | 'parentsOf'
   >
   /** @internal Changes of jobs. Each method checks the rights of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>

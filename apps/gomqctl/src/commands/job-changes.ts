@@ -1,13 +1,17 @@
 import type { DryRunInput } from '@gomq/api/internal'
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
+import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { addAdminCommand } from '../program/command.js'
+import type { GlobalOptions } from '../program/options.js'
 import { addQueryOptions, CHILDREN_HELP, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
 
 /** A change of a million jobs may take longer than the usual limit of a request. */
 const TIMEOUT_MS = 600_000
+
+const EITHER = 'name either jobs, or the states of the jobs with --state'
 
 const CHANGES = [
   {
@@ -42,9 +46,20 @@ const CHANGES = [
   },
 ] as const
 
-/** Adds `jobs retry`, `jobs run` and `jobs remove`. Each is for the named jobs, or for all that match. */
+const CANCEL = { verb: 'cancel', all: 'cancelJobs', field: 'cancelled', done: 'cancelled' } as const
+
+type Change = (typeof CHANGES)[number] | typeof CANCEL
+
+interface ChangeOptions extends QueryOptions, DryRunInput {
+  readonly allQueues?: boolean
+  readonly children?: boolean
+}
+
+/** Adds `jobs cancel`, `retry`, `run` and `remove`. Each is for the named jobs, or for all that match. */
 export function addJobChanges(jobs: Command): void {
-  for (const { verb, one, all, field, done, aliases, description, examples } of CHANGES) {
+  addCancel(jobs)
+  for (const change of CHANGES) {
+    const { verb, one, all, field, aliases, description, examples } = change
     const command = addAdminCommand(jobs, verb, {
       operation: all,
       topicOption: 'refused',
@@ -56,42 +71,89 @@ ${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join
 
 Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
 `,
-      action: async (
-        { notes, globals },
-        named: string[],
-        options: QueryOptions & DryRunInput & { children?: boolean },
-      ) => {
-        const { state, kind, tenant, since, until, error, errorKind, dryRun, children } = options
-        const isSelected = (state ?? kind ?? tenant ?? since ?? until ?? error ?? errorKind) !== undefined
-        if (named.length > 0 ? isSelected : verb === 'remove' ? state === undefined : !isSelected)
-          throw usageError('name either jobs, or the states of the jobs with --state')
-        if (named.length > 0 && dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
-        if (named.length === 0 && children) throw usageError('--children is for named jobs; name the parents')
-        const textOf = (count: number) => `${count} ${count === 1 ? 'job is' : 'jobs are'} ${done}`
+      action: async ({ notes, globals }, named: string[], options: ChangeOptions) => {
+        if (named.length === 0) return changeMatching(change, options, globals, notes)
+        refuseSelection(options)
+        const { children } = options
         const unique = [...new Set(named)]
         for (const [i, job] of unique.entries())
           await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...(children && { children }) })).catch(
             (error) => {
-              if (unique.length > 1) notes.report(`${textOf(i)}; the command has stopped at ${JSON.stringify(job)}`)
+              if (unique.length > 1)
+                notes.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
               // The broker's advice names the client's method.
               if (error.code === 'WRONG_JOB_STATE')
                 error.message = error.message.replace('runNow', "'gomqctl jobs run'")
               throw error
             },
           )
-        const answer =
-          named.length > 0
-            ? { [field]: unique.length }
-            : await ask(globals, all, { ...queryOf(options), dryRun }, TIMEOUT_MS)
-        const count = (answer as Record<typeof field, number>)[field]
-        const noun = count === 1 ? 'job' : 'jobs'
-        notes.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : textOf(count))
-        if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+        notes.report(changedText(change, unique.length))
+        if (globals.json) await print(`${JSON.stringify({ [field]: unique.length })}\n`)
       },
     })
-    addQueryOptions(command)
-      .argument('[jobs...]', `each by ${JOB_HELP}`)
-      .option('--dry-run', 'count the matching jobs, and change nothing')
+    addSelection(command).argument('[jobs...]', `each by ${JOB_HELP}`)
     if (verb === 'remove') command.option('--children', CHILDREN_HELP)
   }
+}
+
+function addCancel(jobs: Command): void {
+  const command: Command = addAdminCommand(jobs, 'cancel', {
+    operation: 'cancelJob',
+    description: 'cancel a job or all that match, even running ones',
+    help: `
+Examples:
+  gomqctl jobs cancel --queue emails welcome-ann
+  gomqctl jobs cancel --all-queues --state queued,running --payload acme.example --dry-run
+`,
+    action: async ({ call, report, globals, notes }, job: string | undefined, options: ChangeOptions) => {
+      if (job === undefined && command.getOptionValueSourceWithGlobals('topic') === 'cli')
+        throw usageError('--topic does not select jobs; leave it out')
+      if (job === undefined) return changeMatching(CANCEL, options, globals, notes)
+      refuseSelection(options)
+      const { children } = options
+      const answer = await forJob(job, options, (choice) => call({ ...choice, children }))
+      const what = children ? 'the flow' : 'the job'
+      await report(answer.isCancelled ? `${what} is cancelled` : `${what} had finished before`, answer)
+    },
+  })
+  addSelection(command).argument('[job]', JOB_HELP).option('--children', CHILDREN_HELP)
+}
+
+function addSelection(command: Command): Command {
+  return addQueryOptions(command)
+    .addOption(new Option('--all-queues', 'the matching jobs of all queues').conflicts(['queue', 'group']))
+    .option('--dry-run', 'count the matching jobs, and change nothing')
+}
+
+function isSelected({ state, kind, tenant, since, until, error, errorKind, payload }: ChangeOptions): boolean {
+  return (state ?? kind ?? tenant ?? since ?? until ?? error ?? errorKind ?? payload) !== undefined
+}
+
+/** For a command that names its jobs. */
+function refuseSelection(options: ChangeOptions): void {
+  if (isSelected(options) || options.allQueues) throw usageError(EITHER)
+  if (options.dryRun) throw usageError('--dry-run counts jobs that options select; name no job')
+}
+
+async function changeMatching(
+  change: Change,
+  options: ChangeOptions,
+  globals: GlobalOptions,
+  notes: Notes,
+): Promise<void> {
+  const { verb, all, field, done } = change
+  const { queue, group, allQueues, state, dryRun, children } = options
+  if (verb === 'remove' || verb === 'cancel' ? state === undefined : !isSelected(options)) throw usageError(EITHER)
+  if (children) throw usageError('--children is for named jobs; name the parents')
+  if ((queue ?? group ?? allQueues) === undefined)
+    throw usageError('name the jobs with --queue or --group, or give --all-queues')
+  const answer = await ask(globals, all, { ...queryOf(options), allQueues, dryRun }, TIMEOUT_MS)
+  const count = (answer as Partial<Record<typeof field, number>>)[field]!
+  const noun = count === 1 ? 'job' : 'jobs'
+  notes.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : changedText(change, count))
+  if (globals.json) await print(`${JSON.stringify(answer)}\n`)
+}
+
+function changedText({ done }: Change, count: number): string {
+  return `${count} ${count === 1 ? 'job is' : 'jobs are'} ${done}`
 }

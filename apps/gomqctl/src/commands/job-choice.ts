@@ -3,7 +3,6 @@ import { parsePosition } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import { JOB_STATES, type JobState, jobIdIn, stateNamed, stateWord } from '@gomq/protocol/internal'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { usageError } from '../output/exit.js'
 import { parseGroupName, parseQueueName } from '../program/options.js'
 
 /** The values of {@link addOwnerOptions} and {@link addQueryOptions}. */
@@ -26,6 +25,7 @@ export function addOwnerOptions(command: Command): Command {
 /** Adds the options that select some jobs of a queue or a group. */
 export function addQueryOptions(command: Command): Command {
   return addFilterOptions(command)
+    .option('--payload <text>', 'only jobs with this text in their payload')
     .option('--error <text>', 'only jobs with this text in their error')
     .option(
       '--error-kind <error>',
@@ -33,7 +33,7 @@ export function addQueryOptions(command: Command): Command {
     )
 }
 
-/** Like {@link addQueryOptions}, without those that need the errors. */
+/** Like {@link addQueryOptions}, without those that search errors or payloads. */
 export function addFilterOptions(command: Command): Command {
   return addOwnerOptions(command)
     .option('--state <states>', `only jobs in these states: ${JOB_STATES.map(stateWord).join(', ')}`, parseStates)
@@ -43,13 +43,12 @@ export function addFilterOptions(command: Command): Command {
     .option('--until <time>', 'only jobs that finished or were queued before this time', parseTime)
 }
 
-/** @throws GomqError  the options name no queue and no group, and there is no parent */
+/** The fields of a request for these options. */
 export function queryOf(
-  { queue, group, state: states, kind, tenant, since, until, error, errorKind }: QueryOptions,
+  { queue, group, state: states, kind, tenant, since, until, error, errorKind, payload }: QueryOptions,
   parent?: string,
 ): JobQuery & JobParent {
-  if ((queue ?? group ?? parent) === undefined) throw usageError('name the jobs with --queue or --group')
-  return { queue, group, parent, states, kind, tenant, since, until, error, errorKind }
+  return { queue, group, parent, states, kind, tenant, since, until, error, errorKind, payload }
 }
 
 /** Calls an operation for the job that an argument names. A name may look like an id, and then goes first. */

@@ -44,6 +44,9 @@ export const JOB_LINE_COLUMNS: Columns<JobInfo> = [
   ...JOB_COLUMNS.filter(([title]) => ['NAME', 'ATTEMPT', 'TENANT', 'PROGRESS', 'DUE'].includes(title)),
 ]
 
+/** The same for a list of all queues. */
+export const ALL_QUEUES_COLUMNS: Columns<JobInfo> = JOB_LINE_COLUMNS.toSpliced(1, 0, ['QUEUE', ({ queue }) => queue])
+
 /** A job in sentences. */
 export function jobLines({ id, group, topic, offset, state, attempt, at, ...job }: JobInfo): string[] {
   const time = at === null ? '' : `, ${isJobEnd(state) ? 'since' : 'due'} ${timeText(at)}`

@@ -1,4 +1,4 @@
-import type { JobInfo, JobOwner, MessageContent, NewJob } from '@gomq/api/internal'
+import type { JobInfo, JobOwner, JobsPage, MessageContent, NewJob } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import {
   CHILD_FAILURE_RULES,
@@ -36,13 +36,12 @@ import {
   addFilterOptions,
   addOwnerOptions,
   addQueryOptions,
-  CHILDREN_HELP,
   forJob,
   JOB_HELP,
   type QueryOptions,
   queryOf,
 } from './job-choice.js'
-import { childrenLines, errorText, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
+import { ALL_QUEUES_COLUMNS, childrenLines, errorText, JOB_COLUMNS, JOB_LINE_COLUMNS, jobLines } from './job-text.js'
 import { checkWords, messagesOf } from './pub.js'
 
 /** Milliseconds that one request of `wait` waits; less than the time limit of a request. */
@@ -53,6 +52,9 @@ const CHILDREN_SHOWN = 10
 
 /** Characters of a value that a table shows. */
 const VALUE_LENGTH_MAX = 40
+
+/** Milliseconds between two notes about a long search. */
+const PROGRESS_MS = 2_000
 
 interface ListOptions extends QueryOptions {
   readonly parent?: string
@@ -210,16 +212,7 @@ Then it enqueues up to 1,000 in each call.
       await print(`${JSON.stringify(globals.json ? found : result)}\n`)
     },
   })
-  const cancel = addAdminCommand(jobs, 'cancel', {
-    operation: 'cancelJob',
-    description: 'cancel a job, even if it is running',
-    action: async ({ call, report }, job: string, { children, ...owner }: JobOwner & { children?: boolean }) => {
-      const answer = await forJob(job, owner, (choice) => call({ ...choice, children }))
-      const what = children ? 'the flow' : 'the job'
-      await report(answer.isCancelled ? `${what} is cancelled` : `${what} had finished before`, answer)
-    },
-  }).option('--children', CHILDREN_HELP)
-  for (const command of [show, wait, cancel]) addOwnerOptions(command).argument('<job>', JOB_HELP)
+  for (const command of [show, wait]) addOwnerOptions(command).argument('<job>', JOB_HELP)
   addUpdate(jobs)
   addJobChanges(jobs)
 }
@@ -275,12 +268,13 @@ function addList(jobs: Command): void {
   const list = addAdminCommand(jobs, 'list', {
     operation: 'listJobs',
     aliases: ['ls'],
-    description: 'print the jobs of a queue or a group, the oldest first; or the children of a job',
+    description: 'print the jobs of all queues, one queue or a group, the oldest first; or the children of a job',
     help: `
 Examples:
   gomqctl jobs list --queue emails --state queued -n 1    the oldest that waits
   gomqctl jobs list --queue emails --state running        what runs, and since when
   gomqctl jobs list --queue emails --state dead,retrying  what fails, and why
+  gomqctl jobs list --payload order-1007                  its jobs in all queues
   gomqctl jobs list --group reports --error timeout --newest --json
 `,
     action: async ({ globals, notes }, { parent, newest, sortBy, skip, count, ...options }: ListOptions) => {
@@ -293,8 +287,10 @@ Examples:
         skip,
         valueLength,
       } as const
-      const pages = firstOf(pagesOf(globals, 'listJobs', query), count)
-      const layout = { columns: JOB_COLUMNS, lineColumns: JOB_LINE_COLUMNS, emptyHint: 'there are no such jobs' }
+      const pages = firstOf(pagesOf(globals, 'listJobs', query, searchProgress(notes)), count)
+      const lineColumns =
+        (options.queue ?? options.group ?? parent) === undefined ? ALL_QUEUES_COLUMNS : JOB_LINE_COLUMNS
+      const layout = { columns: JOB_COLUMNS, lineColumns, emptyHint: 'there are no such jobs' }
       await printPages(pages, layout, globals)
       await warnOfUnknownQueue(globals, options, notes)
     },
@@ -316,6 +312,17 @@ Examples:
     )
     .option('--skip <n>', 'skip this many jobs', parseLimit)
     .option('-n, --count <n>', 'stop after this many jobs', parseCount)
+}
+
+/** Returns a function that gets each page, and tells a person how far a long search has come. */
+function searchProgress(notes: Notes): (page: JobsPage) => void {
+  let [count, toldMs] = [0, Date.now()]
+  return ({ searched, next }) => {
+    count += searched ?? 0
+    if (count === 0 || next === undefined || Date.now() - toldMs < PROGRESS_MS) return
+    toldMs = Date.now()
+    notes.hint(`searched ${count} jobs so far; Ctrl-C stops the search`)
+  }
 }
 
 /** A queue that does not exist yet has no jobs, which is no error. But its name is probably misspelt. */

@@ -8,10 +8,20 @@ import {
   TENANT_BYTES_MAX,
 } from '@gomq/protocol/internal'
 import { digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
-import { type Listing, PAGE_BY_NAME, PAGE_BY_OFFSET, page } from '../listing.js'
+import {
+  type CheckedPage,
+  type Listing,
+  PAGE_BY_NAME,
+  PAGE_BY_OFFSET,
+  type Page,
+  type PageInput,
+  page,
+  pageShapes,
+} from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'
 import { DRY_RUN } from '../parts/dry-run.js'
 import { ERROR_KIND_LENGTH_MAX } from '../parts/error-kind.js'
+import { queueName } from '../parts/group-fields.js'
 import {
   CHOICE_FIELDS,
   type FlowChoice,
@@ -98,7 +108,7 @@ export interface JobParent {
 
 const parent = text(JOB_NAME_BYTES_MAX, 'Selects the children of the job with this id, instead of a `queue`.')
 
-/** Some jobs of a queue or a group. */
+/** Some jobs of a queue or a group. Without either, a list or a count covers all queues. */
 export interface JobQuery extends JobOwner {
   /** Only jobs in one of these states. */
   readonly states?: readonly JobState[] | undefined
@@ -112,6 +122,8 @@ export interface JobQuery extends JobOwner {
   readonly error?: string | undefined
   /** The `kind` of a cause of dead letters: the whole error, with `#` for the parts that change. */
   readonly errorKind?: string | undefined
+  /** Text in the job's payload, in upper or lower case. `order 7` also finds `order-7` and `"order": 7`. */
+  readonly payload?: string | undefined
 }
 
 const states: Field<readonly JobState[]> = {
@@ -119,13 +131,14 @@ const states: Field<readonly JobState[]> = {
   parse: (value, name) => [...new Set([value].flat().map((each) => STATE.parse(each, name)))],
 }
 
-const errorText = text(ERROR_KIND_LENGTH_MAX, 'Only jobs with this text in their error or its causes, ignoring case.')
-
-/** Every error has the empty text, so a change would take more jobs than its caller means. */
-const error: Field<string> = {
-  ...errorText,
-  parse: (value, name) =>
-    errorText.parse(value, name) || refuse(`${name} is empty; give a part of the error, or leave it out`),
+/** Every job has the empty text, so a change would take more jobs than its caller means. */
+function part(description: string): Field<string> {
+  const field = text(ERROR_KIND_LENGTH_MAX, description)
+  return {
+    ...field,
+    parse: (value, name) =>
+      field.parse(value, name) || refuse(`${name} is empty; give a part of the ${name}, or leave it out`),
+  }
 }
 
 function time(relation: string): Field<number | string> {
@@ -149,6 +162,7 @@ function time(relation: string): Field<number | string> {
 
 const FILTER_FIELDS = {
   ...OWNER_FIELDS,
+  queue: queueName('The queue. By default all queues that the user may see.'),
   states,
   kind: text(JOB_KIND_BYTES_MAX, 'Only jobs of this kind.'),
   tenant: text(TENANT_BYTES_MAX, 'Only jobs of this tenant.'),
@@ -157,7 +171,7 @@ const FILTER_FIELDS = {
 }
 
 /** The jobs to count. */
-export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind'>, JobParent {
+export interface JobCounting extends Omit<JobQuery, 'error' | 'errorKind' | 'payload'>, JobParent {
   /** First waits until none of these jobs is open, at most for so many milliseconds. */
   readonly waitMs?: number | undefined
   /** For an autoscaler: `queued` counts only the due jobs that another worker could start. */
@@ -169,7 +183,7 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
   path: '/v1/jobs/counts',
   right: 'user',
   summary:
-    "Exact job counts by state, for a queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant or time they count the jobs that they may list. Monitors count all, but not by kind or tenant.",
+    "Exact job counts by state, for all queues, one queue, a group or a job's children. Users who may read or enqueue get the totals; by kind, tenant or time they count the jobs that they may list. Monitors count all, but not by kind or tenant.",
   input: {
     ...FILTER_FIELDS,
     parent,
@@ -184,7 +198,10 @@ export const countJobs: Operation<JobCounting, JobCounts> = {
 
 const QUERY_FIELDS = {
   ...FILTER_FIELDS,
-  error,
+  payload: part(
+    'Only jobs with this text in the first MiB of their payload, ignoring case. `order 7` also finds `order-7`.',
+  ),
+  error: part('Only jobs with this text in their error or its causes, ignoring case.'),
   errorKind: text(ERROR_KIND_LENGTH_MAX, 'Only jobs whose error has this `kind` of `GET /v1/groups/dead/causes`.'),
 }
 
@@ -199,11 +216,22 @@ export interface JobListing extends JobQuery, JobParent {
   readonly valueLength?: number | undefined
 }
 
-export const listJobs: Listing<JobListing, JobInfo, number | string> = {
+/** A page of jobs. */
+export interface JobsPage extends Page<JobInfo> {
+  /** About how many jobs this request has searched for an error or a payload. */
+  readonly searched?: number
+}
+
+export const listJobs: Operation<
+  JobListing & PageInput<number | string>,
+  JobsPage,
+  JobListing & CheckedPage<number | string>
+> = {
   method: 'GET',
   path: '/v1/jobs/list',
   right: 'user',
-  summary: 'The jobs of a queue or a group, or the children of a job, that the user has enqueued or may read.',
+  summary:
+    'The jobs of all queues, of one queue or group, or the children of a job, that the user has enqueued or may read.',
   input: {
     ...QUERY_FIELDS,
     parent,
@@ -220,7 +248,7 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
     skip: digits(
       0,
       Number.MAX_SAFE_INTEGER,
-      'How many jobs to leave out before the first page. Not together with `error` or `errorKind`.',
+      'How many jobs to leave out before the first page. Not together with `payload`, `error` or `errorKind`.',
     ),
     valueLength: VALUE_LENGTH,
     ...PAGE_BY_OFFSET,
@@ -236,7 +264,13 @@ export const listJobs: Listing<JobListing, JobInfo, number | string> = {
           : refuse(`the query parameter ${name} is not the next of a page`),
     },
   },
-  answer: { description: 'A page of jobs. It may be short or empty although more follow.', shape: page(JOB_SHAPE) },
+  answer: {
+    description: 'A page of jobs. It may be short or empty although more follow.',
+    shape: object<JobsPage>({
+      ...pageShapes(JOB_SHAPE),
+      searched: optional(count('About how many jobs this request has searched for an error or a payload.')),
+    }),
+  },
   problems: [403, 404],
 }
 
@@ -303,6 +337,8 @@ const IDS_MAX = 1000
 
 /** The jobs that a change is for. They meet all conditions. */
 export interface JobsToChange extends JobQuery, DryRunInput {
+  /** In place of `queue` or `group`. */
+  readonly allQueues?: boolean | undefined
   readonly ids?: readonly string[] | undefined
   /** The `before` of a dry run. Jobs that were added after it are left alone. */
   readonly before?: number | undefined
@@ -328,6 +364,8 @@ function bulkChange<Answer>(path: string, summary: string, shapes: Shapes<Answer
     summary: `${summary} It skips jobs in other states, and those that the user has not enqueued and may not administer.`,
     input: {
       ...QUERY_FIELDS,
+      queue: queueName('The queue. Give this, `group` or `allQueues`.'),
+      allQueues: oneOf([true, false], 'Changes the matching jobs of all queues.', false),
       since: refusingSeconds(QUERY_FIELDS.since),
       until: refusingSeconds(QUERY_FIELDS.until),
       ids: jobIds(IDS_MAX, 'Only the jobs with these ids.'),
@@ -350,6 +388,12 @@ export const runJobs: Operation<JobsToChange, JobsChanged<'hurried'>> = bulkChan
   '/v1/jobs/run-all',
   'Runs the matching delayed and retrying jobs now.',
   { hurried: count('Jobs that are promoted to run now, or would be.'), ...CHANGED },
+)
+
+export const cancelJobs: Operation<JobsToChange, JobsChanged<'cancelled'>> = bulkChange<JobsChanged<'cancelled'>>(
+  '/v1/jobs/cancel-all',
+  'Cancels the unfinished jobs that match, even running ones. It needs `states` or `ids`.',
+  { cancelled: count('Jobs that are cancelled, or would be.'), ...CHANGED },
 )
 
 export const removeJobs: Operation<JobsToChange, JobsChanged<'removed'>> = bulkChange<JobsChanged<'removed'>>(

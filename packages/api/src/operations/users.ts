@@ -1,6 +1,6 @@
 import { CREDENTIAL_BYTES_MAX, utf8Bytes } from '@gomq/protocol'
 import { oneOf, refuse, text } from '../field.js'
-import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
+import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, Fields, NoInput, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
 import {
@@ -54,6 +54,29 @@ export const listUsers: Listing<NoInput, UserInfo> = {
   summary: 'Users by name; users who are not administrators see only themselves.',
   input: PAGE_BY_NAME,
   answer: { description: 'A page of them.', shape: page(USER) },
+}
+
+/** What the caller may do with a topic. */
+export interface OwnRights {
+  readonly mayPublish: boolean
+  readonly mayAdminister: boolean
+}
+
+export const getOwnRights: Operation<{ readonly topic?: string | undefined }, OwnRights> = {
+  method: 'GET',
+  path: '/v1/users/rights',
+  right: 'user',
+  summary: 'What you may do with a topic or a queue. The console hides the other actions.',
+  input: {
+    topic: text(NAME_LENGTH_MAX, 'The name of a topic or a queue. Without it, a permission for any one counts.'),
+  },
+  answer: {
+    description: 'Your permissions, including those of your roles.',
+    shape: object<OwnRights>({
+      mayPublish: boolean('Whether you may publish, enqueue and edit payloads.'),
+      mayAdminister: boolean('Whether you may administer it.'),
+    }),
+  },
 }
 
 /** What can be set for a user. */

@@ -63,6 +63,8 @@ export interface JobInfo extends WorkerProcess {
   readonly mayChange?: boolean
   /** The oldest first, as far as the broker remembers them. Missing in a list. */
   readonly failures?: readonly FailedAttempt[]
+  /** The ids of up to ten parents that still need it. Missing in a list, and if you may see none. */
+  readonly parents?: readonly string[]
   /** Its own, or else that of its queue or group. */
   readonly maxAttempts?: number
   /** The newest lines that its handlers have logged, the oldest first. Missing in a list, and if there are none. */
@@ -115,6 +117,9 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
   isStopping: optional(boolean('Set while the handler of a cancelled job still runs.')),
   mayChange: optional(boolean('Whether you may retry, run, cancel and remove it.')),
   failures: FAILURES,
+  parents: optional(
+    list(string(), 'The ids of up to ten parents that still need it. Missing in a list, and if you may see none.'),
+  ),
   maxAttempts: optional(count("The job's own limit, or else that of its queue or group.")),
   logs: optional(
     list(

@@ -15,6 +15,7 @@ import { CommandWaits } from './operating/command-waits.js'
 import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
 import { JobErrors } from './operating/job-errors.js'
+import { JobPayloads } from './operating/job-payloads.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
 import { JobRequests } from './operating/job-requests.js'
@@ -65,7 +66,7 @@ export class JobService {
     context.jobs.watcher = sweep
     this.#context = context
     this.#waiters = waiters
-    this.#parts = { groups, reports, errors, sweep }
+    this.#parts = { groups, reports, errors, payloads: new JobPayloads(context, records), sweep }
     const queries = new JobQueries(context, this.#parts)
     const waits = new CommandWaits(context, this.#parts)
     const updating = new JobUpdating(context, { groups, delayed, cancelling, waits, reports, room })

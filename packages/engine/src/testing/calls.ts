@@ -90,7 +90,7 @@ export interface QueueCalls {
   cancel(id: number, withChildren?: boolean): boolean
   change(action: Action, id: number, withChildren?: boolean): void
   /** @returns the number of changed jobs */
-  changeAll(action: Action, filter: Filter): number
+  changeAll(action: Action | 'cancel', filter: Filter): number
   update(id: number, update: Update): void
   configure(settings: Settings): void
   /** @param tenant  undefined: the whole queue */

@@ -326,9 +326,13 @@ export class ModelQueue implements QueueCalls {
     return !row.isRunning && (isOpen(row) || !this.#isNeeded(row))
   }
 
-  changeAll(action: Action, filter: Filter): number {
+  changeAll(action: Action | 'cancel', filter: Filter): number {
     const isTooWide = filter.states.length === 0 ? filter.ids === undefined : filter.states.includes('inWork')
     if (action === 'remove' && isTooWide) refuse('INVALID_ARGUMENT')
+    if (action === 'cancel') {
+      if (filter.states.length === 0 && isTooWide) refuse('INVALID_ARGUMENT')
+      return this.list(filter, true).filter(({ id }) => this.cancel(id)).length
+    }
     let count = 0
     for (const { id } of this.list(filter, true)) {
       if (!this.#allows(action, this.#row(id))) continue

@@ -178,7 +178,7 @@ export class EngineQueue implements QueueCalls {
   }
 
   /** Also checks the dry run. Between two pages, `keep` may take the children of the removed jobs. */
-  changeAll(action: Action, filter: Filter): number {
+  changeAll(action: Action | 'cancel', filter: Filter): number {
     const released = new Map<number, number>()
     const planned = this.#changeAll(action, filter, released)
     const count = this.#changeAll(action, filter)
@@ -186,10 +186,10 @@ export class EngineQueue implements QueueCalls {
     return planned
   }
 
-  #changeAll(action: Action, filter: Filter, dryRun?: Map<number, number>): number {
+  #changeAll(action: Action | 'cancel', filter: Filter, dryRun?: Map<number, number>): number {
     const pages = everyPage((after): ChangedJobs => {
       const selection = selectionOf(filter, true, after)
-      if (dryRun || needsHttp(filter))
+      if (dryRun || action === 'cancel' || needsHttp(filter))
         return this.#command(({ jobCommands }, reply) =>
           jobCommands!.changeAll(OPERATOR, QUEUE, { ...selection, action, dryRun }, reply),
         )

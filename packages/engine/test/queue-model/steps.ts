@@ -22,7 +22,7 @@ export type Deed =
   | { readonly does: 'receive' | 'release' | 'delete' | 'deleteLate'; readonly job: number }
   | { readonly does: 'update'; readonly job: number; readonly update: Update }
   | { readonly does: 'change'; readonly action: Action; readonly job: number }
-  | { readonly does: 'changeAll'; readonly action: Action; readonly filter: Filter }
+  | { readonly does: 'changeAll'; readonly action: Action | 'cancel'; readonly filter: Filter }
   | { readonly does: 'list'; readonly filter: Filter; readonly isNewestFirst: boolean; readonly skip?: number }
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
@@ -182,7 +182,7 @@ const step = weighted(
   [2, stepOf('removeFlow', { job })],
   [2, stepOf('removeChild', { job })],
   [12, stepOf('change', { action, job })],
-  [4, stepOf('changeAll', { action, filter })],
+  [4, stepOf('changeAll', { action: of<(Action | 'cancel')[]>('remove', 'retry', 'runNow', 'cancel'), filter })],
   [2, stepOf('list', { filter, isNewestFirst: fc.boolean(), skip: of(0, 0, 1, 4) })],
   [2, stepOf('pause', { isPaused: of(false, false, true), tenant: of(undefined, ...NAMES) })],
   [1, stepOf('configure', { settings })],

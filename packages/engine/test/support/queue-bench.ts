@@ -70,7 +70,11 @@ export class QueueBench extends JobBench {
     return this.ask(({ jobQueries }, reply) => jobQueries!.get(user, addressOf(number), reply))[0] as JobDetails
   }
 
-  change(action: BulkChange['action'], number: number, user: Principal = OPERATOR): (ChangedJobs | GomqError)[] {
+  change(
+    action: Exclude<BulkChange['action'], 'cancel'>,
+    number: number,
+    user: Principal = OPERATOR,
+  ): (ChangedJobs | GomqError)[] {
     return this.ask(({ jobCommands }, reply) => jobCommands![action](user, addressOf(number), reply))
   }
 

@@ -16,6 +16,7 @@ export const STORED_CHANGES: ReadonlySet<OperationName> = new Set<OperationName>
   'removeJob',
   'retryJobs',
   'runJobs',
+  'cancelJobs',
   'removeJobs',
   'redrive',
   'discard',

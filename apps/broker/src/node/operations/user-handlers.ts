@@ -19,6 +19,7 @@ type UserOperation =
   | `${'add' | 'change' | 'delete'}User`
   | `${'set' | 'delete'}Role`
   | `${'add' | 'revoke'}Token`
+  | 'getOwnRights'
   | `list${'Users' | 'AnonymousClients' | 'Roles' | 'Tokens'}`
 
 /** The operations on users, roles and tokens. */
@@ -47,6 +48,7 @@ export function userHandlers(
     ({ after, limit }: CheckedPage, { requester, hold }: Caller) =>
       answerPage(limit, hold, placeOf, () => sortedAbove(entriesOf(requester), after, placeOf))
   return {
+    getOwnRights: ({ topic }, { requester }) => rightsOf(usersOf(broker), requester, topic),
     listUsers: list((requester) => usersFor(usersOf(broker), requester, broker.nowMs()), nameOf),
     listAnonymousClients: list(() => broker.listing.anonymousClients(), remoteOf),
     listRoles: list((requester) => rolesFor(usersOf(broker), requester), nameOf),
@@ -143,14 +145,24 @@ function usersOf(broker: Broker): Users {
   return users
 }
 
+function rightsOf(users: Users, requester: Requester, topic: string | undefined) {
+  if (topic !== undefined)
+    return { mayPublish: requester.mayPublish(topic), mayAdminister: requester.mayManage([topic]) }
+  const user = users.get(requester.user ?? 'anonymous')
+  const may = (right: 'publish' | 'administer') => user === undefined || hasAny(users, user, right)
+  return { mayPublish: may('publish'), mayAdminister: may('administer') }
+}
+
+/** Whether a user has the permission for some topic, directly or through a role. */
+function hasAny(users: Users, user: User, right: 'publish' | 'administer'): boolean {
+  return user[right].length > 0 || user.roles.some((role) => users.role(role)?.[right].length)
+}
+
 function* usersFor(users: Users, requester: Requester, nowMs: number) {
   const mayChange = requester.isAdministrator
   for (const user of users.values())
-    if (mayChange || user.name === requester.user) {
-      const { administer, roles } = user
-      const isManager = administer.length > 0 || roles.some((role) => users.role(role)?.administer.length)
-      yield { ...userJson(user, nowMs), mayChange, isManager }
-    }
+    if (mayChange || user.name === requester.user)
+      yield { ...userJson(user, nowMs), mayChange, isManager: hasAny(users, user, 'administer') }
 }
 
 function* rolesFor(users: Users, requester: Requester) {

@@ -116,6 +116,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     listSessions: { outcomes: ALL },
     listSubscriptions: { outcomes: ALL },
     listAnonymousClients: { outcomes: NONE },
+    getOwnRights: { outcomes: ALL },
     listUsers: { outcomes: ALL },
     listRoles: { outcomes: ALL },
     listTokens: { outcomes: ALL },
@@ -147,6 +148,7 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     countJobs: { input: { group: QUEUE }, outcomes: [OK, OK, NO], packet: ofQueue('counts', inStates()) },
     listJobs: { input: { group: QUEUE }, outcomes: READERS, packet: ofQueue('list', inStates()) },
     retryJobs: { input: { group: QUEUE }, outcomes: NONE, packet: ofQueue('retry', inStates()) },
+    cancelJobs: { input: { group: QUEUE, states: ['retrying'] }, outcomes: NONE },
     runJobs: {
       input: { group: QUEUE, states: ['retrying'] },
       outcomes: NONE,

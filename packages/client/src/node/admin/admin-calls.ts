@@ -39,9 +39,12 @@ type Options<Name extends OperationName, Given> = Given & {
 /** The iterators page by themselves, so these fields are no options. */
 const PAGING_FIELDS: readonly string[] = ['after', 'limit', 'timeoutMs']
 
+const JOB_FILTERS = ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'payload', 'ids', 'before']
+
 /** The fields without which an operation removes more. */
 const REMOVING_FILTERS: Partial<Record<OperationName, readonly string[]>> = {
-  removeJobs: ['kind', 'tenant', 'since', 'until', 'error', 'errorKind', 'ids', 'before'],
+  removeJobs: JOB_FILTERS,
+  cancelJobs: JOB_FILTERS,
   discard: ['offsets', 'kind', 'before'],
   cancelRetries: ['offsets'],
 }

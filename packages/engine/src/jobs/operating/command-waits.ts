@@ -86,6 +86,25 @@ export class CommandWaits implements Timed {
     const { groups, sweep } = this.#parts
     groups.of(group)[needsHeld ? 'whenMembersAreKnown' : 'whenReady'](() => sweep.whenSwept(then))
   }
+
+  /** {@link whenSure} for several groups. */
+  whenAllSure(groups: readonly string[], needsHeld: boolean, then: () => void): void {
+    let left = groups.length
+    if (left === 0) then()
+    for (const group of groups) this.whenSure(group, needsHeld, () => --left === 0 && then())
+  }
+
+  /** Calls `then` at a moment when all these groups are ready. @param ready  one that is known to be */
+  whenAllReady(groups: readonly string[], then: () => void, ready?: string): void {
+    for (const group of groups) {
+      if (group === ready) continue
+      let [isReady, isLate] = [false, false]
+      this.#parts.groups.of(group).whenReady(() => (isLate ? this.whenAllReady(groups, then, group) : (isReady = true)))
+      isLate = true
+      if (!isReady) return
+    }
+    then()
+  }
 }
 
 /** Whether a worker may have a job that is stored or listed in this state. */

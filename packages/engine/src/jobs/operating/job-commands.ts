@@ -1,9 +1,8 @@
-import { GomqError, isExpired, type OffsetRanges } from '@gomq/protocol'
+import { GomqError, isExpired } from '@gomq/protocol'
 import { isJobEnd, type JobState, stateWord } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import { type Reply, recordsOf } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { MessagesOfGroup } from '../../groups/group-port.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
@@ -21,7 +20,7 @@ import { ADVICE, noLongerKept, whyDiscarded } from './job-refusals.js'
 
 /** A change of all jobs of a filter. Without `states` it is for all that the action fits. */
 export interface BulkChange extends JobFilter {
-  readonly action: 'retry' | 'runNow' | 'remove'
+  readonly action: 'retry' | 'runNow' | 'cancel' | 'remove'
   /**
    * If given, the jobs are only counted. All steps get the same map, which is empty at first. It counts for each child
    * the parents that the earlier steps would have removed.
@@ -42,7 +41,8 @@ export interface JobCommandParts extends JobSweepParts {
 
 /** What one step of a command changes. */
 interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
-  readonly group: string
+  /** The groups of the jobs. */
+  readonly groups: readonly string[]
   /** Jobs that cannot be changed, or are not in these states, are skipped. Undefined: the one job is refused. */
   readonly states?: readonly JobState[]
   /** The caller, if the one job is removed with its descendants. */
@@ -51,8 +51,8 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
 
 /** What the rows do not tell. */
 interface Facts {
-  /** The messages that workers have. */
-  readonly held: Pick<OffsetRanges, 'has'> | undefined
+  /** Whether a worker has the job. */
+  isHeld(job: Job): boolean
   /** The messages whose `ttlMs` has passed. */
   readonly expired: ReadonlySet<number>
   /** By child, the holds of the parents that are chosen for removal. */
@@ -65,12 +65,13 @@ interface Facts {
 const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = {
   retry: ['dead'],
   runNow: ['delayed', 'retrying'],
+  cancel: ['delayed', 'blocked', 'queued', 'inWork', 'retrying'],
   remove: ['delayed', 'blocked', 'queued', 'retrying', 'done', 'dead', 'cancelled'],
 }
 
 /**
- * Retries, hurries and removes jobs, for packets and for HTTP. It checks the rights of each caller. A job in the wrong
- * state is answered with WRONG_JOB_STATE.
+ * Retries, hurries, cancels and removes jobs, for packets and for HTTP. It checks the rights of each caller. A job in
+ * the wrong state is answered with WRONG_JOB_STATE.
  */
 export class JobCommands {
   readonly #context: EngineContext
@@ -99,29 +100,42 @@ export class JobCommands {
   /**
    * Changes some of the jobs of a filter that the user may change, the newest first. So a change that goes on ends,
    * however fast jobs are added, and changes no job twice. It skips the jobs that the command for one would refuse.
+   * @param group  undefined: all queues. They share one order, so a parent is changed before its children
    * @throws GomqError INVALID_ARGUMENT, NO_SUCH_GROUP, NOT_AUTHORIZED
    */
-  changeAll(principal: Principal, group: string, change: BulkChange, reply: ChangeReply): void {
-    const { queries } = this.#parts
+  changeAll(principal: Principal, group: string | undefined, change: BulkChange, reply: ChangeReply): void {
+    const { queries, waits, sweep } = this.#parts
     const { action, dryRun } = change
     if (action === 'remove' && (change.states.length === 0 ? !change.ids : change.states.includes('inWork')))
       throw new GomqError(
         'INVALID_ARGUMENT',
         "name the states of the jobs to remove, such as ['done', 'dead']; running jobs cannot be removed, but cancelled",
       )
-    queries.checkMayAsk(principal, group)
+    if (action === 'cancel' && change.states.length === 0 && !change.ids)
+      throw new GomqError('INVALID_ARGUMENT', "name the states of the jobs to cancel, such as ['queued', 'delayed']")
+    if (group !== undefined) queries.checkMayAsk(principal, group)
     // Such a user has no job of its own, and would always be told that there was nothing to change.
-    if (jobRulesOf(group).ownsMessages && !principal.mayPublish(group)) principal.manages(group)
+    if (group && jobRulesOf(group).ownsMessages && !principal.mayPublish(group)) principal.manages(group)
     const states = STATES_FOR[action].filter((each) => change.states.length === 0 || change.states.includes(each))
     if (states.length === 0) return reply({ count: 0, next: null })
     const limit = this.#context.options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
     const filter = { ...change, states, isNewestFirst: true, limit, skip: 0 }
     const mayChange = (kind: JobKind) => mayChangeJob(principal, kind)
-    this.#parts.waits.whenSure(group, states.some(mayBeHeld), () =>
-      queries.select([group], filter, mayChange, (found) =>
-        this.#change({ ...found, group, action, dryRun, states }, reply),
-      ),
-    )
+    const needsHeld = states.some(mayBeHeld)
+    const select = () =>
+      queries.select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {
+        if (found instanceof GomqError) return reply(found)
+        const take = (groups: string[]) => this.#change({ ...found, groups, action, dryRun, states }, reply)
+        if (group !== undefined) return take([group])
+        const groups = [...byGroup(this.#rowsOf(found)).keys()]
+        waits.whenAllSure(groups, needsHeld, () => take(groups))
+      })
+    if (group === undefined) sweep.whenSwept(select)
+    else waits.whenSure(group, needsHeld, select)
+  }
+
+  #rowsOf({ keys }: SelectedJobs): JobRow[] {
+    return keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
   }
 
   #changeOne(
@@ -138,14 +152,14 @@ export class JobCommands {
       this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
         jobs.isPending(key)
           ? ask()
-          : this.#change({ group: kind.group, action, keys: [key], next: null, flowRemover }, reply),
+          : this.#change({ groups: [kind.group], action, keys: [key], next: null, flowRemover }, reply),
       )
     ask()
   }
 
   /** Learns what the rows do not tell, and then takes the step. The jobs may move on meanwhile. */
   #change(step: Step, reply: ChangeReply): void {
-    const found = step.keys.flatMap((key) => this.#context.jobs.get(key) ?? [])
+    const found = this.#rowsOf(step)
     if (step.action === 'remove' && !step.dryRun) return this.#removeWhenBack(step, found, reply)
     // Only its message tells whether the `ttlMs` of a dead job has passed.
     const offsets = found.flatMap(({ kind, offset }) => (step.action === 'retry' && kind.ttlMs > 0 ? offset : []))
@@ -153,48 +167,59 @@ export class JobCommands {
     this.#parts.reads.readEach(offsets, Boolean, Number.POSITIVE_INFINITY, hasExpired, ({ kept, damaged, error }) => {
       if (error) return reply(error)
       const expired = new Set(offsets.filter((offset) => kept.get(offset) ?? !damaged.has(offset)))
-      this.#parts.groups.of(step.group).whenReady(() => this.#apply(step, expired, reply))
+      this.#parts.waits.whenAllReady(step.groups, () => this.#apply(step, expired, reply))
     })
   }
 
   /** Only its worker knows whether it has begun a job that it has fetched. It soon says so, or gives the job back. */
   #removeWhenBack(step: Step, found: readonly JobRow[], reply: ChangeReply): void {
-    const { groups } = this.#parts
-    const release = this.#parts.waits.withhold(step.group, step.keys)
+    const { waits } = this.#parts
+    const releases = [...byGroup(found)].map(([group, own]) =>
+      waits.withhold(
+        group,
+        own.map(({ key }) => key),
+      ),
+    )
     let fetched = found
     const isAnyFetched = () => {
-      fetched = this.#parts.waits.fetched(fetched, step.group)
+      fetched = this.#fetched(fetched)
       return fetched.length > 0
     }
     const remove = () => {
       this.#apply(step, new Set(), reply)
-      release()
+      for (const release of releases) release()
     }
-    this.#parts.waits.waitWhile(isAnyFetched, () => groups.of(step.group).whenReady(remove))
+    waits.waitWhile(isAnyFetched, () => waits.whenAllReady(step.groups, remove))
+  }
+
+  #fetched(some: readonly JobRow[]): JobRow[] {
+    return [...byGroup(some)].flatMap(([group, own]) => this.#parts.waits.fetched(own, group))
   }
 
   /** Stores the step in one atomic unit. */
   #apply(step: Step, expired: ReadonlySet<number>, reply: ChangeReply): void {
     const { jobs, queue, delivery } = this.#context
     const { action, states, dryRun, next, flowRemover } = step
-    const messages = this.#parts.groups.of(step.group)
-    const facts = { held: messages.held(), expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
+    const held = new Map(step.groups.map((group) => [group, this.#parts.groups.of(group).held()]))
+    const isHeld = ({ kind, offset }: Job) => held.get(kind.group)?.has(offset) === true
+    const facts = { isHeld, expired, ending: dryRun ?? new Map<number, number>(), isNamed: !states }
     const chosen = states ? this.#chooseAll(step, states, facts) : this.#chooseOne(step, facts)
     if (chosen instanceof GomqError) return reply(chosen)
     if (flowRemover) this.#parts.groups.flush()
     const flow = flowRemover ? flowEnding(this.#context, flowRemover, 'remove', chosen[0]!, reply.by) : []
     if (flow instanceof GomqError) return reply(flow)
-    const unsure = action === 'remove' && !dryRun ? this.#parts.waits.fetched(chosen, step.group).length : 0
+    const unsure = action === 'remove' && !dryRun ? this.#fetched(chosen).length : 0
     const result = unsure === 0 ? { count: chosen.length, next } : unsureRemoval(unsure, next !== null)
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
-    else this.#hurry(chosen, facts, messages, recordsOf(reply, result))
+    else if (action === 'cancel') this.#cancel(chosen, recordsOf(reply, result), reply.by)
+    else this.#hurry(chosen, facts, recordsOf(reply, result))
     this.#parts.groups.flush()
     if (flow.length > 0 || (action === 'retry' && chosen.some(hasDiedOfChild)))
       return this.#parts.sweep.whenSwept(() => reply(result))
     const isUnpublished = () => states === undefined && jobs.committed(chosen[0]!.key)?.stage === 'delayed'
     queue.whenCommitted(() => {
-      if (action !== 'remove') this.#parts.delayed.handleTick(delivery.nowMs)
+      if (action === 'retry' || action === 'runNow') this.#parts.delayed.handleTick(delivery.nowMs)
       this.#parts.waits.waitWhile(isUnpublished, () => reply(result))
     })
   }
@@ -214,7 +239,7 @@ export class JobCommands {
       if (job === undefined || !states.includes(job.state)) return []
       // A job whose end has not committed was still open when the request came.
       if (isJobEnd(job.state) && jobs.isPending(key)) return []
-      if (action === 'runNow' && facts.held?.has(job.offset)) return []
+      if (action === 'runNow' && facts.isHeld(job)) return []
       if (this.#refusalOf(action, job, facts) !== undefined) return []
       this.#parts.parents.planRelease(key, facts.ending)
       return job
@@ -224,8 +249,9 @@ export class JobCommands {
   /** Why the action cannot be taken now. */
   #refusalOf(action: Step['action'], job: JobRow, facts: Facts): string | undefined {
     const { key, state, stage, offset } = job
+    if (action === 'cancel') return undefined
     if (action === 'remove') {
-      if (state === 'inWork' || (isJobEnd(state) && facts.held?.has(offset)))
+      if (state === 'inWork' || (isJobEnd(state) && facts.isHeld(job)))
         return `a job cannot be removed while a worker has it; ${state === 'inWork' ? ADVICE.inWork : 'wait until its handler has stopped'}`
       const isNeeded = isJobEnd(state) && this.#parts.parents.isHeld(key, facts.ending) && !this.#leavesFlow(job, facts)
       return isNeeded ? 'a parent still needs the end of this job; remove that one first' : undefined
@@ -250,15 +276,23 @@ export class JobCommands {
   }
 
   /** Makes dead, delayed and retrying jobs ready for a worker. */
-  #hurry(chosen: readonly JobRow[], facts: Facts, messages: MessagesOfGroup, records: readonly ControlRecord[]): void {
+  #hurry(chosen: readonly JobRow[], facts: Facts, records: readonly ControlRecord[]): void {
     const { nowMs } = this.#context.delivery
-    const offsetsAt = (wanted: Job['stage']) =>
-      chosen.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
-    const [dead, waiting, unpublished] = [offsetsAt('dead'), offsetsAt('queued'), offsetsAt('delayed')]
-    if (dead.length > 0) messages.revive(dead, facts.isNamed)
-    if (waiting.length > 0) messages.retryNow(waiting)
+    const offsetsAt = (some: readonly JobRow[], wanted: Job['stage']) =>
+      some.flatMap(({ stage, offset }) => (stage === wanted ? offset : [])).reverse()
+    for (const [group, own] of byGroup(chosen)) {
+      const [messages, dead, waiting] = [this.#parts.groups.of(group), offsetsAt(own, 'dead'), offsetsAt(own, 'queued')]
+      if (dead.length > 0) messages.revive(dead, facts.isNamed)
+      if (waiting.length > 0) messages.retryNow(waiting)
+    }
+    const unpublished = offsetsAt(chosen, 'delayed')
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
+  }
+
+  #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {
+    for (const job of chosen) this.#parts.cancelling.cancel(job, 'asked', by)
+    this.#parts.cancelling.flush(records, this.#context.delivery.nowMs)
   }
 
   #remove(chosen: JobRow[], facts: Facts, records: readonly ControlRecord[], by?: string): void {
@@ -272,6 +306,12 @@ export class JobCommands {
     }
     cancelling.flush([...sweep.clearAway(removed, delivery.nowMs), ...records], delivery.nowMs)
   }
+}
+
+function byGroup(jobs: readonly JobRow[]): Map<string, JobRow[]> {
+  const groups = new Map<string, JobRow[]>()
+  for (const job of jobs) if (!groups.get(job.kind.group)?.push(job)) groups.set(job.kind.group, [job])
+  return groups
 }
 
 function unsureRemoval(count: number, hasMore: boolean): GomqError {

@@ -1,3 +1,4 @@
+import type { DecodedRecord } from '@gomq/protocol'
 import type { JobState } from '@gomq/protocol/internal'
 import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol/internal'
 import type { JobKind } from '../../state/jobs/job.js'
@@ -11,6 +12,8 @@ export interface JobFilter extends JobSelection {
   readonly ids?: readonly string[] | undefined
   /** Whether a job with this error is wanted. One without an error is not. */
   readonly hasError?: ((...error: JobError) => boolean) | undefined
+  /** Whether a job with this message is wanted. */
+  readonly hasPayload?: ((record: DecodedRecord) => boolean) | undefined
 }
 
 /** The last error of a job. Its causes are one in each line, and only for users who may see the topic. */

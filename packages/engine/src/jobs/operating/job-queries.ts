@@ -19,6 +19,7 @@ import { childrenOf } from './job-children.js'
 import type { JobErrors } from './job-errors.js'
 import type { JobConditions } from './job-filter.js'
 import { type JobFilter, jobChooser, kindChooser, NO_CONDITIONS, statesOf } from './job-filter.js'
+import type { JobPayloads } from './job-payloads.js'
 import { noLongerKept } from './job-refusals.js'
 import type { JobDetails, JobReports } from './job-reports.js'
 import { JobScans } from './job-scans.js'
@@ -35,9 +36,14 @@ export interface SelectedJobs {
   readonly next: number | null
 }
 
+/** The jobs that also have the error and the payload of a filter, or why the log could not be read. */
+type FoundJobs = (SelectedJobs & Pick<JobPage, 'searched'>) | GomqError
+
 /** Some jobs of a selection. */
 export interface JobPage {
   readonly jobs: JobDetails[]
+  /** Number of jobs whose errors or payloads were searched. Missing: the filter has neither. */
+  readonly searched?: number
   /** The `before` of the next page, with which a list ends at the jobs that existed when it began. */
   readonly before?: number
   /** The `after` of the next page; null after the last. */
@@ -51,6 +57,7 @@ export interface JobQueryParts {
   readonly groups: GroupPort
   readonly reports: JobReports
   readonly errors: JobErrors
+  readonly payloads: JobPayloads
   readonly sweep: JobSweep
 }
 
@@ -133,7 +140,7 @@ export class JobQueries {
     const before = filter.before ?? this.#context.queue.logEndOffset
     const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
     if (filter.isByEnd) return this.#listByEnd(principal, groups, { ...filter, before }, answer)
-    const describe = (selected: SelectedJobs) => this.#describe(principal, selected, filter, (key) => key, answer)
+    const describe = (selected: FoundJobs) => this.#describe(principal, selected, filter, (key) => key, answer)
     this.#parts.sweep.whenSwept(() => this.select(groups, { ...filter, before }, maySee, describe))
   }
 
@@ -168,8 +175,8 @@ export class JobQueries {
         const [ends, next] = [new Map(found), found[limit - 1]?.[0] ?? null]
         const answer = (page: JobPage | GomqError) =>
           then(page instanceof GomqError ? page : { ...page, nextMs: ends.get(page.next ?? -1) })
-        this.#withError([...ends.keys()], filter, (keys) =>
-          this.#describe(principal, { keys, next }, filter, (key) => key, answer),
+        this.#search({ keys: [...ends.keys()], next }, filter, (selected) =>
+          this.#describe(principal, selected, filter, (key) => key, answer),
         )
       }),
     )
@@ -198,8 +205,8 @@ export class JobQueries {
       const some = all.slice(0, lookedAtOnce(filter))
       const places = new Map(some.map(({ key, place }) => [key, place]))
       const next = some.length < all.length ? some.at(-1)!.place : null
-      this.#withError([...places.keys()], filter, (keys) =>
-        this.#describe(principal, { keys, next }, filter, (key) => places.get(key)!, then),
+      this.#search({ keys: [...places.keys()], next }, filter, (selected) =>
+        this.#describe(principal, selected, filter, (key) => places.get(key)!, then),
       )
     })
   }
@@ -219,6 +226,17 @@ export class JobQueries {
   /** Like {@link logs}, but it checks no rights, and a job that is gone has none. */
   linesOf(id: string, then: (lines: LoggedLine[]) => void): void {
     this.#parts.reports.linesOf(this.#context.state.jobs.keyOfId(id) ?? -1, then)
+  }
+
+  /** The ids of the first parents that still need a job, as far as the user may see them. */
+  parentsOf(principal: Principal, id: string, countMax: number): string[] {
+    const { jobs } = this.#context.state
+    const ids: string[] = []
+    for (const key of this.#context.jobs.parents.parentsOf(jobs.keyOfId(id) ?? -1)) {
+      const parent = jobs.get(key)
+      if (parent && maySeeJob(principal, parent.kind) && ids.push(jobs.idOf(key)!) === countMax) break
+    }
+    return ids
   }
 
   /** See {@link JobErrors.failuresOf}. It checks no rights. */
@@ -273,13 +291,13 @@ export class JobQueries {
 
   /**
    * Finds the next jobs of a filter. Call it only from {@link JobSweep.whenSwept}.
-   * @param then  called at once, unless errors must be read or many jobs are looked at
+   * @param then  called at once, unless the log must be read or many jobs are looked at
    */
   select(
     groups: readonly string[],
     filter: JobFilter,
     isAllowed: (kind: JobKind) => boolean,
-    then: (selected: SelectedJobs) => void,
+    then: (selected: FoundJobs) => void,
   ): void {
     const { jobs } = this.#context.state
     const { ids, hasError, after, isNewestFirst } = filter
@@ -291,8 +309,7 @@ export class JobQueries {
       if (!isNewestFirst && key >= (filter.before ?? Number.POSITIVE_INFINITY)) return false
       return skip-- > 0 || keys.push(key) < limit
     }
-    const end = () =>
-      this.#withError(keys, filter, (found) => then({ keys: found, next: keys.length === limit ? keys.at(-1)! : null }))
+    const end = () => this.#search({ keys, next: keys.length === limit ? keys.at(-1)! : null }, filter, then)
     if (ids === undefined) return this.scans.run({ groups, states, isNewestFirst, after, limit, isWanted, visit }, end)
 
     const isChosen = (key: number) => {
@@ -365,25 +382,34 @@ export class JobQueries {
     })
   }
 
-  #withError(keys: readonly number[], { hasError }: JobFilter, then: (keys: readonly number[]) => void): void {
-    if (hasError === undefined) return then(keys)
+  /** Applies the conditions that need the log. */
+  #search({ keys, next }: SelectedJobs, { hasError, hasPayload }: JobFilter, then: (found: FoundJobs) => void): void {
+    if (!hasError && !hasPayload) return then({ keys, next })
+    const end = (found: readonly number[] | GomqError) =>
+      then(found instanceof GomqError ? found : { keys: found, next, searched: keys.length })
+    const withPayload = (some: readonly number[]) =>
+      hasPayload ? this.#parts.payloads.matching(some, hasPayload, end) : end(some)
+    if (!hasError) return withPayload(keys)
     this.#parts.errors.lastOf(keys, (errors) =>
-      then(keys.filter((key) => errors.has(key) && hasError(...errors.get(key)!))),
+      withPayload(keys.filter((key) => errors.has(key) && hasError(...errors.get(key)!))),
     )
   }
 
   /** @param placeOf  the `after` of a page that follows the job with a key */
   #describe(
     principal: Principal,
-    { keys, next }: SelectedJobs,
+    found: FoundJobs,
     { states, limit }: JobFilter,
     placeOf: (key: number) => number,
     then: (page: JobPage | GomqError) => void,
   ): void {
+    if (found instanceof GomqError) return then(found)
+    const { keys, next, ...progress } = found
     const jobs = keys.flatMap((key) => this.#context.jobs.committed(key) ?? [])
     this.#parts.reports.describe(principal, jobs.slice(0, limit), (described) => {
       if (described instanceof GomqError) return then(described)
       then({
+        ...progress,
         // A job may have moved on with the last commit.
         jobs: described.filter(({ job }) => states.length === 0 || states.includes(job.state)),
         next: described.length < jobs.length ? placeOf(jobs[described.length - 1]!.key) : next,
@@ -397,7 +423,7 @@ export class JobQueries {
   }
 }
 
-/** Number of jobs in one step. Errors are read from the log, and few of them may fit, however small a page is. */
-function lookedAtOnce({ limit, hasError }: JobFilter): number {
-  return hasError === undefined ? limit : LISTED_JOBS_MAX
+/** Number of jobs in one step. A search reads the log, and few jobs may match, however small a page is. */
+function lookedAtOnce({ limit, hasError, hasPayload }: JobFilter): number {
+  return hasError || hasPayload ? LISTED_JOBS_MAX : limit
 }

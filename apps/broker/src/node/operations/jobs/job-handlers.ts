@@ -16,6 +16,9 @@ import { failureJson, readFailures } from './failure-json.js'
 import { addressOf } from './job-address.js'
 import { jobJson, wholeJobJson, withShortValues } from './job-json.js'
 
+/** Most parents that the answer about a job names. */
+const PARENTS_MAX = 10
+
 type Question = Parameters<Commands['jobs']['ask']>[1]
 
 /** The operations on jobs. The engine checks who may see and cancel a job. */
@@ -38,6 +41,7 @@ export function jobHandlers(broker: Broker): Pick<Handlers, 'getJob' | 'cancelJo
         ...(raw && described.message !== null && rawValueJson(storedRecords(described.message))),
         failures: await failuresOf(broker, requester, job!),
         ...(await logsOf(broker, job!)),
+        ...(await parentsOf(broker, requester, job!)),
       }
       return withWaits(broker, requester, [withShortValues(whole ?? jobJson(job!), valueLength)])[0]!
     },
@@ -101,6 +105,13 @@ export async function describeJob(broker: Broker, requester: Requester, id: stri
     if (['NO_SUCH_JOB', 'CORRUPT_BATCH'].includes(GomqError.from(error).code)) return undefined
     throw error
   }
+}
+
+async function parentsOf(broker: Broker, requester: Requester, { id }: ListedJob): Promise<Pick<JobInfo, 'parents'>> {
+  const parents = await commandAnswer<string[]>(broker, ({ jobQueries }, _, then) =>
+    then(jobQueries!.parentsOf(requester, id, PARENTS_MAX)),
+  )
+  return parents.length === 0 ? {} : { parents }
 }
 
 async function logsOf(broker: Broker, { id }: ListedJob): Promise<Pick<JobInfo, 'logs'>> {

@@ -32,14 +32,18 @@ import type { Caller, Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import { contentOf, MSGPACK_HEADERS } from '../messages/publish-request.js'
+import { searchedText } from '../messages/searched-text.js'
+import { TextPattern } from '../messages/text-pattern.js'
 import type { Requester } from '../requester.js'
 import { storedChange } from '../stored-change.js'
 import { measureWaits, startableJobs, waitsJson, withWaits } from '../waits/wait-json.js'
 import { addressOf, groupNamedBy } from './job-address.js'
 import { wholeJobJson, withShortValues } from './job-json.js'
 
-/** Most steps for a page that is filtered by error. Each reads the errors of {@link LISTED_JOBS_MAX} jobs. */
-const ERROR_STEPS_MAX = 100
+/** Most steps for a page of a search. Each reads the errors or payloads of {@link LISTED_JOBS_MAX} jobs. */
+const SEARCH_STEPS_MAX = 100
+/** A search of payloads, which may be large, begins no further step after this time. */
+const SEARCH_MS_MAX = 500
 /** Queues that a list counts in one step. Each step may wait for a commit. */
 const QUEUES_AT_ONCE = 100
 
@@ -70,10 +74,11 @@ export function queueHandlers(
   | 'updateJob'
   | 'retryJobs'
   | 'runJobs'
+  | 'cancelJobs'
   | 'removeJobs'
 > {
   const change =
-    (command: BulkChange['action']): Handlers['removeJob'] =>
+    (command: 'retry' | 'runNow' | 'remove'): Handlers['removeJob'] =>
     async ({ children, ...choice }, caller) => {
       const { answer } = await storedChange(
         broker,
@@ -124,8 +129,9 @@ export function queueHandlers(
     },
 
     listJobs: async ({ order, sortBy, valueLength, after, limit, skip, ...query }, { requester, hold }) => {
-      if (skip && (query.error ?? query.errorKind) !== undefined)
-        refuse('skip does not work with error or errorKind; go on with after')
+      const isSearch = (query.payload ?? query.error ?? query.errorKind) !== undefined
+      if (skip && isSearch) refuse('skip does not work with error or errorKind, nor with payload; go on with after')
+      const endMs = query.payload === undefined ? Number.POSITIVE_INFINITY : broker.nowMs() + SEARCH_MS_MAX
       const [owner, work] = [ownerOf(query), new LongWork()]
       const wanted = Math.min(limit, LISTED_JOBS_MAX)
       const items: JobInfo[] = []
@@ -133,7 +139,7 @@ export function queueHandlers(
       if (isByEnd && 'parent' in owner) refuse('children are sorted by their states; leave sortBy out')
       let [afterMs, place] = isByEnd && after !== undefined ? endIn(String(after)) : [undefined, after]
       let [from, before] = placeIn(place)
-      for (let steps = 1; ; steps++) {
+      for (let steps = 1, searched = 0; ; steps++) {
         const filter = {
           ...filterOf(query, from, requester),
           before,
@@ -153,10 +159,12 @@ export function queueHandlers(
         hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
         const shown = jobs.map((job) => withShortValues(wholeJobJson(job, broker.nowMs()), valueLength))
         items.push(...withWaits(broker, requester, shown))
-        if (next === null) return { items }
+        searched += page.searched ?? 0
+        const found = { items, ...(isSearch && { searched }) }
+        if (next === null) return found
         if (order !== 'newest') before = page.before
-        if (filter.hasError === undefined || items.length > 0 || steps === ERROR_STEPS_MAX)
-          return { items, next: (isByEnd ? String(END_MARK + page.nextMs!) : '') + cursorOf(next, before) }
+        if (!isSearch || items.length > 0 || steps === SEARCH_STEPS_MAX || broker.nowMs() >= endMs)
+          return { ...found, next: (isByEnd ? String(END_MARK + page.nextMs!) : '') + cursorOf(next, before) }
         from = next
         afterMs = page.nextMs
         await work.pause()
@@ -187,6 +195,10 @@ export function queueHandlers(
       const { count, ...rest } = await changeAll(broker, 'runNow', input, caller)
       return { hurried: count, ...rest }
     },
+    cancelJobs: async (input, caller) => {
+      const { count, ...rest } = await changeAll(broker, 'cancel', input, caller)
+      return { cancelled: count, ...rest }
+    },
     removeJobs: async (input, caller) => {
       const { count, ...rest } = await changeAll(broker, 'remove', input, caller)
       return { removed: count, ...rest }
@@ -195,8 +207,9 @@ export function queueHandlers(
 }
 
 async function changeAll(broker: Broker, action: BulkChange['action'], input: JobsToChange, caller: Caller) {
-  const { ids, dryRun, before = broker.highWatermark } = input
-  const [group, work] = [groupNamedBy(input), new LongWork()]
+  const { ids, allQueues, dryRun, before = broker.highWatermark } = input
+  if (allQueues && (input.queue ?? input.group) !== undefined) refuse('give only one of queue, group and allQueues')
+  const [group, work] = [allQueues ? undefined : groupNamedBy(input), new LongWork()]
   const memory = dryRun ? undefined : caller.memory
   const counting = { dryRun: dryRun ? new Map<number, number>() : undefined }
   let progress = (memory?.progress ?? { count: 0, next: before, before }) as Progress
@@ -212,7 +225,7 @@ async function changeAll(broker: Broker, action: BulkChange['action'], input: Jo
     progress = outcome.progress
   }
   // A queue that is not made yet has no jobs, but an operator has probably misspelt its name.
-  if (progress.count === 0 && isOfQueue(group)) groupOf(broker, group)
+  if (progress.count === 0 && group !== undefined && isOfQueue(group)) groupOf(broker, group)
   return { count: progress.count, before: progress.before, ...(dryRun && { dryRun }) }
 }
 
@@ -232,12 +245,12 @@ async function queueJson(broker: Broker, requester: Requester, group: string): P
   }
 }
 
-/** The jobs of a group, or the children of a job. */
+/** The jobs of a group, or the children of a job. The empty group stands for all queues. */
 type Owner = { readonly group: string } | { readonly parent: string }
 
 /** @throws GomqError INVALID_ARGUMENT */
 function ownerOf({ parent, queue, group }: JobOwner & JobParent): Owner {
-  if (parent === undefined) return { group: groupNamedBy({ queue, group }) }
+  if (parent === undefined) return { group: (queue ?? group) === undefined ? '' : groupNamedBy({ queue, group }) }
   return (queue ?? group) === undefined ? { parent } : refuse('give only one of queue, group and parent')
 }
 
@@ -272,10 +285,11 @@ function updateOf({ body, encoding, headers, priority, ...time }: JobUpdateInput
 }
 
 function filterOf(
-  { states = [], kind, tenant, since, until, error, errorKind }: JobQuery,
+  { states = [], kind, tenant, since, until, error, errorKind, payload }: JobQuery,
   after: number | null,
   requester: Requester,
 ): JobFilter {
+  const pattern = payload === undefined ? undefined : new TextPattern(payload)
   const part = error?.toLowerCase()
   const hasError: JobFilter['hasError'] = (text, all, topic) => {
     const causes = requester.maySee(topic) ? all : null
@@ -294,6 +308,7 @@ function filterOf(
     after,
     limit: LISTED_JOBS_MAX,
     ...((error ?? errorKind) !== undefined && { hasError }),
+    hasPayload: pattern && ((record) => pattern.indexIn(searchedText(record), false) >= 0),
   }
 }
 

@@ -60,6 +60,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'POST /v1/jobs/add-all': { body: { queue: 'q', jobs: [{ body: 'm' }] } },
   'PUT /v1/jobs/retry-all': { body: { queue: 'q', states: ['done'] } },
   'PUT /v1/jobs/run-all': { body: { queue: 'q', states: ['done'] } },
+  'PUT /v1/jobs/cancel-all': { body: { queue: 'q', states: ['done'] } },
   'PUT /v1/jobs/remove-all': { body: { queue: 'q', states: ['done'] } },
   'GET /v1/queues': {},
   'GET /v1/topics': {},

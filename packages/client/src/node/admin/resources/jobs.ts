@@ -86,7 +86,7 @@ export class JobsAdmin {
     await this.#calls.call('removeJob', choiceOf(job), options)
   }
 
-  /** Retries the dead jobs of a queue or a group: all, or those with some `ids`, `kind`, `tenant` or `error`. */
+  /** Retries the dead jobs of a `queue`, a `group` or `allQueues` that meet all given conditions. */
   retryAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'retried'>> {
     return this.#calls.call('retryJobs', {}, jobs)
   }
@@ -96,17 +96,22 @@ export class JobsAdmin {
     return this.#calls.call('runJobs', {}, jobs)
   }
 
+  /** Cancels the jobs that are in some `states`, or have some `ids`, even running ones. */
+  cancelAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'cancelled'>> {
+    return this.#calls.call('cancelJobs', {}, jobs)
+  }
+
   /** Removes the jobs of a queue or a group that are in some `states`, or have some `ids`. Running jobs stay. */
   removeAll(jobs: JobsToChange & CallOptions): Promise<JobsChanged<'removed'>> {
     return this.#calls.call('removeJobs', {}, jobs)
   }
 
-  /** The jobs of a queue or a group, the oldest first by default, or the children of a `parent`, open ones first. */
+  /** The jobs of all queues, a `queue` or a `group`, oldest first; or the children of a `parent`, open ones first. */
   list(query: JobListing & CallOptions): AsyncIterableIterator<JobInfo> {
     return this.#calls.list('listJobs', {}, query)
   }
 
-  /** The exact number of jobs in each state: of a queue, a group, or the children of a `parent`. */
+  /** The exact number of jobs in each state: of all queues, a queue, a group, or the children of a `parent`. */
   counts(owner: JobCounting & CallOptions): Promise<JobCounts> {
     return this.#calls.call('countJobs', {}, owner)
   }
