@@ -50,6 +50,7 @@ export interface AskOptions {
   readonly headers?: Readonly<Record<string, string>>
   /** The body as JSON text, in place of the request's. */
   readonly json?: string
+  readonly timeoutMs?: number | undefined
 }
 
 /**
@@ -58,7 +59,7 @@ export interface AskOptions {
  */
 export async function ask<Answer>({ method, url, body }: Call<Answer>, options: AskOptions = {}): Promise<Answer> {
   const { signal, headers, json = body && JSON.stringify(body) } = options
-  const timeout = AbortSignal.timeout(TIMEOUT_MS)
+  const timeout = AbortSignal.timeout(options.timeoutMs ?? TIMEOUT_MS)
   try {
     const response = await send(url, {
       method,

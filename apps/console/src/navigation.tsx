@@ -6,7 +6,7 @@ import { pageUrl, partsOfUrl, placeOf } from './words.js'
 
 /** The address of a page begins with its name in lower case. */
 const SECTIONS = {
-  Jobs: ['Queues', 'Schedules'],
+  Work: ['Queues', 'Jobs', 'Schedules'],
   Messaging: ['Topics', 'Messages', 'Groups', 'Policies'],
   Broker: ['Clients', 'Disk', 'Users', 'Cluster'],
 }
@@ -15,8 +15,7 @@ const SECTIONS = {
 export function Navigation({ hash }: { readonly hash: string }): JSX.Element {
   const [isOpen, setOpen] = useState(false)
   useEffect(() => setOpen(false), [hash])
-  const [first = ''] = partsOfUrl(hash)
-  const current = first === 'jobs' ? 'queues' : first
+  const [current = ''] = partsOfUrl(hash)
   const user = signedInUser()
   const link = (label: string, page = label.toLowerCase()) => (
     <a key={page} href={pageUrl(page)} aria-current={page === current ? 'page' : undefined}>

@@ -1,6 +1,7 @@
 import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { JobPage } from './jobs/job-page.js'
+import { JobsPage } from './jobs/jobs-page.js'
 import { ClientsPage } from './pages/clients-page.js'
 import { ClusterPage } from './pages/cluster-page.js'
 import { DiskPage } from './pages/disk-page.js'
@@ -27,7 +28,7 @@ export function pageAt(hash: string): JSX.Element {
     case 'queues':
       return first === undefined ? <QueuesPage /> : queuePage(first)
     case 'jobs':
-      return first === undefined ? <QueuesPage /> : <JobPage key={first} id={first} query={query} />
+      return first === undefined ? <JobsPage query={query} /> : <JobPage key={first} id={first} query={query} />
     case 'topics':
       return first === undefined ? <TopicsPage /> : <TopicPage key={first} topic={first} />
     case 'messages':

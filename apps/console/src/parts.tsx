@@ -193,6 +193,8 @@ export interface ChangeProps<Name extends OperationName> {
   readonly about?: string | number
   /** Replace the headers of the session. */
   readonly headers?: Readonly<Record<string, string>>
+  /** For a change that may take longer than other requests. */
+  readonly timeoutMs?: number
   readonly onDone?: (answer: AnswerOf<Name>) => void
 }
 
@@ -217,7 +219,7 @@ function amountOf(answer: unknown): number {
  * question has described. A dry run is repeated before the change, and asks again if it affects more by then.
  */
 export function Change<Name extends OperationName>(props: ChangeProps<Name>): JSX.Element {
-  const { label, isMain = false, isDisabled = false, about, headers, onDone } = props
+  const { label, isMain = false, isDisabled = false, about, headers, timeoutMs, onDone } = props
   const [asked, setAsked] = useState<Asked<Name>>()
   const [hasAsked, setHasAsked] = useState(false)
   const [isBusy, setBusy] = useState(false)
@@ -236,7 +238,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
     const { operation, input, question } = change
     if (typeof question === 'string') return { text: question, change }
     if (typeof question === 'function') return { text: await question(), change }
-    const answer = await ask(call(operation, { ...input, dryRun: true }))
+    const answer = await ask(call(operation, { ...input, dryRun: true }), { timeoutMs })
     const fixed = { ...change, input: { ...input, ...question.fixed?.(answer) } }
     return { text: question.dryRun(answer), change: fixed, amount: amountOf(answer) }
   }
@@ -260,7 +262,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
             change,
           })
       }
-      const answer = await ask(call(change.operation, change.input), { headers: { ...once, ...headers } })
+      const answer = await ask(call(change.operation, change.input), { headers: { ...once, ...headers }, timeoutMs })
       setAsked(undefined)
       tell(change.done(answer))
       onDone?.(answer)

@@ -103,8 +103,12 @@ export function patternText(kind: string): string {
 
 /** What is true of all errors of one kind: their text if it is known to be the same, or else their pattern. */
 export function commonCauseText({ kind, count, messages }: Pick<DeadCause, 'kind' | 'count' | 'messages'>): string {
-  const isSame = messages.length === count && messages.every(({ cause }) => cause === messages[0]!.cause)
-  return isSame || kind === '' ? causeText(messages[0]!) : patternText(kind)
+  const texts = messages.map((message) => {
+    const root = message.details?.causes?.trimEnd().split('\n').at(-1)
+    return root ? `${causeText(message)}; caused by ${root}` : causeText(message)
+  })
+  const isSame = texts.length === count && texts.every((text) => text === texts[0])
+  return isSame || kind === '' ? texts[0]! : patternText(kind)
 }
 
 /**

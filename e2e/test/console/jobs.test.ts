@@ -5,6 +5,7 @@ import { admin } from '@gomq/client/admin'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
+import { change, follow, press, rowsOf, see } from '../support/clients/console-steps.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const DAY_MS = 86_400_000
@@ -26,21 +27,6 @@ afterAll(async () => {
 })
 
 const open = (path = '', width?: number) => openConsole(browser, `${broker.httpUrl}/#/${path}`, width)
-const follow = (page: Page, name: string | RegExp) => page.getByRole('link', { name, exact: true }).first().click()
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
-const see = (page: Page, text: string | RegExp) => page.getByText(text).first().waitFor()
-
-async function change(page: Page, button: string, question: string): Promise<void> {
-  await press(page, button)
-  await see(page, question)
-  await press(page, 'Yes')
-}
-
-/** The rows of a table, each on one line. */
-async function rowsOf(page: Page, name = 'Jobs'): Promise<string[]> {
-  const rows = await page.getByRole('table', { name }).locator('tbody tr').allInnerTexts()
-  return rows.map((row) => row.replace(/\s+/g, ' '))
-}
 
 /** A queue with one job that is done, 3 dead ones of two kinds, one that runs, 30 queued ones and a delayed one. */
 async function busyQueue(name: string) {
@@ -291,9 +277,14 @@ test('the page of a queue asks for one page of jobs, shows their text as text, a
   await expect.poll(() => rowsOf(page)).toHaveLength(1)
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
   const lists = [...asked].filter((path) => path.startsWith('/v1/'))
-  expect(['/v1/groups', '/v1/groups/stats', '/v1/troubles', '/v1/jobs/counts', '/v1/jobs/list']).toEqual(
-    expect.arrayContaining(lists),
-  )
+  expect([
+    '/v1/groups',
+    '/v1/groups/stats',
+    '/v1/troubles',
+    '/v1/jobs/counts',
+    '/v1/jobs/list',
+    '/v1/users/rights',
+  ]).toEqual(expect.arrayContaining(lists))
 })
 
 /** Moves the focus with the Tab key to a button, and presses Enter. */
@@ -382,7 +373,7 @@ test('a time narrows the counts, the list and its changes, and a search keeps to
   await queue.add({ order: 1 })
   await page.getByLabel('Filter jobs').fill('"order": 1')
   await page.keyboard.press('Enter')
-  await expect.poll(() => rowsOf(page, 'Messages')).toEqual([expect.stringContaining('Cancelled')])
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining('Cancelled')])
   await expectAccessible(page)
   await follow(page, 'Charts')
   await pressByKeys(page, '7 days')

@@ -2,11 +2,12 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { brokerNowMs } from '../clock.js'
-import { groupUrl, momentText, patternText } from '../words.js'
-import { isFiltered, type JobFilter, orderOf, sortOf, timeIn } from './job-filter.js'
+import { momentText, patternText } from '../words.js'
+import { isFiltered, type JobFilter, listUrl, orderOf, sortOf, timeIn } from './job-filter.js'
 
 const LABELS = {
   text: 'Payload',
+  queue: 'Queue',
   kind: 'Kind',
   tenant: 'Tenant',
   error: 'Error',
@@ -19,12 +20,24 @@ type Condition = keyof typeof LABELS
 const LAST_MINUTES = { 'Last 15 minutes': 15, 'Last hour': 60, 'Last 24 hours': 1440, 'Last 7 days': 10_080 }
 
 /** Adds a condition to the filter of a list, and shows each condition as a link that removes it. */
-export function FilterBar({ group, filter }: { readonly group: string; readonly filter: JobFilter }): JSX.Element {
-  const offered = (['text', 'kind', 'tenant', 'error', 'since', 'until'] as const).slice(isOfQueue(group) ? 0 : 3)
+export function FilterBar({
+  group,
+  filter,
+}: {
+  readonly group: string | undefined
+  readonly filter: JobFilter
+}): JSX.Element {
+  const offered: readonly Condition[] = [
+    'text',
+    ...(group === undefined ? (['queue'] as const) : []),
+    ...(group === undefined || isOfQueue(group) ? (['kind', 'tenant'] as const) : []),
+    'error',
+    'since',
+    'until',
+  ]
   const [name, setName] = useState(offered[0]!)
-  const { state, text } = filter
-  const narrow = (more: JobFilter) =>
-    location.assign(groupUrl(group, { ...(more.text ? { state } : { ...filter, text: undefined }), ...more }))
+  const { state } = filter
+  const narrow = (more: JobFilter) => location.assign(listUrl(group, { ...filter, ...more }))
   const submit = (event: SubmitEvent) => {
     event.preventDefault()
     const typed = new FormData(event.currentTarget as HTMLFormElement).get('value') as string
@@ -44,7 +57,7 @@ export function FilterBar({ group, filter }: { readonly group: string; readonly 
           <input
             name="value"
             aria-label="Filter jobs"
-            placeholder={name === 'kind' || name === 'tenant' ? 'is…' : 'contains…'}
+            placeholder={name === 'text' || name === 'error' ? 'contains…' : 'is…'}
           />
         )}
         <button type="submit">Filter</button>
@@ -52,43 +65,39 @@ export function FilterBar({ group, filter }: { readonly group: string; readonly 
       {(Object.keys(LABELS) as Condition[])
         .filter((one) => filter[one] !== undefined)
         .map((one) => (
-          <a key={one} class="chip" title="Remove this filter" href={groupUrl(group, { ...filter, [one]: undefined })}>
+          <a key={one} class="chip" title="Remove this filter" href={listUrl(group, { ...filter, [one]: undefined })}>
             <span>
               {LABELS[one]}: {conditionText(one, filter[one]!)}
             </span>
           </a>
         ))}
-      {isFiltered(filter) && <a href={groupUrl(group, { state })}>Clear</a>}
-      {text === undefined && (
-        <>
-          <select
-            class="end"
-            aria-label="Time"
-            onChange={({ currentTarget }) =>
-              narrow({
-                since: new Date(brokerNowMs() - 60_000 * Number(currentTarget.value)).toJSON(),
-                until: undefined,
-              })
-            }
-          >
-            <option>{filter.since || filter.until ? 'Chosen time' : 'Any time'}</option>
-            {Object.entries(LAST_MINUTES).map(([label, minutes]) => (
-              <option key={label} value={minutes}>
-                {label}
-              </option>
-            ))}
-          </select>
-          <select
-            aria-label="Order"
-            title={`By ${sortOf(filter) === 'ended' ? 'finish' : 'enqueue'} time`}
-            value={orderOf(filter)}
-            onChange={({ currentTarget }) => narrow({ order: currentTarget.value as JobFilter['order'] })}
-          >
-            <option value="newest">Newest first</option>
-            <option value="oldest">Oldest first</option>
-          </select>
-        </>
-      )}
+      {isFiltered(filter) && <a href={listUrl(group, { state })}>Clear</a>}
+      <select
+        class="end"
+        aria-label="Time"
+        onChange={({ currentTarget }) =>
+          narrow({
+            since: new Date(brokerNowMs() - 60_000 * Number(currentTarget.value)).toJSON(),
+            until: undefined,
+          })
+        }
+      >
+        <option>{filter.since || filter.until ? 'Chosen time' : 'Any time'}</option>
+        {Object.entries(LAST_MINUTES).map(([label, minutes]) => (
+          <option key={label} value={minutes}>
+            {label}
+          </option>
+        ))}
+      </select>
+      <select
+        aria-label="Order"
+        title={`By ${sortOf(filter) === 'ended' ? 'finish' : 'enqueue'} time`}
+        value={orderOf(filter)}
+        onChange={({ currentTarget }) => narrow({ order: currentTarget.value as JobFilter['order'] })}
+      >
+        <option value="newest">Newest first</option>
+        <option value="oldest">Oldest first</option>
+      </select>
     </form>
   )
 }

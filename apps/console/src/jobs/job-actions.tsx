@@ -1,27 +1,36 @@
-import type { JobCounts, JobInfo, JobOwner } from '@gomq/api/internal'
-import { JOB_STATES } from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/api/internal'
+import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { Change } from '../parts.js'
 import { countText, momentText, patternText } from '../words.js'
-import { conditionsOf, type JobFilter } from './job-filter.js'
-import { type JobState, jobsText, RUN_STATES } from './job-words.js'
+import { type JobFilter, queryOf } from './job-filter.js'
+import { type JobState, jobsText, RUN_STATES, stateText } from './job-words.js'
 
 const REMOVE_STATES = JOB_STATES.filter((state) => state !== 'inWork')
+const CANCEL_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
 
-/** Retries, runs or removes the chosen jobs, or all that match the filter if none is chosen. */
+/** A change may have to search millions of payloads. */
+const TIMEOUT_MS = 600_000
+
+/** Retries, runs, cancels or removes the chosen jobs, or all that match the filter if none is chosen. */
 export function JobActions(props: {
-  readonly owner: JobOwner
+  /** Undefined: all queues. */
+  readonly group: string | undefined
   readonly counts: JobCounts
   readonly filter: JobFilter
   readonly chosen: readonly JobInfo[]
   readonly onDone: () => void
 }): JSX.Element {
-  const { owner, counts, filter, chosen, onDone } = props
-  const { state, kind, tenant, error, errorKind, since, until } = filter
+  const { group, counts, filter, chosen, onDone } = props
+  const { state, kind, tenant, error, errorKind, since, until, text } = filter
+  const { queue, group: named, ...conditions } = queryOf(group, filter)
+  const owner = { queue, group: named, allQueues: (queue ?? named) === undefined }
+  const place = group === undefined ? ` in ${queue ?? 'all queues'}` : ''
   const matching = [
     kind && ` of kind ${kind}`,
     tenant && ` of tenant ${tenant}`,
+    text && ` with “${text}” in the payload`,
     errorKind && ` with the error “${patternText(errorKind)}”`,
     error && ` with “${error}”`,
     since && ` from ${momentText(Date.parse(since), brokerNowMs())}`,
@@ -46,14 +55,15 @@ export function JobActions(props: {
         text: (count: number) => jobsText(count, only),
       }
     return {
-      input: { ...owner, states, ...conditionsOf(filter) },
-      which: matching !== '' ? 'all that match' : `all ${states.join(' and ')}`,
-      text: (count: number) => jobsText(count, only) + matching,
+      input: { ...owner, ...conditions, states },
+      which: matching !== '' ? 'all that match' : `all ${states.map(stateText).join(' and ')}`,
+      text: (count: number) => jobsText(count, only) + matching + place,
     }
   }
   const [retry, run] = [targetOf(['dead']), targetOf(RUN_STATES)]
   // No single button empties a whole queue from the page that opens first.
-  const remove = state !== undefined || matching !== '' || chosen.length > 0 ? targetOf(REMOVE_STATES) : undefined
+  const isNarrowed = state !== undefined || matching !== '' || chosen.length > 0
+  const [cancel, remove] = isNarrowed ? [targetOf(CANCEL_STATES), targetOf(REMOVE_STATES)] : []
   const fixed = ({ before }: { readonly before: number }) => ({ before })
   return (
     <>
@@ -64,6 +74,7 @@ export function JobActions(props: {
           question={{ dryRun: ({ retried }) => `Retry ${retry.text(retried)}?`, fixed }}
           operation="retryJobs"
           input={retry.input}
+          timeoutMs={TIMEOUT_MS}
           done={({ retried }) => `Retried: ${jobsText(retried)}.`}
           onDone={onDone}
         />
@@ -74,7 +85,19 @@ export function JobActions(props: {
           question={{ dryRun: ({ hurried }) => `Run ${run.text(hurried)} now?`, fixed }}
           operation="runJobs"
           input={run.input}
+          timeoutMs={TIMEOUT_MS}
           done={({ hurried }) => `Queued: ${jobsText(hurried)}.`}
+          onDone={onDone}
+        />
+      )}
+      {cancel && (
+        <Change
+          label={`Cancel ${cancel.which}`}
+          question={{ dryRun: ({ cancelled }) => `Cancel ${cancel.text(cancelled)}?`, fixed }}
+          operation="cancelJobs"
+          input={cancel.input}
+          timeoutMs={TIMEOUT_MS}
+          done={({ cancelled }) => `Cancelled: ${jobsText(cancelled)}.`}
           onDone={onDone}
         />
       )}
@@ -88,6 +111,7 @@ export function JobActions(props: {
           }}
           operation="removeJobs"
           input={remove.input}
+          timeoutMs={TIMEOUT_MS}
           done={({ removed }) => `Removed: ${jobsText(removed)}.`}
           onDone={onDone}
         />

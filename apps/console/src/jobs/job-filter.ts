@@ -1,8 +1,12 @@
-import { isJobEnd, JOB_STATES } from '@gomq/protocol/internal'
+import type { JobQuery } from '@gomq/api/internal'
+import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
+import { groupUrl, pageUrl, withQuery } from '../words.js'
 import type { JobState } from './job-words.js'
 
 /** Which jobs a list shows. It is the query of the page's address, so that a list can be shared as a link. */
 export type JobFilter = {
+  /** Only in the list of all queues. */
+  readonly queue?: string | undefined
   readonly state?: JobState | undefined
   readonly kind?: string | undefined
   readonly tenant?: string | undefined
@@ -13,7 +17,7 @@ export type JobFilter = {
   /** Times in ISO 8601: when the jobs finished, or were last added or queued. */
   readonly since?: string | undefined
   readonly until?: string | undefined
-  /** Text to search for in values. Only `state` narrows a search. */
+  /** A part of the payload. */
   readonly text?: string | undefined
   readonly order?: 'oldest' | 'newest' | undefined
 }
@@ -48,15 +52,24 @@ export function timeIn(text = ''): string | undefined {
   return new Date(text).toJSON() ?? undefined
 }
 
-/** The conditions besides the state. A list and the changes of all its jobs must send the same ones. */
-export function conditionsOf(filter: JobFilter): Omit<JobFilter, 'state' | 'order' | 'text'> {
-  const { state: _state, order: _order, text: _text, ...conditions } = filter
-  return conditions
+/**
+ * The conditions besides the state. A list and the changes of all its jobs must send the same ones.
+ * @param group  undefined here and below: the list of all queues
+ */
+export function queryOf(group: string | undefined, filter: JobFilter): JobQuery {
+  const { state: _state, order: _order, text: payload, ...conditions } = filter
+  const queue = group === undefined ? filter.queue : queueOf(group)
+  return { ...conditions, payload, queue, group: queue === undefined ? group : undefined }
+}
+
+/** The address of a list. */
+export function listUrl(group: string | undefined, filter: JobFilter): string {
+  return group === undefined ? withQuery(pageUrl('jobs'), filter) : groupUrl(group, filter)
 }
 
 /** Whether jobs of the chosen state may be left out. */
-export function isFiltered(filter: JobFilter): boolean {
-  return [filter.text, ...Object.values(conditionsOf(filter))].some(Boolean)
+export function isFiltered({ state: _state, order: _order, ...conditions }: JobFilter): boolean {
+  return Object.values(conditions).some(Boolean)
 }
 
 /** Open jobs are listed from the oldest, and all others from the newest. */

@@ -1,67 +1,59 @@
-import type { JobCounts, JobInfo, JobOwner } from '@gomq/api/internal'
-import { queueOf } from '@gomq/protocol/internal'
+import type { JobCounts, JobInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { FoundMessages } from '../pages/found-messages.js'
 import { Paged } from '../parts.js'
 import { inPlace, useHeld } from '../steady.js'
-import { groupUrl } from '../words.js'
 import { FilterBar } from './filter-bar.js'
 import { JobActions } from './job-actions.js'
-import { conditionsOf, isFiltered, type JobFilter, orderOf, sortOf } from './job-filter.js'
+import { isFiltered, type JobFilter, listUrl, orderOf, queryOf, sortOf } from './job-filter.js'
+import { JobSearch } from './job-search.js'
 import { JobTable } from './job-table.js'
 import { ROW_TEXT_MAX, ROWS_MAX, stateText } from './job-words.js'
 import { StateTabs } from './state-tabs.js'
 
 interface ListProps {
-  /** The group, which may be that of a queue. */
-  readonly group: string
+  /** The group, which may be that of a queue. Undefined: all queues. */
+  readonly group: string | undefined
   readonly counts: JobCounts
   readonly filter: JobFilter
   readonly onDone: () => void
 }
 
-/** The jobs of a queue or a group: their counts, the filters, and one page of them. */
+/** The jobs of all queues, a queue or a group: their counts, the filters, and one page of them. */
 export function JobList(props: ListProps): JSX.Element {
   const { group, counts, filter } = props
-  const { state, kind, tenant, since, until, text } = filter
-  const queue = queueOf(group)
-  const isSearch = queue !== undefined && text !== undefined
+  const { queue, state, kind, tenant, since, until, text, error, errorKind } = filter
+  const input = {
+    ...queryOf(group, filter),
+    states: state && [state],
+    order: orderOf(filter),
+    sortBy: sortOf(filter),
+    limit: ROWS_MAX,
+    valueLength: ROW_TEXT_MAX,
+  }
+  const rows = (newest: readonly JobInfo[], refresh: () => void) => (
+    <Rows {...props} newest={newest} refresh={refresh} />
+  )
   const key = JSON.stringify(filter)
   return (
     <>
       <StateTabs
         counts={counts}
         current={state}
-        urlOf={(other) => groupUrl(group, { kind, tenant, since, until, text, state: other })}
+        urlOf={(other) => listUrl(group, { queue, kind, tenant, since, until, text, error, state: other })}
       />
       <FilterBar key={`filter ${key}`} group={group} filter={filter} />
-      {isSearch ? (
-        <FoundMessages key={key} query={{ queue, state, text }} empty="No job matches." />
+      {text || error || errorKind ? (
+        <JobSearch key={key} input={input}>
+          {rows}
+        </JobSearch>
       ) : (
-        <Paged
-          key={key}
-          list="listJobs"
-          input={{
-            ...ownerOf(group),
-            states: state && [state],
-            ...conditionsOf(filter),
-            order: orderOf(filter),
-            sortBy: sortOf(filter),
-            limit: ROWS_MAX,
-            valueLength: ROW_TEXT_MAX,
-          }}
-        >
-          {(newest, refresh) => <Rows {...props} newest={newest} refresh={refresh} />}
+        <Paged key={key} list="listJobs" input={input}>
+          {rows}
         </Paged>
       )}
     </>
   )
-}
-
-function ownerOf(group: string): JobOwner {
-  const queue = queueOf(group)
-  return queue === undefined ? { group } : { queue }
 }
 
 /** The rows that were shown when the first one was chosen, and the ids of the chosen ones. */
@@ -79,11 +71,13 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
   // Rows must not move away while the user points at them, or chooses among them.
   const { jobs, ids } = choice ?? { jobs: inPlace(heldJobs, newest, ({ id }) => id).slice(0, ROWS_MAX), ids: [] }
   const choose = (next: readonly string[]) => setChoice(next.length === 0 ? undefined : { jobs, ids: next })
-  const mayChange = jobs.some((job) => job.mayChange)
+  const changeable = jobs.filter((job) => job.mayChange).map(({ id }) => id)
+  const mayChange = changeable.length > 0
   const checkbox = ({ id }: JobInfo) => (
     <input
       type="checkbox"
       aria-label={`Select job ${id}`}
+      disabled={!changeable.includes(id)}
       checked={ids.includes(id)}
       onChange={() => choose(ids.includes(id) ? ids.filter((one) => one !== id) : [...ids, id])}
     />
@@ -95,13 +89,13 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
           <label>
             <input
               type="checkbox"
-              checked={ids.length === jobs.length}
-              onChange={() => choose(ids.length === jobs.length ? [] : jobs.map(({ id }) => id))}
+              checked={ids.length === changeable.length}
+              onChange={() => choose(ids.length === changeable.length ? [] : changeable)}
             />
             Select this page
           </label>
           <JobActions
-            owner={ownerOf(group)}
+            group={group}
             counts={heldCounts ?? counts}
             filter={filter}
             chosen={jobs.filter(({ id }) => ids.includes(id))}
@@ -125,7 +119,8 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
           empty={
             isFiltered(filter) ? 'No job matches.' : state ? `No job is ${stateText(state)}.` : 'There are no jobs.'
           }
-          urlOf={(trait) => groupUrl(group, { ...filter, ...trait })}
+          hasQueues={group === undefined}
+          urlOf={(trait) => listUrl(group, { ...filter, ...trait })}
           checkbox={mayChange ? checkbox : undefined}
         />
       </div>

@@ -7,10 +7,12 @@ import { type Fact, Facts, headerFacts, LongValue } from '../pages/message-value
 import { PublishForm } from '../pages/publish-form.js'
 import { Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { useRights } from '../rights.js'
 import { type Content, groupText, groupUrl, pageUrl, SHOWN_MAX } from '../words.js'
 import { JobButtons } from './job-buttons.js'
 import { JobChildren } from './job-children.js'
 import { filterIn } from './job-filter.js'
+import { JobFlow } from './job-flow.js'
 import { AgainForm, useFormButton } from './job-forms.js'
 import { JobSteps } from './job-steps.js'
 import { StateMark } from './job-table.js'
@@ -22,10 +24,11 @@ interface JobProps {
   readonly query: Readonly<Record<string, string>>
 }
 
-/** One job: its state, its attempts, its value and result, and its children. */
+/** One job: its state, its attempts, its value and result, its flow and its children. */
 export function JobPage({ id, query }: JobProps): JSX.Element {
   const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
-  const { state, queue, encoding } = job.answer ?? {}
+  const { state, queue, topic, encoding } = job.answer ?? {}
+  const { mayPublish } = useRights(topic)
   const [button, close] = useFormButton(state === 'dead' ? 'Edit and retry' : 'Repeat')
   return (
     <>
@@ -33,7 +36,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
         <Heading title={`Job ${job.answer?.name ?? id}`} />
         {job.answer?.mayChange && (
           <div class="buttons">
-            {queue != null && encoding !== undefined && isJobEnd(job.answer.state) && button}
+            {mayPublish && queue != null && encoding !== undefined && isJobEnd(job.answer.state) && button}
             {!close && <JobButtons job={job.answer} onDone={job.refresh} />}
           </div>
         )}
@@ -51,6 +54,7 @@ export function JobPage({ id, query }: JobProps): JSX.Element {
         {(known) => (
           <>
             <Details job={known} onDone={job.refresh} />
+            {(known.children > 0 || known.parents) && <JobFlow id={id} />}
             {known.children > 0 && <JobChildren parent={known} state={filterIn(query).state} />}
           </>
         )}

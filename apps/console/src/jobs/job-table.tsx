@@ -4,6 +4,7 @@ import type { ComponentChildren, JSX } from 'preact'
 import { brokerNowMs } from '../clock.js'
 import { type Column, Table } from '../parts.js'
 import { momentText, pageUrl, spanText } from '../words.js'
+import type { JobFilter } from './job-filter.js'
 import { beginningOf, STATE_LABELS, timingText } from './job-words.js'
 
 /** A row for each job. */
@@ -11,23 +12,18 @@ export function JobTable(props: {
   readonly label: string
   readonly jobs: readonly JobInfo[]
   readonly empty: string
-  /** The address of the list that has only the jobs of a kind or a tenant. Missing: these are no links. */
-  readonly urlOf?: (filter: { readonly kind: string } | { readonly tenant: string }) => string
+  /** The address of the list that has only the jobs of a queue, kind or tenant. Missing: these are no links. */
+  readonly urlOf?: (filter: JobFilter) => string
+  readonly hasQueues?: boolean
   readonly classOf?: (job: JobInfo) => string | undefined
   /** Stands before the id. */
   readonly checkbox?: ((job: JobInfo) => ComponentChildren) | undefined
 }): JSX.Element {
-  const { label, jobs, empty, urlOf, classOf, checkbox } = props
+  const { label, jobs, empty, urlOf, hasQueues, classOf, checkbox } = props
   const nowMs = brokerNowMs()
-  const trait = (head: string, name: 'kind' | 'tenant'): Column<JobInfo>[] => {
+  const trait = (head: string, name: 'queue' | 'kind' | 'tenant'): Column<JobInfo>[] => {
     const cell = ({ [name]: text }: JobInfo) =>
-      text == null ? (
-        '–'
-      ) : urlOf ? (
-        <a href={urlOf(name === 'kind' ? { kind: text } : { tenant: text })}>{text}</a>
-      ) : (
-        text
-      )
+      text == null ? '–' : urlOf ? <a href={urlOf({ [name]: text })}>{text}</a> : text
     return jobs.some((job) => job[name] != null) ? [{ head, cell }] : []
   }
   return (
@@ -51,6 +47,7 @@ export function JobTable(props: {
               </div>
             ),
           },
+          ...(hasQueues ? trait('Queue', 'queue') : []),
           ...trait('Kind', 'kind'),
           ...trait('Tenant', 'tenant'),
           {

@@ -5,13 +5,15 @@ import { ask, onceHeader } from '../broker.js'
 import { CheckField, Field } from '../fields.js'
 import { Failure } from '../parts.js'
 import { RequestError } from '../request-error.js'
+import { useRights } from '../rights.js'
 import { MessageLink } from './message-link.js'
 
 /**
  * Publishes a test message.
  * @param props.copyOf  offset of a stored message of the topic, which is copied
  */
-export function PublishForm(props: { readonly topic: string; readonly copyOf?: number }): JSX.Element {
+export function PublishForm(props: { readonly topic: string; readonly copyOf?: number }): JSX.Element | null {
+  const { mayPublish } = useRights()
   const { copyOf } = props
   const [topic, setTopic] = useState(props.topic)
   const [key, setKey] = useState('')
@@ -37,6 +39,7 @@ export function PublishForm(props: { readonly topic: string; readonly copyOf?: n
     setOutcome(undefined)
     publish().then(setOutcome, setOutcome)
   }
+  if (!mayPublish) return null
   return (
     <details class="publish">
       <summary>Publish a {copyOf === undefined ? 'message' : 'copy'}</summary>

@@ -5,6 +5,7 @@ import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Heading, Moment, Paged, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { useRights } from '../rights.js'
 import { groupUrl, spanText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LastRuns } from './last-runs.js'
@@ -15,16 +16,19 @@ import { EditSchedule, ScheduleForm } from './schedule-form.js'
 export function SchedulesPage(): JSX.Element {
   /** The name of the schedule in the form; null: a new one; undefined: the form is closed. */
   const [opened, setOpened] = useState<string | null>()
+  const { mayPublish } = useRights()
   const close = () => setOpened(undefined)
   return (
     <>
       <Heading title="Schedules" />
       {opened === undefined ? (
-        <p class="buttons">
-          <button type="button" onClick={() => setOpened(null)}>
-            New schedule
-          </button>
-        </p>
+        mayPublish && (
+          <p class="buttons">
+            <button type="button" onClick={() => setOpened(null)}>
+              New schedule
+            </button>
+          </p>
+        )
       ) : opened === null ? (
         <ScheduleForm onDone={close} />
       ) : (

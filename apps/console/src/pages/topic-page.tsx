@@ -1,6 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Change, Heading, Switch } from '../parts.js'
+import { useRights } from '../rights.js'
 import { bytesText, lossText, pageUrl } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LiveMessages } from './live-messages.js'
@@ -13,6 +14,7 @@ import { PublishForm } from './publish-form.js'
 export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
   const isFilter = /[+#]/.test(topic)
   const [isLive, setLive] = useState(isFilter)
+  const { mayAdminister } = useRights(isFilter ? undefined : topic)
   const [text, setText] = useState('')
   const search = (event: SubmitEvent) => {
     event.preventDefault()
@@ -36,7 +38,7 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
         <form key={hint} onSubmit={search}>
           <input name="text" type="search" placeholder={hint} aria-label={hint} defaultValue={isLive ? '' : text} />
         </form>
-        {!isFilter && (
+        {!isFilter && mayAdminister && (
           <Change
             label="Delete the topic"
             question={{

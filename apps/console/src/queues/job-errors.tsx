@@ -26,7 +26,7 @@ export function JobErrors({ group, filter }: { readonly group: string; readonly 
           {...(cause.kind === '' ? {} : { href: groupUrl(group, { state: 'dead', errorKind: cause.kind }) })}
           aria-current={cause.kind === filter.errorKind ? 'true' : undefined}
         >
-          <strong>{jobsText(cause.count)}</strong> <q class="short">{commonCauseText(cause)}</q>
+          <strong>{jobsText(cause.count)}</strong> <q>{commonCauseText(cause)}</q>
         </a>
       ))}
       {others > 0 && <p class="dim">And {jobsText(others)} with other errors.</p>}

@@ -1,0 +1,10 @@
+import type { OwnRights } from '@gomq/api/internal'
+import { call } from './broker.js'
+import { usePolled } from './poll.js'
+
+const NONE: OwnRights = { mayPublish: false, mayAdminister: false }
+
+/** What the user may do with a topic or a queue, or without one with any. Nothing until the broker has answered. */
+export function useRights(topic?: string): OwnRights {
+  return usePolled(call('getOwnRights', { topic }), 0).answer ?? NONE
+}

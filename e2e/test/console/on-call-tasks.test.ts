@@ -1,0 +1,196 @@
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { connect, type GomqClient } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import type { Browser, Page, Route } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
+import { change, follow, press, rowsOf, see } from '../support/clients/console-steps.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+
+const MANUAL = new URL('../../../docs/operating/security.md', import.meta.url)
+const MARKUP = '<img src=x>'
+
+let browser: Browser
+let broker: BrokerProcess
+let mq: GomqClient
+const passwords = { ann: 'a long password', olga: '', rita: '' }
+
+/** Runs gomqctl as the administrator. */
+async function asAnn(line: string): Promise<string> {
+  const env = { GOMQ_USERNAME: 'ann', GOMQ_PASSWORD: passwords.ann }
+  const { code, stdout, stderr } = await gomqctl(broker, line.replaceAll("'", '').split(' '), { env })
+  expect(code, stderr).toBe(0)
+  return stdout.trim()
+}
+
+beforeAll(async () => {
+  if (browserMissing !== undefined) return
+  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start()])
+  const [password, all] = [passwords.ann, ['#']]
+  await admin(broker.httpUrl).users.add('ann', { password, publish: all, subscribe: all, administer: all })
+  const [role, user] = readFileSync(MANUAL, 'utf8').match(/(?<=ann\.txt ).* on-call.*/g)!
+  await asAnn(role)
+  passwords.olga = await asAnn(user!)
+  passwords.rita = await asAnn('users add rita --generate --subscribe # --administer rita')
+  mq = await connect(broker.url, { username: 'ann', password })
+})
+beforeEach(({ skip }) => skip(browserMissing !== undefined, browserMissing))
+afterAll(async () => {
+  await mq?.close()
+  await browser?.close()
+  await broker?.stop()
+})
+
+/** Signs in, by default as the manual's on-call user. */
+async function open(path: string, user: keyof typeof passwords = 'olga'): Promise<Page> {
+  const page = await openConsole(browser, `${broker.httpUrl}/#/${path}`)
+  await page.getByLabel('Name', { exact: true }).fill(user)
+  await page.getByLabel('Password').fill(passwords[user])
+  await press(page, 'Sign in')
+  await see(page, 'Sign out')
+  // The next test shares the tab.
+  await page.evaluate('sessionStorage.clear()')
+  return page
+}
+
+async function filter(page: Page, by: string, text: string): Promise<void> {
+  await page.getByLabel('Filter by').selectOption(by)
+  await page.getByLabel('Filter jobs').fill(text)
+  await press(page, 'Filter')
+  await see(page, `${by}: ${text}`)
+}
+
+/** A queue with a dead job for each value, which is also the cause of its error. */
+async function deadJobs(name: string, ...values: string[]) {
+  const queue = mq.queue<string>(name, { maxAttempts: 1 })
+  const jobs = await queue.addAll(values.map((value) => ({ value })))
+  const worker = queue.work(({ value }) => Promise.reject(new TypeError('fetch failed', { cause: new Error(value) })))
+  worker.on('dead', () => {})
+  await queue.whenEmpty()
+  await worker.close()
+  return { queue, jobs, states: () => Promise.all(jobs.map(async (job) => (await job.status()).state)) }
+}
+
+const flowOf = async (page: Page) =>
+  (await page.locator('.node').allInnerTexts()).map((text) => text.replace(/\s+/g, ' '))
+
+test("on-call finds an order's job without knowing its queue, and sees its flow", async () => {
+  const { jobs } = await deadJobs('shop/stock', 'sold out')
+  const bill = await mq
+    .queue('shop/bills')
+    .add({ order: 1007, note: MARKUP }, { kind: MARKUP, after: jobs, onChildFailure: 'wait' })
+  const label = await mq.queue('shop/labels').add({ order: 1008 }, { kind: 'print' })
+  await mq.queue('shop/parcels').add(1, { kind: 'ship', after: [bill, label] })
+  await mq.queue('payroll').add({ order: 1007 })
+  const page = await open('')
+  await follow(page, 'Jobs')
+  await expect.poll(() => rowsOf(page)).toHaveLength(4)
+  await filter(page, 'Payload', 'order 1007')
+  await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining(`shop/bills ${MARKUP}`)])
+  await expectAccessible(page)
+  await follow(page, bill.id)
+  await expect
+    .poll(() => flowOf(page))
+    .toEqual([
+      'Blocked ship shop/parcels',
+      `Blocked ${MARKUP} shop/bills`,
+      `Dead ${jobs[0]!.id} shop/stock`,
+      'Queued print shop/labels',
+    ])
+  await expectAccessible(page)
+})
+
+test('on-call retries the jobs of one cause', async () => {
+  const { states } = await deadJobs('shop/hooks', 'ECONNREFUSED', MARKUP, 'ECONNREFUSED')
+  const page = await open('queues/shop%2Fhooks?state=dead')
+  await see(page, `caused by Error: ${MARKUP}`)
+  await follow(page, /^2 jobs .*ECONNREFUSED/)
+  await change(page, 'Retry all that match', 'Retry 2 dead jobs with the error')
+  await expect.poll(states).toEqual(['queued', 'dead', 'queued'])
+})
+
+test('on-call retries by payload, in one queue and then in all that the role covers', async () => {
+  const queues = await Promise.all(
+    ['shop/a', 'shop/b', 'shop/c', 'other'].map((name) => deadJobs(name, 'acme', 'globex')),
+  )
+  const page = await open('jobs?state=dead')
+  await filter(page, 'Queue', 'shop/a')
+  await filter(page, 'Payload', 'acme')
+  await change(page, 'Retry all that match', 'Retry 1 dead job with “acme” in the payload in shop/a?')
+  await see(page, 'No job matches.')
+  await follow(page, 'Show all queues')
+  await change(page, 'Retry all that match', 'Retry 2 dead jobs with “acme” in the payload in all queues?')
+  await expect
+    .poll(() => Promise.all(queues.map(({ states }) => states())))
+    .toEqual([...Array(3).fill(['queued', 'dead']), ['dead', 'dead']])
+})
+
+test('on-call sees the slots that hung jobs take, and cancels one', async () => {
+  const queue = mq.queue<number>('shop/reports')
+  const aborted: number[] = []
+  const worker = queue.work((job) => once(job.signal, 'abort').then(() => aborted.push(job.value)), { concurrency: 3 })
+  onTestFinished(() => worker.close({ timeoutMs: 0 }))
+  const [hung] = await queue.addAll([{ value: 1 }, { value: 2 }])
+  const page = await open('queues/shop%2Freports?view=workers')
+  await see(page, `${hostname()}, pid ${process.pid}`)
+  await see(page, '2 of 3')
+  worker.concurrency = 5
+  await see(page, '2 of 5')
+  await expectAccessible(page)
+  await follow(page, 'Jobs')
+  await follow(page, 'Running 2')
+  await see(page, 'Cancel all running')
+  await page.getByLabel(`Select job ${hung!.id}`).check()
+  await change(page, 'Cancel 1 selected', 'Cancel 1 running job?')
+  await expect.poll(() => aborted).toEqual([1])
+})
+
+test('on-call edits and retries a job', async () => {
+  const { queue, jobs } = await deadJobs('shop/mails', 'ann@exmaple.com')
+  const worker = queue.work(({ value }) => value)
+  onTestFinished(() => worker.close())
+  const page = await open(`jobs/${jobs[0]!.id}`)
+  await press(page, 'Edit and retry')
+  await page.getByRole('textbox', { name: 'Payload' }).fill('ann@example.com')
+  await change(page, 'Save and retry', 'Replace the payload')
+  await see(page, 'The job is retried')
+  expect(await queue.job(jobs[0]!.id).result()).toBe('ann@example.com')
+})
+
+test('a search goes on by itself, shows its progress, and can be stopped and continued', async () => {
+  await mq.queue('shop/hay').addAll(Array.from({ length: 1500 }, (_, at) => ({ value: at % 50 ? 'hay' : 'needle' })))
+  const page = await open('jobs?queue=shop%2Fhay')
+  const held: Route[] = []
+  await page.route(/jobs\/list.*after=/, (route) => (held.push(route) > 1 ? route.continue() : undefined))
+  await filter(page, 'Payload', 'needle')
+  await see(page, 'Searched 500 of 1,500 jobs…')
+  await expect.poll(() => held.length).toBe(1)
+  await Promise.all([page.waitForEvent('requestfailed'), press(page, 'Stop')])
+  await expectAccessible(page)
+  expect([held.length, (await rowsOf(page)).length]).toEqual([1, 10])
+  await press(page, 'Continue')
+  await expect.poll(() => rowsOf(page)).toHaveLength(25)
+  await press(page, 'Next page')
+  await expect.poll(() => rowsOf(page)).toHaveLength(5)
+})
+
+test('a user with fewer rights is offered only what these allow', async () => {
+  const [own, foreign] = await Promise.all([deadJobs('rita', 'initech'), deadJobs('foreign', 'initech')])
+  const page = await open('jobs?text=initech', 'rita')
+  expect(await page.getByLabel(`Select job ${foreign.jobs[0]!.id}`).isDisabled()).toBe(true)
+  await page.getByLabel('Select this page').check()
+  await see(page, 'Retry 1 selected')
+  for (const [path, text] of Object.entries({
+    [`jobs/${own.jobs[0]!.id}`]: 'Stack',
+    'queues/rita': 'Retry all dead',
+    'topics/news': 'No message',
+    schedules: 'no schedules',
+  })) {
+    await Promise.all([page.waitForResponse(/users\/rights/), page.goto(`${broker.httpUrl}/#/${path}`)])
+    await see(page, text)
+    expect(await page.locator('main').textContent()).not.toMatch(/Edit and|Enqueue a|Publish a|Delete the|New schedule/)
+  }
+})

@@ -1,0 +1,29 @@
+import type { Page } from 'playwright-core'
+
+/** Follows the first link with this name. */
+export function follow(page: Page, name: string | RegExp): Promise<void> {
+  return page.getByRole('link', { name, exact: true }).first().click()
+}
+
+/** Presses the only button with this name. */
+export function press(page: Page, name: string): Promise<void> {
+  return page.getByRole('button', { name, exact: true }).click()
+}
+
+/** Waits until the page shows a text. */
+export function see(page: Page, text: string | RegExp): Promise<void> {
+  return page.getByText(text).first().waitFor()
+}
+
+/** Presses a button, and confirms its question. */
+export async function change(page: Page, button: string, question: string): Promise<void> {
+  await press(page, button)
+  await see(page, question)
+  await press(page, 'Yes')
+}
+
+/** The rows of a table, each on one line. */
+export async function rowsOf(page: Page, name = 'Jobs'): Promise<string[]> {
+  const rows = await page.getByRole('table', { name }).locator('tbody tr').allInnerTexts()
+  return rows.map((row) => row.replace(/\s+/g, ' '))
+}
