@@ -121,6 +121,7 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /metrics': {},
   'GET /v1/stats': {},
   'GET /v1/openapi.json': {},
+  'GET /v1/users/rights': {},
   'GET /v1/users': {},
   'GET /v1/users/anonymous': {},
   'POST /v1/users': { body: { name: 'new' } },

@@ -58,6 +58,6 @@ test('a user who may only add jobs learns neither hosts nor causes, even by a fi
   await send('POST', '/v1/groups/settle', { items: [failure] }, root)
   const read = async (path: string) => JSON.stringify(await send('GET', path, undefined, shop))
   expect(await read('/v1/jobs/list?queue=q&error=down')).toMatch(String(id))
-  expect(await read('/v1/jobs/list?queue=q&error=secret')).toBe('{"items":[]}')
+  expect(await read('/v1/jobs/list?queue=q&error=secret')).toBe('{"items":[],"searched":1}')
   expect(await read(`/v1/jobs?id=${id}`)).not.toMatch('secret')
 })
