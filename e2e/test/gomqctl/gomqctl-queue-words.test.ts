@@ -102,9 +102,9 @@ test('queues counts the jobs of every state, by a word that gomqctl and HTTP acc
 
 test('queues set accepts the values that queues show prints', async () => {
   const { stdout } = await typed(`queues show ${QUEUE}`)
-  const options = ['ack timeout', 'max attempts', 'retry', 'running at most', 'tenants', 'keep'].map((row) => {
+  const options = ['ack timeout', 'max attempts', 'retry', 'in-work-max', 'tenants', 'keep'].map((row) => {
     const value = new RegExp(`^${row}  +(.*)`, 'm').exec(stdout)![1]
-    return `--${row === 'running at most' ? 'in-work-max' : row.replace(' ', '-')} '${value}'`
+    return `--${row.replace(' ', '-')} '${value}'`
   })
   expect((await typed(`queues set copy ${options.join(' ')}`)).stderr).toContain('its tenants are in-work-max=1')
 })

@@ -34,6 +34,12 @@ export const QUEUE_CALLS_FEATURE = 'queue-calls'
 /** The feature of a broker that keeps the order of pipelined transactions when a client resends them. */
 export const PIPELINING_FEATURE = 'pipelining'
 
+/** The lowest feature level with pinned settings. An earlier leader would let a worker change them. */
+export const PINNED_SETTINGS_LEVEL = 8
+
+/** The feature of a broker that knows `pin` and `unpin` in QUEUEREQ. */
+export const PINNED_SETTINGS_FEATURE = 'pinned-settings'
+
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {
   return RELEASES[level - FEATURE_LEVEL_MIN]!

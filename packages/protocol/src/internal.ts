@@ -13,6 +13,8 @@ export { BoundedMap } from './bounded-map.js'
 export {
   JOB_ROWS_FEATURE,
   JOB_ROWS_LEVEL,
+  PINNED_SETTINGS_FEATURE,
+  PINNED_SETTINGS_LEVEL,
   PIPELINING_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUE_CALLS_LEVEL,
@@ -134,6 +136,7 @@ export {
 export { storedGroupSettings, unappliedSettings, validateRetry } from './settings/group-settings.js'
 export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
 export { LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
+export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'
 export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
 export {
   nameInArn,

@@ -551,6 +551,8 @@ export const samplePackets: [name: string, packet: Packet][] = [
         soonMs: null,
         holder: null,
         withChildren: null,
+        pin: null,
+        unpin: null,
         id: null,
         settings: null,
       },

@@ -31,6 +31,8 @@ export interface QueuePort {
   call<Name extends Called>(name: Name, input: CheckedInputOf<Name>): AnswerOf<Name> | Promise<AnswerOf<Name>>
   /** Undefined: there is no such queue, or the user has no right to it. A change of settings makes a new object. */
   settingsOf(queue: string): GroupSettings | undefined
+  /** The settings that a queue would have if none were pinned. Only for a queue that `settingsOf` has just found. */
+  settingsWithoutPins(queue: string): GroupSettings
   /** The first names above `after`, in order, of the wanted queues that the user has a right to. */
   list(
     isWanted: (queue: string, settings: GroupSettings) => boolean,

@@ -1,9 +1,13 @@
-import type { GroupInfo } from '@gomq/api/internal'
+import type { GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
+import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
+import { CheckField } from '../fields.js'
 import { Facts } from '../pages/message-value.js'
 import { Change } from '../parts.js'
 import { groupText } from '../words.js'
+import { SettingPin } from './setting-pin.js'
 import { settingsOf } from './setting-table.js'
 import { useSettingsForm } from './settings-form.js'
 
@@ -11,7 +15,12 @@ import { useSettingsForm } from './settings-form.js'
 export function GroupSettings(props: { readonly group: GroupInfo; readonly onDone: () => void }): JSX.Element {
   const { group, onDone } = props
   const { name, mayChange } = group
-  const form = useSettingsForm(settingsOf(group), group, !mayChange)
+  const form = useSettingsForm(settingsOf(group), group, !mayChange, (setting) => (
+    <SettingPin {...{ group, setting, onDone }} />
+  ))
+  const [pin, setPin] = useState(true)
+  // A pinned setting would ignore a change that neither pins nor unpins it.
+  const pinning = pin ? { pin } : { unpin: Object.keys(form.input) as (keyof SomeGroupSettings)[] }
   const labels = Object.entries(group.labels ?? {})
   return (
     <div class="panel settings">
@@ -27,7 +36,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
       {mayChange && (
         <div class="buttons">
           <Change
-            key={form.question}
+            key={`${pin} ${form.question}`}
             isMain
             label="Save settings"
             isDisabled={!form.isReady}
@@ -35,13 +44,16 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
             // Also fails if the group is gone, which the change would make again.
             check={async () => form.check((await ask(call('listGroups', { name }))).items[0]!)}
             operation="setGroup"
-            input={{ name, ...form.input }}
+            input={{ name, ...form.input, ...(isOfQueue(name) && pinning) }}
             done={() => `The settings of ${groupText(name)} are saved.`}
             onDone={() => {
               form.reset()
               onDone()
             }}
           />
+          {isOfQueue(name) && (
+            <CheckField label="Pin, so that a worker's start does not undo it" isChecked={pin} onChange={setPin} />
+          )}
         </div>
       )}
     </div>

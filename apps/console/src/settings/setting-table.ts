@@ -29,7 +29,7 @@ const SETTINGS: Settings = {
   },
   inWorkMax: {
     title: 'Concurrency',
-    hint: 'For all workers together.',
+    hint: 'For all workers together. In code: inWorkMax.',
     read: (fields, { inWorkMax }) => readConcurrency(fields, 'Global concurrency', inWorkMax),
   },
   rate: {

@@ -1,4 +1,4 @@
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Field } from '../fields.js'
 import { RequestError } from '../request-error.js'
@@ -16,11 +16,12 @@ export interface SettingsForm<Stored> {
   reset(): void
 }
 
-/** A row of fields for each setting. */
+/** A row of fields for each setting. @param noteOf  what stands below the fields of a setting */
 export function useSettingsForm<Stored>(
   settings: Readonly<Record<string, Setting<Stored, unknown>>>,
   stored: Stored,
   isReadOnly = false,
+  noteOf?: (name: string) => ComponentChildren,
 ): SettingsForm<Stored> {
   const [typed, setTyped] = useState<Record<string, string>>({})
   const read = (name: string, from: Stored) => {
@@ -49,6 +50,7 @@ export function useSettingsForm<Stored>(
             />
           ))}
         </div>
+        {noteOf?.(name)}
       </div>
     )),
     input: Object.fromEntries(edited.map(({ name, value }) => [name, value])),

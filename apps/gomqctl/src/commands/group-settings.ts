@@ -79,6 +79,15 @@ export function queueTenantsText(tenants: TenantSettings): string {
   return tenantsText(tenants).split(',').slice(1).join(',') || 'on'
 }
 
+/** A setting of a queue as its option takes it, even if the queue lacks it. */
+export function queueSettingText(name: keyof SomeGroupSettings, settings: SomeGroupSettings): string {
+  const [setting, value = false] = [GROUP_SETTINGS[name], settings[name]]
+  if (value === false) return setting.kind === 'switch' || setting.kind === 'allowance' ? 'off' : 'none'
+  if (value === 0 && setting.default === 0) return 'no limit'
+  if (setting.kind === 'topic' && isOfQueue(String(value))) return 'none'
+  return name === 'tenants' ? queueTenantsText(value as TenantSettings) : settingText(setting, value)
+}
+
 /** Describes the settings of a group in a sentence, so that the user notices a wrong unit. */
 export function groupWords(group: GroupInfo): string {
   const { name, filters, ackTimeoutMs, maxAttempts, retry, deadLetterTopic, isPaused } = group
@@ -90,9 +99,12 @@ export function groupWords(group: GroupInfo): string {
     isOfQueue(name)
       ? `the queue ${queueOf(name)} keeps ${keepText(group.keep!)}`
       : `${name} shares the messages of ${filters.join(' ')}`,
-    `a ${isOfQueue(name) ? 'worker' : 'consumer'} has ${durationWords(ackTimeoutMs)} for each${isOfQueue(name) ? ' job' : ''}`,
+    isOfQueue(name)
+      ? `a worker that is silent for ${durationWords(ackTimeoutMs)} loses its jobs`
+      : `a consumer has ${durationWords(ackTimeoutMs)} for each`,
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
     ...(group.maxInterruptions === undefined ? [] : [`interruptions that do not count: ${group.maxInterruptions}`]),
+    ...(isOfQueue(name) && group.inWorkMax > 0 ? [`its in-work-max is ${group.inWorkMax}`] : []),
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),
     ...(group.tenants ? [`its tenants are ${(isOfQueue(name) ? queueTenantsText : tenantsText)(group.tenants)}`] : []),
     ...(group.owner ? [`its owner is ${group.owner}`] : []),

@@ -12,7 +12,7 @@ import { printable, timeText } from '../output/format.js'
 import { lagCell, timeCell } from '../output/lists.js'
 import { type Cell, cellText, rowsText, yesOrNo } from '../output/table.js'
 import { roundDurationText } from '../output/units.js'
-import { queueTenantsText, settingText } from './group-settings.js'
+import { queueSettingText, queueTenantsText, settingText } from './group-settings.js'
 
 /** A group with the first of its messages, as `groups show` prints it. */
 export interface ShownGroup extends GroupInfo {
@@ -28,7 +28,7 @@ const ROW_NAMES: { readonly [Name in keyof GroupSettings]?: string } = {
 }
 
 /** What a terminal calls these rows. */
-const WORDS: Readonly<Record<string, string>> = { 'in work': 'running', 'in work at most': 'running at most' }
+const WORDS: Readonly<Record<string, string>> = { 'in work': 'running', 'in work at most': 'in-work-max' }
 
 /** The same for a queue. Null: the row is only about the group behind it. */
 const QUEUE_WORDS: Readonly<Record<string, string | null>> = {
@@ -67,6 +67,7 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
     ['window full', yesOrNo(group.isWindowFull)],
     ['position', group.position],
     ...settingRows(group, isTable),
+    ...(isTable ? pinRows(group) : []),
     ['changed', changeCell(group, isTable)],
     ['members', group.members],
   ]
@@ -153,6 +154,13 @@ function settingRows(group: GroupInfo, isTable: boolean): Cell[][] {
       ],
     ]
   })
+}
+
+function pinRows({ pins = [] }: GroupInfo): Cell[][] {
+  return pins.map(({ setting, by, at, unpinned }) => [
+    `pinned ${GROUP_SETTINGS[setting].flag}`,
+    `instead of ${queueSettingText(setting, unpinned)}${by ? `, by ${by}` : ''}, ${timeText(at)}`,
+  ])
 }
 
 function changeCell({ name, changedAt, changedBy, change }: GroupInfo, isTable: boolean): Cell {

@@ -6,11 +6,12 @@ import { ask } from '../connecting/admin.js'
 import type { Columns } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { type AdminCommand, addAdminCommand, addListedNoun } from '../program/command.js'
-import { parseQueueGroup } from '../program/options.js'
-import { addQueueSettingOptions, groupWords, settingsIn } from './group-settings.js'
+import { parseEach, parseQueueGroup } from '../program/options.js'
+import { addQueueSettingOptions } from './group-settings.js'
 import { addTenants } from './group-tenants.js'
 import { purgeGroup, showGroup } from './groups.js'
 import { deleteQueue } from './queue-deletion.js'
+import { parseSettingName, setQueue, unpinQueue } from './queue-settings.js'
 import { ageCell, queueWaitsText, reasonCell } from './wait-text.js'
 
 const STATES = ['queued', 'inWork', 'dead', 'retrying', 'delayed', 'blocked', 'done', 'cancelled'] as const
@@ -90,16 +91,27 @@ Example:
 Examples:
   gomqctl queues set emails --max-attempts 3 --retry 10s,1m,1h
   gomqctl queues set emails --keep done=1000,dead=7d
+  gomqctl queues set emails --in-work-max 2 --pin
 
 Other settings do not change, nor do the limits that --keep leaves out; '--keep none' resets them.
-A worker that starts with different settings changes them again.
+--tenants replaces all limits of the tenants. A worker that starts with different settings
+changes them again, unless they are pinned.
 `,
-    action: async ({ call, report }, name: string, options: object) => {
-      const group = await call({ name, ...settingsIn(options, []) })
-      await report(groupWords(group), group)
-    },
-  })
+    action: setQueue,
+  }).option('--pin', "keep the given settings until 'queues unpin', whatever workers declare")
   addQueueSettingOptions(set)
+  addVerb(queues, 'unpin', {
+    operation: 'setGroup',
+    description: 'return pinned settings to what a worker last declared; by default all of them',
+    help: `
+Examples:
+  gomqctl queues unpin emails
+  gomqctl queues unpin emails in-work-max rate
+
+A setting that no worker has declared gets the value that it would have without the pin.
+`,
+    action: unpinQueue,
+  }).argument('[settings...]', "named like the options of 'queues set'", parseEach(parseSettingName))
   addPausing(queues, 'pause', 'stop starting jobs; running jobs finish, and jobs can still be enqueued')
   addPausing(queues, 'resume', 'resume a queue, even if a worker paused it')
   addTenants(queues, 'queue')

@@ -38,7 +38,7 @@ test('a group is shown with its consumers and its settings, also by a broker wit
   ]
   const { stdout } = await against('groups show billing', answers, true)
   expect(stdout).toMatch(/^GROUP +billing\ntopics +orders\/# a\n/)
-  expect(stdout).toMatch(/\nretry +1s\.\.10m\n.*\nrunning at most +no limit\n.*\nidle expiry +never\nchanged +-\n/s)
+  expect(stdout).toMatch(/\nretry +1s\.\.10m\n.*\nin-work-max +no limit\n.*\nidle expiry +never\nchanged +-\n/s)
   expect(stdout).toMatch(/\n\nCLIENT +ADDRESS +RUNNING\nc\\u001b1 +10\.0\.0\.7:4242 +2\n$/)
   expect((await against('groups show billing', answers)).stdout).toContain(
     'ack timeout\t30s\nmax attempts\t10\nretry\t1s..10m\ndead-letter topic\tdead/billing\norder by\tnone\nin work at most\t\n' +

@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import type { WorkerProcess } from '@gomq/protocol/internal'
+import { PINNABLE_SETTINGS, type PinChange, validatePinNames, type WorkerProcess } from '@gomq/protocol/internal'
 import { flag, oneOf, required } from '../field.js'
 import { type CheckedPage, PAGE_BY_NAME, type Page, type PageInput, pageShapes } from '../listing.js'
 import type { DryRunInput, Operation } from '../operation.js'
@@ -16,7 +16,7 @@ import { QUEUE_WAITS, type QueueWaitInfo } from '../parts/job-wait.js'
 import { logPosition } from '../parts/log-position.js'
 import { refusingSeconds } from '../parts/time-unit.js'
 import { PROCESS_SHAPES } from '../parts/worker-process.js'
-import { boolean, count, list, nullable, object, optional, series, string } from '../shape.js'
+import { boolean, count, list, literal, nullable, object, optional, type Shape, series, string } from '../shape.js'
 import type { LogPosition } from '../units.js'
 
 /** A consumer group, with its settings and its counts. Times are in milliseconds since 1970. */
@@ -56,6 +56,17 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly passedOver: number | null
   /** Whether you may change the group. */
   readonly mayChange: boolean
+  /** The settings that the workers of a queue gave when they last started. Missing: none. */
+  readonly declared?: SomeGroupSettings
+  /** The pinned settings of a queue. Missing: none. */
+  readonly pins?: readonly {
+    readonly setting: keyof GroupSettings
+    /** Null: you may not see who has pinned it. */
+    readonly by: string | null
+    readonly at: number
+    /** The value that unpinning gives it. */
+    readonly unpinned: SomeGroupSettings
+  }[]
   /** Its consumers. Present if the request names the group. */
   readonly memberList?: readonly ConsumerInfo[]
 }
@@ -73,6 +84,10 @@ export interface ConsumerInfo extends WorkerProcess {
   readonly slots?: number
   /** With `slots`: how many of its messages it has started. */
   readonly slotsInUse?: number
+}
+
+function someSettings(description: string): Shape<SomeGroupSettings> {
+  return { schema: { type: 'object', description } }
 }
 
 const GROUP = object<GroupInfo>({
@@ -110,6 +125,18 @@ const GROUP = object<GroupInfo>({
   ),
   mayChange: boolean('Whether you may change the group and redrive its messages.'),
   ...GROUP_SETTINGS_SHAPES,
+  declared: optional(someSettings('The settings that the workers of a queue gave when they last started.')),
+  pins: optional(
+    list(
+      object<NonNullable<GroupInfo['pins']>[number]>({
+        setting: literal(PINNABLE_SETTINGS),
+        by: nullable(string('Who has pinned it; null if you may not see that.')),
+        at: count('When it was pinned, ms since 1970.'),
+        unpinned: someSettings('The value that unpinning gives it, such as `{"inWorkMax": 20}`.'),
+      }),
+      'The pinned settings of a queue. Missing: none.',
+    ),
+  ),
   memberList: optional(
     list(
       object<ConsumerInfo>({
@@ -211,7 +238,7 @@ export const getGroupStats: Operation<
 }
 
 /** A change of a group. What it leaves out stays as it is. */
-export interface GroupChange extends SomeGroupSettings {
+export interface GroupChange extends SomeGroupSettings, PinChange {
   readonly name: string
   readonly isPaused?: boolean | undefined
   /** Where a new group begins; `new` by default. */
@@ -231,6 +258,18 @@ export const setGroup: Operation<GroupChange, GroupInfo> = {
       'Pauses or resumes delivery. False resumes even if a consumer paused the group.',
       false,
     ),
+    pin: oneOf(
+      [true, false],
+      'For a queue: pins the given settings. Workers, and changes without `pin`, leave them alone.',
+      false,
+    ),
+    unpin: {
+      schema: list(
+        literal(PINNABLE_SETTINGS),
+        'For a queue: settings to unpin first. They return to what a worker last declared.',
+      ).schema,
+      parse: validatePinNames,
+    },
     from: logPosition('Where a new group starts. Ignored if the group exists.', 'new'),
   },
   example: '{"name": ..., "filters": [...]}',

@@ -15,6 +15,7 @@ import {
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  PINNED_SETTINGS_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   TENANTS_FEATURE,
@@ -41,6 +42,7 @@ export type Need =
   | 'events'
   | 'flows'
   | 'queueCalls'
+  | 'pins'
 
 /** What a request uses. The entries that are not set come from conditions such as `isUsed && 'flows'`. */
 export type Needs = readonly (Need | false | null | undefined)[]
@@ -92,6 +94,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     QUEUE_CALLS_FEATURE,
     'has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it',
   ],
+  pins: [PINNED_SETTINGS_FEATURE, 'cannot pin settings; that came with @gomq/broker 0.8.0; upgrade it'],
   queueCalls: [
     QUEUE_CALLS_FEATURE,
     'has no queue.set, queue.workers and queue.delete, and no update of a running job; they came with @gomq/broker 0.7.0; upgrade it',

@@ -299,6 +299,7 @@ function needsOf(inquiry: Inquiry): Needs {
       return [...needsOfGroup(inquiry.group, { rate: inquiry.change?.rate || false }), 'tenants']
     case PacketType.QUEUEREQ:
       return [
+        (inquiry.pin || inquiry.unpin) && 'pins',
         (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)) && 'queueCalls',
         (inquiry.withChildren || inquiry.selection?.isByEnd) && 'flows',
         needsJobRows(inquiry) && 'jobCommands',

@@ -1,5 +1,5 @@
 import type { DecodedRecord, GroupSettingsPart, OffsetRanges } from '@gomq/protocol'
-import type { JobHolder, JobTraits, JobWaitFacts, ListedWorker } from '@gomq/protocol/internal'
+import type { JobHolder, JobTraits, JobWaitFacts, ListedWorker, PinChange } from '@gomq/protocol/internal'
 import type { Principal } from '../access/principal.js'
 import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
@@ -77,7 +77,7 @@ export interface MessagesOfGroup {
   /** Makes the group of a queue unless it exists. @param principal  undefined: the broker itself */
   makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void
   /** Changes settings as an operator, and makes the group if need be. It checks the rights. */
-  set(settings: GroupSettingsPart, principal: Principal, reply: Reply<undefined>): void
+  set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void
   /** @throws GomqError NO_SUCH_GROUP, SUBSCRIPTION_IN_USE */
   delete(reply: Reply<undefined>): void
   setPaused(isPaused: boolean, by: string | undefined, nowMs: number, reply: Reply<undefined>): void

@@ -30,6 +30,7 @@ import {
   FENCES_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  PINNED_SETTINGS_FEATURE,
   PIPELINING_FEATURE,
   QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
@@ -76,6 +77,7 @@ const OWN_FEATURES: readonly string[] = [
   JOB_ROWS_FEATURE,
   QUEUE_CALLS_FEATURE,
   PIPELINING_FEATURE,
+  PINNED_SETTINGS_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */

@@ -1,6 +1,6 @@
 import { GROUP_NAME_BYTES_MAX, TRANSACTION_BATCHES_MAX } from '../limits.js'
 import { fromGroupFields, type GroupSettingsPart, toGroupFields } from '../settings/group-settings.js'
-import { type Field, list, refuseField, text } from './field.js'
+import { addedLater, type Field, list, refuseField, text } from './field.js'
 import { tuple } from './tuple.js'
 
 /** Some settings of a group, in a packet. */
@@ -25,10 +25,16 @@ export const settingNamesField: Field<string[]> = list(text(64), 64)
 export interface UnappliedSettings {
   readonly group: string
   readonly names: string[]
+  /** Those of the `names` that are pinned; nil: none. */
+  readonly pinned?: string[] | null | undefined
 }
 
 /** A list of {@link UnappliedSettings}. */
 export const unappliedField: Field<UnappliedSettings[]> = list(
-  tuple<UnappliedSettings>({ group: text(GROUP_NAME_BYTES_MAX), names: settingNamesField }),
+  tuple<UnappliedSettings>({
+    group: text(GROUP_NAME_BYTES_MAX),
+    names: settingNamesField,
+    pinned: addedLater(settingNamesField),
+  }),
   TRANSACTION_BATCHES_MAX,
 )

@@ -5,7 +5,12 @@ import type { GroupSettingsPart } from '../settings/group-settings.js'
 import { TENANT_BYTES_MAX } from '../settings/tenants.js'
 import { type Call, callField } from './call.js'
 import { addedLater, bool, bytes, integer, list, message, nullable, oneOf, text, u32 } from './field.js'
-import { groupSettingsField, type UnappliedSettings, unappliedField } from './group-settings-field.js'
+import {
+  groupSettingsField,
+  settingNamesField,
+  type UnappliedSettings,
+  unappliedField,
+} from './group-settings-field.js'
 import {
   JOB_LOG_LINE_LENGTH_MAX,
   JOB_LOG_LINES_MAX,
@@ -148,6 +153,10 @@ export interface QueuereqPacket {
   readonly holder?: JobHolder | null | undefined
   /** For `remove` of one job, with the feature `queue-calls`: also its descendants that no other parent needs. */
   readonly withChildren?: boolean | null | undefined
+  /** For `set`, with the feature `pinned-settings`: pins the `settings`. */
+  readonly pin?: boolean | null | undefined
+  /** For `set`, with the feature `pinned-settings`: the settings to unpin first. */
+  readonly unpin?: string[] | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -255,6 +264,8 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     soonMs: addedLater(u32),
     holder: addedLater(tuple<JobHolder>({ member: counter, handout: counter })),
     withChildren: addedLater(bool),
+    pin: addedLater(bool),
+    unpin: addedLater(settingNamesField),
   },
 }
 

@@ -25,8 +25,12 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
         return create(port, nested, wanted, tags)
       })
     // Also after creating it, because another request may have been first.
-    const { attributes } = queueNamed(port, resolveName(port, name))
-    const differing = Object.keys(wanted).find((each) => wanted[each] !== attributes[each])
+    const { attributes, name: found } = queueNamed(port, resolveName(port, name))
+    // A pin must not stop a program that creates its queue at each start.
+    const unpinned = queueWith(found, port.settingsWithoutPins(found)).attributes
+    const differing = Object.keys(wanted).find(
+      (each) => wanted[each] !== attributes[each] && wanted[each] !== unpinned[each],
+    )
     if (differing === undefined) return { QueueUrl: urlOf(request, name) }
     throw new SqsError(
       'QueueNameExists',

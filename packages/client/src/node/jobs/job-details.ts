@@ -75,7 +75,10 @@ export function askAboutQueue(
   group: string,
   question: Pick<QueuereqPacket, 'action'> &
     Partial<
-      Pick<QueuereqPacket, 'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder' | 'withChildren'>
+      Pick<
+        QueuereqPacket,
+        'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder' | 'withChildren' | 'pin' | 'unpin'
+      >
     >,
 ): Promise<QueuerespPacket> {
   const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const

@@ -107,9 +107,14 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
 }
 
 /** The settings of `queue.set`. @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
-export function changedSettings(name: string, given: QueueOptions): GroupSettingsPart | null {
+export function changedSettings(
+  name: string,
+  given: QueueOptions & { readonly pin?: boolean },
+): GroupSettingsPart | null {
   const stored = QUEUE_NAMES.filter((each) => each !== 'schema' && each !== 'kinds')
-  return queueTarget(name, checkNames('set', given, stored)).settings
+  const { pin, ...settings } = checkNames('set', given, [...stored, 'pin'])
+  if (typeof (pin ?? false) !== 'boolean') refuse('pin', pin, 'true or false')
+  return queueTarget(name, settings).settings
 }
 
 /**

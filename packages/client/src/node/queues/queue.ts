@@ -1,5 +1,5 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
-import { type JobTraits, jobTopicOf } from '@gomq/protocol/internal'
+import { type JobTraits, jobTopicOf, PINNABLE_SETTINGS, validatePinNames } from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-needs.js'
 import { keepFormerNames } from '../former-names.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
@@ -303,23 +303,39 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
 
   /**
    * Changes settings at once, for all workers. Those that are left out stay as they are. A worker that starts later
-   * applies the settings that its own program passes to `client.queue`.
+   * applies the settings that its own program passes to `client.queue`. With `pin: true`, workers and changes without
+   * `pin` leave the given settings alone until {@link unpin}.
    *
    *     await emails.set({ inWorkMax: 5, rate: false })
    *
    * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED
-   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0, or than 0.8.0 for `pin`
    */
-  async set(change: Omit<QueueOptions, 'schema' | 'kinds'>): Promise<void> {
+  async set(change: Omit<QueueOptions, 'schema' | 'kinds'> & { readonly pin?: boolean }): Promise<void> {
     const settings = changedSettings(this.name, change)
-    // A later `work` of this object must not undo the change.
+    const pin = change.pin || undefined
+    // A later `work` of this object must not undo the change. It cannot undo a pin.
     const ownAfter = ({ settings: own }: QueueTarget) =>
-      own && Object.fromEntries(Object.entries(own).filter(([name]) => Object(settings)[name] == null))
+      own && Object.fromEntries(Object.entries(own).filter(([name]) => pin || Object(settings)[name] == null))
     await Promise.all([
       this[internal.target].settings && this.#ask('create', ownAfter(this[internal.target])),
-      this.#ask('set', settings),
+      askAboutQueue(this.#port, this[internal.target].group, { action: 'set', settings, pin }),
     ])
     this[internal.target] = { ...this[internal.target], settings: ownAfter(this[internal.target]) }
+  }
+
+  /**
+   * Unpins these settings, by default all. Each returns to what a worker last declared, or else to the value that it
+   * would have without the pin.
+   *
+   *     await emails.unpin(['inWorkMax'])
+   *
+   * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED, NO_SUCH_GROUP
+   * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.8.0
+   */
+  async unpin(settings?: readonly Exclude<keyof QueueOptions, 'schema' | 'kinds'>[]): Promise<void> {
+    const unpin = validatePinNames(settings ?? PINNABLE_SETTINGS)
+    await askAboutQueue(this.#port, this[internal.target].group, { action: 'set', unpin })
   }
 
   /**
@@ -358,7 +374,7 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
     return this.#group.setTenant(tenant, change)
   }
 
-  #ask(action: 'create' | 'set' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {
+  #ask(action: 'create' | 'workers' | 'delete', settings: QueueTarget['settings'] = null) {
     return askAboutQueue(this.#port, this[internal.target].group, { action, settings })
   }
 }

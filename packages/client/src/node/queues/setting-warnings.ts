@@ -22,9 +22,15 @@ export class SettingWarnings {
 
   /** Called with the answer to a request that names settings, such as that of `add`. @returns that answer */
   handleAnswer<A extends Answer>(answer: A): A {
-    for (const { group, names } of answer.unapplied ?? [])
+    for (const { group, names, pinned } of answer.unapplied ?? [])
       for (const name of names)
-        if (this.#ofWorkers.get(group)?.[name] == null)
+        if (pinned?.includes(name))
+          warn(
+            group,
+            `pinned ${name}`,
+            `keeps its ${name}, which an operator has pinned; to change it, give pin: true to queue.set, or call queue.unpin`,
+          )
+        else if (this.#ofWorkers.get(group)?.[name] == null)
           warn(
             group,
             name,
@@ -43,7 +49,7 @@ export class SettingWarnings {
       warn(
         group,
         name,
-        `has ${shown(name)}, and this worker says ${JSON.stringify(own[name])}; another worker or an operator has set that, and the worker that starts last decides`,
+        `has ${shown(name)}, and this worker says ${JSON.stringify(own[name])}; another worker or an operator has set that, and the worker that starts last decides unless the setting is pinned`,
       )
     if (earlier.length === 0) return
     const meant = completeGroupSettings(group, own)

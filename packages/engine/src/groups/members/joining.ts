@@ -27,6 +27,7 @@ import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import { GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
+import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
 import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
@@ -165,7 +166,7 @@ export class Joining {
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
       passedOver: (progress.passedOver ?? null) as Offset | null,
       mayFetchAhead: work.notices.mayFetchAhead,
-      setByWorkers: group.history?.setBy?.workers.slice(),
+      setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
     })
     work.join(member, lost.slice(2 * ACK_RANGES_MAX))
     this.#consumerGroups.losses.tell(name)
@@ -198,8 +199,17 @@ export class Joining {
     const { name, settings, isPaused } = group
     const { records } = this.#consumerGroups
     const work = this.#consumerGroups.workOf(name)
-    const wanted = this.#settingsAfter(packet, group)
-    const changed = historyOf(group, { settings: wanted, isPaused }, { by: clientNameOf(connection), atMs: nowMs })
+    const { settings: wanted, pins } = changeUnderPins(name, pinnedSettingsOf(group), (covered) => {
+      const own = this.#settingsAfter(packet, { ...group, settings: covered })
+      // The topic gets dead letters once its pin is removed.
+      if (isPinned(group, 'deadLetterTopic')) this.#checkRights(connection, own, covered.deadLetterTopic)
+      return own
+    })
+    const changed = historyOf(
+      group,
+      { settings: wanted, isPaused, pins },
+      { by: clientNameOf(connection), atMs: nowMs },
+    )
     const history = withAuthor(name, group, changed, 'workers', packet.settings)
     if (history === undefined) return false
     this.#checkRights(connection, wanted, settings.deadLetterTopic)

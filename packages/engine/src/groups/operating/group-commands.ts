@@ -6,7 +6,14 @@ import {
   type Offset,
   validateGroupName,
 } from '@gomq/protocol'
-import { QUEUE_CALLS_LEVEL, queueOf, shown, upgradeOfLabels } from '@gomq/protocol/internal'
+import {
+  PINNED_SETTINGS_LEVEL,
+  type PinChange,
+  QUEUE_CALLS_LEVEL,
+  queueOf,
+  shown,
+  upgradeOfLabels,
+} from '@gomq/protocol/internal'
 import { checkCopiesJobs } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -18,13 +25,14 @@ import { historyOf, withTeamSettings } from '../../state/groups/group-history.js
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
 import { withAuthor } from '../../state/groups/setting-authors.js'
+import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { newGroupRecords } from '../group-records.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
 /** Changes to a group. Missing fields stay as they are. */
-export interface GroupChange extends GroupSettingsPart {
+export interface GroupChange extends GroupSettingsPart, PinChange {
   /** Whether the group is paused: nothing is handed out. */
   readonly isPaused?: boolean | undefined
   /** The author of the change, as text for people. */
@@ -82,13 +90,19 @@ export class GroupCommands {
     const { delivery, needFeatureLevel } = this.#context
     const { records } = this.#consumerGroups
     const known = records.coming(name)
-    const settings = completeGroupSettings(name, change, known?.settings)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
-    const changed = historyOf(known, { settings, isPaused }, { by, atMs: nowMs, isOperator: true }, change.passedOver)
+    const { settings, pins } = changeByOperator(name, known, change, { by, atMs: nowMs })
+    const changed = historyOf(
+      known,
+      { settings, isPaused, pins },
+      { by, atMs: nowMs, isOperator: true },
+      change.passedOver,
+    )
     const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
     const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
     const group = { settings, isPaused, history }
+    if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'a pinned setting', nowMs)
     needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)

@@ -1,5 +1,5 @@
 import type { DecodedRecord, GroupSettingsPart, Offset, OffsetRanges } from '@gomq/protocol'
-import { type JobHolder, type ListedWorker, queueTopics } from '@gomq/protocol/internal'
+import { type JobHolder, type ListedWorker, type PinChange, queueTopics } from '@gomq/protocol/internal'
 import { checkSetsGroup, isTeamOf } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
@@ -144,7 +144,7 @@ export class JobMessages implements MessagesOfGroup {
     this.#commands.makeQueue(this.#name, { ...settings, labels: null }, principal, nowMs)
   }
 
-  set(settings: GroupSettingsPart, principal: Principal, reply: Reply<undefined>): void {
+  set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void {
     const [name, { filters }] = [this.#name, queueTopics(this.#name)]
     const deadLetterTopic = settings.deadLetterTopic ?? undefined
     checkSetsGroup(principal, name, this.#groups.records.coming(name)?.settings, { deadLetterTopic }, filters)

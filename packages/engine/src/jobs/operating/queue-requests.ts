@@ -1,12 +1,13 @@
 import { GomqError, PacketType, validateGroupName } from '@gomq/protocol'
-import type { JobUpdate } from '@gomq/protocol/internal'
 import {
   isOfQueue,
+  type JobUpdate,
   jobTopicOf,
   LISTED_WORKERS_MAX,
   type QueuereqPacket,
   type QueuerespPacket,
   queueTopics,
+  validatePinNames,
 } from '@gomq/protocol/internal'
 import { checkManagesGroup, type GuardedGroup, maySeeConsumers } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
@@ -54,7 +55,7 @@ export class QueueRequests {
       if (outcome instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, ...rest } = outcome
-      const unapplied = action === 'set' ? undefined : unappliedIn(this.#context.state.groups, [packet])
+      const unapplied = unappliedIn(this.#context.state.groups, [packet], action === 'set')
       return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied, ...rest }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
@@ -113,14 +114,18 @@ export class QueueRequests {
     group.whenReady(() => answer({ workers: group.workers().slice(0, LISTED_WORKERS_MAX) }))
   }
 
-  #change(principal: Principal, { action, group, settings }: QueuereqPacket, nowMs: number, reply: ChangeReply): void {
+  #change(principal: Principal, packet: QueuereqPacket, nowMs: number, reply: ChangeReply): void {
+    const { action, group, settings, pin, unpin } = packet
     const { groups } = this.#parts
     const queue = guardedQueue(action, group)
     const done = { count: 1, next: null }
     if (action === 'create') principal.publishes(jobTopicOf(group, {}))
     else checkManagesGroup(principal, queue)
     const answer = mappedReply(reply, () => done)
-    if (action === 'set') return groups.of(group).set(settings ?? {}, principal, answer)
+    if (action === 'set') {
+      const change = { ...settings, ...(pin && { pin }), ...(unpin && { unpin: validatePinNames(unpin) }) }
+      return groups.of(group).set(change, principal, answer)
+    }
     if (action === 'delete')
       return groups.of(group).whenReady(() => {
         if (groups.of(group).topics !== undefined) return orFail(reply, () => groups.of(group).delete(answer))

@@ -1,4 +1,10 @@
-import { differingSetting, type GroupSettings, type GroupSettingsPart, toGroupFields } from '@gomq/protocol'
+import {
+  differingSetting,
+  fromGroupFields,
+  type GroupSettings,
+  type GroupSettingsPart,
+  toGroupFields,
+} from '@gomq/protocol'
 import { GROUP_SETTING_NAMES, mapGroupSettings, GROUP_STATE_SLOTS as SLOTS } from '@gomq/protocol/internal'
 import type { FormerTopics } from './former-topics.js'
 import { fromStoredPeriods, storedPeriods, type TopicPeriod } from './topic-periods.js'
@@ -21,7 +27,26 @@ export interface GroupHistory {
   readonly teamSettings?: readonly (keyof GroupSettings)[]
   /** Only for a queue. Missing also if a broker before 0.6.0 has changed it last. */
   readonly setBy?: SettingAuthors | undefined
+  /** What the workers of a queue have given last, in force or not. Read it with `declaredSettings`. */
+  readonly declared?: GroupSettingsPart
+  /** Only for a queue. Missing: none. */
+  readonly pins?: readonly SettingPin[] | undefined
 }
+
+/** Keeps a setting of a queue at its present value. */
+export interface SettingPin {
+  readonly setting: keyof GroupSettings
+  /** Who has pinned it, as text for people. */
+  readonly by: string
+  readonly atMs: number
+  /** The value that the queue would have without the pin. */
+  readonly covered: GroupSettingsPart
+}
+
+type StoredPin = [setting: keyof GroupSettings, by: string, atMs: number, covered: unknown[]]
+
+/** The index of the declared settings in a stored history. The pins follow. */
+const DECLARED_AT = 8
 
 /** Who has given which setting of a queue last. The other settings are defaults, or came with its first job. */
 export type SettingAuthors = Readonly<Record<'workers' | 'operators', readonly (keyof GroupSettings)[]>>
@@ -53,6 +78,9 @@ export function storedGroupFields(
     history.addedFilters,
     ...((history.teamSettings ?? history.setBy) ? [history.teamSettings ?? null] : []),
     ...(history.setBy ? [history.setBy.workers, history.setBy.operators] : []),
+    // Only a history with authors has these.
+    ...((history.declared ?? history.pins) ? [toGroupFields(history.declared ?? {})] : []),
+    ...(history.pins ? [history.pins.map(storedPin)] : []),
   ]
   fields[SLOTS.history] = stored ?? null
   if (hasPlaces) {
@@ -61,6 +89,14 @@ export function storedGroupFields(
   }
   if (periods.length > 0) fields[SLOTS.periods] = storedPeriods(periods)
   return fields
+}
+
+function storedPin({ setting, by, atMs, covered }: SettingPin): StoredPin {
+  return [setting, by, atMs, toGroupFields(covered)]
+}
+
+function partIn(fields: readonly unknown[]): GroupSettingsPart {
+  return Object.fromEntries(Object.entries(fromGroupFields(fields)).filter(([, value]) => value !== null))
 }
 
 /** `Group.skipped` of a group in a snapshot; empty if an earlier version has written it. */
@@ -85,6 +121,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
   if (!Array.isArray(history)) return undefined
   const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings, workers, operators = []] =
     history as [...[number, string, string, number | null], string[]?, ...(keyof GroupSettings)[][]]
+  const [declared, pins] = history.slice(DECLARED_AT) as [unknown[]?, StoredPin[]?]
   return {
     changedAtMs,
     changedBy,
@@ -93,6 +130,10 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     addedFilters,
     ...(teamSettings && { teamSettings }),
     ...(workers && { setBy: { workers, operators } }),
+    ...(declared?.some((value) => value !== null) && { declared: partIn(declared) }),
+    ...(pins && {
+      pins: pins.map(([setting, by, atMs, covered]) => ({ setting, by, atMs, covered: partIn(covered) })),
+    }),
   }
 }
 
@@ -103,6 +144,11 @@ export interface KnownGroup {
   readonly history?: GroupHistory | undefined
 }
 
+/** A group after a change. */
+interface ChangedGroup extends KnownGroup {
+  readonly pins?: readonly SettingPin[]
+}
+
 /**
  * The history of a group that is created or changed; undefined if nothing changes.
  * @param before      undefined: the group is created
@@ -110,13 +156,21 @@ export interface KnownGroup {
  */
 export function historyOf(
   before: KnownGroup | undefined,
-  after: KnownGroup,
+  after: ChangedGroup,
   { by, atMs, isOperator = false }: { readonly by: string; readonly atMs: number; readonly isOperator?: boolean },
   passedOver: number | null = null,
 ): GroupHistory | undefined {
   const change = before === undefined ? 'made' : changeText(before, after)
-  if (change === '') return undefined
-  const { passedOver: known = passedOver, addedFilters: added = [], teamSettings, setBy } = before?.history ?? {}
+  const pins = after.pins?.length ? after.pins : undefined
+  const textOf = (list: typeof pins) => JSON.stringify(list?.map(storedPin))
+  if (change === '') return textOf(pins) === textOf(before?.history?.pins) ? undefined : { ...before!.history!, pins }
+  const {
+    passedOver: known = passedOver,
+    addedFilters: added = [],
+    teamSettings,
+    setBy,
+    declared,
+  } = before?.history ?? {}
   const isAdded = (filter: string) =>
     added.includes(filter) || (isOperator && before !== undefined && !before.settings.filters.includes(filter))
   const addedFilters = after.settings.filters.filter(isAdded)
@@ -128,6 +182,8 @@ export function historyOf(
     addedFilters,
     ...(teamSettings && { teamSettings }),
     ...(setBy && { setBy }),
+    ...(declared && { declared }),
+    ...(pins && { pins }),
   }
 }
 
@@ -145,7 +201,7 @@ export function withTeamSettings(
 const SHOWN_MAX = 200
 
 /** The differences as text, such as `maxAttempts 3 -> 5`; empty if there are none. */
-function changeText(before: KnownGroup, after: KnownGroup): string {
+function changeText(before: KnownGroup, after: ChangedGroup): string {
   const [old, now] = [before.settings, after.settings]
   const changes = (Object.keys({ ...now, ...old }) as (keyof GroupSettings)[])
     .filter((name) => {
@@ -154,6 +210,10 @@ function changeText(before: KnownGroup, after: KnownGroup): string {
       return differingSetting(old, { filters: now.filters, priorities: now.priorities }) === 'priorities'
     })
     .map((name) => (name === 'labels' ? name : `${name} ${shown(old[name])} -> ${shown(now[name])}`))
+  const isIn = (name: string, pins: readonly SettingPin[] = []) => pins.some(({ setting }) => setting === name)
+  for (const name of GROUP_SETTING_NAMES)
+    if (isIn(name, before.history?.pins) !== isIn(name, after.pins))
+      changes.push(`${name} ${isIn(name, after.pins) ? 'pinned' : 'unpinned'}`)
   if (before.isPaused !== after.isPaused) changes.push(after.isPaused ? 'paused' : 'resumed')
   return changes.join(', ')
 }

@@ -1,11 +1,12 @@
-import { type GroupSettingsPart, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
+import { type GroupSettingsPart, TRANSACTION_BATCHES_MAX, toGroupFields } from '@gomq/protocol'
 import { GROUP_SETTING_NAMES, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
 import { jobRulesOf } from '../jobs/job-rules.js'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
 import type { Groups } from './groups.js'
+import { declaredSettings, isPinned } from './setting-pins.js'
 
 /**
- * Notes who has given these settings to a queue.
+ * Notes who has given these settings to a queue, and the values that a worker has given.
  * @param before   undefined: the queue is made
  * @param changed  the history after the change; undefined: the settings stay as they are
  * @returns the history to store; undefined: it stays as it is
@@ -21,10 +22,17 @@ export function withAuthor(
   if (history === undefined || !jobRulesOf(name).ownsMessages) return changed
   const known = authorsOf(before)
   const names = GROUP_SETTING_NAMES.filter((each) => given[each] != null && !known[author].includes(each))
-  if (names.length === 0 && before !== undefined) return changed
+  const declared = declaredSettings(before, author === 'workers' ? given : {})
+  const isDeclaredAlike =
+    JSON.stringify(toGroupFields(declared)) === JSON.stringify(toGroupFields(declaredSettings(before)))
+  if (changed === undefined && names.length === 0 && isDeclaredAlike) return undefined
   const after = (who: keyof SettingAuthors) =>
     who === author ? [...known[who], ...names] : known[who].filter((each) => !names.includes(each))
-  return { ...history, setBy: { workers: after('workers'), operators: after('operators') } }
+  return {
+    ...history,
+    setBy: { workers: after('workers'), operators: after('operators') },
+    ...(Object.keys(declared).length > 0 && { declared }),
+  }
 }
 
 /** Those of a returning worker's settings that no worker or operator has given to the queue. */
@@ -33,7 +41,10 @@ export function withoutAuthor(queue: KnownGroup | undefined, own: GroupSettingsP
   return Object.fromEntries(Object.entries(own).filter(([name, value]) => value != null && !taken.includes(name)))
 }
 
-/** The settings in a request that its existing queues do not have; undefined: none. */
+/**
+ * The settings in a request that its existing queues do not have; undefined: none.
+ * For `set`, these are the settings that a pin keeps out.
+ */
 export function unappliedIn(
   groups: Groups,
   named: readonly ({
@@ -42,14 +53,22 @@ export function unappliedIn(
     readonly settings?: GroupSettingsPart | null | undefined
   } | null)[],
 ): UnappliedSettings[] | undefined {
-  const byGroup = new Map<string, string[]>()
+  const byGroup = new Map<string, UnappliedSettings>()
   for (const each of named) {
     if (!each?.settings || byGroup.has(each.group) || !jobRulesOf(each.group).ownsMessages) continue
     const known = groups.get(each.group)
-    if (known) byGroup.set(each.group, unappliedSettings(known.settings, each.settings))
-    else if (each.action === 'counts' && each.settings.events) byGroup.set(each.group, ['events'])
+    if (known === undefined && each.action === 'counts' && each.settings.events)
+      byGroup.set(each.group, { group: each.group, names: ['events'] })
+    if (known === undefined) continue
+    const names = unappliedSettings(known.settings, each.settings)
+    const pinned = names.filter((name) => isPinned(known, name))
+    byGroup.set(each.group, {
+      group: each.group,
+      names: each.action === 'set' ? pinned : names,
+      ...(pinned.length > 0 && { pinned }),
+    })
   }
-  const unapplied = [...byGroup].flatMap(([group, names]) => (names.length > 0 ? { group, names } : []))
+  const unapplied = [...byGroup.values()].filter(({ names }) => names.length > 0)
   return unapplied.length > 0 ? unapplied.slice(0, TRANSACTION_BATCHES_MAX) : undefined
 }
 

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
-import { maySeeGroup, noSuchGroup, parseReceipt } from '@gomq/engine/internal'
+import { coveredSettings, maySeeGroup, noSuchGroup, parseReceipt, pinnedSettingsOf } from '@gomq/engine/internal'
 import { GomqError, type GroupSettings } from '@gomq/protocol'
 import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
 import type { MoveRoute, MoveTask, QueuePort } from '@gomq/sqs/internal'
@@ -55,6 +55,11 @@ export class SqsQueues implements QueuePort {
     const settings = this.#visibleSettings(groupOfQueue(queue))
     if (settings !== undefined) this.#polls.checkOpen(queue)
     return settings
+  }
+
+  settingsWithoutPins(queue: string): GroupSettings {
+    const view = this.#broker.listing.group(groupOfQueue(queue))!
+    return coveredSettings(view.name, pinnedSettingsOf(view))
   }
 
   list(isWanted: Parameters<QueuePort['list']>[0], after: string, countMax: number): Promise<string[]> {

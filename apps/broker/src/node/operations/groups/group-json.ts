@@ -1,6 +1,6 @@
-import type { Backlog, GroupInfo } from '@gomq/api/internal'
+import type { Backlog, GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
 import type { GroupView } from '@gomq/engine'
-import { maySeeConsumers, visibleChange } from '@gomq/engine/internal'
+import { declaredSettings, maySeeConsumers, unpinnedValue, visibleChange } from '@gomq/engine/internal'
 import type { LagCounter } from '../lag-counter.js'
 import type { Requester } from '../requester.js'
 import { waitsJson } from '../waits/wait-json.js'
@@ -35,7 +35,19 @@ export async function groupJson(view: GroupView, lags: LagCounter, requester: Re
     passedOver: history?.passedOver ?? null,
     mayChange: requester.mayManage(settings.filters),
     ...settings,
+    ...pinsJson(view, requester),
   }
+}
+
+function pinsJson(view: GroupView, requester: Requester): Pick<GroupInfo, 'declared' | 'pins'> {
+  const declared = declaredSettings(view) as SomeGroupSettings
+  const pins = view.history?.pins?.map((pin) => ({
+    setting: pin.setting,
+    by: maySeeConsumers(requester, view) ? pin.by : null,
+    at: pin.atMs,
+    unpinned: unpinnedValue(view.name, view, pin) as SomeGroupSettings,
+  }))
+  return { ...(Object.keys(declared).length > 0 && { declared }), ...(pins && { pins }) }
 }
 
 /**

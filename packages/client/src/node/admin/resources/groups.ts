@@ -13,7 +13,7 @@ import type {
   SomeGroupSettings,
   WaitingMessageInfo,
 } from '@gomq/api/internal'
-import type { TenantChange, TenantInfo } from '@gomq/protocol'
+import type { GroupSettings, TenantChange, TenantInfo } from '@gomq/protocol'
 import { validateTenantChange } from '@gomq/protocol/internal'
 import { type AdminCalls, type DryRunOptions, optionsOf, signalOnly } from '../admin-calls.js'
 import type { CallOptions } from '../admin-transport.js'
@@ -27,6 +27,10 @@ export interface SetGroupOptions extends SomeGroupSettings, CallOptions {
   readonly from?: Position | undefined
   /** Whether nothing is delivered. */
   readonly isPaused?: boolean | undefined
+  /** For a queue: pins the given settings, as `queue.set` does. */
+  readonly pin?: boolean | undefined
+  /** For a queue: settings to unpin first, as `queue.unpin` does. */
+  readonly unpin?: readonly (keyof GroupSettings)[] | undefined
 }
 
 /** The messages of a group that a change is for. */

@@ -1,0 +1,48 @@
+import type { GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
+import type { JSX } from 'preact'
+import { Change, Moment } from '../parts.js'
+import { Fields } from './setting.js'
+import { settingsOf } from './setting-table.js'
+
+/** Who has pinned a setting of a queue, and its value without the pin. Nothing if it is not pinned. */
+export function SettingPin(props: {
+  readonly group: GroupInfo
+  readonly setting: string
+  readonly onDone: () => void
+}): JSX.Element | null {
+  const { group, setting, onDone } = props
+  const pin = group.pins?.find((each) => each.setting === setting)
+  if (pin === undefined) return null
+  const { title } = settingsOf(group)[setting]!
+  const value = valueText(group, setting, pin.unpinned)
+  return (
+    <div class="pin">
+      <p>
+        <b>Pinned</b>
+        {pin.by && ` by ${pin.by}`}, <Moment at={pin.at} />.{' '}
+        {group.declared?.[pin.setting] === undefined ? 'Without the pin' : 'In the code'}: <b>{value}</b>
+      </p>
+      {group.mayChange && (
+        <Change
+          label="Unpin"
+          about={title}
+          question={`Return to ${value}?`}
+          operation="setGroup"
+          input={{ name: group.name, unpin: [pin.setting] }}
+          done={() => `The setting ${title} is unpinned.`}
+          onDone={onDone}
+        />
+      )}
+    </div>
+  )
+}
+
+/** What the fields of a setting would show for these values. */
+function valueText(group: GroupInfo, setting: string, values: SomeGroupSettings): string {
+  const stored = Object.entries(values).map(([name, value]) => [name, value === false ? undefined : value])
+  const fields = new Fields({})
+  settingsOf(group)[setting]!.read(fields, { ...group, ...Object.fromEntries(stored) })
+  const { parts } = fields
+  if (parts.length === 1) return parts[0]!.was || parts[0]!.empty!
+  return parts.flatMap(({ label, was }) => (was ? `${label.toLowerCase()} ${was}` : [])).join(', ')
+}
