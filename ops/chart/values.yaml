@@ -35,6 +35,9 @@ resources:
   requests: { cpu: 500m, memory: 512Mi }
   limits: { memory: 2Gi }
 
+# A name such as production. The console shows it, and gomqctl asks before a bulk removal.
+environment: ""
+
 # Further variables of the brokers, such as [{ name: GOMQ_LOG_LEVEL, value: debug }]: docs/reference/configuration.md.
 # They replace the chart's variables of the same names.
 env: []

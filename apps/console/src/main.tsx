@@ -1,5 +1,6 @@
 import { type JSX, render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { EnvironmentBanner } from './environment.js'
 import { Navigation } from './navigation.js'
 import { Notice, OldNotice } from './notice.js'
 import { NewPassword } from './pages/new-password.js'
@@ -40,6 +41,7 @@ function Console(): JSX.Element {
       <button type="button" class="skip" onClick={focusPage}>
         Skip to content
       </button>
+      <EnvironmentBanner />
       <Navigation hash={hash} />
       <main>
         <OldNotice />

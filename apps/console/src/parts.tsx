@@ -3,10 +3,12 @@ import type { ComponentChildren, JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { ask, type Call, call, onceHeader } from './broker.js'
 import { brokerNowMs } from './clock.js'
+import { environmentName } from './environment.js'
 import { tell } from './notice.js'
 import { type Polled, usePolled } from './poll.js'
 import type { RequestError } from './request-error.js'
 import { signedInUser } from './session.js'
+import { useShared } from './use-shared.js'
 import { momentText } from './words.js'
 
 /** The first line of a page, and the title of the window. */
@@ -17,9 +19,10 @@ export function Heading({
   readonly title: string
   readonly children?: ComponentChildren
 }): JSX.Element {
+  const environment = useShared(environmentName)
   useEffect(() => {
-    document.title = `${title} – GoMQ`
-  }, [title])
+    document.title = `${environment ? `[${environment}] ` : ''}${title} – GoMQ`
+  }, [title, environment])
   return <h1 tabIndex={-1}>{children ?? title}</h1>
 }
 

@@ -212,6 +212,7 @@ export class BrokerProcess {
       dryRun: broker.policyDryRun,
       clusterSecret: configuration.clusterSecret,
       hasSqs: configuration.sqs === 'on',
+      environment: configuration.environment,
       sqsSecret: configuration.sqsSecret,
       connectionsMax: budget.httpConnectionsMax,
       // Not with the endpoints, which may open only for the first request: a stored erasure goes on without one.

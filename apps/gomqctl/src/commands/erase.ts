@@ -29,6 +29,8 @@ const STAGE_TEXTS: Partial<Record<Erasure['stage'], string>> = {
 export function addErase(topics: Command): void {
   addAdminCommand(topics, 'erase', {
     operation: 'eraseMessages',
+    question: (_filter: unknown, _offsets: unknown, { key }: { key?: string }) =>
+      key !== undefined && `Erase the messages with the key ${key}?`,
     summary: 'erase single messages',
     description: 'erase messages permanently, with their dead letters, delayed copies and recorded errors',
     help: `

@@ -81,6 +81,7 @@ active (in a pipe: open), paused, or full: too many messages are unfinished to d
   addFailures(groups)
   addVerb(groups, 'delete', {
     operation: 'deleteGroup',
+    question: (name: string) => `Remove ${placeText(name)}?`,
     aliases: ['rm', 'remove'],
     description: 'remove a group that has no consumers; its messages stay in their topics',
     help: `
@@ -193,6 +194,7 @@ Example:
   })
   addVerb(groups, 'seek', {
     operation: 'seekGroup',
+    question: (name: string) => `Move ${placeText(name)}, and drop its unfinished messages before that position?`,
     description: 'move a group to a position, and deliver every message from there on, even finished ones',
     help: `
 Examples:
@@ -215,6 +217,7 @@ consumers for messages that they still hold are ignored.
   addVerb(groups, 'purge', {
     topicOption: 'refused',
     operation: 'purgeGroup',
+    question: (name: string) => `Drop all unfinished messages of ${placeText(name)}?`,
     description: 'drop all unfinished messages and jobs of a group, including running ones',
     help: `
 Examples:
@@ -275,6 +278,7 @@ The attempt counts like any other.
   })
   addMessageVerb(groups, 'cancel', {
     operation: 'cancelRetries',
+    question: (name: string, offsets: number[]) => offsets.length === 0 && `Cancel all retries of ${placeText(name)}?`,
     description: 'cancel messages that have not started; by default all pending retries',
     help: `
 Examples:
@@ -313,6 +317,8 @@ The dead-letter topic keeps its copies.
   addMessageVerb(groups, 'discard', {
     topicOption: 'refused',
     operation: 'discard',
+    question: (name: string, offsets: number[]) =>
+      offsets.length === 0 && `Discard all dead letters of ${placeText(name)}?`,
     description: 'discard dead letters permanently; by default all of them',
     help: `
 Examples:

@@ -62,6 +62,7 @@ export function addJobChanges(jobs: Command): void {
     const { verb, one, all, field, aliases, description, examples } = change
     const command = addAdminCommand(jobs, verb, {
       operation: all,
+      question: verb === 'remove' ? (named: string[]) => named.length === 0 && 'Remove all matching jobs?' : undefined,
       topicOption: 'refused',
       aliases,
       description,

@@ -120,6 +120,7 @@ Messages that the broker has removed do not come back. Exits with 65 if there is
 function addSet(policy: Command): void {
   const set: Command = addAdminCommand(policy, 'set', {
     operation: 'setPolicy',
+    question: (filter: string) => `Set the policy of ${filter}, and remove the messages that it does not keep?`,
     description: 'create or replace the policy of a filter; without limits, messages are kept forever',
     help: `
 Examples:

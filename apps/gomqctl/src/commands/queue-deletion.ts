@@ -1,20 +1,19 @@
-import { createInterface } from 'node:readline'
-import type { DryRunInput } from '@gomq/api/internal'
 import { isJobEnd, JOB_STATES, queueOf } from '@gomq/protocol/internal'
 import { ask } from '../connecting/admin.js'
-import { Exit, ExitCode } from '../output/exit.js'
 import { printable } from '../output/format.js'
-import { print, say } from '../output/output.js'
+import { print } from '../output/output.js'
 import type { AdminRun } from '../program/command.js'
+import { confirmRemoval, mayAsk, type RemovalOptions } from '../program/confirmation.js'
 
 /** The action of `queues delete`. @param name  of the queue's group */
 export async function deleteQueue(
   { call, report, globals, notes }: AdminRun<'deleteGroup'>,
   name: string,
-  { dryRun, yes }: DryRunInput & { readonly yes?: boolean },
+  options: RemovalOptions,
 ): Promise<void> {
   const queue = queueOf(name)!
-  if (dryRun || (!yes && !globals.json && isInteractive())) {
+  const { dryRun } = options
+  if (dryRun || mayAsk(options)) {
     // A queue that does not exist would have counts too.
     const { members } = (await ask(globals, 'listGroups', { name })).items[0]!
     const counts = await ask(globals, 'countJobs', { queue })
@@ -27,23 +26,7 @@ export async function deleteQueue(
       if (globals.json) await print(`${JSON.stringify({ queue, open, counts, workers: members, dryRun })}\n`)
       return
     }
-    if (open + counts.dead > 0 && !(await isConfirmed(`Remove ${what}?`))) {
-      notes.report('nothing is changed')
-      throw new Exit(ExitCode.INTERRUPTED)
-    }
+    await confirmRemoval(globals, `Remove ${what}?`, open + counts.dead > 0 && !globals.json)
   }
   await report(`the queue ${queue} is removed, with its jobs and its schedules`, await call({ name }))
-}
-
-/** A script that is started from a terminal inherits the streams that it does not redirect. */
-function isInteractive(): boolean {
-  return process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
-}
-
-async function isConfirmed(question: string): Promise<boolean> {
-  say(process.stderr, `${question} [y/N] `)
-  const lines = createInterface({ input: process.stdin })
-  const { value = '' } = await lines[Symbol.asyncIterator]().next()
-  lines.close()
-  return /^y(es)?$/i.test(value.trim())
 }

@@ -118,6 +118,7 @@ A setting that no worker has declared gets the value that it would have without 
   addVerb(queues, 'purge', {
     topicOption: 'refused',
     operation: 'purgeGroup',
+    question: (name: string) => `Cancel all unfinished jobs of the queue ${queueOf(name)}?`,
     description: 'cancel all unfinished jobs of a queue, including running ones; dead jobs stay',
     help: `
 Example:
@@ -135,6 +136,7 @@ Examples:
   gomqctl queues delete emails
 
 It asks before it removes unfinished or dead jobs, unless you redirect a stream or give --json.
+At a broker with an --environment it asks on a terminal in any case.
 Exits with 75 if it has workers, and with 65 if there is no such queue.
 `,
     action: deleteQueue,

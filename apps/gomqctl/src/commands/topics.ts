@@ -74,6 +74,7 @@ A name that ends with a slash is a branch. CONSUMERS counts groups and durable s
   }).argument('[branch]', 'a topic prefix, such as orders/')
   addAdminCommand(topics, 'delete', {
     operation: 'deleteTopic',
+    question: (topic: string) => `Remove all messages of ${topic}?`,
     aliases: ['rm', 'remove'],
     description: 'remove all stored messages of a topic, for every reader at once',
     help: `

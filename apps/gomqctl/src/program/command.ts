@@ -14,6 +14,7 @@ import { printable } from '../output/format.js'
 import { type Columns, printPages } from '../output/lists.js'
 import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { confirmRemoval, mayAsk } from './confirmation.js'
 import { refuseUnlessList } from './near-miss.js'
 import type { GlobalOptions } from './options.js'
 
@@ -74,17 +75,23 @@ interface AboutOperation<Name extends OperationName> extends Omit<About, 'needs'
 export interface AdminCommand<Name extends OperationName> extends AboutOperation<Name> {
   /** @param given  the values of its arguments, then its options */
   action(run: AdminRun<NoInfer<Name>>, ...given: never[]): Promise<void>
+  /**
+   * For a bulk removal: what to ask at a broker with an `--environment`. It gets the same values as `action`, and
+   * returns false if they name single items.
+   */
+  readonly question?: ((...given: never[]) => string | false) | undefined
 }
 
 /** Adds a command that calls an operation. The caller adds its arguments and options. */
 export function addAdminCommand<Name extends OperationName>(
   parent: Command,
   name: string,
-  { action, operation, rightRemark, ...about }: AdminCommand<Name>,
+  { action, question, operation, rightRemark, ...about }: AdminCommand<Name>,
 ): Command {
   const right = RIGHTS[OPERATIONS[operation].right]
   const command = addCommand(parent, name, { ...about, needs: rightRemark ? `${right}; ${rightRemark}` : right })
-  return command.action((...given: unknown[]) => {
+  if (question) command.option('-y, --yes', 'do not ask at a broker with an --environment')
+  return command.action(async (...given: unknown[]) => {
     const globals = globalsOf(command)
     const notes = new Notes(process.stderr, globals.quiet)
     const run: AdminRun<Name> = {
@@ -96,6 +103,8 @@ export function addAdminCommand<Name extends OperationName>(
         if (globals.json) await print(`${JSON.stringify(answer)}\n`)
       },
     }
+    const asked = question && mayAsk(command.opts()) && question(...(given as never[]))
+    if (asked) await confirmRemoval(globals, asked)
     return action(run, ...(given as never[]))
   })
 }

@@ -43,6 +43,9 @@
 - { name: GOMQ_ADVERTISE_HTTP, value: "{{ $self }}:8000" }
 - { name: GOMQ_ADVERTISE_REPLICATION, value: "{{ $self }}:9100" }
 {{- end }}
+{{- with .Values.environment }}
+- { name: GOMQ_ENVIRONMENT, value: {{ quote . }} }
+{{- end }}
 {{- with .Values.archive.url }}
 - { name: GOMQ_ARCHIVE, value: {{ quote . }} }
 {{- end }}

@@ -7,6 +7,8 @@ import { boolean, count, integer, list, literal, nullable, object, optional, ser
 export interface Versions {
   readonly gomq: string
   readonly gomqctl: string
+  /** The broker's `--environment`. Missing: it has none. */
+  readonly environment?: string
 }
 
 export const getVersion: Operation<NoInput, Versions> = {
@@ -15,7 +17,14 @@ export const getVersion: Operation<NoInput, Versions> = {
   right: 'user',
   summary: "The broker's version, and that of the gomqctl released with it.",
   input: {},
-  answer: { description: 'Both versions.', shape: object<Versions>({ gomq: string(), gomqctl: string() }) },
+  answer: {
+    description: 'Both versions.',
+    shape: object<Versions>({
+      gomq: string(),
+      gomqctl: string(),
+      environment: optional(string("The broker's `--environment`, if it has one.")),
+    }),
+  },
 }
 
 const ROLES = ['joining', 'member', 'leader', 'suspended'] as const

@@ -3,6 +3,7 @@ import type { Endpoint, OptionalEndpoint, RecoverAt } from './values.js'
 /** The checked options of the broker, with sizes in bytes. `option-table.ts` says what each of them means. */
 export interface Configuration {
   readonly dataDir: string
+  readonly environment: string | undefined
   readonly groupRead: boolean
   readonly tcp: Endpoint
   /** Undefined: off. */

@@ -80,6 +80,12 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     description: 'Directory for the log and snapshots; created if needed.',
     schema: path,
   },
+  environment: {
+    placeholder: 'name',
+    description:
+      'A name such as production. The console shows it, and on a terminal gomqctl asks before a bulk removal.',
+    schema: nameOrNone,
+  },
   groupRead: {
     placeholder: undefined,
     fallback: 'false',

@@ -9,9 +9,10 @@ import type { Handlers } from './handler.js'
 export function brokerHandlers(
   broker: Broker,
   history: StatsHistory = new StatsHistory(),
+  environment?: string,
 ): Pick<Handlers, 'getVersion' | 'getCluster' | 'resizeCluster' | 'getStats'> {
   return {
-    getVersion: () => ({ gomq: GOMQ_VERSION, gomqctl: GOMQCTL_VERSION }),
+    getVersion: () => ({ gomq: GOMQ_VERSION, gomqctl: GOMQCTL_VERSION, ...(environment && { environment }) }),
     getCluster: () => clusterJson(broker),
     resizeCluster: async ({ replicas }) => {
       await broker.resizeCluster(replicas)

@@ -35,6 +35,8 @@ import { userHandlers } from './user-handlers.js'
 /** What the handlers work on. */
 export interface AdminParts {
   readonly broker: Broker
+  /** The option `--environment`. */
+  readonly environment?: string | undefined
   /** Largest value of one message. */
   readonly messageBytesMax: number
   /** Checks and hashes passwords; see `BrokerOptions.authentication`. */
@@ -57,6 +59,7 @@ export function adminHandlers({
   messageBytesMax,
   authentication,
   sqsSecret,
+  environment,
   dryRun,
   history,
   troubles,
@@ -88,6 +91,6 @@ export function adminHandlers({
     ...workerHandlers(broker, messageBytesMax),
     ...clientHandlers(broker),
     ...userHandlers(broker, authentication, sqsSecret),
-    ...brokerHandlers(broker, history),
+    ...brokerHandlers(broker, history, environment),
   }
 }

@@ -1,0 +1,34 @@
+import { createInterface } from 'node:readline'
+import { ask } from '../connecting/admin.js'
+import { Exit, ExitCode } from '../output/exit.js'
+import { printable } from '../output/format.js'
+import { say } from '../output/output.js'
+import type { GlobalOptions } from './options.js'
+
+/** The options of a command that may ask before it removes something. */
+export interface RemovalOptions {
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+}
+
+/** Whether a person can answer. A script that is started from a terminal inherits the streams it does not redirect. */
+export function mayAsk({ dryRun, yes }: RemovalOptions): boolean {
+  return !dryRun && !yes && process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY
+}
+
+/**
+ * Asks the question if the broker has an `--environment`, and names that.
+ * @param isAlwaysAsked  also asks at other brokers
+ * @throws Exit  the answer is not yes
+ */
+export async function confirmRemoval(globals: GlobalOptions, question: string, isAlwaysAsked = false): Promise<void> {
+  const { environment } = await ask(globals, 'getVersion', {})
+  if (environment === undefined && !isAlwaysAsked) return
+  say(process.stderr, printable(`${environment ? `This broker is in ${environment}. ` : ''}${question} [y/N] `))
+  const lines = createInterface({ input: process.stdin })
+  const { value = '' } = await lines[Symbol.asyncIterator]().next()
+  lines.close()
+  if (/^y(es)?$/i.test(value.trim())) return
+  say(process.stderr, 'nothing is changed\n')
+  throw new Exit(ExitCode.INTERRUPTED)
+}
