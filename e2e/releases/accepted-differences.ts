@@ -230,6 +230,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
   {
     ground: 'words',
+    reason: 'On a terminal, the row of a setting is named like its option.',
+    line: OTHER_WORDS,
+    releases: ['0.7.0'],
+    shownBy: ['queues set accepts the values that queues show prints'],
+  },
+  {
+    ground: 'words',
     reason: 'As before.',
     line: OTHER_WORDS,
     releases: ['0.2.0'],

@@ -33,6 +33,11 @@ test.each(Object.entries(RELEASES))('helm lint --strict passes for %s', async (_
   expect(await helm(['lint', '--strict', 'ops/chart', '--values=-'], values)).toContain('0 chart(s) failed')
 })
 
+test('the value environment reaches the brokers', async () => {
+  const rendered = await helm(['template', 'ops/chart', '--values=-'], { environment: 'production' })
+  expect(rendered).toMatch(/name: GOMQ_ENVIRONMENT\s+value: production/)
+})
+
 test.each([
   [{ replicas: 2 }, 'replicas'],
   [{ replica: 3 }, 'replica'],

@@ -21,6 +21,7 @@ function door(jobs: TakenItem[] = [], labels: Record<string, string> = {}) {
     ...{ call: change, create: change, change, purge: change, delete: change, list: async () => [] },
     ...{ finishLate: change, move: change, sleep: change, moveTasksOf: () => [] },
     nowMs: () => 1000,
+    settingsWithoutPins: (name) => port.settingsOf(name)!,
     settingsOf: (name) =>
       name === 'missing' ? undefined : { ...completeGroupSettings(`$queues/${name}`, {}), labels },
     take: async (_, max) => jobs.splice(0, max),

@@ -51,9 +51,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
               onDone()
             }}
           />
-          {isOfQueue(name) && (
-            <CheckField label="Pin, so that a worker's start does not undo it" isChecked={pin} onChange={setPin} />
-          )}
+          {isOfQueue(name) && <CheckField label="Pin, so that no worker undoes it" isChecked={pin} onChange={setPin} />}
         </div>
       )}
     </div>

@@ -49,6 +49,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'queues why': { line: 'queues why q' },
   'queues show': { line: 'queues show q' },
   'queues set': { line: 'queues set q --max-attempts 2' },
+  'queues unpin': { line: 'queues unpin q' },
   'queues pause': { line: 'queues pause q' },
   'queues resume': { line: 'queues resume q' },
   'queues tenants': { line: 'queues tenants fair', before: ['queues set fair --tenants on'] },

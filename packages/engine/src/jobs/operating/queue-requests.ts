@@ -55,7 +55,9 @@ export class QueueRequests {
       if (outcome instanceof GomqError)
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, ...rest } = outcome
-      const unapplied = unappliedIn(this.#context.state.groups, [packet], action === 'set')
+      // The answer is made before the commit, when the old pins are still in force.
+      const unapplied =
+        packet.pin || packet.unpin ? undefined : unappliedIn(this.#context.state.groups, [packet], action === 'set')
       return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied, ...rest }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))

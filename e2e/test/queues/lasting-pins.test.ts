@@ -1,0 +1,98 @@
+import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
+import { missing } from '@gomq/test-support/node'
+import { expect, test } from 'vitest'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { addUser, ROOT } from '../support/clients/users.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
+import { ClusterProcesses, nextLeader } from '../support/processes/cluster-processes.js'
+import { levelOf, RELEASED, Release } from '../support/released/release.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
+
+const QUEUE = '$queues/q'
+
+const pin = (broker: BrokerProcess) => admin(broker.httpUrl).groups.set(QUEUE, { inWorkMax: 2, pin: true })
+const unpin = (broker: BrokerProcess) => admin(broker.httpUrl).groups.set(QUEUE, { unpin: ['inWorkMax'] })
+
+/** Runs a job in a worker that declares a limit of 20. Returns the limit in force. */
+async function deploy(broker: BrokerProcess, connectTo = connect): Promise<number> {
+  await using mq = await connectTo(broker.url)
+  const queue = mq.queue('q', { inWorkMax: 20 })
+  await queue.work(() => 'done').ready
+  expect(await (await queue.add(1)).result()).toBe('done')
+  return (await admin(broker.httpUrl).groups.get(QUEUE)).inWorkMax
+}
+
+test('a pin outlives a crash, a snapshot, workers of all releases with queues, and a restore', async () => {
+  const folder = temporaryDirectory()
+  const [archive, dataDirectory] = [`${folder}/archive`, `${folder}/data`]
+  await using broker = await BrokerProcess.start({ args: ['--archive', archive, '--archive-interval-ms', '20'] })
+  await pin(broker)
+  await broker.kill()
+  await broker.restart()
+  // A clean stop writes a snapshot.
+  await broker.stop()
+  await broker.restart()
+  for (const version of RELEASED.filter((each) => levelOf(each) >= 5)) {
+    using release = new Release(version)
+    expect(await deploy(broker, (await release.client()).connect), version).toBe(2)
+  }
+  const nowMs = Date.now()
+  await expect
+    .poll(async () => JSON.parse((await gomqctl(broker, ['archive', '--json'])).stdout).archivedAt ?? 0)
+    .toBeGreaterThan(nowMs)
+  expect((await gomqctl(broker, ['log', 'restore', archive, dataDirectory])).code).toBe(0)
+  await using restored = await BrokerProcess.start({ dataDirectory })
+  expect(await deploy(restored)).toBe(2)
+  expect((await unpin(restored)).inWorkMax).toBe(20)
+})
+
+test('release 0.7.0 refuses a pin, hands over what its workers have declared, and can return', async () => {
+  using release = new Release('0.7.0')
+  await using broker = await BrokerProcess.start()
+  await deploy(broker)
+  await broker.stop()
+  await broker.restart({ main: release.broker })
+  {
+    await using mq = await connect(broker.url)
+    await expect(mq.queue('q').set({ inWorkMax: 2, pin: true })).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+    await mq.queue('q', { inWorkMax: 30 }).work(() => {}).ready
+  }
+  await broker.stop()
+  await broker.restart({ main: BROKER_MAIN })
+  await admin(broker.httpUrl).groups.set(QUEUE, { inWorkMax: 5 })
+  await pin(broker)
+  expect((await unpin(broker)).inWorkMax).toBe(30)
+})
+
+test.skipIf(missing('etcd'))('a pin that was set through a follower outlives a failover', async () => {
+  await using cluster = await ClusterProcesses.start()
+  const leader = await cluster.leader()
+  const followers = cluster.brokers.filter((each) => each !== leader)
+  await pin(followers[0]!)
+  await leader.kill()
+  const next = await nextLeader(followers)
+  expect(await deploy(next)).toBe(2)
+  expect((await unpin(next)).inWorkMax).toBe(20)
+})
+
+test('a pin gives no user more rights', async () => {
+  await using broker = await BrokerProcess.start()
+  await admin(broker.httpUrl).groups.set(QUEUE, { deadLetterTopic: 'copies', pin: true })
+  await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
+  const signIn = async (name: string, rights: object) =>
+    connect(broker.url, {
+      username: name,
+      password: await addUser(broker.httpUrl, { name, password: ROOT.password, ...rights }, ROOT),
+    })
+  await using reader = await signIn('reader', { subscribe: ['q'] })
+  await using worker = await signIn('worker', { subscribe: ['q'], publish: ['q'] })
+  const denied = { code: 'NOT_AUTHORIZED' }
+  await expect(reader.queue('q').unpin()).rejects.toMatchObject(denied)
+  await expect(reader.queue('q').set({ inWorkMax: 1, pin: true })).rejects.toMatchObject(denied)
+  expect((await admin(reader).groups.get(QUEUE)).pins).toMatchObject([{ by: null }])
+  const rerouting = worker.queue('q', { deadLetterTopic: 'foreign' }).work(() => {})
+  rerouting.on('error', () => {})
+  await expect(rerouting.ready).rejects.toMatchObject(denied)
+  await worker.queue('q').work(() => {}).ready
+})
