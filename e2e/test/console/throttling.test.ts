@@ -29,7 +29,7 @@ test.skipIf(browserMissing)('on-call throttles a queue across a deployment, and 
   await page.getByLabel('Name').fill('olga')
   await page.getByLabel('Password').fill(password)
   await page.keyboard.press('Enter')
-  expect(await page.getByLabel('Environment').innerText()).toBe('production <b>eu</b>')
+  expect(await page.getByLabel('Environment').textContent()).toBe('production <b>eu</b>')
   await page.getByRole('link', { name: 'imports' }).first().click()
   await page.getByRole('link', { name: 'Settings' }).click()
   await expect.poll(() => page.title()).toContain('[production <b>eu</b>] ')
