@@ -28,7 +28,7 @@ async function asAnn(line: string): Promise<string> {
 
 beforeAll(async () => {
   if (browserMissing !== undefined) return
-  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start()])
+  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start({ args: ['--environment', MARKUP] })])
   const [password, all] = [passwords.ann, ['#']]
   await admin(broker.httpUrl).users.add('ann', { password, publish: all, subscribe: all, administer: all })
   const [role, user] = readFileSync(MANUAL, 'utf8').match(/(?<=ann\.txt ).* on-call.*/g)!
@@ -146,6 +146,38 @@ test('on-call sees the slots that hung jobs take, and cancels one', async () => 
   await page.getByLabel(`Select job ${hung!.id}`).check()
   await change(page, 'Cancel 1 selected', 'Cancel 1 running job?')
   await expect.poll(() => aborted).toEqual([1])
+})
+
+test('on-call throttles a queue across a deployment', async () => {
+  const deploy = (inWorkMax: number) => mq.queue('shop/imports', { inWorkMax }).work(() => {}).ready
+  const stored = () => admin(mq).groups.get('$queues/shop/imports')
+  await deploy(20)
+  const page = await open('queues/shop%2Fimports')
+  await follow(page, 'Settings')
+  await page.getByLabel('Global concurrency').fill('2')
+  await page.getByLabel('Rate limit').fill('5')
+  await change(page, 'Save settings', 'from 20 to 2')
+  await page.getByText(/Pinned by olga.*In the code: 20/).waitFor()
+  await see(page, 'Without the pin: no limit')
+
+  await deploy(30)
+  await see(page, 'In the code: 30')
+  expect((await stored()).inWorkMax).toBe(2)
+  await expectAccessible(page)
+  await change(page, 'Unpin: Concurrency', 'Return to 30?')
+  await expect.poll(stored).toMatchObject({ inWorkMax: 30 })
+
+  await page.getByLabel('Rate limit').fill('7')
+  await page.getByLabel('Pin, so that').uncheck()
+  await change(page, 'Save settings', 'from 5 to 7')
+  await expect.poll(stored).toMatchObject({ rate: { count: 7 } })
+  expect((await stored()).pins).toBeUndefined()
+})
+
+test('the banner and the title name the environment', async () => {
+  const page = await open('queues')
+  expect(await page.getByLabel('Environment').textContent()).toBe(MARKUP)
+  await expect.poll(() => page.title()).toBe(`[${MARKUP}] Queues – GoMQ`)
 })
 
 test('on-call edits and retries a job', async () => {

@@ -64,7 +64,8 @@ async function reportCreation({ globals, notes }: AdminRun<'setGroup'>, queue: s
 function changeLines(before: GroupInfo, after: GroupInfo): string[] {
   return PINNABLE_SETTINGS.flatMap((name) => {
     const [old, now] = [queueSettingText(name, before), queueSettingText(name, after)]
-    return old === now ? [] : `${flagOf(name)}: ${old} -> ${now}`
+    const label = name === 'deadLetterTopic' ? 'dead jobs copied to' : flagOf(name)
+    return old === now ? [] : `${label}: ${old} -> ${now}`
   })
 }
 

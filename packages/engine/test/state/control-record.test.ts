@@ -69,6 +69,25 @@ describe('control records', () => {
     expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-group-owner')))).toEqual([record])
   })
 
+  test("keep a queue's pins, and what its workers have declared", () => {
+    const [name, atMs] = ['$queues/q', 1_700_000_000_000]
+    const history = {
+      ...{ changedAtMs: atMs, changedBy: 'ann', change: 'made', passedOver: null, addedFilters: [] },
+      setBy: { workers: ['inWorkMax'], operators: ['rate'] },
+      declared: { inWorkMax: 20 },
+      pins: [{ setting: 'rate', by: 'ann', atMs, covered: { rate: false, ratePerSec: 0 } }],
+    } as const
+    const record: ControlRecord = {
+      kind: 'group',
+      name,
+      settings: completeGroupSettings(name, {}),
+      isPaused: false,
+      history,
+    }
+    golden.expectBytes('control-group-pins', encodeControlBatch([record], atMs, crc32))
+    expect(decodeControlBatch(new Uint8Array(golden.readBytes('control-group-pins')))).toEqual([record])
+  })
+
   test('are the same after encoding and decoding, also many in one batch', () => {
     expect(decodeControlBatch(encodeControlBatch(RECORDS, 1, crc32))).toEqual(RECORDS)
     const noWill: ControlRecord = { kind: 'session', clientId: 'c', expirySec: 0, will: null, willDelaySec: 0 }

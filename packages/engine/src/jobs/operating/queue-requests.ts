@@ -56,8 +56,7 @@ export class QueueRequests {
         return { type: PacketType.ERROR, requestId, code: outcome.code, message: outcome.message }
       const { count, counts = count === undefined ? [] : [count], jobs = [], next = null, ...rest } = outcome
       // The answer is made before the commit, when the old pins are still in force.
-      const unapplied =
-        packet.pin || packet.unpin ? undefined : unappliedIn(this.#context.state.groups, [packet], action === 'set')
+      const unapplied = packet.pin || packet.unpin ? undefined : unappliedIn(this.#context.state.groups, [packet])
       return { type: PacketType.QUEUERESP, requestId, counts, jobs, next, unapplied, ...rest }
     }
     const answer = (outcome: Outcome | GomqError) => send(connection.id, answerOf(outcome))
