@@ -35,7 +35,6 @@ export { coveredSettings, declaredSettings, pinnedSettingsOf, unpinnedValue } fr
 export { storedWaitOf } from './state/groups/stored-wait.js'
 export { isPostponement } from './state/groups/waits.js'
 export { Holdings } from './state/holdings.js'
-export { CANCEL_REASONS } from './state/jobs/job.js'
 export { hashOfMessageKey } from './state/jobs/message-keys.js'
 export { CHART_SPANS, CHART_SUMS, type ChartSpan, QueueCharts, type QueueSample } from './state/jobs/queue-charts.js'
 export { erasesIn } from './state/retention/erasure-records.js'

@@ -32,6 +32,8 @@ export type EngineReadResult =
 
 /** A consumer that a group has lost. */
 export interface LostConsumer {
+  /** Only for a queue: the cause as its interrupted jobs record it. */
+  readonly jobError?: string | undefined
   readonly clientId: string
   readonly remote: string
   readonly cause: string

@@ -2,7 +2,7 @@
 
 export { batchOfRanges, batchWithRecords, partsByTopic } from './batch/batch-part.js'
 export { endOfDelay } from './batch/delay.js'
-export { checkTimeUnit, secondsWarning, timeOf } from './batch/delay-options.js'
+export { checkTimeUnit, delayFor, secondsWarning, timeOf } from './batch/delay-options.js'
 export { excerptOf } from './batch/holes.js'
 export { keepOnly } from './batch/keep-only.js'
 export { NO_PRODUCER } from './batch/no-producer.js'
@@ -27,6 +27,7 @@ export {
   diesOfInterruption,
   lastAttemptOf,
 } from './jobs/attempt-limits.js'
+export { CANCEL_REASONS, jobErrorText } from './jobs/cancel-reasons.js'
 export { COPY_HEADERS } from './jobs/copy-headers.js'
 export { CHILD_FAILURE_RULES, type StoppingRule } from './jobs/flows.js'
 export {
@@ -46,11 +47,13 @@ export { isDueWait, JOB_WAIT_REASONS, type JobWaitFacts, type JobWaitReason, typ
 export { HOST_LENGTH_MAX, partsOfProcess, processName, type WorkerProcess, workerText } from './jobs/process-name.js'
 export { EVENTS_PREFIX, type EventValue, eventsTopicOf, queueOfEvents } from './jobs/queue-events.js'
 export {
-  asQueueError,
-  errorOfGroup,
-  inQueueWords,
-  jobErrorText,
+  GROUP_NOUNS,
+  type Nouns,
+  namedGroup,
+  nounsOf,
   placeText,
+  plainName,
+  QUEUE_NOUNS,
   queueBehind,
   queueChangeText,
 } from './jobs/queue-words.js'
@@ -125,6 +128,7 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
+export { dedupeFor } from './settings/dedupe-options.js'
 export type { RemovableSetting } from './settings/group-setting-table.js'
 export {
   GROUP_SETTING_NAMES,

@@ -1,5 +1,4 @@
 import { ERROR_TABLE, GomqError } from '@gomq/protocol'
-import { asQueueError } from '@gomq/protocol/internal'
 import { SHOWN_LENGTH_MAX } from './limits.js'
 
 /** The errors by their names in the JSON protocol. */
@@ -69,7 +68,7 @@ export class SqsError extends GomqError {
 /** The error of SQS for one of the broker. SDKs repeat a request after status 503. */
 export function sqsErrorOf(error: GomqError): SqsError {
   if (error instanceof SqsError) return error
-  const { message } = asQueueError(error) as GomqError
+  const { message } = error
   switch (error.code) {
     case 'NO_SUCH_GROUP':
       return noSuchQueue()

@@ -2,6 +2,7 @@ import type { DiedMessages, Engine, EngineRead, GroupHistory, LostConsumer, Outb
 import { type EngineAnswer, GomqError, isControl, nextOffsetOf, type Offset, PacketType } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { BrokerLog } from '../broker-log.js'
+import { GROUP_LINES } from '../group-lines.js'
 import { CROWDED_OUTPUT_BYTES } from '../limits.js'
 import type { ClientMeasures } from '../measuring/client-measures.js'
 import type { JobMeasures } from '../measuring/job-measures.js'
@@ -157,7 +158,7 @@ export class EngineOutbox implements Outbox {
   groupChanged(name: string, { changedBy, change, passedOver }: GroupHistory): void {
     const { brokerLog } = this.#parts
     const group = { group: printable(name), by: printable(changedBy) }
-    brokerLog.info({ ...group, change: printable(change) }, 'a consumer group was made or changed')
+    brokerLog.info({ ...group, change: printable(change) }, GROUP_LINES.changed)
     if (change === 'made' && passedOver !== null)
       brokerLog.warn(
         { ...group, storedOffset: passedOver },
@@ -169,17 +170,19 @@ export class EngineOutbox implements Outbox {
     this.#parts.audit.handleEnded(...ended)
   }
 
-  consumerLost(group: string, { clientId, remote, cause, messages }: LostConsumer): void {
+  consumerLost(group: string, { clientId, remote, cause, messages, jobError }: LostConsumer): void {
     this.#parts.pacedLog.warn(
-      { group: printable(group), clientId: printable(clientId), remote, reason: cause, messages },
-      'a consumer of a group was lost; others get its messages',
+      { group: printable(group), clientId: printable(clientId), remote, reason: cause, messages, jobError },
+      GROUP_LINES.lost,
     )
   }
 
   messagesDied(group: string, { messages, first: { topic, offset, attempts, cause } }: DiedMessages): void {
+    const job = this.#parts.host.engine.listing.jobAt(offset)
+    const jobId = job?.group === group ? job.id : undefined
     this.#parts.pacedLog.warn(
-      { group: printable(group), messages, topic: printable(topic), offset, attempts, reason: printable(cause) },
-      'a group has given up messages, which are dead letters now',
+      { group: printable(group), messages, topic: printable(topic), offset, attempts, reason: printable(cause), jobId },
+      GROUP_LINES.died,
     )
   }
 

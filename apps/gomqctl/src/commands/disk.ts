@@ -1,5 +1,5 @@
 import type { DiskShare } from '@gomq/api/internal'
-import { inQueueWords, placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { placeText, queueBehind, queueOf, queueOption, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, shellWord } from '../output/format.js'
 import { bytesCell, type Columns, pageText } from '../output/lists.js'
@@ -89,7 +89,7 @@ function screenText(shares: readonly DiskShare[]): string {
 function keeperText({ keeper, name, topic }: DiskShare): string {
   const text = KEEPERS[keeper] ?? keeper
   if (queueBehind(topic) === undefined) return name ? `${text}: ${placeText(name)}` : text
-  return keeper === 'group' ? 'jobs' : inQueueWords(text)
+  return keeper === 'group' ? 'jobs' : keeper === 'deadLetters' ? 'dead jobs' : text
 }
 
 function remedyOf({ keeper, name, clientId, topic }: DiskShare, isTable: boolean): string {

@@ -13,7 +13,6 @@ import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
   GROUP_SETTINGS,
   type GroupSetting,
-  inQueueWords,
   isOfQueue,
   type KeepSettings,
   mapGroupSettings,
@@ -37,7 +36,7 @@ export function addSettingOptions(command: Command): void {
 export function addQueueSettingOptions(command: Command): void {
   const { ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events } = GROUP_SETTINGS
   for (const setting of [ackTimeoutMs, maxAttempts, maxInterruptions, retry, inWorkMax, rate, keep, owner, events])
-    command.addOption(optionOf({ ...setting, text: inQueueWords(setting.text) }))
+    command.addOption(optionOf({ ...setting, text: setting.queueText ?? setting.text }))
   const examples = 'on, or in-work-max=5,rate=30/1m; or none'
   // The broker replaces `key` with the tenant of each job.
   const parse = (text: string) =>

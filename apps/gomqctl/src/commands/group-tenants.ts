@@ -1,6 +1,6 @@
 import { rateText, tenantHoldText } from '@gomq/api/internal'
 import type { Rate, TenantChange, TenantInfo } from '@gomq/protocol'
-import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
+import { GROUP_NOUNS, type Nouns, nounsOf, placeText, QUEUE_NOUNS } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { printable, timeText } from '../output/format.js'
 import { printPages, timeCell } from '../output/lists.js'
@@ -26,19 +26,21 @@ interface TenantOptions {
 
 /** Adds `tenants` and `set-tenant` to `groups` or to `queues`. */
 export function addTenants(parent: Command, noun: 'group' | 'queue'): void {
-  const [worded, parseName] = noun === 'queue' ? [inQueueWords, parseQueueGroup] : [String, parseGroupName]
+  const parseName = noun === 'queue' ? parseQueueGroup : parseGroupName
+  const nouns = noun === 'queue' ? QUEUE_NOUNS : GROUP_NOUNS
+  const { consumer, message } = nouns
   addAdminCommand(parent, 'tenants', {
     operation: 'listTenants',
     description: `print the busiest tenants of a ${noun}, and what each waits for`,
-    help: worded(`
+    help: `
 Examples:
-  gomqctl groups tenants exporter
-  gomqctl groups tenants exporter acme                    this one, even if it has no messages
-  gomqctl groups tenants exporter --paused
-  gomqctl groups tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
+  gomqctl ${noun}s tenants exporter
+  gomqctl ${noun}s tenants exporter acme                    this one, even if it has no ${message}s
+  gomqctl ${noun}s tenants exporter --paused
+  gomqctl ${noun}s tenants exporter --json | jq 'select(.waitsFor == "limit") | .name'
 
-QUEUED counts messages that wait for their turn, excluding retries that are not due yet.
-`),
+QUEUED counts ${message}s that wait for their turn, excluding retries that are not due yet.
+`,
     action: async ({ call, globals, notes }, name: string, tenant: string | undefined, options: ListOptions) => {
       const { items, total } = await call({ name, tenant, ...options })
       const pages = async function* () {
@@ -47,7 +49,7 @@ QUEUED counts messages that wait for their turn, excluding retries that are not 
       await printPages(
         pages(),
         {
-          emptyHint: `no ${options.paused || options.contains ? 'such ' : ''}tenant of ${placeText(name)} has ${worded('messages')}, limits of its own or a pause`,
+          emptyHint: `no ${options.paused || options.contains ? 'such ' : ''}tenant of ${placeText(name)} has ${message}s, limits of its own or a pause`,
           columns: [
             ['TENANT', ({ name }, isTable) => (name === '' && isTable ? '(none)' : name)],
             ['RUNNING', ({ inWork }) => inWork],
@@ -55,7 +57,7 @@ QUEUED counts messages that wait for their turn, excluding retries that are not 
             ['OLDEST', ({ oldestAt }) => timeCell(oldestAt)],
             ['AT MOST', ({ inWorkMax }) => inWorkMax || undefined],
             ['RATE', ({ rate }) => (rate === null ? undefined : rateText(rate))],
-            ['STATE', (each, isTable) => stateText(each, isTable, noun === 'queue' || (isTable && isOfQueue(name)))],
+            ['STATE', (each, isTable) => stateText(each, isTable, isTable ? nounsOf(name) : nouns)],
           ],
         },
         globals,
@@ -73,14 +75,14 @@ QUEUED counts messages that wait for their turn, excluding retries that are not 
   const set = addAdminCommand(parent, 'set-tenant', {
     operation: 'setTenant',
     description: `override the ${noun}'s limits for one tenant, or pause the tenant`,
-    help: worded(`
+    help: `
 Examples:
-  gomqctl groups set-tenant exporter acme --in-work-max 20 --rate 300/1h
-  gomqctl groups set-tenant exporter acme --in-work-max group     the group's limit again
-  gomqctl groups set-tenant exporter acme --pause
+  gomqctl ${noun}s set-tenant exporter acme --in-work-max 20 --rate 300/1h
+  gomqctl ${noun}s set-tenant exporter acme --in-work-max ${noun}     the ${noun}'s limit again
+  gomqctl ${noun}s set-tenant exporter acme --pause
 
-The change applies to the tenant's next message, and stays when a worker changes the group.
-`),
+The change applies to the tenant's next ${message}, and stays when a worker changes the ${noun}.
+`,
     action: async ({ call, report }, name: string, tenant: string, options: TenantOptions) => {
       const now = await call({ name, tenant, ...changeOf(options) })
       const inWork = now.inWorkMax === 0 ? 'any number' : `at most ${now.inWorkMax}`
@@ -93,17 +95,15 @@ The change applies to the tenant's next message, and stays when a worker changes
     },
   })
     .argument('<name>', `name of the ${noun}`, parseName)
-    .argument('<tenant>', worded("name of the tenant; '' for messages without one"))
+    .argument('<tenant>', `name of the tenant; '' for ${message}s without one`)
     .option(
       '--in-work-max <n>',
-      `the tenant's concurrency across all ${worded('consumers')}; 0: no limit; or ${noun}`,
+      `the tenant's concurrency across all ${consumer}s; 0: no limit; or ${noun}`,
       orGroup(parseLimitOrNone),
     )
     .option('--rate <rate>', `the tenant's rate limit, such as 30/1m; none; or ${noun}`, orGroup(parseRateOption))
-    .option('--pause', worded("stop delivering the tenant's messages"))
-  set.addOption(
-    set.createOption('--resume', worded('resume the tenant, even if a consumer paused it')).conflicts('pause'),
-  )
+    .option('--pause', `stop delivering the tenant's ${message}s`)
+  set.addOption(set.createOption('--resume', `resume the tenant, even if a ${consumer} paused it`).conflicts('pause'))
 }
 
 function orGroup<T>(parse: (text: string) => T): (text: string) => T | typeof AS_GROUP {
@@ -118,7 +118,7 @@ function changeOf({ inWorkMax, rate, pause, resume }: TenantOptions): TenantChan
   }
 }
 
-function stateText(tenant: TenantInfo, isTable: boolean, isOfJobs: boolean): string | undefined {
-  const text = tenantHoldText(tenant, timeText, !isTable) ?? (tenant.queued > 0 ? 'waits for a consumer' : undefined)
-  return text && isOfJobs ? inQueueWords(text) : text
+function stateText(tenant: TenantInfo, isTable: boolean, nouns: Nouns): string | undefined {
+  const hold = tenantHoldText(tenant, timeText, !isTable, nouns.message)
+  return hold ?? (tenant.queued > 0 ? `waits for a ${nouns.consumer}` : undefined)
 }

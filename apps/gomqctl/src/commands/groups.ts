@@ -5,7 +5,7 @@ import {
   type OperationName,
   unfinishedText,
 } from '@gomq/api/internal'
-import { inQueueWords, isOfQueue, placeText } from '@gomq/protocol/internal'
+import { isOfQueue, nounsOf, placeText } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
 import { printable } from '../output/format.js'
@@ -217,7 +217,7 @@ consumers for messages that they still hold are ignored.
   addVerb(groups, 'purge', {
     topicOption: 'refused',
     operation: 'purgeGroup',
-    question: (name: string) => `Drop all unfinished messages of ${placeText(name)}?`,
+    question: (name: string) => `Drop all unfinished ${isOfQueue(name) ? 'jobs' : 'messages'} of ${placeText(name)}?`,
     description: 'drop all unfinished messages and jobs of a group, including running ones',
     help: `
 Examples:
@@ -318,7 +318,7 @@ The dead-letter topic keeps its copies.
     topicOption: 'refused',
     operation: 'discard',
     question: (name: string, offsets: number[]) =>
-      offsets.length === 0 && `Discard all dead letters of ${placeText(name)}?`,
+      offsets.length === 0 && `Discard all dead ${isOfQueue(name) ? 'jobs' : 'letters'} of ${placeText(name)}?`,
     description: 'discard dead letters permanently; by default all of them',
     help: `
 Examples:
@@ -359,7 +359,7 @@ function addMessageVerb<Name extends OperationName>(groups: Command, verb: strin
 
 /** `2 messages of billing are discarded`. */
 function countText({ name, dryRun }: MessageSelection, count: number, done: string, isExact = true): string {
-  const counted = isOfQueue(name) ? inQueueWords(messagesText(count)) : messagesText(count)
+  const counted = `${count} ${nounsOf(name).message}${count === 1 ? '' : 's'}`
   const messages = `${isExact ? '' : 'up to '}${counted} of ${placeText(name)}`
   return dryRun
     ? `nothing is changed; ${messages} would be ${done}`

@@ -48,11 +48,12 @@ export function tenantHoldText(
   tenant: TenantInfo,
   timeText: (atMs: number) => string,
   isPiped = false,
+  noun = 'message',
 ): string | undefined {
   const { waitsFor, inWork, inWorkMax, rate, isPaused, pausedUntil } = tenant
   if (isPaused) return 'is paused'
   if (pausedUntil !== null) return `is paused until ${timeText(pausedUntil)}`
   if (waitsFor === 'limit') return `has ${inWork} of ${inWorkMax} ${isPiped ? 'in work' : 'running'}`
   if (waitsFor === 'rate' && rate !== null) return `waits for its rate of ${rateText(rate)}`
-  return waitsFor === 'key' ? 'waits for earlier messages with the same keys' : undefined
+  return waitsFor === 'key' ? `waits for earlier ${noun}s with the same keys` : undefined
 }

@@ -1,5 +1,4 @@
 import { DELAY_FEATURE, frameBytesMaxFor, GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
-import { errorOfGroup } from '@gomq/protocol/internal'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
 import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
@@ -181,8 +180,7 @@ export class ClientDriver {
     if (this.#isFinished) throw closedError()
     // A first sign-in may have been refused meanwhile.
     if (this.#isUnused) this.#connectLazily(true)
-    return new Promise((resolve, fail) => {
-      const reject = (error: unknown) => fail('group' in inquiry ? errorOfGroup(inquiry.group, error) : error)
+    return new Promise((resolve, reject) => {
       this.session.inquire(inquiry, { resolve, reject }, this.clock.nowMs(), leftMs)
     })
   }

@@ -7,7 +7,6 @@ import {
   randomIdentity,
   topicOf,
 } from '@gomq/protocol'
-import { asQueueError, errorOfGroup, isOfQueue } from '@gomq/protocol/internal'
 import { crc32, systemRandom } from '@gomq/protocol/node'
 import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
 import { BUFFER_SHARE, BULK_BUFFER_SHARE } from '../session/limits.js'
@@ -54,6 +53,7 @@ import {
   publishAll,
   warnOfDeliverAt,
 } from './publishing/publish-all.js'
+import type { EncodedJob } from './publishing/publish-encoder.js'
 import { Requester, type RequestOptions } from './publishing/requester.js'
 import { type Schedule, type ScheduledMessageOptions, type ScheduleOptions, Schedules } from './publishing/schedules.js'
 import type { TransactionContent } from './publishing/transaction-batches.js'
@@ -152,7 +152,7 @@ export class GomqClient {
     })
     this.schedules = new Schedules({
       crc32,
-      encode: (topic, value, how) => this.#encode(topic, value, how),
+      encode: (topic, value, how, job) => this.#encode(topic, value, how, false, undefined, null, job),
       ask: (inquiry) => this.#inquire(inquiry),
     })
     this.#consumers = new Consumers(this.#driver, {
@@ -735,9 +735,7 @@ export class GomqClient {
       const reject = (cause: unknown) => {
         if (lacksRoom(cause)) followUps.handleRefused()
         // A refused login is the reason why nothing was sent.
-        const error = this.#driver.loginRefusal ?? cause
-        const isOfQueues = jobs?.[0]?.settings !== undefined && jobs.every((each) => each && isOfQueue(each.group))
-        fail(isOfQueues ? asQueueError(error) : error)
+        fail(this.#driver.loginRefusal ?? cause)
       }
       const handleNoRoom = () => {
         for (const group of groupsOf(jobs)) this.#pendingAdds.handleNoRoom(group)
@@ -767,7 +765,7 @@ export class GomqClient {
       return { request: this.#encode(topic, value, options, job !== undefined, undefined, call?.headers, job), call }
     } catch (error) {
       call?.fail(error)
-      throw errorOfGroup(job?.group, error)
+      throw error
     }
   }
 
@@ -805,7 +803,7 @@ export class GomqClient {
     isChecked: boolean = false,
     nowMs: number = this.#driver.clock.nowMs(),
     added: Headers | null = null,
-    job?: JobRequest,
+    job?: EncodedJob,
   ): PublishRequest {
     this.#driver.assertOpen()
     return this.#driver.encoder.encode(topic, value, options, this.#driver.clock.wallMs(nowMs), isChecked, added, job)

@@ -1,5 +1,5 @@
 import { deadLetterTopicOf, differingSetting, GomqError, type GroupSettings, topicOf } from '@gomq/protocol'
-import { isOfQueue, queueOf } from '@gomq/protocol/internal'
+import { isOfQueue, namedGroup, nounsOf, plainName, queueOf } from '@gomq/protocol/internal'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Group } from '../state/groups/groups.js'
 import type { Reader } from '../state/retention/keepers.js'
@@ -65,7 +65,7 @@ export function checkReadsGroup(principal: Principal, group: GuardedGroup): void
   if (!maySeeGroup(principal, group.settings.filters))
     throw new GomqError(
       'NOT_AUTHORIZED',
-      `the client may not subscribe to all topics of the group ${JSON.stringify(group.name)}; an administrator can allow it with gomqctl users`,
+      `the client may not subscribe to ${isOfQueue(group.name) ? '' : 'all topics of '}${namedGroup(group.name)}; an administrator can allow it with gomqctl users`,
     )
   for (const filter of group.settings.filters) principal.reads(filter)
 }
@@ -195,5 +195,8 @@ export function checkCopiesJobs(principal: Principal, group: string, deadLetterT
 
 /** The error for a group that does not exist. */
 export function noSuchGroup(name: string): GomqError {
-  return new GomqError('NO_SUCH_GROUP', `no group has the name ${JSON.stringify(name.slice(0, 80))}`)
+  return new GomqError(
+    'NO_SUCH_GROUP',
+    `no ${nounsOf(name).group} has the name ${JSON.stringify(plainName(name).slice(0, 80))}`,
+  )
 }

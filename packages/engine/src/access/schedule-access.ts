@@ -1,4 +1,5 @@
 import { GomqError, topicOf } from '@gomq/protocol'
+import { nounsOf } from '@gomq/protocol/internal'
 import type { Schedule } from '../state/delays/schedules.js'
 import type { Principal } from './principal.js'
 
@@ -23,7 +24,7 @@ export function scheduleGuard(principal: Principal, name: string): (topic: strin
   return (topic, owner) => {
     if (mayChangeSchedule(principal, topic, owner)) return principal.publishes(topic)
     if (principal.maySee(topic)) principal.publishes(topic)
-    const whose = principal.mayPublish(topic) ? 'of another user' : 'whose topic is not yours'
+    const whose = principal.mayPublish(topic) ? 'of another user' : `whose ${nounsOf(topic).topic} is not yours`
     throw new GomqError(
       'NOT_AUTHORIZED',
       `the name ${JSON.stringify(name)} is taken by a schedule ${whose}; choose another name`,

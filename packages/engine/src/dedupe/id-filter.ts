@@ -13,7 +13,15 @@ import {
   REQUEST_IDS_TEXT_MAX,
   recordCountOf,
 } from '@gomq/protocol'
-import { batchOfRanges, type Column, endOfDelay, laneOf, publishedTopicOf, valueAt } from '@gomq/protocol/internal'
+import {
+  batchOfRanges,
+  type Column,
+  endOfDelay,
+  laneOf,
+  nounsOf,
+  publishedTopicOf,
+  valueAt,
+} from '@gomq/protocol/internal'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -357,13 +365,16 @@ function keyOf(topic: string, id: string): string {
 }
 
 /** @throws GomqError INVALID_ARGUMENT */
-function checkIds({ batch, delays }: IdentifiedBatch, { ids, isReplacing }: BatchIds): void {
+function checkIds({ batch, topic, delays }: IdentifiedBatch, { ids, isReplacing }: BatchIds): void {
   if (recordCountOf(batch) !== ids.length || (delays === undefined && ids.includes('')))
-    throw new GomqError('INVALID_ARGUMENT', 'a dedupeId is text of 1 to 256 characters, and each message has its own')
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      `a dedupeId is text of 1 to 256 characters, and each ${nounsOf(topic).message} has its own`,
+    )
   if (isReplacing && !isDelayed(batch))
     throw new GomqError(
       'INVALID_ARGUMENT',
-      'a message that replaces a waiting one needs a delay; give it one with delayMs',
+      `a ${nounsOf(topic).message} that replaces a waiting one needs a delay; give it one with delayMs`,
     )
   if (ids.length > 1 && compressionOf(batch) !== Compression.NONE)
     throw new GomqError('INVALID_ARGUMENT', 'the broker takes duplicates out of a batch with ids; send it uncompressed')

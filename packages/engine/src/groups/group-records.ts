@@ -6,7 +6,7 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import { GROUP_SETTINGS, hasBurst, hasQuota, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, hasBurst, hasQuota, nounsOf, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -301,7 +301,7 @@ export class GroupRecords {
     if (hasBurst(settings)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
       if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)
-        this.#context.needFeatureLevel(level, `the group setting ${name}`, nowMs)
+        this.#context.needFeatureLevel(level, `the ${nounsOf(group).group} setting ${name}`, nowMs)
   }
 
   /** The records that end the jobs which a deletion or a seek drops. The seek that creates a group drops none. */

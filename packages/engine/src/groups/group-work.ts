@@ -1,5 +1,5 @@
 import { continuesUnit, type GroupSettings, PacketType } from '@gomq/protocol'
-import { bearsNoInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
+import { bearsNoInterruption, GROUP_NOUNS, isOfQueue, START_PERMIT_MS } from '@gomq/protocol/internal'
 import { mayRead } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
@@ -20,7 +20,7 @@ import type { Group } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
 import { type CancellationNotes, Cancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
-import { CAUSES, silenceCause } from './failures/causes.js'
+import { CAUSES, type CauseText, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
 import { GroupMemory } from './group-memory.js'
 import { GroupRates } from './group-rates.js'
@@ -770,7 +770,7 @@ export class GroupWork {
    * its client do not.
    * @returns all its messages, as ascending half-open ranges
    */
-  #takeBack(member: Member, cause: string, nowMs: number): readonly number[] {
+  #takeBack(member: Member, cause: CauseText, nowMs: number): readonly number[] {
     const { begun, waiting, all, isShared } = this.#memberSet.lose(member)
     if (this.members.has(member)) this.holders.roster.add(member)
     else this.holders.roster.set(member.key, undefined)
@@ -778,14 +778,19 @@ export class GroupWork {
     const { remote } = member.connection
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const messages = countOf(all)
-    this.#port.context.options.outbox.consumerLost?.(this.name, { clientId, remote, cause, messages })
+    const error = this.#messages.policy.worded(cause)
+    const lost = { clientId, remote, cause: cause(GROUP_NOUNS), messages }
+    this.#port.context.options.outbox.consumerLost?.(
+      this.name,
+      isOfQueue(this.name) ? { ...lost, jobError: error } : lost,
+    )
     this.counts.failed += countOf(begun)
     this.#messages.jobs.handleLeft(begun)
     const { suspects } = this.#messages
     if (member.reportsStarts) suspects.add(waiting, 'unknown')
     // The started messages are retried at once, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, {
-      cause: this.#messages.policy.worded(cause),
+      cause: error,
       clientId,
       reason: 'lost',
       crash: member.reportsStarts ? suspects.crashOf(offsetsOf(begun), isShared) : undefined,

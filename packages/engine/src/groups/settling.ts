@@ -9,6 +9,7 @@ import {
   PacketType,
   type SettlePacket,
 } from '@gomq/protocol'
+import { nounsOf } from '@gomq/protocol/internal'
 import type { Identity } from '../authorizer.js'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf, pairsOf } from '../flat-ranges.js'
@@ -247,7 +248,7 @@ export class Settling {
     const { deadLetterTopic } = this.#port.settings()
     if (authorizer.mayPublish(identity, deadLetterTopic) === undefined) return undefined
     if (!authorizer.isDenied?.(identity, deadLetterTopic) && !this.#isTopicOfOthers(identity)) return undefined
-    return `the reason is left out, because the ${this.#port.messages().policy.worded('consumer')} may not publish to ${deadLetterTopic}; an administrator can allow it with gomqctl users`
+    return `the reason is left out, because the ${nounsOf(this.#port.name).consumer} may not publish to ${deadLetterTopic}; an administrator can allow it with gomqctl users`
   }
 
   /**

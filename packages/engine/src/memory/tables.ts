@@ -64,7 +64,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     advice: 'let workers finish some, remove dead ones, or publish plain messages',
   },
   delays: {
-    what: 'delayed messages',
+    what: 'delayed messages and jobs',
     share: 0.3,
     entryBytes: 60,
     countMax: DELAYED_MAX,
@@ -72,7 +72,7 @@ export const TABLES: Readonly<Record<TableName, Table>> = {
     advice: 'cancel some, or publish without a delay',
   },
   ids: {
-    what: 'ids of messages',
+    what: 'ids of messages and jobs',
     share: 0.4,
     entryBytes: 70,
     countMax: DEDUPE_IDS_MAX,

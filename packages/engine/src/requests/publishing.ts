@@ -24,7 +24,7 @@ import {
   stampUnlogged,
   topicOf,
 } from '@gomq/protocol'
-import { isOfQueue, publishedTopicOf } from '@gomq/protocol/internal'
+import { isOfQueue, nounsOf, publishedTopicOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { refusalToAsk } from '../access/reply-access.js'
 import { checkUnitBytes } from '../commit-queue.js'
@@ -514,7 +514,7 @@ export class Publishing {
     if (delayMs > DELAY_MS_MAX)
       return new GomqError(
         'INVALID_ARGUMENT',
-        `the message is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
+        `the ${nounsOf(topicOf(batch)).message} is to be delivered in ${Math.round(delayMs / 86_400_000)} days; at most ten years are possible`,
       )
     try {
       needFeatureLevel(DELAYS_LEVEL, 'a delayed message', nowMs)

@@ -8,7 +8,7 @@ import {
   type TransactionAck,
   type TransactPacket,
 } from '@gomq/protocol'
-import { isBulk, JOB_ROWS_LEVEL } from '@gomq/protocol/internal'
+import { isBulk, JOB_ROWS_LEVEL, nounsOf } from '@gomq/protocol/internal'
 import { Principal } from '../access/principal.js'
 import { RefusedCalls } from '../calls/refused-calls.js'
 import { type Reply, recordsOf } from '../calls/reply.js'
@@ -259,6 +259,7 @@ export class Transacting {
         `subscription ${subscriptionId} of the connection is not one of a group`,
       )
     const { revoked } = membership.work.messages
+    const { message, consumer } = nounsOf(membership.work.name)
     for (let i = 0; i < messages.length; i += 3)
       if (
         !membership.member.holds(messages[i]!, messages[i + 1]!, messages[i + 2]!) ||
@@ -266,13 +267,13 @@ export class Transacting {
       )
         throw new GomqError(
           'MESSAGE_REASSIGNED',
-          `the message at offset ${messages[i + 1]} is not with this consumer any more; nothing of the transaction is stored`,
+          `the ${message} at offset ${messages[i + 1]} is not with this ${consumer} any more; nothing of the transaction is stored`,
         )
     const cancelled = cancelledAmong(membership.work, messages)
     if (cancelled !== undefined)
       throw new GomqError(
         'JOB_CANCELLED',
-        `the message at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
+        `the ${message} at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
       )
     return { ...membership, subscriptionId, messages }
   }
@@ -286,8 +287,11 @@ export class Transacting {
   #confirm(connection: Connection, acks: readonly TransactionAck[], batchCount: number, reply: Reply<Stored>): boolean {
     if (acks.length === 0) return false
     let isSure = true
+    let group: string | undefined
     for (const { subscriptionId, messages } of acks) {
-      const member = this.#consumerGroups.membershipOf(connection, subscriptionId)?.member
+      const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+      const member = membership?.member
+      group ??= membership?.work.name
       for (let i = 0; i < messages.length; i += 3) {
         const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
         if (member === undefined || countOf(member.answeredWithin(handout, from, to)) < to - from) return false
@@ -297,7 +301,7 @@ export class Transacting {
     if (!isSure)
       throw new GomqError(
         'OUTCOME_UNKNOWN',
-        'the messages of the transaction are done; only the previous leader knew whether the transaction was stored or another consumer finished them',
+        `the ${nounsOf(group).message}s of the transaction are done; only the previous leader knew whether the transaction was stored or another ${nounsOf(group).consumer} finished them`,
       )
     this.#context.queue.whenCommitted(() => reply({ baseOffsets: Array<Offset>(batchCount).fill(NO_OFFSET) }))
     return true

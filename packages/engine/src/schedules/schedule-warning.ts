@@ -1,5 +1,5 @@
 import { topicOf } from '@gomq/protocol'
-import { hasNextRun, inQueueWords, isOfQueue, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
+import { hasNextRun, nounsOf, plainName, QUEUES_PREFIX, shown } from '@gomq/protocol/internal'
 import type { Schedule } from '../state/delays/schedules.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group, Groups } from '../state/groups/groups.js'
@@ -43,11 +43,10 @@ function groupWarning({ settings: { skipWhileOpen }, message }: Schedule, groups
     return `it publishes to the topic ${shown(topic)}, and adds no job to the queue of that name; for jobs, give it a queue in place of a topic`
   if (skipWhileOpen === null) return null
   const group = groups.get(skipWhileOpen)
-  const named = `skipWhileOpen names the group ${shown(skipWhileOpen)}`
+  const noun = nounsOf(skipWhileOpen).group
+  const named = `skipWhileOpen names the ${noun} ${shown(plainName(skipWhileOpen))}`
   if (group !== undefined && reads(group)) return null
-  const warning =
-    group === undefined
-      ? `${named}, which does not exist; no run is skipped until a worker has created the group`
-      : `${named}, which does not get the topic ${shown(topic)}; no run is skipped`
-  return isOfQueue(topic) ? inQueueWords(warning) : warning
+  return group === undefined
+    ? `${named}, which does not exist; no run is skipped until a worker has created the ${noun}`
+    : `${named}, which does not get the ${nounsOf(topic).topic} ${shown(plainName(topic))}; no run is skipped`
 }

@@ -15,7 +15,7 @@ import {
   topicOf,
   ttlMsOf,
 } from '@gomq/protocol'
-import { isOfQueue, JOB_HEADER, NO_PRODUCER } from '@gomq/protocol/internal'
+import { isOfQueue, JOB_HEADER, NO_PRODUCER, nounsOf } from '@gomq/protocol/internal'
 import { SCHEDULE_MESSAGE_BYTES_MAX } from '../limits.js'
 
 /** Names of the headers that are added to the message of a run. */
@@ -45,25 +45,24 @@ export interface Run {
  */
 export function scheduledMessage(batch: Uint8Array, crc32: Crc32): Uint8Array {
   const attributes = attributesOf(batch)
+  const topic = topicOf(batch)
+  const subject = `the ${nounsOf(topic).message} of a schedule`
   if (recordCountOf(batch) !== 1 || compressionOf(batch) !== Compression.NONE)
     throw new GomqError('INVALID_ARGUMENT', 'a schedule must have one message, not compressed')
   if (attributes & Attribute.RETAIN)
-    throw new GomqError('INVALID_ARGUMENT', 'the message of a schedule cannot be retained; leave out retain')
+    throw new GomqError('INVALID_ARGUMENT', `${subject} cannot be retained; leave out retain`)
   if ((attributes & Attribute.QOS_MASK) === 0)
-    throw new GomqError('INVALID_ARGUMENT', 'the message of a schedule must be stored; use QoS 1 or 2')
+    throw new GomqError('INVALID_ARGUMENT', `${subject} must be stored; use QoS 1 or 2`)
   if (batch.byteLength > SCHEDULE_MESSAGE_BYTES_MAX)
     throw new GomqError(
       'LIMIT_EXCEEDED',
-      `the message of a schedule has ${batch.byteLength} bytes with its topic and headers, and ${SCHEDULE_MESSAGE_BYTES_MAX} is the limit; send a reference to the data`,
+      `${subject} has ${batch.byteLength} bytes with its ${isOfQueue(topic) ? 'options' : 'topic'} and headers, and ${SCHEDULE_MESSAGE_BYTES_MAX} is the limit; send a reference to the data`,
     )
   const record = recordOf(batch)
   const headers = Object.keys(record.headers ?? {}).length
-  const headersMax = HEADERS_MAX - Number(isOfQueue(topicOf(batch)))
+  const headersMax = HEADERS_MAX - Number(isOfQueue(topic))
   if (headers > headersMax)
-    throw new GomqError(
-      'LIMIT_EXCEEDED',
-      `the message of a schedule has ${headers} headers, and ${headersMax} is the limit`,
-    )
+    throw new GomqError('LIMIT_EXCEEDED', `${subject} has ${headers} headers, and ${headersMax} is the limit`)
   return pack(batch, record, 0, crc32)
 }
 

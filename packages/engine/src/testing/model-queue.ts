@@ -1,8 +1,15 @@
 import { DEDUPE_MS_DEFAULT, type ErrorCode, GomqError, type RetryDelays } from '@gomq/protocol'
-import { inQueueWords, isJobEnd, JOB_KEEP_MS_MIN, JOB_STATES, type JobState } from '@gomq/protocol/internal'
+import {
+  CANCEL_REASONS,
+  isJobEnd,
+  JOB_KEEP_MS_MIN,
+  JOB_STATES,
+  type JobState,
+  QUEUE_NOUNS,
+} from '@gomq/protocol/internal'
 import { CAUSES } from '../groups/failures/causes.js'
 import { FAILURES_TO_BACK } from '../groups/messages/back-of-queue.js'
-import { CANCEL_REASONS, type CancelReason } from '../state/jobs/job.js'
+import type { CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
 
@@ -232,7 +239,7 @@ export class ModelQueue implements QueueCalls {
     row.losses = (row.losses ?? 0) + 1
     const { maxInterruptions = false } = this.settings
     if (maxInterruptions !== false) row.interruptions = (row.interruptions ?? 0) + 1
-    const error = inQueueWords(CAUSES.notBack)
+    const error = CAUSES.notBack(QUEUE_NOUNS)
     // From the third loss on, the broker's halving may have singled the job out.
     const isSpared = isShared && maxInterruptions && (row.losses < 3 || this.#choice(id)?.state === 'retrying')
     const isSpent = maxInterruptions !== false && row.interruptions! > maxInterruptions && !isSpared

@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { queueOf, queueOfEvents } from '@gomq/protocol/internal'
+import { nounsOf, queueOf, queueOfEvents } from '@gomq/protocol/internal'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
@@ -209,7 +209,7 @@ function refusalOf(identity: Identity, what: string, given: string): GomqError {
   const taken = identity instanceof KnownIdentity ? identity.rights?.takenLevel : undefined
   const remedy =
     taken !== undefined && filter.split('/', 1)[0] === taken
-      ? `%c does not stand for ${JSON.stringify(taken)}, because these topics belong to others; choose another client id, or put %c after a level of its own, as in clients/%c/#`
+      ? `%c does not stand for ${JSON.stringify(taken)}, because these ${nounsOf(given).topic}s belong to others; choose another client id, or put %c after a level of its own, as in clients/%c/#`
       : 'an administrator can allow it with gomqctl users'
   return new GomqError(
     'NOT_AUTHORIZED',

@@ -1,4 +1,5 @@
 import { GomqError } from '../errors.js'
+import { GROUP_NOUNS, type Nouns } from '../jobs/queue-words.js'
 import { shown } from '../text/shown-value.js'
 import { DELAY_MS_MAX, DELIVER_AT_MIN } from './delay.js'
 
@@ -28,9 +29,18 @@ const [SECONDS_MIN, SECONDS_END] = [1e9, 1e10]
  * @param nowMs  the publisher's time, ms since 1970
  * @throws GomqError INVALID_ARGUMENT  an option is not valid; the message says how to fix it
  */
-export function delayFrom({ delayMs, deliverAt }: DelayOptions, nowMs: number = DELIVER_AT_MIN): number | undefined {
+export function delayFrom(options: DelayOptions, nowMs: number = DELIVER_AT_MIN): number | undefined {
+  return delayFor(GROUP_NOUNS, options, nowMs)
+}
+
+/** {@link delayFrom} with these nouns in its errors. */
+export function delayFor(
+  { message }: Nouns,
+  { delayMs, deliverAt }: DelayOptions,
+  nowMs: number = DELIVER_AT_MIN,
+): number | undefined {
   if ((delayMs ?? null) !== null && (deliverAt ?? null) !== null)
-    refuse(`a message has 'delayMs' or 'deliverAt', not both`)
+    refuse(`a ${message} has 'delayMs' or 'deliverAt', not both`)
   if ((deliverAt ?? null) !== null) {
     // A batch cannot store so early a time, but the fake clock of a test may begin in 1970.
     const atMs = deliverAt instanceof Date || typeof deliverAt === 'number' ? Number(deliverAt) : Number.NaN

@@ -56,9 +56,9 @@ export function writeRecord(target: Uint8Array, at: number, record: RecordInput)
 }
 
 /** @throws GomqError LIMIT_EXCEEDED  a record cannot have that many headers */
-export function checkHeaderCount(count: number): void {
+export function checkHeaderCount(count: number, noun = 'message'): void {
   if (count > RECORD_HEADERS_MAX)
-    throw new GomqError('LIMIT_EXCEEDED', `the message has ${count} headers; at most ${RECORD_HEADERS_MAX} are allowed`)
+    throw new GomqError('LIMIT_EXCEEDED', `the ${noun} has ${count} headers; at most ${RECORD_HEADERS_MAX} are allowed`)
 }
 
 function writeHeaders(target: Uint8Array, at: number, headers: Headers): number {

@@ -59,7 +59,7 @@ export function jobTopicOf(group: string, traits: JobTraits): string {
   if ((kind ?? priority ?? tenant ?? maxAttempts ?? retry ?? attemptTimeoutMs) == null) return `${group}/$0`
   if (priority != null) checkWhole("the job's priority", priority, 0, GROUP_PRIORITY_MAX, '; a higher one goes first')
   if (maxAttempts != null) checkWhole("the job's maxAttempts", maxAttempts, 1, GROUP_ATTEMPTS_MAX)
-  if (retry != null) validateRetry(retry)
+  if (retry != null) validateRetry(retry, 'job')
   if (attemptTimeoutMs != null) checkWhole("the job's attemptTimeoutMs", attemptTimeoutMs, 1, JOB_TIMEOUT_MS_MAX)
   if ((maxAttempts ?? retry ?? attemptTimeoutMs) == null && isPlain(kind) && isPlain(tenant))
     return `${group}/$${priority ?? 0}${kind ? `/${tenant ?? ''}/${kind}` : tenant ? `/${tenant}` : ''}`

@@ -1,9 +1,10 @@
 import type { DelayOptions } from '../batch/delay-options.js'
-import { delayFrom } from '../batch/delay-options.js'
+import { delayFor } from '../batch/delay-options.js'
 import { CONTENT_TYPE_HEADER, type DecodedRecord, MSGPACK_CONTENT_TYPE, type RecordInput } from '../batch/record.js'
 import type { JobUpdate } from '../packets/queue.js'
 import { encodeUtf8 } from '../wire/utf8.js'
 import { jobTopicOf } from './job-topics.js'
+import { QUEUE_NOUNS } from './queue-words.js'
 
 /**
  * The change of a job, from the options of a call.
@@ -17,7 +18,7 @@ export function jobUpdateOf(
 ): JobUpdate {
   // Refuses a priority that no job can have.
   jobTopicOf('', { priority })
-  const delay = (time.delayMs ?? time.deliverAt) == null ? null : (delayFrom(time) ?? 0)
+  const delay = (time.delayMs ?? time.deliverAt) == null ? null : (delayFor(QUEUE_NOUNS, time) ?? 0)
   return { value: content === undefined ? null : valueIn(content), delay, priority: priority ?? null }
 }
 

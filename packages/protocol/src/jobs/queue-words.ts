@@ -1,53 +1,33 @@
-import { GomqError } from '../errors.js'
-import { isOfQueue, QUEUES_PREFIX, queueOf } from '../topics/queue-names.js'
+import { QUEUES_PREFIX, queueOf } from '../topics/queue-names.js'
 
-/** What the user of a queue calls the parts that it is made of. A phrase comes before the words in it. */
-const WORDS: Readonly<Record<string, string>> = {
-  'all topics of the group': 'the queue',
-  'the topics of the group': 'the queue',
-  'with its topic': 'with its options',
-  'queues and groups': 'queues',
-  'groups and queues': 'queues',
-  'consumer groups': 'queues',
-  'consumer group': 'queue',
-  'are dead letters': 'are dead',
-  'dead letters': 'dead jobs',
-  'dead letter': 'dead job',
-  groups: 'queues',
-  group: 'queue',
-  topics: 'queues',
-  topic: 'queue',
-  consumers: 'workers',
-  consumer: 'worker',
-  messages: 'jobs',
-  message: 'job',
-  batches: 'requests',
-  batch: 'request',
+/** What a text for people calls the parts of a group. Each noun takes "a", and an "s" in the plural. */
+export interface Nouns {
+  readonly group: string
+  /** Where the messages are. A topic that the user has named, such as a `deadLetterTopic`, is always a topic. */
+  readonly topic: string
+  readonly consumer: string
+  readonly message: string
 }
 
-/** Matches what a user has named: a text in quotes, with the word before it if it is a topic. */
-const QUOTED = /(topic )?("(?:[^"\\]|\\.)*"|(?<!\w)'[^']*')/
+/** The nouns for all that does not belong to a queue. */
+export const GROUP_NOUNS: Nouns = { group: 'group', topic: 'topic', consumer: 'consumer', message: 'message' }
 
-/** A word that is no part of an option, a flag or a path. */
-const WORD = `(?<![\\w./-])(?:${Object.keys(WORDS).join('|')})(?![\\w/-]|\\.\\w)`
+/** A queue is a group with topics of its own, but its user knows neither. */
+export const QUEUE_NOUNS: Nouns = { group: 'queue', topic: 'queue', consumer: 'worker', message: 'job' }
 
-const PARTS = new RegExp(`${QUOTED.source}|${WORD}`, 'g')
-
-/**
- * Rewords a text of ours about a queue. A queue is a group with topics of its own, so the code that refuses a call
- * speaks of those. Each door of a queue translates here, and that code need not know whom it serves.
- */
-export function inQueueWords(text: string): string {
-  return text.replace(PARTS, (part: string, topic?: string, quoted?: string) => {
-    if (quoted === undefined) return WORDS[part]!
-    const queue = queueBehind(quoted.slice(1, -1))
-    return queue === undefined ? part : `${topic === undefined ? '' : 'queue '}${quoted[0]}${queue}${quoted[0]}`
-  })
+/** The nouns for a text about this group or topic. */
+export function nounsOf(name: string | undefined): Nouns {
+  return name?.startsWith('$') && name.includes(QUEUES_PREFIX) ? QUEUE_NOUNS : GROUP_NOUNS
 }
 
-/** A job's error for people. That of a cancelled job is the broker's text, which programs compare as it is. */
-export function jobErrorText(job: { group: string; state: string; error: string | null }): string | null {
-  return job.error && job.state === 'cancelled' && isOfQueue(job.group) ? inQueueWords(job.error) : job.error
+/** The name by which the user knows a group or a topic: that of its queue, if it belongs to one. */
+export function plainName(name: string): string {
+  return queueBehind(name) ?? name
+}
+
+/** `the group "billing"`, or `the queue "emails"`. */
+export function namedGroup(name: string): string {
+  return `the ${nounsOf(name).group} ${JSON.stringify(plainName(name))}`
 }
 
 /** Like {@link queueOf}, also for the topics of a queue's delayed jobs and results. */
@@ -68,16 +48,4 @@ export function queueChangeText(change: string): string {
     .replace(/"\$queues\/(?:[^"\\]|\\.)*"/g, 'none')
     .replace(/"by":\{"topicLevel":\d+\},?/g, '')
     .replace(/(?<=tenants |-> )\{\}/g, 'on')
-}
-
-/** The error {@link inQueueWords}. A program's own error stays as it is, and so does one about a topic it has named. */
-export function asQueueError<Thrown>(error: Thrown): Thrown | GomqError {
-  if (!(error instanceof GomqError) || error.code === 'INVALID_TOPIC') return error
-  const message = inQueueWords(error.message)
-  return message === error.message ? error : new GomqError(error.code, message, error)
-}
-
-/** {@link asQueueError} if this is the group, or a topic, of a queue. */
-export function errorOfGroup<Thrown>(group: string | undefined, error: Thrown): Thrown | GomqError {
-  return typeof group === 'string' && queueOf(group) !== undefined ? asQueueError(error) : error
 }

@@ -1,4 +1,5 @@
 import { GomqError } from '../errors.js'
+import { GROUP_NOUNS, type Nouns } from '../jobs/queue-words.js'
 import { DEDUPE_MS_DEFAULT, DEDUPE_MS_MAX } from '../limits.js'
 import type { PubidPacket } from '../packets/dedupe.js'
 
@@ -17,20 +18,25 @@ export interface DedupeOptions {
 export function dedupeFrom(
   options: DedupeOptions,
 ): Pick<PubidPacket, 'dedupeId' | 'dedupeMs' | 'isReplacing'> | undefined {
+  return dedupeFor(GROUP_NOUNS, options)
+}
+
+/** {@link dedupeFrom} with these nouns in its errors. */
+export function dedupeFor({ message }: Nouns, options: DedupeOptions): ReturnType<typeof dedupeFrom> {
   const { dedupeId, dedupeMs, replace, maxWaitMs } = options
   // The client accepts 1 for true, as in all its flags. If a caller passes a string as `options`, `replace` is the
   // string's method, which must not count as true.
   const isReplacing = Number(replace) === 1
   if ((dedupeId ?? null) === null) {
-    if (isReplacing) refuse('replace needs a dedupeId: the message replaces one with the same id')
+    if (isReplacing) refuse(`replace needs a dedupeId: the ${message} replaces one with the same id`)
     if ((dedupeMs ?? maxWaitMs ?? null) !== null)
       refuse(
-        `${(dedupeMs ?? null) === null ? 'maxWaitMs' : 'dedupeMs'} needs a dedupeId, by which messages are compared`,
+        `${(dedupeMs ?? null) === null ? 'maxWaitMs' : 'dedupeMs'} needs a dedupeId, by which ${message}s are compared`,
       )
     return undefined
   }
   if (isReplacing && (dedupeMs ?? null) !== null)
-    refuse('a message with replace cannot have dedupeMs; maxWaitMs limits how long it may wait')
+    refuse(`a ${message} with replace cannot have dedupeMs; maxWaitMs limits how long it may wait`)
   if (!isReplacing && (maxWaitMs ?? null) !== null) refuse('maxWaitMs belongs to replace: true')
   const windowMs = isReplacing ? (maxWaitMs ?? DEDUPE_MS_MAX) : (dedupeMs ?? DEDUPE_MS_DEFAULT)
   return { dedupeId: dedupeId!, dedupeMs: windowMs, isReplacing }

@@ -108,6 +108,8 @@ export type GroupSetting<Value = unknown> = GroupSettingKind & {
   readonly flag: string | null
   /** What the setting means, as a phrase without a unit. */
   readonly text: string
+  /** The phrase for a queue, if it differs. */
+  readonly queueText?: string
 }
 
 /** Largest `maxInterruptions` of a group. With its attempts, a message has fewer starts than the log can count. */
@@ -152,6 +154,7 @@ export const GROUP_SETTINGS: {
     default: 30_000,
     flag: 'ack-timeout',
     text: 'how long a consumer may hold a message without answering or reporting progress',
+    queueText: 'how long a worker may hold a job without answering or reporting progress',
   },
   maxAttempts: {
     slot: 3,
@@ -161,6 +164,7 @@ export const GROUP_SETTINGS: {
     default: 10,
     flag: 'max-attempts',
     text: 'deliveries of a message before it becomes a dead letter',
+    queueText: 'deliveries of a job before it becomes a dead job',
   },
   retry: {
     slot: 4,
@@ -168,6 +172,7 @@ export const GROUP_SETTINGS: {
     default: { firstMs: 1_000, maxMs: 10 * 60 * 1000 },
     flag: 'retry',
     text: 'how long a failed message waits',
+    queueText: 'how long a failed job waits',
   },
   deadLetterTopic: {
     slot: 5,
@@ -192,6 +197,7 @@ export const GROUP_SETTINGS: {
     default: 0,
     flag: 'in-work-max',
     text: 'global concurrency: how many messages may run at once across all consumers; 0: no limit',
+    queueText: 'global concurrency: how many jobs may run at once across all workers; 0: no limit',
   },
   ratePerSec: {
     slot: 8,
@@ -244,6 +250,7 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'keep',
     text: 'how many finished jobs and dead letters are kept, and for how long',
+    queueText: 'how many finished jobs and dead jobs are kept, and for how long',
   },
   owner: {
     slot: 18,
@@ -252,6 +259,7 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'owner',
     text: 'the user or role that may consume, besides those who administer the topics',
+    queueText: 'the user or role that may consume, besides those who administer the queue',
   },
   maxInterruptions: {
     slot: 19,
@@ -262,6 +270,7 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: 'max-interruptions',
     text: 'how often a message runs again after its consumer was lost, without using up its attempts',
+    queueText: 'how often a job runs again after its worker was lost, without using up its attempts',
   },
   events: {
     slot: 20,

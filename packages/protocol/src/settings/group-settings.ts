@@ -1,4 +1,5 @@
 import { GomqError } from '../errors.js'
+import { nounsOf } from '../jobs/queue-words.js'
 import {
   FILTERS_PER_SUBSCRIBE_MAX,
   GROUP_DELAY_MS_MAX,
@@ -118,14 +119,15 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
   // Only a queue that has had events stores `false`, so that its deletion removes them.
   if (settings.events === false && known?.events === undefined) delete settings.events
   if (settings.events && !isOfQueue(name))
-    refuse('events', settings.events, 'left out, because only a queue has events')
+    refuse('group', 'events', settings.events, 'left out, because only a queue has events')
   const isFixed = (field: keyof GroupSettings) =>
     isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
-  for (const field of GROUP_SETTING_NAMES) if (!isFixed(field)) validateGroupSetting(field, settings)
+  const noun = nounsOf(name).group
+  for (const field of GROUP_SETTING_NAMES) if (!isFixed(field)) validateGroupSetting(noun, field, settings)
   if (settings.rate !== undefined && settings.ratePerSec > 0)
     throw new GomqError(
       'INVALID_ARGUMENT',
-      'a group has one rate, and ratePerSec is its short form; leave out one of the two',
+      `a ${noun} has one rate, and ratePerSec is its short form; leave out one of the two`,
     )
   return settings
 }
@@ -277,13 +279,13 @@ export function validateRetryDelay(delayMs: number): void {
   )
 }
 
-function validateGroupSetting(name: keyof GroupSettings, settings: GroupSettings): void {
-  const expected = expectedOf(name, settings)
-  if (expected !== null) refuse(name, settings[name], expected)
+function validateGroupSetting(noun: string, name: keyof GroupSettings, settings: GroupSettings): void {
+  const expected = expectedOf(noun, name, settings)
+  if (expected !== null) refuse(noun, name, settings[name], expected)
 }
 
 /** What a wrong setting must be; null if it is right. Throws if the value has a check with an error text of its own. */
-function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string | null {
+function expectedOf(noun: string, name: keyof GroupSettings, settings: GroupSettings): string | null {
   const setting = GROUP_SETTINGS[name]
   const value: unknown = settings[name]
   switch (setting.kind) {
@@ -303,7 +305,7 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
       if (!Array.isArray(value) || value.length === 0 || value.length > FILTERS_PER_SUBSCRIBE_MAX)
         return `a list of 1 to ${FILTERS_PER_SUBSCRIBE_MAX} topic filters, as in ['orders/#']`
       for (const filter of value) {
-        if (typeof filter !== 'string') refuse(name, filter, "a list of topic filters, as in ['orders/#']")
+        if (typeof filter !== 'string') refuse(noun, name, filter, "a list of topic filters, as in ['orders/#']")
         validateTopicFilter(filter)
       }
       return null
@@ -314,7 +316,7 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
       return `a number from 0 to ${GROUP_PRIORITY_MAX} for each of the ${count} filters`
     }
     case 'retry':
-      validateRetry(value as RetryDelays)
+      validateRetry(value as RetryDelays, noun)
       return null
     case 'rate':
       if (value !== undefined) validateRate('rate', value as Rate)
@@ -338,8 +340,11 @@ function expectedOf(name: keyof GroupSettings, settings: GroupSettings): string 
   }
 }
 
-/** @throws GomqError INVALID_ARGUMENT  the setting `retry` of a group is not valid */
-export function validateRetry(retry: RetryDelays): void {
+/**
+ * @param noun  what has the setting: a group, a queue or a job
+ * @throws GomqError INVALID_ARGUMENT  the setting `retry` is not valid
+ */
+export function validateRetry(retry: RetryDelays, noun: string): void {
   const isDelay = (value: unknown) => isWithin(value, 0, GROUP_DELAY_MS_MAX)
   if (typeof retry === 'object' && retry !== null && 'delaysMs' in retry) {
     const { delaysMs } = retry
@@ -358,6 +363,7 @@ export function validateRetry(retry: RetryDelays): void {
     )
   }
   refuse(
+    noun,
     'retry',
     // `refuse` makes the text, and knows what to do if that fails.
     { toString: () => JSON.stringify(retry, plainValue) },
@@ -380,6 +386,6 @@ function canonical(value: unknown): unknown {
   return Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))
 }
 
-function refuse(name: string, value: unknown, expected: string): never {
-  throw new GomqError('INVALID_ARGUMENT', `the group's ${name} is ${shown(value)}; it must be ${expected}`)
+function refuse(noun: string, name: string, value: unknown, expected: string): never {
+  throw new GomqError('INVALID_ARGUMENT', `the ${noun}'s ${name} is ${shown(value)}; it must be ${expected}`)
 }

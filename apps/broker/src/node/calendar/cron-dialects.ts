@@ -36,7 +36,7 @@ export function plainCron(text: string, given: string): string {
   if (!/^([*?](\/1)?|1970-2[01]99)$/.test(year))
     throw refusal(
       given,
-      `ends with the year ${shown(year)}, and a schedule runs in every year; write * for the year. To send one message at a given time, publish it with deliverAt`,
+      `ends with the year ${shown(year)}, and a schedule runs in every year; write * for the year. To send one message or job at a given time, publish it with deliverAt`,
     )
   if (/^L-\d/i.test(day))
     throw refusal(given, 'counts days back from the end of the month; only L, the last day, and LW are possible')
@@ -96,9 +96,9 @@ function mistakeIn(words: readonly string[]): string | undefined {
     const example = unit === undefined ? '' : `: ${Number(count) * UNIT_MS[unit[0]!.toLowerCase()]!}`
     return `is not known here; for a fixed interval, give everyMs${example} in place of cron`
   }
-  if (/^@reboot/i.test(text)) return 'is not known here; publish the message when your program starts'
+  if (/^@reboot/i.test(text)) return 'is not known here; publish the message or job when your program starts'
   if (/^(at ?\()?\d{4}-/i.test(text))
-    return 'is a date, not a cron expression; to send one message at a given time, publish it with deliverAt'
+    return 'is a date, not a cron expression; to send one message or job at a given time, publish it with deliverAt'
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)(?::00)?$/.exec(text) ?? []
   if (hour !== undefined) return `is a time of day; for a run at this time each day, write '${+minute!} ${+hour} * * *'`
   const isNamed = first.startsWith('@')
@@ -120,5 +120,5 @@ function mayBeField(word: string): boolean {
 function adviceOnRest(rest: string): string {
   if (/^((CRON_)?TZ=\S+|UTC|[A-Z]{2,3}T|[A-Z][a-z]+\/[A-Z]\S+)$/.test(rest))
     return `ends with the time zone ${shown(rest)}; give it as timeZone`
-  return `ends with ${shown(rest)}, which is no field; leave out the command or comment of a crontab line, because a schedule only publishes a message`
+  return `ends with ${shown(rest)}, which is no field; leave out the command or comment of a crontab line, because a schedule only publishes a message or job`
 }

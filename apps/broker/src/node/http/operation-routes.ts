@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { type FieldTable, isInQuery, OPERATIONS, type OperationName, readTimesOf } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
-import { asQueueError, errorMessage, isOfQueue, QUEUES_PREFIX, secondsWarning } from '@gomq/protocol/internal'
+import { secondsWarning } from '@gomq/protocol/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Caller, Handlers } from '../operations/handler.js'
 import { DROPPING_JOBS } from '../operations/jobs/jobs-reviewed.js'
@@ -30,7 +30,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       Object.fromEntries(Object.entries(input).filter(([field]) => isInQuery(operation, field) === isQuery))
     const [query, body] = [fieldsIn(true), fieldsIn(false)]
     const [hasQuery, hasBody] = [Object.keys(query).length > 0, Object.keys(body).length > 0]
-    const handler = withQueueWords(handlers[name] as Handler)
+    const handler: Handler = async (given, caller) => (handlers[name] as Handler)(given, caller)
     return {
       method,
       paths: formerPath === undefined ? [path] : [formerPath, path],
@@ -56,25 +56,6 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       },
     }
   })
-}
-
-/** A request about a queue, or about one of its jobs, is refused in the words of queues. */
-function withQueueWords(handler: Handler): Handler {
-  return async (input, caller) => {
-    try {
-      return await handler(input, caller)
-    } catch (error) {
-      throw isAboutQueue(input, error) ? asQueueError(error) : error
-    }
-  }
-}
-
-function isAboutQueue(input: Parameters<Handler>[0], error: unknown): boolean {
-  if ('topic' in input) return false
-  if ('queue' in input) return !('group' in input)
-  // An id does not tell whose job it is.
-  if ('id' in input && errorMessage(error).includes(QUEUES_PREFIX)) return true
-  return isOfQueue(String(input['group'] ?? input['name']))
 }
 
 /** The sender of a request that was admitted. */

@@ -1,4 +1,5 @@
-import { inQueueWords, queueBehind, queueChangeText } from '@gomq/protocol/internal'
+import { queueBehind, queueChangeText } from '@gomq/protocol/internal'
+import { QUEUE_LINES } from '../../group-lines.js'
 import { withoutControls } from '../../printable.js'
 
 type Entry = Readonly<Record<string, unknown>>
@@ -22,7 +23,7 @@ const LEVELS: Readonly<Record<number, string>> = {
  */
 export function readableLine(json: string, isTerminal = false): string {
   const entry = JSON.parse(json) as Entry
-  const { level, time, pid: _, node: __, msg, err, ...fields } = isTerminal ? withQueueWords(entry) : entry
+  const { level, time, pid: _, node: __, msg, err, ...fields } = isTerminal ? terminalEntry(entry) : entry
   const shown = Object.entries(fields).map(([name, value]) => ` ${name}=${valueText(value)}`)
   const { stack } = (err ?? {}) as { readonly stack?: string }
   const trace = stack === undefined ? [] : stack.split('\n').map((line) => `\n  ${withoutControls(line)}`)
@@ -31,18 +32,17 @@ export function readableLine(json: string, isTerminal = false): string {
 }
 
 /** Names the queue once, in place of its group and its topics. */
-function withQueueWords(entry: Entry): Entry {
+function terminalEntry(entry: Entry): Entry {
   const places = ['group', 'name', 'topic', 'filter'].filter((name) => queueBehind(String(entry[name])) !== undefined)
   if (places.length === 0) return entry
-  const others = Object.entries(entry).filter(([name]) => !places.includes(name) && name !== 'offset')
-  const { msg, change, reason, attempts } = entry
+  const { msg, change, jobError } = entry
+  const others = Object.entries(entry).filter(([name]) => ![...places, 'offset', 'jobError'].includes(name))
   return {
     queue: queueBehind(String(entry[places[0]!])),
-    ...Object.fromEntries(others.map(([name, value]) => [inQueueWords(name), value])),
-    msg: inQueueWords(String(msg)),
+    ...Object.fromEntries(others.map(([name, value]) => [name === 'messages' ? 'jobs' : name, value])),
+    msg: QUEUE_LINES.get(String(msg)) ?? msg,
     ...(typeof change === 'string' && { change: queueChangeText(change) }),
-    // The reason of failed attempts is the handler's own text.
-    ...(typeof reason === 'string' && attempts === undefined && { reason: inQueueWords(reason) }),
+    ...(jobError !== undefined && { reason: jobError }),
   }
 }
 

@@ -97,7 +97,7 @@ test.each([
   ['@every 5m', 'is not known here; for a fixed interval, give everyMs: 300000 in'],
   ['@every 1h30m', 'is not known here; for a fixed interval, give everyMs in'],
   ['rate(2 hours)', 'is not known here; for a fixed interval, give everyMs: 7200000 in'],
-  ['@reboot', 'is not known here; publish the message when your program starts'],
+  ['@reboot', 'is not known here; publish the message or job when your program starts'],
   ['@nightly', 'is not valid; the names are'],
   ['61 * * * *', 'is not valid (Invalid value for minute: 61); correct the minute'],
   ['0 2 * * FOO', 'is not valid (FOO is no day of week)'],

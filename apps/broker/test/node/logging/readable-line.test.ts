@@ -28,7 +28,7 @@ test('a bug is logged with its stack', () => {
 })
 
 test.each([
-  [{ reason: 'the consumer was lost' }, 'reason="the worker was lost"'],
+  [{ reason: 'the consumer was lost', jobError: 'the worker was lost' }, 'reason="the worker was lost"'],
   [{ topic: '$queues/q/$0', offset: 7, attempts: 1, reason: 'no group' }, 'attempts=1 reason="no group"'],
   [{ change: 'tenants none -> {"by":{"topicLevel":4}}' }, 'change="tenants none -> on"'],
 ])('only a terminal reads %j in the words of queues', (fields, text) => {
@@ -38,8 +38,8 @@ test.each([
     group: '$queues/q',
     messages: 2,
     ...fields,
-    msg: 'a group',
+    msg: 'a consumer group was made or changed',
   })
-  expect(readableLine(json, true).slice(15)).toBe(`a queue  queue=q jobs=2 ${text}\n`)
-  expect(readableLine(json)).toContain('a group  group=$queues/q messages=2')
+  expect(readableLine(json, true).slice(15)).toBe(`a queue was made or changed  queue=q jobs=2 ${text}\n`)
+  expect(readableLine(json)).toContain('a consumer group was made or changed  group=$queues/q messages=2')
 })

@@ -1,12 +1,12 @@
 import { performance } from 'node:perf_hooks'
 import { GomqError, type SettleOutcome, type TenantSettings, validateRetryDelay } from '@gomq/protocol'
 import {
-  errorOfGroup,
   isOfQueue,
   JOB_HEADER,
   JOB_ID_PATTERN,
   type JobUpdate,
   type ListedJob,
+  nounsOf,
   queueOf,
   tenantOf,
 } from '@gomq/protocol/internal'
@@ -418,10 +418,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
         )
       if (!wholeTenant && !wholeGroup) return this.#settle('returned', { delayMs, reason: null })
       if (!canPause) throw unsupported('tenants')
+      const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
         throw new GomqError(
           'INVALID_ARGUMENT',
-          'wholeTenant needs a group with tenants; give the group that option, or use wholeGroup',
+          `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
       return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
@@ -561,7 +562,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }
 
-  /** @param why  may be the program's own text, which keeps its words */
   #reassigned(why: string): GomqError {
     if (!isOfQueue(this.topic)) return reassigned(why)
     return new GomqError('MESSAGE_REASSIGNED', `the attempt of this job has ended: ${why}`)
@@ -573,7 +573,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
       return call()
     } catch (error) {
       // The refusal comes in a later turn, so a handler that returns without waiting for it cannot have seen it.
-      const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(errorOfGroup(this.topic, error))))
+      const refusal = WatchedCall.of<void>(nextTurn().then(() => Promise.reject(error)))
       this.#call = refusal
       return refusal
     }

@@ -14,6 +14,7 @@ import {
   isOfQueue,
   type KeepSettings,
   mapGroupSettings,
+  nounsOf,
   validateKeep,
   validateRate,
   validateRetry,
@@ -212,7 +213,7 @@ function settingsOf(filters: readonly string[], options: SettingOptions): GroupS
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)
     if (name === 'owner' || name === 'labels' || (name === 'events' && !isOfQueue(options.group))) return undefined
     const value = options[name]
-    if (value != null && kind === 'retry') validateRetry(value as RetryDelays)
+    if (value != null && kind === 'retry') validateRetry(value as RetryDelays, nounsOf(options.group).group)
     if (value != null && kind === 'topic') validateTopicName(value as string)
     if (value != null && value !== false && kind === 'rate') validateRate('rate', value as Rate)
     if (value != null && value !== false && kind === 'tenants') validateTenants(value as TenantSettings)

@@ -1,5 +1,5 @@
 import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
-import { columnOf, type DescribedJob, errorOfGroup, JOB_STATES } from '@gomq/protocol/internal'
+import { columnOf, type DescribedJob, JOB_STATES, nounsOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import {
   type HeldMessage,
@@ -104,9 +104,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
           return silent(
             Promise.reject(
               held.cancelledBy ??
-                errorOfGroup(
-                  this.#membership.request.group,
-                  reassigned('its time limit passed, or the connection was lost'),
+                reassigned(
+                  'its time limit passed, or the connection was lost',
+                  nounsOf(this.#membership.request.group),
                 ),
             ),
           )
@@ -116,7 +116,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
           // The cancellation came while the outcome was on its way.
           if (error.code === 'JOB_CANCELLED') held.cancelledBy = error
           void silent(settled)
-          throw errorOfGroup(this.#membership.request.group, error)
+          throw error
         })
         return settled
       },

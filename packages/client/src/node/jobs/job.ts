@@ -1,5 +1,4 @@
 import { GomqError, MESSAGE_BYTES_LIMIT, type Offset, PacketType, type TransactedPacket } from '@gomq/protocol'
-import type { QueuereqPacket } from '@gomq/protocol/internal'
 import {
   isJobEnd,
   JOB_ID_PATTERN,
@@ -9,6 +8,8 @@ import {
   jobTraitsOf,
   jobUpdateOf,
   type ListedJob,
+  nounsOf,
+  type QueuereqPacket,
   type QueuerespPacket,
   queueOf,
   shown,
@@ -399,7 +400,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
     if (this.#repeatsNoJob)
       throw new GomqError(
         'NO_SUCH_JOB',
-        'add stored nothing, because an earlier message has its dedupeId or its parent is a duplicate; the earlier one is no job of this group, or its keepMs has passed',
+        `add stored nothing, because an earlier ${nounsOf(this.group).message} has its dedupeId or its parent is a duplicate; the earlier one is no job of this ${nounsOf(this.group).group}, or its keepMs has passed`,
       )
     if (!JOB_ID_PATTERN.test(this.#id)) throw noSuchJob(this.#id)
     return this.#id

@@ -1,9 +1,7 @@
 import {
   Attribute,
   CONTENT_TYPE_HEADER,
-  dedupeFrom,
   delayedTopicOf,
-  delayFrom,
   GomqError,
   type Headers,
   MESSAGE_BYTES_MAX_DEFAULT,
@@ -14,7 +12,15 @@ import {
   utf8Bytes,
   validateTopicName,
 } from '@gomq/protocol'
-import { checkHeaderCount, isOfQueue, JOB_HEADER } from '@gomq/protocol/internal'
+import {
+  checkHeaderCount,
+  dedupeFor,
+  delayFor,
+  isOfQueue,
+  JOB_HEADER,
+  type Nouns,
+  nounsOf,
+} from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-needs.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
@@ -29,6 +35,9 @@ const TIMEOUT_MS_MAX = 1e15
 function jobHeaders(id: string, isMsgpack: boolean): Headers {
   return isMsgpack ? { [JOB_HEADER]: id, [CONTENT_TYPE_HEADER]: MSGPACK_CONTENT_TYPE } : { [JOB_HEADER]: id }
 }
+
+/** The job whose message is encoded. That of a schedule has no id, because each run gets its own. */
+export type EncodedJob = Pick<JobRequest, 'group'> & Partial<JobRequest>
 
 /** Checks the messages that a program publishes, and encodes them as records. */
 export class PublishEncoder {
@@ -62,7 +71,7 @@ export class PublishEncoder {
     nowMs: number,
     isChecked = false,
     added: Headers | null = null,
-    job?: JobRequest,
+    job?: EncodedJob,
   ): PublishRequest {
     // Most messages have the same topic as the one before.
     if (topic !== this.#lastTopic && !(job !== undefined && isOfQueue(job.group) && isOfQueue(String(topic)))) {
@@ -73,15 +82,19 @@ export class PublishEncoder {
       this.#lastTopic = topic
     }
     const options = isChecked ? given : checkOptions(given, PUBLISH_RULES)
+    const nouns = nounsOf(job?.group)
+    const id = job?.id
     const key = options.key ?? null
     const own = headersOption(added === null ? options.headers : { ...added, ...options.headers })
-    const headers = job === undefined || own === null ? own : { ...own, [JOB_HEADER]: job.id }
+    const headers = id === undefined || own === null ? own : { ...own, [JOB_HEADER]: id }
     const ttlMs = options.ttlMs ?? 0
     let delay =
-      options.delayMs === undefined && options.deliverAt === undefined ? undefined : this.#delayOf(options, nowMs)
+      options.delayMs === undefined && options.deliverAt === undefined
+        ? undefined
+        : this.#delayOf(nouns, options, nowMs)
     // A job waits for other jobs among the delayed messages.
     if (job?.after) delay ??= 1
-    const dedupe = dedupeFrom(options)
+    const dedupe = dedupeFor(nouns, options)
     if (dedupe !== undefined && options.qos === 0)
       throw new GomqError('INVALID_ARGUMENT', 'a message with a dedupeId must be stored; give it QoS 1 or 2')
     const encoded = encodeValue(value, headers, this.messageBytesMax, warnOfLoss)
@@ -98,31 +111,39 @@ export class PublishEncoder {
       timestampDeltaMs: 0,
       key,
       value: encoded.value,
-      headers: job !== undefined && own === null ? jobHeaders(job.id, encoded.headers !== null) : encoded.headers,
+      headers: id !== undefined && own === null ? jobHeaders(id, encoded.headers !== null) : encoded.headers,
       timestampMs: Number(options.timestamp ?? nowMs),
       timeoutMs: Math.min(options.timeoutMs ?? this.#timeoutMs, TIMEOUT_MS_MAX),
     }
     // The headers of a job alone are far below the limits.
-    this.#checkSize(request.value, key, key === null && own === null ? null : request.headers)
+    this.#checkSize(nouns, request.value, key, key === null && own === null ? null : request.headers)
     if (delay === undefined) return request
     return { ...request, topic: delayedTopicOf(topic), attributes: request.attributes | Attribute.DELAYED, delay }
   }
 
   /** @throws GomqError INVALID_ARGUMENT, UNSUPPORTED_FEATURE */
-  #delayOf(options: PublishOptions, nowMs: number): number | undefined {
-    const delay = delayFrom(options, nowMs)
+  #delayOf(nouns: Nouns, options: PublishOptions, nowMs: number): number | undefined {
+    const delay = delayFor(nouns, options, nowMs)
     if (delay !== undefined && !this.takesDelayed) throw unsupported('delays')
     return delay
   }
 
-  #checkSize(value: string | Uint8Array, key: PublishRequest['key'], headers: PublishRequest['headers']): void {
+  #checkSize(
+    nouns: Nouns,
+    value: string | Uint8Array,
+    key: PublishRequest['key'],
+    headers: PublishRequest['headers'],
+  ): void {
     const bytesMax = this.messageBytesMax
     let bytes = typeof value === 'string' ? value.length * 3 : value.byteLength
     if (bytes > bytesMax && typeof value === 'string') bytes = utf8Bytes(value)
     if (bytes > bytesMax)
-      throw new GomqError('MESSAGE_TOO_LARGE', `the message has ${bytes} bytes; the broker takes at most ${bytesMax}`)
+      throw new GomqError(
+        'MESSAGE_TOO_LARGE',
+        `the ${nouns.message} has ${bytes} bytes; the broker takes at most ${bytesMax}`,
+      )
     if (key === null && headers === null) return
-    if (headers !== null) checkHeaderCount(Object.keys(headers).length)
+    if (headers !== null) checkHeaderCount(Object.keys(headers).length, nouns.message)
     // The bound is cheap to compute, and usually below the limit.
     if (recordBytesBound({ timestampDeltaMs: 0, key, value: '', headers }) <= RECORD_OVERHEAD_BYTES_MAX) return
     const overhead = recordOverheadBytes(key, headers)

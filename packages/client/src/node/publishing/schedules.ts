@@ -10,7 +10,7 @@ import {
   type ScheduleSettingsPart,
   validateScheduleName,
 } from '@gomq/protocol'
-import { asQueueError, hasNextRun, ignoredChange, isOfQueue, jobTraitsOf, timeOf } from '@gomq/protocol/internal'
+import { hasNextRun, ignoredChange, isOfQueue, jobTraitsOf, QUEUES_PREFIX, timeOf } from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'
@@ -132,7 +132,7 @@ const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMes
 /** What schedules need from their client. */
 export interface SchedulesPort {
   readonly crc32: Crc32
-  encode(topic: string, value: unknown, options: PublishOptions): PublishRequest
+  encode(topic: string, value: unknown, options: PublishOptions, job?: { readonly group: string }): PublishRequest
   ask(inquiry: Inquiry): Promise<InquiryAnswer>
 }
 
@@ -159,20 +159,9 @@ export class Schedules {
 
   /** The schedules of a queue. No queue has `#` in its name, so their names are apart. @internal */
   [internal.ofQueue](queue: string): Schedules {
-    const refuse = (error: unknown): never => {
-      throw asQueueError(error)
-    }
-    const encode: SchedulesPort['encode'] = (topic, ...rest) => {
-      try {
-        return { ...this.#port.encode(queue, ...rest), topic }
-      } catch (error) {
-        return refuse(error)
-      }
-    }
-    return new Schedules(
-      { ...this.#port, encode, ask: (inquiry) => this.#port.ask(inquiry).catch(refuse) },
-      `${queue}#`,
-    )
+    const job = { group: QUEUES_PREFIX + queue }
+    const encode: SchedulesPort['encode'] = (topic, value, options) => this.#port.encode(topic, value, options, job)
+    return new Schedules({ ...this.#port, encode }, `${queue}#`)
   }
 
   /** @internal See `GomqClient.schedule`. */

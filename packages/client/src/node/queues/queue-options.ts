@@ -1,12 +1,5 @@
 import { completeGroupSettings, type GroupSettingsPart, type TenantSettings } from '@gomq/protocol'
-import {
-  asQueueError,
-  groupOfQueue,
-  type JobTraits,
-  jobTopicOf,
-  queueNameWarning,
-  tenantLevelOf,
-} from '@gomq/protocol/internal'
+import { groupOfQueue, type JobTraits, jobTopicOf, queueNameWarning, tenantLevelOf } from '@gomq/protocol/internal'
 import type { GroupOptions } from '../groups/group-options.js'
 import type { Job, JobCommit } from '../jobs/job.js'
 import { JOB_OPTION_NAMES, type JobOptions, jobRequest, TRAIT_NAMES } from '../jobs/job-options.js'
@@ -97,11 +90,7 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
     refuse('tenants', tenants, 'true, or limits such as { inWorkMax: 5 }; each job names its own tenant')
   const by = { topicLevel: tenantLevelOf(group) }
   const settings = { ...rest, tenants: tenants && { ...(tenants === true ? {} : tenants), by } }
-  try {
-    completeGroupSettings(group, settings)
-  } catch (error) {
-    throw asQueueError(error)
-  }
+  completeGroupSettings(group, settings)
   const isEmpty = Object.values(settings).every((value) => value == null)
   return { name, group, settings: isEmpty ? null : settings, schema: schema ?? undefined, kinds: kinds ?? undefined }
 }

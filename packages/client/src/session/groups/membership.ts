@@ -14,7 +14,15 @@ import {
   type SettleOutcome,
   type StartPosition,
 } from '@gomq/protocol'
-import { type DescribedJob, diesOfInterruption, errorOfGroup, isOfQueue, jobTraitsOf } from '@gomq/protocol/internal'
+import {
+  type DescribedJob,
+  diesOfInterruption,
+  GROUP_NOUNS,
+  isOfQueue,
+  jobTraitsOf,
+  type Nouns,
+  nounsOf,
+} from '@gomq/protocol/internal'
 import { GROUP_AHEAD_MS, GROUP_QUEUED_MS_MAX, GROUP_SIGN_MS, GROUP_WAIT_MS_MAX, PROMOTED_EXACT_MS } from '../limits.js'
 import type { TransactedMessage } from '../publishing/transacted-message.js'
 import { HandoutTimes } from './handout-times.js'
@@ -142,6 +150,7 @@ export class Membership {
   canResetCredit = false
   /** Identifies this member to the broker on all its connections. */
   readonly key: number
+  readonly #nouns: Nouns
   readonly #listener: MembershipListener
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
@@ -194,6 +203,7 @@ export class Membership {
   ) {
     this.id = id
     this.key = key
+    this.#nouns = nounsOf(request.group)
     this.request = request
     this.#listener = listener
     this.#onDirty = onDirty
@@ -323,13 +333,15 @@ export class Membership {
       this.#isKept = isKept ?? false
       this.#reportsStarts = expectsBegin ?? false
       // Brokers of earlier releases give all of a member's messages to other consumers when its connection ends.
-      if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
+      if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
     }
     if (lost != null) {
       // The messages that wait here arrived before this packet, so they are lost too.
       this.#giveBack()
-      const why = isNew ? 'the connection to the broker was lost for too long' : 'the group has taken it back'
-      this.#loseAmong(this.#held.toArray(), lost, reassigned(why))
+      const why = isNew
+        ? 'the connection to the broker was lost for too long'
+        : `the ${this.#nouns.group} has taken it back`
+      this.#loseAmong(this.#held.toArray(), lost, reassigned(why, this.#nouns))
       const offsets = rangesOf(lost)
       for (const message of this.#revoked) if (offsets.has(message.offset)) this.#revoked.delete(message)
     }
@@ -350,12 +362,12 @@ export class Membership {
    */
   handleCancelled(cancelled: readonly number[], asked: readonly Settlement[]): void {
     const offsets = rangesOf(cancelled)
-    for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets)
+    for (const settlement of [...asked, ...this.#settlements.waiting]) settlement.handleCancelled(offsets, this.#nouns)
     this.#giveBack(offsets)
     for (const message of [...this.#held.toArray(), ...this.#reserved]) {
       if (message.cancelledBy !== undefined || !offsets.has(message.offset)) continue
       if (message.start === 'begun') {
-        message.cancelledBy = errorOfGroup(this.request.group, cancelledError())
+        message.cancelledBy = cancelledError(this.#nouns)
         message.onLost?.(message.cancelledBy)
       } else {
         this.settle(message, 'done')
@@ -377,7 +389,7 @@ export class Membership {
     this.#grantedBytes = this.#obeyedRecalls = 0
     this.handleRecalled()
     this.#settlements.handleClosed(asked)
-    if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost'))
+    if (!this.#isKept) this.#loseAll(reassigned('the connection to the broker was lost', this.#nouns))
   }
 
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
@@ -432,7 +444,8 @@ export class Membership {
     nowMs: number = this.#nowMs,
   ): void {
     this.#starts.handleAllowed(nowMs)
-    if (late !== null) this.#loseAmong(asked, late, reassigned('the group has taken it back'))
+    if (late !== null)
+      this.#loseAmong(asked, late, reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns))
     const allowed = asked.filter(({ isSettled }) => !isSettled)
     for (const message of allowed) {
       message.start = 'allowed'
@@ -609,6 +622,7 @@ export class Membership {
     return {
       result,
       receiver: this,
+      group: this.request.group,
       subscriptionId: this.id,
       handout: message.handout.number,
       offset: message.offset,
@@ -695,9 +709,10 @@ export class Membership {
     this.#starts.handleTick(nowMs)
     for (const message of this.#held.toArray()) {
       if (nowMs < message.deadlineMs) continue
-      const reason = `the consumer did not acknowledge it within ${ackTimeoutMs} ms`
-      this.settle(message, 'retry', { delayMs: null, reason })
-      lose(message, reassigned(reason))
+      const lapse = `did not acknowledge it within ${ackTimeoutMs} ms`
+      // Programs compare the stored reason, which is the same for a queue.
+      this.settle(message, 'retry', { delayMs: null, reason: `the consumer ${lapse}` })
+      lose(message, reassigned(`the ${this.#nouns.consumer} ${lapse}`, this.#nouns))
     }
     for (const message of this.#revoked) if (nowMs >= message.deadlineMs) this.#returnRevoked(message)
     const hasWaited = this.#waitingSinceMs !== undefined && nowMs - this.#waitingSinceMs >= GROUP_WAIT_MS_MAX
@@ -720,7 +735,7 @@ export class Membership {
   finish(error: GomqError | null): void {
     if (this.#end !== undefined) return
     this.handleClosed([])
-    this.#loseAll(reassigned('the consumer has left the group'))
+    this.#loseAll(reassigned(`the ${this.#nouns.consumer} has left the ${this.#nouns.group}`, this.#nouns))
     this.#end = error
     this.#listener.handleReadable()
   }
@@ -846,7 +861,7 @@ export class Membership {
   /** The program loses these messages. Those that it has begun are given back when it has finished with them. */
   #revoke(offsets: OffsetRanges): void {
     this.#giveBack()
-    const error = reassigned('the group has taken it back')
+    const error = reassigned(`the ${this.#nouns.group} has taken it back`, this.#nouns)
     const { consumer = 'loop' } = this.request
     for (const message of this.#held.toArray()) {
       if (!offsets.has(message.offset)) continue
@@ -899,7 +914,10 @@ export class Membership {
       else if (list.length < CLAIMS_MAX) list.push(handout.number, handout.attempt, offset, offset + 1)
       else {
         this.#held.settle(message)
-        lose(message, reassigned('the consumer had too many of them when its connection was lost'))
+        lose(
+          message,
+          reassigned(`the ${this.#nouns.consumer} had too many of them when its connection was lost`, this.#nouns),
+        )
       }
     }
     return { claims, givenUp: givenUp.slice(0, CLAIMS_MAX), done: done.slice(0, CLAIMS_MAX) }
@@ -930,16 +948,16 @@ function rangesOf(flat: readonly number[]): OffsetRanges {
 }
 
 function lose(message: HeldMessage, error: GomqError): void {
-  message.lostBy = errorOfGroup(message.handout.membership.request.group, error)
+  message.lostBy = error
   message.onLost?.(message.lostBy)
   message.onAnswer?.()
 }
 
 /** The error for a message that another consumer has or will get. */
-export function reassigned(why: string): GomqError {
+export function reassigned(why: string, { message, consumer }: Nouns = GROUP_NOUNS): GomqError {
   return new GomqError(
     'MESSAGE_REASSIGNED',
-    `the message is not with this consumer any more: ${why}; it may be delivered to another one`,
+    `the ${message} is not with this ${consumer} any more: ${why}; it may be delivered to another one`,
   )
 }
 

@@ -14,10 +14,10 @@ import {
 import {
   CREDIT_RESET_FEATURE,
   type DeathsPacket,
-  errorOfGroup,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
+  nounsOf,
   PIPELINING_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
@@ -269,7 +269,8 @@ export class Memberships {
     if (asked.what === 'recall') return asked.entry.membership.handleRecalled()
     asked.entry.membership.handleAnswer(asked.sentMs)
     if (asked.what === 'begin') return asked.entry.membership.handleBegun(asked.report, late, this.#port.nowMs())
-    const error = late === null ? null : reassigned('its time limit passed')
+    const error =
+      late === null ? null : reassigned('its time limit passed', nounsOf(asked.entry.membership.request.group))
     const ranges = new OffsetRanges()
     for (let i = 0; i < (late?.length ?? 0); i += 2) ranges.add(late![i]!, late![i + 1]!)
     asked.settlement.finish((offset) => (error !== null && ranges.has(offset) ? error : null), dying ?? [])
@@ -300,7 +301,7 @@ export class Memberships {
     // The broker will close the connection. The request stays pending, and is sent again on the next connection.
     if (PASSING_REFUSALS.has(code)) return true
     this.#asked.delete(requestId)
-    const error = errorOfGroup(asked.entry.membership.request.group, new GomqError(code, message))
+    const error = new GomqError(code, message)
     if (asked.what === 'settle') {
       asked.settlement.finish(() => error)
       this.#sendLeave(asked.entry)
@@ -456,6 +457,7 @@ export class Memberships {
     this.#dirty.delete(membership)
     membership.finish(error)
     for (const waiter of leaving?.waiters ?? []) waiter.resolve()
-    opening?.waiter.reject(error ?? new GomqError('CLOSED', 'the consumer left the group before it had joined'))
+    const { consumer, group } = nounsOf(membership.request.group)
+    opening?.waiter.reject(error ?? new GomqError('CLOSED', `the ${consumer} left the ${group} before it had joined`))
   }
 }

@@ -8,7 +8,7 @@ import {
   type SettleOutcome,
   type SettlePacket,
 } from '@gomq/protocol'
-import { type JobResult, SETTLE_RESULTS_MAX } from '@gomq/protocol/internal'
+import { GROUP_NOUNS, type JobResult, type Nouns, SETTLE_RESULTS_MAX } from '@gomq/protocol/internal'
 import { SETTLE_RESULTS_BYTES_MAX } from '../limits.js'
 
 /** Details of an outcome. */
@@ -39,10 +39,10 @@ export function resultBytes({ value, error }: PackedResult): number {
 }
 
 /** The error for a message that was cancelled while this consumer had it. */
-export function cancelledError(): GomqError {
+export function cancelledError({ message }: Nouns): GomqError {
   return new GomqError(
     'JOB_CANCELLED',
-    'the message was cancelled; its outcome does not count, and it does not come again',
+    `the ${message} was cancelled; its outcome does not count, and it does not come again`,
   )
 }
 
@@ -72,6 +72,7 @@ export class Settlement {
   #resultsBytes = 0
   /** Messages that were cancelled before the broker had stored their outcome. */
   readonly #cancelled: OffsetRanges[] = []
+  #nouns = GROUP_NOUNS
   readonly #listeners: ((answer: SettleAnswer) => void)[] = []
 
   constructor(outcome: SettleOutcome, details: SettleDetails) {
@@ -126,7 +127,8 @@ export class Settlement {
   }
 
   /** Called when the broker reports cancelled messages before it has answered this settlement. */
-  handleCancelled(offsets: OffsetRanges): void {
+  handleCancelled(offsets: OffsetRanges, nouns: Nouns = GROUP_NOUNS): void {
+    this.#nouns = nouns
     this.#cancelled.push(offsets)
   }
 
@@ -140,7 +142,7 @@ export class Settlement {
     this.dying = dying
     const cancelled = this.#cancelled
     const orCancelled: SettleAnswer = (offset) =>
-      cancelled.some((offsets) => offsets.has(offset)) ? cancelledError() : answer(offset)
+      cancelled.some((offsets) => offsets.has(offset)) ? cancelledError(this.#nouns) : answer(offset)
     for (const listener of this.#listeners) listener(cancelled.length === 0 ? answer : orCancelled)
   }
 }

@@ -4,6 +4,8 @@ import type { PackedResult } from '../groups/settlements.js'
 export interface TransactedMessage {
   /** The membership or subscription that received the message. Only its client can acknowledge the message. */
   readonly receiver: object
+  /** Missing for a durable subscription. */
+  readonly group?: string
   /** Id of that membership or subscription, the same on every connection. */
   readonly subscriptionId: number
   /** Number of the handout of a group's message; undefined for a durable subscription. */

@@ -8,7 +8,14 @@ import {
   type TransactionAck,
   topicOf,
 } from '@gomq/protocol'
-import { JOB_ROWS_FEATURE, laneOf, NO_ROOM_FOR_JOBS, PIPELINING_FEATURE } from '@gomq/protocol/internal'
+import {
+  JOB_ROWS_FEATURE,
+  laneOf,
+  NO_ROOM_FOR_JOBS,
+  type Nouns,
+  nounsOf,
+  PIPELINING_FEATURE,
+} from '@gomq/protocol/internal'
 import { refusalOfNeeds } from '../broker-needs.js'
 import { reassigned } from '../groups/membership.js'
 import { LONG_TOPICS_MS } from '../limits.js'
@@ -21,12 +28,12 @@ import type { TransactedMessage } from './transacted-message.js'
 import { isDeduplicated, needsOf, refusalOfSize, type TransactionForm } from './transaction-form.js'
 
 const NOT_HERE = 'its time limit passed, or it was already settled'
-const OTHER_CLIENT =
-  'the transaction acknowledges a message that came to another client; commit it with the client that received the message'
-const NO_CONNECTION =
-  'there is no connection to the broker, so nothing was stored; the messages that the transaction acknowledges come again'
-const UNKNOWN =
-  'the connection was lost before the broker said whether the transaction is stored; if it is not, the messages that it acknowledges come again'
+const otherClientText = ({ message }: Nouns) =>
+  `the transaction acknowledges a ${message} that came to another client; commit it with the client that received the ${message}`
+const noConnectionText = ({ message }: Nouns) =>
+  `there is no connection to the broker, so nothing was stored; the ${message}s that the transaction acknowledges come again`
+const unknownText = ({ message }: Nouns) =>
+  `the connection was lost before the broker said whether the transaction is stored; if it is not, the ${message}s that it acknowledges come again`
 
 /** What transactions need from their session. */
 export interface TransactionsPort {
@@ -136,19 +143,19 @@ export class Transactions {
     { ids, jobs, timeoutMs, fence, withLongTopics, followUp }: TransactOptions = {},
   ): void {
     const { isEstablished } = this.#port
+    const form = { batches, ids, jobs, withLongTopics }
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
     if (!done.every(({ receiver }) => this.#port.isReceiver(receiver)))
-      return waiter.reject(new GomqError('INVALID_ARGUMENT', OTHER_CLIENT))
+      return waiter.reject(new GomqError('INVALID_ARGUMENT', otherClientText(nounsIn({ done, form }))))
     const isTimed = timeoutMs !== undefined
     const waitMs = timeoutMs ?? this.#waitMsOf(done)
     if (!isEstablished && !isTimed && waitMs === 0) {
       for (const message of done) if (message.reserve()) message.lose()
-      return waiter.reject(new GomqError('CONNECTION_LOST', NO_CONNECTION))
+      return waiter.reject(new GomqError('CONNECTION_LOST', noConnectionText(nounsIn({ done, form }))))
     }
-    const form = { batches, ids, jobs, withLongTopics }
     const refusal = isEstablished && withLongTopics === undefined ? this.#whyNotSent({ form, done }) : undefined
     if (refusal !== undefined) return waiter.reject(refusal)
-    if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE))
+    if (!reserveAll(done)) return waiter.reject(reassigned(NOT_HERE, nounsIn({ done, form })))
     const transaction: Pending = {
       form,
       done,
@@ -305,7 +312,8 @@ export class Transactions {
     const { batches, ids, jobs } = transaction.form
     const refusal = this.#whyNotSent(transaction)
     if (refusal !== undefined) return this.#reject(transaction, refusal)
-    if (!transaction.isReserved && !reserveAll(done)) return this.#reject(transaction, reassigned(NOT_HERE))
+    if (!transaction.isReserved && !reserveAll(done))
+      return this.#reject(transaction, reassigned(NOT_HERE, nounsIn(transaction)))
     transaction.isReserved = true
     const requestId = this.#port.nextRequestId()
     transaction.requestId = requestId
@@ -360,7 +368,7 @@ export class Transactions {
   }
 
   #giveUp(transaction: Pending): void {
-    this.#reject(transaction, new GomqError('CONNECTION_LOST', NO_CONNECTION))
+    this.#reject(transaction, new GomqError('CONNECTION_LOST', noConnectionText(nounsIn(transaction))))
   }
 
   #reject(transaction: Pending, error: GomqError): void {
@@ -368,7 +376,9 @@ export class Transactions {
     this.#remove(transaction)
     // The retry has failed, but the broker may have stored the first attempt.
     const isUnknown = transaction.isDoubted && error.code !== 'OUTCOME_UNKNOWN'
-    const failure = isUnknown ? new GomqError('OUTCOME_UNKNOWN', UNKNOWN, { cause: error }) : error
+    const failure = isUnknown
+      ? new GomqError('OUTCOME_UNKNOWN', unknownText(nounsIn(transaction)), { cause: error })
+      : error
     transaction.waiter.reject(isSafeToRepeat(transaction) ? asRepeatable(failure) : failure)
   }
 }
@@ -432,4 +442,9 @@ function acksOf(done: readonly TransactedMessage[]): TransactionAck[] {
     messages.push(offset, offset + 1)
   }
   return acks
+}
+
+/** The nouns for what a transaction acknowledges, or else for what it adds. */
+function nounsIn({ done, form }: Pick<Pending, 'done' | 'form'>): Nouns {
+  return nounsOf((done[0] ?? form.jobs?.[0])?.group)
 }

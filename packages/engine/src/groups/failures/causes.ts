@@ -1,4 +1,5 @@
 import type { FailureDetails } from '@gomq/protocol'
+import type { Nouns } from '@gomq/protocol/internal'
 
 /** Why a delivery has failed, or why a message becomes a dead letter. */
 export interface Cause {
@@ -6,14 +7,18 @@ export interface Cause {
   readonly details?: FailureDetails | undefined
 }
 
-/** The causes that the broker gives itself. */
+/** A cause whose nouns differ between a group and a queue. */
+export type CauseText = (nouns: Nouns) => string
+
+/** The causes that the broker gives itself. They are stored, and programs compare them. */
 export const CAUSES = {
-  noReason: 'the consumer gave no reason',
-  disconnected: 'the connection to the consumer was lost',
-  notBack: 'the connection to the consumer was lost, and it did not come back in time',
-  left: 'the consumer left while it worked on the message',
-  leaseEnded: 'the consumer was lost, and did not come back in time',
-  notSettled: 'its lease ended before the consumer settled or extended it',
+  noReason: ({ consumer }: Nouns): string => `the ${consumer} gave no reason`,
+  disconnected: ({ consumer }: Nouns): string => `the connection to the ${consumer} was lost`,
+  notBack: ({ consumer }: Nouns): string =>
+    `the connection to the ${consumer} was lost, and it did not come back in time`,
+  left: ({ consumer, message }: Nouns): string => `the ${consumer} left while it worked on the ${message}`,
+  leaseEnded: ({ consumer }: Nouns): string => `the ${consumer} was lost, and did not come back in time`,
+  notSettled: ({ consumer }: Nouns): string => `its lease ended before the ${consumer} settled or extended it`,
   expired: 'its time to live ended before the next attempt',
   notReadable: 'the group has other topics now, and its consumers may not read this one',
   denied: 'it is the dead letter of a message that is denied to the consumer',
@@ -21,8 +26,8 @@ export const CAUSES = {
 } as const
 
 /** The cause for the messages of a member that has been silent for too long. */
-export function silenceCause(silentMs: number): string {
-  return `the consumer gave no sign of life for ${Math.round(silentMs / 1000)} s`
+export function silenceCause(silentMs: number): CauseText {
+  return ({ consumer }) => `the ${consumer} gave no sign of life for ${Math.round(silentMs / 1000)} s`
 }
 
 /** The cause for a message that has had more attempts than its group allows now, if its error cannot be given. */

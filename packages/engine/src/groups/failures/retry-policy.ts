@@ -1,9 +1,9 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, inQueueWords } from '@gomq/protocol/internal'
+import { type AttemptLimits, nounsOf } from '@gomq/protocol/internal'
 import type { Group } from '../../state/groups/groups.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'
-import type { Cause } from './causes.js'
+import type { Cause, CauseText } from './causes.js'
 
 /** How often a message is tried, and what is told of its failures. */
 export class RetryPolicy {
@@ -26,8 +26,8 @@ export class RetryPolicy {
   }
 
   /** One of the broker's own causes, in the words of this group or queue. */
-  worded(cause: string): string {
-    return this.#jobs.rules.ownsMessages ? inQueueWords(cause) : cause
+  worded(cause: CauseText): string {
+    return cause(nounsOf(this.#group.name))
   }
 
   /** The recorded error of the last attempt, if a dead letter may contain it. */

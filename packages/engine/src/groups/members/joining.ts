@@ -15,6 +15,7 @@ import {
   topicOf,
   validateGroupName,
 } from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
 import { checkKeepsSettings, checkWorksIn } from '../../access/group-access.js'
 import { Principal } from '../../access/principal.js'
 import { clientNameOf } from '../../client-name.js'
@@ -116,7 +117,7 @@ export class Joining {
       )
       return
     }
-    needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
+    needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const position = startOffset(from, delivery)
     // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
     if (from.kind === 'new' && !isSubscriber) {

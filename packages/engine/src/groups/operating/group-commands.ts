@@ -7,6 +7,8 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import {
+  isOfQueue,
+  nounsOf,
   PINNED_SETTINGS_LEVEL,
   type PinChange,
   QUEUE_CALLS_LEVEL,
@@ -14,7 +16,7 @@ import {
   shown,
   upgradeOfLabels,
 } from '@gomq/protocol/internal'
-import { checkCopiesJobs } from '../../access/group-access.js'
+import { checkCopiesJobs, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Reply } from '../../calls/reply.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -103,7 +105,7 @@ export class GroupCommands {
     const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
     const group = { settings, isPaused, history }
     if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'a pinned setting', nowMs)
-    needFeatureLevel(GROUPS_LEVEL, 'a consumer group', nowMs)
+    needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
     if (known !== undefined) return records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
@@ -216,10 +218,11 @@ export class GroupCommands {
   /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @internal */
   checkHasNoMembers(name: string): void {
     const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
+    const { group, consumer } = nounsOf(name)
     if (members > 0)
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',
-        `the group has ${members === 1 ? '1 consumer; stop it' : `${members} consumers; stop them`} first, then remove the group`,
+        `the ${group} has ${members === 1 ? `1 ${consumer}; stop it` : `${members} ${consumer}s; stop them`} first, then remove the ${group}`,
       )
   }
 
@@ -231,10 +234,11 @@ export class GroupCommands {
     this.#of(name)
     const work = this.#consumerGroups.workOf(name)
     this.checkHasNoMembers(name)
+    const nouns = nounsOf(name)
     if (work?.taken.isEmpty === false || this.#context.state.taken.of(name)?.leases.size)
       throw new GomqError(
         'SUBSCRIPTION_IN_USE',
-        'workers have taken messages of the group over HTTP; stop them and wait for their leases to end, or purge the group, then remove it',
+        `workers have taken ${nouns.message}s of the ${nouns.group} over HTTP; stop them and wait for their leases to end, or purge the ${nouns.group}, then remove it`,
       )
     const { records } = this.#consumerGroups
     const schedules = this.#ownsMessages(name) ? this.#removeSchedules(name) : undefined
@@ -334,9 +338,6 @@ export class GroupCommands {
   #of(name: string): Group {
     const group = this.#context.state.groups.get(name)
     if (group !== undefined) return group
-    throw new GomqError(
-      'NO_SUCH_GROUP',
-      `no group has the name ${JSON.stringify(name.slice(0, 80))}; see the list of groups`,
-    )
+    throw new GomqError('NO_SUCH_GROUP', `${noSuchGroup(name).message}; see the list of ${nounsOf(name).group}s`)
   }
 }

@@ -3,6 +3,8 @@ import {
   hasBurst,
   hasQuota,
   isOfQueue,
+  namedGroup,
+  nounsOf,
   QUEUE_CALLS_LEVEL,
   QUEUES_LEVEL,
   shortTenant,
@@ -104,7 +106,7 @@ export class TenantCommands {
     if (own.size >= TENANT_OWN_LIMITS_MAX && !own.has(tenant) && (inWorkMax !== null || rate !== null || isPaused))
       throw new GomqError(
         'LIMIT_EXCEEDED',
-        `${TENANT_OWN_LIMITS_MAX} tenants of the group are paused or have limits of their own, the limit; give some the group's limits again`,
+        `${TENANT_OWN_LIMITS_MAX} tenants of the ${nounsOf(name).group} are paused or have limits of their own, the limit; give some the ${nounsOf(name).group}'s limits again`,
       )
     if (hasQuota(change)) this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
     if (hasBurst(change)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
@@ -156,7 +158,7 @@ export class TenantCommands {
     if (group.settings.tenants === undefined)
       throw new GomqError(
         'INVALID_ARGUMENT',
-        `the group ${JSON.stringify(name)} has no tenants; give it the setting tenants first, such as ${isOfQueue(name) ? '{ tenants: true }, or --tenants on in gomqctl' : "{ by: 'key' }"}`,
+        `${namedGroup(name)} has no tenants; give it the setting tenants first, such as ${isOfQueue(name) ? '{ tenants: true }, or --tenants on in gomqctl' : "{ by: 'key' }"}`,
       )
   }
 }

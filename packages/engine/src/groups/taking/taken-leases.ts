@@ -1,4 +1,5 @@
 import { GomqError, randomIdentity, type SettlePacket } from '@gomq/protocol'
+import { nounsOf } from '@gomq/protocol/internal'
 import type { Identity } from '../../authorizer.js'
 import { Deadlines } from '../../deadlines.js'
 import { offsetsOf } from '../../flat-ranges.js'
@@ -203,7 +204,7 @@ export class TakenLeases {
     const leaseMs = askedMs ?? Math.max(this.#port.settings().ackTimeoutMs, lease.untilMs - Math.ceil(nowMs))
     this.#notes.begin(lease.delivery, lease.offset)
     this.renew([lease], leaseMs, nowMs)
-    return this.#port.messages().isCancelled(lease.offset) ? cancelled() : undefined
+    return this.#port.messages().isCancelled(lease.offset) ? cancelled(this.#port.name) : undefined
   }
 
   /**
@@ -243,15 +244,16 @@ export class TakenLeases {
   /** Why a receipt has no lease. */
   refusalOf({ delivery, offset }: Receipt): GomqError {
     const outcome = this.#endOf(delivery, offset)?.outcome
-    if (outcome === 'cancelled' || this.#port.messages().isCancelled(offset)) return cancelled()
+    if (outcome === 'cancelled' || this.#port.messages().isCancelled(offset)) return cancelled(this.#port.name)
+    const { group, consumer, message } = nounsOf(this.#port.name)
     const why =
       outcome === 'lapsed'
-        ? 'its lease has ended, and the message has gone to another consumer, has lost its place to another message or has ended; extend leases in time'
+        ? `its lease has ended, and the ${message} has gone to another ${consumer}, has lost its place to another ${message} or has ended; extend leases in time`
         : outcome === 'lost'
-          ? 'the group was moved or purged'
+          ? `the ${group} was moved or purged`
           : `it was settled${outcome === undefined ? ', or its lease has ended' : ` as "${outcome}"`}`
-    const text = `this receipt no longer holds the message at offset ${offset}: ${why}`
-    return new GomqError('MESSAGE_REASSIGNED', this.#port.messages().policy.worded(text))
+    const text = `this receipt no longer holds the ${message} at offset ${offset}: ${why}`
+    return new GomqError('MESSAGE_REASSIGNED', text)
   }
 
   /** Ends the leases whose time is over. Their attempts count as failed, and the messages are free at once. */
@@ -416,6 +418,9 @@ export class TakenLeases {
   }
 }
 
-function cancelled(): GomqError {
-  return new GomqError('JOB_CANCELLED', 'the message was cancelled; stop working on it, no outcome counts')
+function cancelled(group: string): GomqError {
+  return new GomqError(
+    'JOB_CANCELLED',
+    `the ${nounsOf(group).message} was cancelled; stop working on it, no outcome counts`,
+  )
 }

@@ -1,4 +1,5 @@
 import { GomqError } from '@gomq/protocol'
+import { isOfQueue, nounsOf } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -145,7 +146,10 @@ export class Taking {
       const { outcome, delayMs, reason, details, lacksRoom, pauses, mayBeLate, result: value, log } = items[index]!
       if (pauses === 'tenant' && work.settings.tenants === undefined) {
         onNoted()
-        return new GomqError('INVALID_ARGUMENT', 'wholeTenant needs a group with tenants; use wholeGroup')
+        return new GomqError(
+          'INVALID_ARGUMENT',
+          `wholeTenant needs a ${nounsOf(work.name).group} with tenants; use wholeGroup`,
+        )
       }
       if (log !== undefined && work.taken.findToExtend(receipt, holder))
         this.#notes.addLines(work.name, receipt.offset, log)
@@ -223,9 +227,10 @@ function holderOf({ principal: { user = '', identity }, remote }: Worker): Holde
 
 function missingGroup(name: string): GomqError {
   const { code, message } = noSuchGroup(name)
+  const hint = isOfQueue(name) ? '' : '. For a queue, send queue in place of name'
   return new GomqError(
     code,
-    `${message}; create it with PUT /v1/groups, or with gomqctl groups set. For a queue, send queue in place of name`,
+    `${message}; create it with PUT /v1/groups, or with gomqctl ${nounsOf(name).group}s set${hint}`,
   )
 }
 

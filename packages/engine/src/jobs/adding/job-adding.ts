@@ -17,8 +17,11 @@ import {
   columnOf,
   hasTimeLimit,
   isJobEnd,
+  isOfQueue,
   JOB_ROWS_LEVEL,
   laneOf,
+  nounsOf,
+  plainName,
   publishedTopicOf,
   QUEUE_CALLS_LEVEL,
   QUEUES_LEVEL,
@@ -408,7 +411,7 @@ export class JobAdding {
     if (holder === undefined || mayNameJob(principal, holder.kind)) return
     throw new GomqError(
       'NOT_AUTHORIZED',
-      `the name ${shown(name)} belongs to an open job on a topic for which you have no right; choose another name`,
+      `the name ${shown(name)} belongs to an open job on a ${nounsOf(group).topic} for which you have no right; choose another name`,
     )
   }
 
@@ -440,7 +443,7 @@ export class JobAdding {
     if (typeof child?.earlier !== 'number' || this.#context.jobs.get(child.earlier) !== undefined) return
     throw new GomqError(
       'NO_SUCH_JOB',
-      `after names a job on ${shown(child.topic)} whose dedupeId is that of an earlier message, which is no job or no longer kept; nothing of the transaction is stored; give such jobs a keepMs that covers their dedupeMs`,
+      `after names a job on ${shown(plainName(child.topic))} whose dedupeId is that of an earlier ${isOfQueue(child.topic) ? 'job, which is' : 'message, which is no job or'} no longer kept; nothing of the transaction is stored; give such jobs a keepMs that covers their dedupeMs`,
     )
   }
 }

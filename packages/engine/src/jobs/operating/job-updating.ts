@@ -7,11 +7,13 @@ import {
   GomqError,
   topicOf,
 } from '@gomq/protocol'
-import type { JobUpdate } from '@gomq/protocol/internal'
 import {
   BLOCKED_DUE_MS,
+  CANCEL_REASONS,
   endOfDelay,
   JOB_ROWS_LEVEL,
+  type JobUpdate,
+  jobErrorText,
   jobTopicOf,
   jobTraitsOf,
   NO_PRODUCER,
@@ -29,7 +31,7 @@ import type { Saver } from '../../groups/group-port.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { JobKind } from '../../state/jobs/job.js'
-import { CANCEL_REASONS, DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
+import { DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
 import type { JobRow } from '../../state/jobs/transition.js'
@@ -281,9 +283,9 @@ export class JobUpdating {
     const refusal = this.#whyBusy(job.key)
     if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
     const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)
-    return fate === 'open' || fate === 'overlooked'
-      ? undefined
-      : `the job will not run: ${CANCEL_REASONS[fate === 'outlived' ? 'expired' : fate]}`
+    if (fate === 'open' || fate === 'overlooked') return undefined
+    const error = CANCEL_REASONS[fate === 'outlived' ? 'expired' : fate]
+    return `the job will not run: ${jobErrorText({ group: job.kind.group, state: 'cancelled', error })}`
   }
 
   /** @throws GomqError  nothing is changed */

@@ -1,25 +1,10 @@
-import { isJobEnd, isOfQueue, type JobState, type StoppingRule } from '@gomq/protocol/internal'
+import { CANCEL_REASONS, isJobEnd, isOfQueue, type JobState, type StoppingRule } from '@gomq/protocol/internal'
 
 /** The states that the log records. The others are states of the message in its group. */
 export type JobStage = Exclude<JobState, 'inWork' | 'retrying'>
 
 /** The stages by their number on disk. */
 export const STAGES: readonly JobStage[] = ['delayed', 'blocked', 'queued', 'done', 'dead', 'cancelled']
-
-/** Why a job is cancelled, as text for people. The order gives their numbers on disk. */
-export const CANCEL_REASONS = {
-  asked: 'it was cancelled',
-  expired: 'its time to live ended',
-  topicDeleted: 'its topic was deleted',
-  groupDeleted: 'its group was deleted',
-  skipped: 'its group was purged, or moved past it',
-  missed: 'a retention policy removed it',
-  erased: 'it was erased',
-  notPublished: 'its delayed message was cancelled or replaced',
-  gone: 'its message is no longer in the log',
-  topicLeft: 'its group has not read its topic for seven days',
-  withParent: 'its parent was cancelled or removed with its children',
-} as const
 
 /** A key of {@link CANCEL_REASONS}. */
 export type CancelReason = keyof typeof CANCEL_REASONS

@@ -5,6 +5,7 @@ import { commonFilter, GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
+import { GROUP_LINES } from '../../../group-lines.js'
 import { ERASED_PER_STEP } from '../../../limits.js'
 import { printable } from '../../../printable.js'
 import type { Requester } from '../requester.js'
@@ -205,7 +206,7 @@ export class ErasureRuns {
     const by = { user: printable(user ?? ''), filter: printable(filter) }
     this.#broker.brokerLog.info(
       { ...by, offsets, isByKey: offsets === undefined, messages, copies, stage },
-      'messages were erased',
+      GROUP_LINES.erased,
     )
     return erasure
   }

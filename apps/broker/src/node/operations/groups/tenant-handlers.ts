@@ -1,5 +1,6 @@
 import { refuse } from '@gomq/api/internal'
 import type { TenantInfo } from '@gomq/protocol'
+import { namedGroup } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Handlers } from '../handler.js'
@@ -29,7 +30,7 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       )
       // Another request may have removed the tenants meanwhile.
       const now = await tenantNamed(broker, name, tenant, requester)
-      return now ?? refuse(`the group ${JSON.stringify(name)} has no tenants any more`)
+      return now ?? refuse(`${namedGroup(name)} has no tenants any more`)
     },
   }
 }

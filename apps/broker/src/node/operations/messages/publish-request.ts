@@ -19,7 +19,6 @@ import {
   BatchBuilder,
   CONTENT_TYPE_HEADER,
   type DelayOptions,
-  dedupeFrom,
   delayedTopicOf,
   delayFrom,
   encodeUtf8,
@@ -32,7 +31,7 @@ import {
   stampProducer,
   utf8Bytes,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { dedupeFor, delayFor, NO_PRODUCER, nounsOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import type { Broker } from '../../../broker.js'
 import { parseBody } from '../request-body.js'
@@ -99,7 +98,7 @@ export interface PublishRequest {
   readonly delay: number | undefined
   readonly messages: readonly Content[]
   /** Missing: the message has no id. */
-  readonly dedupe?: NonNullable<ReturnType<typeof dedupeFrom>>
+  readonly dedupe?: NonNullable<ReturnType<typeof dedupeFor>>
 }
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC or MESSAGE_TOO_LARGE */
@@ -109,23 +108,24 @@ export function parsePublish(given: unknown, messageBytesMax: number): PublishRe
 
 /** Like {@link parsePublish}, for fields that are parsed. */
 export function publishRequestOf(fields: Parsed<typeof PUBLISH_FIELDS>, messageBytesMax: number): PublishRequest {
+  const nouns = nounsOf(fields.topic)
   const content = contentOf(fields)
   const bytes = typeof content.value === 'string' ? utf8Bytes(content.value) : content.value.byteLength
   if (bytes > messageBytesMax) {
     throw new GomqError(
       'MESSAGE_TOO_LARGE',
-      `the message has ${bytes} bytes; the limit is ${messageBytesMax}; send less or raise --message-bytes-max`,
+      `the ${nouns.message} has ${bytes} bytes; the limit is ${messageBytesMax}; send less or raise --message-bytes-max`,
     )
   }
   const retain = fields.retain === true || fields.retain === 1
-  const dedupe = dedupeFrom(fields)
+  const dedupe = dedupeFor(nouns, fields)
   return {
     topic: fields.topic,
     qos: fields.qos ?? 1,
     retain,
     ttlMs: fields.ttlMs ?? 0,
     messages: [content],
-    delay: delayFrom(fields as DelayOptions),
+    delay: delayFor(nouns, fields as DelayOptions),
     ...(dedupe !== undefined && { dedupe }),
   }
 }
