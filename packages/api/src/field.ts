@@ -60,8 +60,10 @@ export function parseFields<Table extends FieldTable>(
   for (const name in given)
     if (!Object.hasOwn(table, name)) {
       const allowed = Object.keys(table).join(', ')
-      // Other job queues say `attempts` for `maxAttempts`.
-      const meant = Object.keys(table).find((known) => known.toLowerCase() === `max${name}`)
+      // Other job queues say `attempts` for `maxAttempts`, and our answers say `value` for `body`.
+      const meant = Object.keys(table).find(
+        (known) => known.toLowerCase() === (name === 'value' ? 'body' : `max${name}`),
+      )
       if (meant !== undefined) refuse(`the ${what} ${JSON.stringify(name)} is unknown; did you mean ${meant}?`)
       refuse(
         `the ${what} ${JSON.stringify(name.slice(0, NAME_SHOWN_MAX))} is unknown; ${allowed === '' ? 'none is accepted here' : `allowed are ${allowed}`}`,

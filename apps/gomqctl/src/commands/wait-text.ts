@@ -41,11 +41,17 @@ export function waitLines(wait: JobWaitInfo): string[] {
 /** The same for all jobs of a queue. */
 export function queueWaitsText(waits: readonly QueueWaitInfo[]): string {
   const lines = waits.flatMap(({ count, isExact, job, ...wait }) => [
-    `${isExact ? '' : 'about '}${count} ${count === 1 ? 'job waits' : 'jobs wait'} for ${wait.text}`,
+    `${isExact ? '' : 'about '}${count} ${doingText(wait, count)}`,
     `  longest: ${job === undefined ? '' : `${job}, `}${timesText(wait)}`,
     ...adviceLines(wait, '  '),
   ])
   return lines.map(printable).join('\n') || 'no job waits or runs'
+}
+
+/** A pipe keeps the words that scripts may look for. */
+function doingText({ reason, text, worker }: JobWaitInfo, count: number): string {
+  if (reason !== 'running' || !process.stdout.isTTY) return `${count === 1 ? 'job waits' : 'jobs wait'} for ${text}`
+  return `${count === 1 ? 'job is' : 'jobs are'} running${worker === undefined ? '' : ` (${worker})`}`
 }
 
 /** On a terminal the sentences are wrapped, and each command has a line of its own, to be copied. */

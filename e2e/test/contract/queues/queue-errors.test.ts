@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest'
-import { queueWorld } from '../../support/clients/queue-world.js'
+import { expect, onTestFinished, test } from 'vitest'
+import { gate, reaches } from '../../support/clients/job-world.js'
+import { queueWorld, valuesOf } from '../../support/clients/queue-world.js'
 
 test('the refusal of a setting names the queue, and still asks for a topic where one is needed', async () => {
   const { mq } = await queueWorld()
@@ -29,9 +30,20 @@ test('the calls of a queue are refused in the words of queues', async () => {
 test.for([
   { path: 'jobs?queue=q', text: 'by id, or by group and name, or by queue and name' },
   { path: 'jobs', body: { queue: 'q', body: 1, replace: true }, text: 'the job replaces one' },
+  { path: 'jobs', body: { queue: 'q', value: 1 }, text: 'is unknown; did you mean body?' },
 ])('HTTP refuses $path with $text', async ({ path, body, text }) => {
   const { broker } = await queueWorld({ http: true })
   const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
   const response = await fetch(`${broker.httpUrl}/v1/${path}`, body === undefined ? {} : post)
   expect(await response.text()).toContain(text)
+})
+
+test('a list accepts the word that gomqctl prints for a state', async () => {
+  const { mq } = await queueWorld()
+  const [queue, hang] = [mq.queue('q'), gate()]
+  onTestFinished(hang.open)
+  queue.work(() => hang.opened, { concurrency: 1 })
+  await reaches(await queue.add(1), { state: 'inWork' })
+  await queue.add(2, { delayMs: 3_600_000 })
+  expect(await valuesOf(queue.jobs({ states: ['running' as never] }))).toEqual([1])
 })

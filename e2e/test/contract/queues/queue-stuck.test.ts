@@ -55,6 +55,7 @@ test.for(WAYS)('one command says that a job waits for $text, and its advice work
   const second = await queue.add(2, { tenant: 'acme', ...way.job })
 
   await expect.poll(async () => (await ctl('queues why q')).stdout).toMatch(new RegExp(`^1 job waits for ${way.text}`))
+  await expect.poll(async () => (await ctl('queues why q', true)).stdout).toMatch(/^1 job is running/m)
   const { stdout } = await ctl(`why ${second.id}`)
   expect(stdout).toMatch(`waits for ${way.text}`)
   const advised = await ctl(/: gomqctl (.*)/.exec(stdout)![1]!.replaceAll("'", '').replace(' N', ' 100'))

@@ -1,5 +1,4 @@
 import { GomqError } from '@gomq/protocol'
-import type { QueuerespPacket } from '@gomq/protocol/internal'
 import {
   checkTimeUnit,
   isJobEnd,
@@ -7,7 +6,9 @@ import {
   type JobSelection,
   type JobState,
   jobTopicOf,
+  type QueuerespPacket,
   shown,
+  stateNamed,
 } from '@gomq/protocol/internal'
 import type { Inquiry } from '../../session/inquiries.js'
 import { abortError, withSignal } from '../abort.js'
@@ -268,7 +269,8 @@ function selectionOf(
 }
 
 function checkState(state: JobState): JobState {
-  if (JOB_STATES.includes(state)) return state
+  const named = stateNamed(state)
+  if (named !== undefined) return named
   const meant = FOREIGN_STATES.get(state) ?? (typeof state === 'string' ? closest(state, JOB_STATES) : undefined)
   const advice = meant === undefined ? `there are ${JOB_STATES.join(', ')}` : `write '${meant}'`
   throw new GomqError('INVALID_ARGUMENT', `there is no state ${shown(state)}; ${advice}`)

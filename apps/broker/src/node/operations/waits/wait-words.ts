@@ -86,7 +86,10 @@ export function waitWords(
       `Look for jobs that hang, or raise the limit: ${set('--in-work-max N')}`,
     ],
     rate: [`the rate limit of ${owner}`, `Wait, or raise the limit: ${set('--rate N/1s')}`],
-    busy: [`a busy worker${named}`, `Start more workers, or look for jobs that hang: ${jobs('list', 'running')}`],
+    busy: [
+      `a busy worker${named} to become free`,
+      `Start more workers, or look for jobs that hang: ${jobs('list', 'running')}`,
+    ],
     running: [`a running handler${named}`, 'If it hangs, cancel the job or restart the worker.'],
     retry: [
       'a retry',
