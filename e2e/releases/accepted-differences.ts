@@ -638,6 +638,16 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['restored', 'A batch program of 0.6.0 never ended.', '`drained` does not wait for kinds that no worker has'],
     ],
   ),
+  {
+    ground: 'words',
+    reason: 'The terminal broke lines in the middle of words.',
+    line: 'On a terminal, gomqctl breaks its errors and notes between words',
+    releases: ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'],
+    shownBy: [
+      'on a terminal who publishes with QoS 0 is told that nothing is stored; who stores or retains is not',
+      'gomqctl on a terminal says that QoS 0 stores nothing, and says nothing if a message is stored or retained',
+    ],
+  },
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -106,7 +106,7 @@ test('queues set accepts the values that queues show prints', async () => {
     const value = new RegExp(`^${row}  +(.*)`, 'm').exec(stdout)![1]
     return `--${row.replace(' ', '-')} '${value}'`
   })
-  expect((await typed(`queues set copy ${options.join(' ')}`)).stderr).toContain('its tenants are in-work-max=1')
+  expect((await typed(`queues set copy ${options.join(' ')}`)).stderr).toMatch(/its\stenants\sare\sin-work-max=1/)
 })
 
 test('a retry shows its error, which is not taken for the command', async () => {
@@ -114,7 +114,7 @@ test('a retry shows its error, which is not taken for the command', async () => 
 })
 
 test('jobs list names the columns that do not fit', async () => {
-  expect((await typed(`jobs list --queue ${QUEUE}`)).stderr).toMatch(/no room for .*TENANT/)
+  expect((await typed(`jobs list --queue ${QUEUE}`)).stderr).toMatch(/no room for .*TENANT/s)
   expect((await typed(`jobs list --queue ${QUEUE} --json`)).stderr).toBe('')
 })
 

@@ -35,13 +35,13 @@ export function ageCell(atMs: number | null | undefined): string | undefined {
 
 /** Why a job waits, and what to do. */
 export function waitLines(wait: JobWaitInfo): string[] {
-  return [`  waits for ${wait.text}, ${timesText(wait)}`, ...adviceLines(wait, '    ')]
+  return [...sentenceLines(`waits for ${wait.text}, ${timesText(wait)}`, '  '), ...adviceLines(wait, '    ')]
 }
 
 /** The same for all jobs of a queue. */
 export function queueWaitsText(waits: readonly QueueWaitInfo[]): string {
   const lines = waits.flatMap(({ count, isExact, job, ...wait }) => [
-    `${isExact ? '' : 'about '}${count} ${doingText(wait, count)}`,
+    ...sentenceLines(`${isExact ? '' : 'about '}${count} ${doingText(wait, count)}`, ''),
     `  longest: ${job === undefined ? '' : `${job}, `}${timesText(wait)}`,
     ...adviceLines(wait, '  '),
   ])
@@ -57,13 +57,18 @@ function doingText({ reason, text, worker }: JobWaitInfo, count: number): string
 /** On a terminal the sentences are wrapped, and each command has a line of its own, to be copied. */
 function adviceLines({ advice, reason }: JobWaitInfo, indent: string): string[] {
   if (!process.stdout.isTTY) return [indent + advice]
-  const width = (process.stdout.columns || Number.POSITIVE_INFINITY) - indent.length
   // Only the advice about children has two commands, and it has no text of a user.
   return (reason === 'children' ? advice.split('. ') : [advice]).flatMap((part) => {
     const [, text = part, command] = ADVICE.exec(part) ?? []
-    const lines = wrapped(printable(text), width).split('\n')
-    return [...lines, ...(command === undefined ? [] : [`  ${command}`])].map((line) => indent + line)
+    return [...sentenceLines(text, indent), ...(command === undefined ? [] : [`${indent}  ${command}`])]
   })
+}
+
+function sentenceLines(text: string, indent: string): string[] {
+  if (!process.stdout.isTTY) return [indent + text]
+  const width = (process.stdout.columns || Number.POSITIVE_INFINITY) - indent.length
+  const lines = wrapped(printable(text), width).split('\n')
+  return lines.map((line) => indent + line)
 }
 
 function timesText({ since, until }: JobWaitInfo): string {

@@ -1,6 +1,7 @@
 import { ERROR_TABLE, GomqError } from '@gomq/client'
 import { CommanderError } from 'commander'
 import { say, type TextStream } from './output.js'
+import { prose } from './prose.js'
 
 /** Exit codes in addition to those in the error table: from sysexits, and the codes that shells use. */
 export const ExitCode = {
@@ -36,7 +37,7 @@ export function explain(error: unknown, stderr: TextStream): number {
   // commander has already printed the error.
   if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.OK : ExitCode.USAGE
   if (error instanceof GomqError) {
-    say(stderr, `gomqctl: ${error.message}\n`)
+    say(stderr, prose(`gomqctl: ${error.message}\n`, stderr))
     return ERROR_TABLE[error.code].exitCode
   }
   say(

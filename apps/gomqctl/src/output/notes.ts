@@ -1,4 +1,5 @@
 import { say, type TextStream } from './output.js'
+import { prose } from './prose.js'
 
 /** What a command prints on standard error, apart from its results. With `--quiet` only warnings are printed. */
 export class Notes {
@@ -12,16 +13,20 @@ export class Notes {
 
   /** Prints a problem that does not end the command, even with `--quiet`. */
   warn(text: string): void {
-    say(this.#stream, `gomqctl: ${text}\n`)
+    this.#say(`gomqctl: ${text}\n`)
   }
 
   /** Prints what the command did. */
   report(text: string): void {
-    if (!this.#isQuiet) say(this.#stream, `${text}\n`)
+    if (!this.#isQuiet) this.#say(`${text}\n`)
   }
 
   /** Prints advice for a person, only if standard error is a terminal. */
   hint(text: string): void {
-    if (!this.#isQuiet && this.#stream.isTTY === true) say(this.#stream, `gomqctl: ${text}\n`)
+    if (!this.#isQuiet && this.#stream.isTTY === true) this.#say(`gomqctl: ${text}\n`)
+  }
+
+  #say(text: string): void {
+    say(this.#stream, prose(text, this.#stream))
   }
 }

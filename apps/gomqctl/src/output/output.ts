@@ -4,6 +4,7 @@ import { cleaned, type Verbatim } from './format.js'
 /** A stream for text. `isTTY` says whether it is a terminal. */
 export interface TextStream {
   readonly isTTY?: boolean
+  readonly columns?: number
   write(text: string): unknown
 }
 

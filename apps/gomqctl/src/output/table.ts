@@ -76,8 +76,14 @@ export function wrapped(text: string, width: number): string {
   let pieces = [text]
   for (const seam of [/(?<=, )(?=\d)/, /(?<= )/, /(?<=[/,#])/, /(?!\p{M})/u])
     pieces = pieces.flatMap((piece) => (isShort(piece) ? piece : piece.split(seam)))
-  const lines = ['']
-  for (const piece of pieces) lines.push(isShort(lines.at(-1) + piece) ? lines.pop() + piece : piece)
+  return joinedLines(pieces, width)
+}
+
+/** Joins pieces into lines of this width. A longer piece gets a line of its own. */
+export function joinedLines(pieces: readonly string[], width: number): string {
+  const lines = pieces.slice(0, 1)
+  for (const piece of pieces.slice(1))
+    lines.push(widthOf((lines.at(-1) + piece).trimEnd()) <= width ? lines.pop() + piece : piece)
   return lines.map((line) => line.trimEnd()).join('\n')
 }
 
