@@ -648,6 +648,17 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       'gomqctl on a terminal says that QoS 0 stores nothing, and says nothing if a message is stored or retained',
     ],
   },
+  {
+    ground: 'words',
+    reason: 'It was not plain English.',
+    line: 'The error for malformed JSON says "is not valid JSON"',
+    releases: ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'],
+    shownBy: [
+      'a context is added, used, shown without its password, and removed; a damaged file ends with 78',
+      'a context can be added, used, shown without its password, and removed, and a damaged file of contexts ends with 78',
+      'JSON with its content type is an object for those that ask for it, also in a thread',
+    ],
+  },
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

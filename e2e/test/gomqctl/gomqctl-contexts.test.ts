@@ -57,7 +57,7 @@ test('a context can be added, used, shown without its password, and removed, and
     const { code, stdout, stderr } = await ask(...args)
     expect({ code, stdout }).toEqual({ code: 78, stdout: '' })
     expect(stderr).toMatch(
-      /^gomqctl: the contexts in .* are damaged: the file is no JSON in line \d+, column .*; repair or remove the file\n$/,
+      /^gomqctl: the contexts in .* are damaged: the file is not valid JSON in line \d+, column .*; repair or remove the file\n$/,
     )
   }
   writeFileSync(file, kept)

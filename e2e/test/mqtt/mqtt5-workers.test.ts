@@ -89,7 +89,7 @@ test('JSON with its content type is an object for those that ask for it, also in
     await device.publishAsync('json', text, { qos: 1, properties: { contentType } })
     await expect.poll(() => Math.min(inThread.length, inFunction.length, unasked.length)).toBeGreaterThan(i)
   }
-  const parsed = [expect.stringContaining('is no JSON in line 1'), { id: 9007199254740993n }, [1], '{"id":8}']
+  const parsed = [expect.stringContaining('is not valid JSON in line 1'), { id: 9007199254740993n }, [1], '{"id":8}']
   expect([inThread, inFunction, unasked]).toEqual([parsed, parsed, sent.map(([text]) => text)])
   await subscription.next()
   expect(Object.getPrototypeOf((await subscription.next()).value!.value)).toBe(Object.prototype)

@@ -73,7 +73,7 @@ test('the error names a path that cannot be read or written', () => {
 
 describe('a damaged file is refused, and never read as empty', () => {
   test.each([
-    ['', /is no JSON in line 1, column 1: it is empty/],
+    ['', /is not valid JSON in line 1, column 1: it is empty/],
     ['{"version":1,"contexts":{"a":{"password":"secret"', /it ends before the last "}"/],
     ['secret', /this is not a value/],
     ['[]', /it contains no object/],

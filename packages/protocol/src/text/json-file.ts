@@ -33,7 +33,7 @@ export function parseJsonText(text: string): unknown {
     return JSON.parse(text)
   } catch (cause) {
     const { at, reason } = faultIn(text)
-    throw new GomqError('INVALID_ARGUMENT', `is no JSON in ${placeOf(text, at)}: ${reason}`, { cause })
+    throw new GomqError('INVALID_ARGUMENT', `is not valid JSON in ${placeOf(text, at)}: ${reason}`, { cause })
   }
 }
 

@@ -43,7 +43,7 @@ test('every valid JSON text is read, and every other is refused with the positio
       try {
         value = JSON.parse(text)
       } catch {
-        expect(() => parseJsonFile(text)).toThrow(/^is no JSON in line \d+, column \d+: (?!.*secret)/)
+        expect(() => parseJsonFile(text)).toThrow(/^is not valid JSON in line \d+, column \d+: (?!.*secret)/)
         return
       }
       expect(parseJsonFile(text)).toEqual(value)
