@@ -49,6 +49,7 @@ test.each([
   'queues purge q',
   'queues delete q',
   'jobs remove --queue q --state queued',
+  'jobs cancel --all-queues --state queued',
   'groups purge g',
   'groups delete g',
   'groups seek g new',

@@ -34,7 +34,10 @@ test.each(Object.entries(RELEASES))('helm lint --strict passes for %s', async (_
 })
 
 test('the value environment reaches the brokers', async () => {
-  const rendered = await helm(['template', 'ops/chart', '--values=-'], { environment: 'production' })
+  const rendered = await helm(['template', 'ops/chart', '--values=-'], {
+    environment: 'production',
+    existingSecret: 's',
+  })
   expect(rendered).toMatch(/name: GOMQ_ENVIRONMENT\s+value: production/)
 })
 

@@ -100,6 +100,7 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
 function addCancel(jobs: Command): void {
   const command: Command = addAdminCommand(jobs, 'cancel', {
     operation: 'cancelJob',
+    question: (job: string | undefined) => job === undefined && 'Cancel all matching jobs?',
     description: 'cancel a job or all that match, even running ones',
     help: `
 Examples:
