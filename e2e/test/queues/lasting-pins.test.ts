@@ -65,7 +65,8 @@ test('release 0.7.0 refuses a pin, hands over what its workers have declared, an
   expect((await unpin(broker)).inWorkMax).toBe(30)
 })
 
-test.skipIf(missing('etcd'))('a pin that was set through a follower outlives a failover', async () => {
+test('a pin that was set through a follower outlives a failover', async ({ skip }) => {
+  skip(missing('etcd') !== undefined, missing('etcd'))
   await using cluster = await ClusterProcesses.start()
   const leader = await cluster.leader()
   const followers = cluster.brokers.filter((each) => each !== leader)

@@ -11,7 +11,7 @@ const SECTIONS: readonly (readonly [heading: string, flags: RegExp])[] = [
   ['Data and addresses', /^(data-dir|tcp|http|mqtt|sqs(-.*)?)$/],
   ['Users and access', /^(admin-|users-|insecure|http-hosts|websocket-|proxy-|group-read)/],
   ['TLS', /^tls-|-plain$/],
-  ['Logs and monitoring', /^(log-|ready-|count-)/],
+  ['Logs and monitoring', /^(environment|log-|ready-|count-)/],
   ['Stopping and upgrading', /^(shutdown-|pre-stop-|feature-level-)/],
   ['Memory and limits', /^(memory|tail-cache)-|-max$/],
   ['Disk and archive', /^(segment-|snapshot-|clean-|scrub-|disk-|archive)/],
