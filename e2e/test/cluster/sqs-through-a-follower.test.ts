@@ -54,6 +54,17 @@ test('a planned handover fails no request at a follower, and repeats none', asyn
     ...((await sqs.createQueue({ QueueName: 'idle' })) as { QueueUrl: string }),
     WaitTimeSeconds: 20,
   })
+  const ask = async ({ httpUrl }: typeof leader, path: string, body?: object) => {
+    const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    return (await fetch(`${httpUrl}/v1/${path}`, body && post)).json() as Promise<{ id: string }>
+  }
+  const { id } = await ask(leader, 'jobs', { queue: 'awaited', body: 'x' })
+  const waits = followers.map((follower) =>
+    Promise.all([
+      ask(follower, 'groups/take', { queue: 'idle', waitMs: 20_000 }),
+      ask(follower, `jobs?id=${id}&waitMs=20000`),
+    ]),
+  )
   let [sent, sentMax] = [0, Number.POSITIVE_INFINITY]
   const stop = async () => {
     await expect.poll(() => sent).toBeGreaterThan(100)
@@ -64,6 +75,8 @@ test('a planned handover fails no request at a follower, and repeats none', asyn
     for (; sent < sentMax; sent++) await call()
   })
   await Promise.all([poll, stop(), ...callers])
+  await sqs.purgeQueue({ QueueUrl: 'awaited' })
+  for (const answers of waits) expect(await answers).toMatchObject([{ items: [] }, { id }])
   const { Attributes } = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })
   expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: String(sent) })
 })

@@ -24,7 +24,7 @@ import { LeaderWait } from './leader-wait.js'
 import { sendProblem } from './problem.js'
 
 /** Header with the number of brokers that have forwarded the request. */
-const HOPS_HEADER = 'gomq-hops'
+export const HOPS_HEADER = 'gomq-hops'
 /**
  * Largest number of brokers that forward a request. A second hop is needed if the request reaches a former leader,
  * which then forwards it to the new one. The limit stops forwarding loops.
@@ -84,6 +84,8 @@ export function leaderProxy(
   const requests = new ForwardedRequests(broker)
   const forwardedMax = Math.ceil(FORWARDED_SHARE * connectionsMax)
   const wait = new LeaderWait(waitMsMax)
+  /** The waiting reads that a leader has refused once. A second refusal goes to the client. */
+  const resumed = new WeakSet<FastifyRequest>()
   return (request, reply, next) => route(request, reply, next)
 
   function route(request: FastifyRequest, reply: FastifyReply, next: (error?: Error) => void, sinceMs?: number): void {
@@ -115,7 +117,13 @@ export function leaderProxy(
     })
     requests.add(forwarded.upstream, leader.epoch, isOfWorker(request))
     forwarded.upstream.once('continue', () => wait.handleReached())
-    pass(request, reply, forwarded, (failure) => {
+    const resume = (): boolean => {
+      if (resumed.has(request) || !shortenWait(request, performance.now() - arrivedMs)) return false
+      resumed.add(request)
+      route(request, reply, next)
+      return true
+    }
+    pass(request, reply, forwarded, resume, (failure) => {
       if (answersAlone) return next()
       const { where, isSent, error } = failure
       if (error instanceof CertificateError)
@@ -140,6 +148,16 @@ export function dropForwardedIf(server: Server, isClosing: () => boolean): void 
     response.writeContinue()
     server.emit('request', request, response)
   })
+}
+
+/** Takes the time that has passed off a read's `waitMs`. @returns false if the request is no such read */
+function shortenWait(request: FastifyRequest, passedMs: number): boolean {
+  const query = request.query as { waitMs?: string }
+  if (request.method !== 'GET' || hasBody(request) || !(Number(query.waitMs) > 0)) return false
+  // This broker reads the query if it leads next, and another one gets the URL.
+  query.waitMs = String(Math.max(0, Math.ceil(Number(query.waitMs) - passedMs)))
+  request.raw.url = request.url.replace(/(?<=[?&]waitMs=)[^&]*/, query.waitMs)
+  return true
 }
 
 function hasBody({ headers }: FastifyRequest): boolean {
@@ -190,11 +208,13 @@ function forward(request: FastifyRequest, where: string, agent: Agent, told: Inc
 /**
  * Pipes the request to the leader and the answer to the client, until one side closes. Calls `onFailure` if no part of
  * an answer has arrived.
+ * @param resume  called if the leader answers 503; returns whether it has taken over the request
  */
 function pass(
   request: FastifyRequest,
   reply: FastifyReply,
   { where, upstream }: Forwarded,
+  resume: () => boolean,
   onFailure: (failure: { readonly where: string; readonly isSent: boolean; readonly error?: Error }) => void,
 ): void {
   const outgoing = reply.raw
@@ -222,13 +242,15 @@ function pass(
   })
   upstream.once('continue', () => {
     isSent = true
-    request.raw.pipe(upstream)
+    if (hasBody(request)) request.raw.pipe(upstream)
+    else upstream.end()
   })
   upstream.setTimeout(SILENCE_TIMEOUT_MS, () => upstream.destroy())
   upstream.once('error', fail)
   upstream.once('close', () => fail())
   upstream.once('response', (answer: IncomingMessage) => {
     isOver = true
+    if (answer.statusCode === 503 && resume()) return void upstream.destroy()
     reply.hijack()
     outgoing.writeHead(answer.statusCode ?? 502, endToEnd(answer.headers))
     outgoing.flushHeaders()

@@ -66,6 +66,8 @@ export function workerHandlers(
         return { items: itemsOf(await taking, caller) }
       } catch (error) {
         giveUp()
+        // The worker's own broker stays, and brings its next request to the new leader.
+        if (caller.isForwarded && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN') return { items: [] }
         throw refusal ?? error
       } finally {
         stopChecks()
