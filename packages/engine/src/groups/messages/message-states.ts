@@ -507,13 +507,14 @@ export class MessageStates {
   /** At the back -> ready, for the messages whose turn has come. Must be called after each handout. */
   handleDelivered(count: number): void {
     if (!this.#back.isEmpty)
-      for (const offset of this.#back.takeAfter(count)) this.ready.addGivenBack(offset, offset + 1)
+      for (const offset of this.#back.takeAfter(count, this.ready.tenantQueues))
+        this.ready.addGivenBack(offset, offset + 1)
   }
 
   /** At the back -> ready, when members find no other message. @returns whether any became ready */
   resumeBack(countMax: number, isWanted: (kind: string | undefined) => boolean): boolean {
     if (this.#back.isEmpty || this.#port.reads.isAnyPending || this.ready.isReadingAhead) return false
-    const offsets = this.#back.takeEarly(countMax, isWanted)
+    const offsets = this.#back.takeEarly(countMax, isWanted, this.ready.tenantQueues)
     for (const offset of offsets) this.ready.addAgain(offset, offset + 1)
     return offsets.length > 0
   }
@@ -985,7 +986,8 @@ export class MessageStates {
     const dueMs = atMs + waitMs
     this.#noteWait(offset, { ...wait, dueMs })
     if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#notes.retrying.push([offset, count])
-    if (waitMs <= 0 && failure.sendsToBack && count >= FAILURES_TO_BACK) return this.#back.add(offset)
+    if (waitMs <= 0 && failure.sendsToBack && count >= FAILURES_TO_BACK)
+      return this.#back.add(offset, this.#port.context.queue.logEndOffset)
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, dueMs, this.#keepsPlace({ reason, dueMs }))
   }

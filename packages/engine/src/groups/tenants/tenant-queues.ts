@@ -180,6 +180,12 @@ export class TenantQueues {
     return unread === 0 && [...this.tenants.values()].every((tenant) => this.tenants.placesOf(tenant) > 0)
   }
 
+  /** Whether a tenant has a new message below `end` in a level, and the group's window has room for it. */
+  hasNewBelow(tenant: string, level: number, end: number): boolean {
+    const backlog = this.#backlogs.table.get(level, 'tenant', tenant)
+    return this.#takesNew && backlog !== undefined && backlog.count > 0 && backlog.from < end
+  }
+
   /** The next message of a level; undefined: there is none, or it is being read. */
   next(level: number, demand: Demand): TenantTurn | undefined {
     const { room } = demand
