@@ -1,5 +1,6 @@
 import type { Message } from '@aws-sdk/client-sqs'
 import { admin } from '@gomq/client/admin'
+import { COPY_HEADERS, tenantLevelOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { sqsClient } from '../../support/clients/sqs.js'
@@ -142,16 +143,31 @@ describe('retention', () => {
     await q.has({ done: 1, cancelled: 1 })
   })
 
-  test('spares the jobs that were stored with the labels of release 0.7.0', async () => {
-    const { mq, broker, q } = await sqsWorld()
-    await admin(mq).groups.set('$queues/q', { labels: { 'sqs:RetentionFromOffset': null } })
-    await q.node.add('old')
+  test('of a queue of release 0.7.0 spares jobs from Node.js, until the period is changed', async () => {
+    const { mq, broker, q, dead } = await sqsWorld(redrive(1))
+    for (const name of ['q', 'dead'])
+      await admin(mq).groups.set(`$queues/${name}`, { labels: { 'sqs:RetentionFromOffset': null } })
+    for (const value of ['copied', 'old']) await q.node.add(value)
     await broker.stop()
     await broker.start()
-    await q.node.add('new')
-    broker.moveClock(5 * DAY_MS)
-    await q.has({ queued: 1, cancelled: 1 })
+    await q.fail()
+    await dead.has({ queued: 1 })
+    await q.set(retention(4))
+    await Promise.all([q.node.add('new'), q.send('sent')])
+    broker.moveClock(15 * DAY_MS)
+    await Promise.all([q.has({ queued: 2, cancelled: 1 }), dead.has({ queued: 0 })])
+    await q.set(retention(5))
+    await q.has({ queued: 1 })
     expect(await q.receive()).toMatchObject({ Body: 'old' })
+  })
+
+  test('is reported as the longest period if there is none', async () => {
+    const { open, make } = await sqsWorld()
+    await open('other').node.add('x')
+    const other = await make('other', retention(4))
+    expect(await other.attributes()).toMatchObject(retention(14))
+    await other.set(retention(5))
+    await expect(make('other', retention(4))).rejects.toThrow('a different value')
   })
 })
 
@@ -240,6 +256,57 @@ describe('a redrive policy', () => {
 })
 
 describe('a move task', () => {
+  test('is listed after a restart, as failed if it was running', async () => {
+    const { broker, sqs, dead, hasTask } = await sqsWorld(redrive(1))
+    const task = { SourceArn, DestinationArn: arnOf('q') }
+    await dead.node.addAll(Array.from({ length: 300 }, () => ({ value: 'x' })))
+    await sqs.startMessageMoveTask({ ...task, MaxNumberOfMessagesPerSecond: 1 })
+    await broker.crash()
+    await broker.start()
+    await hasTask({ Status: 'FAILED', FailureReason: expect.stringContaining('Start another task') })
+    await sqs.startMessageMoveTask(task)
+    await hasTask({ Status: 'COMPLETED' })
+    await broker.crash()
+    await broker.start()
+    await hasTask({ Status: 'COMPLETED' })
+  })
+
+  test('and the policies take ARNs with the SQS names of nested queues', async () => {
+    const { mq, sqs, open } = await sqsWorld()
+    for (const name of ['shop/a', 'shop/dead']) await admin(mq).groups.set(`$queues/${name}`, { maxAttempts: 5 })
+    const [source, target, QueueArn] = [open('shop__a'), open('shop__dead'), arnOf('shop__dead')]
+    const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: QueueArn, maxReceiveCount: 1 })
+    await target.set({
+      RedriveAllowPolicy: JSON.stringify({ redrivePermission: 'byQueue', sourceQueueArns: [arnOf('shop__a')] }),
+    })
+    await source.set({ RedrivePolicy })
+    await sqs.createQueue({ QueueName: 'shop__a', Attributes: { RedrivePolicy } })
+    expect([await source.attributes(), await target.attributes()]).toMatchObject([{ RedrivePolicy }, { QueueArn }])
+    await source.send('x')
+    await source.fail()
+    expect((await target.fail()).Attributes).toMatchObject({ DeadLetterQueueSourceArn: arnOf('shop__a') })
+    await sqs.startMessageMoveTask({ SourceArn: QueueArn })
+    expect(await source.receive()).toMatchObject({ Body: 'x' })
+  })
+
+  test('lets no producer retry the dead job of another team', async () => {
+    const { mq, broker, dead, make } = await sqsWorld(redrive(1), { 'sqs-secret': 'a secret only for tests' })
+    const other = await make('other')
+    const { id } = await other.node.add('theirs', { maxAttempts: 1 })
+    await other.fail()
+    await other.has({ dead: 1 })
+    await dead.node.add('own', { headers: { [COPY_HEADERS.id]: id } })
+    const password = 'a password for tests'
+    await admin(mq).users.add('root', { password, publish: ['#'], subscribe: ['#'], administer: ['#'] })
+    const as = (username: string) => admin(broker.url, { username, password })
+    await as('root').users.add('team', { password, publish: ['#'], subscribe: ['dead'], administer: ['dead'] })
+    const sqsOf = async (user: string) =>
+      sqsClient({ httpUrl: broker.httpUrl! }, await as('root').tokens.add(user, { user, sqs: true }))
+    await (await sqsOf('team')).startMessageMoveTask({ SourceArn, DestinationArn: arnOf('other') })
+    const { Messages } = await (await sqsOf('root')).receiveMessage({ QueueUrl: other.QueueUrl, WaitTimeSeconds: 20 })
+    expect(Messages).toMatchObject([{ Body: 'own' }])
+  })
+
   test('does not repeat a job that was retried, and leaves one in flight', async () => {
     const { sqs, q, dead, hasTask } = await sqsWorld(redrive(1))
     await q.send('in flight')
@@ -288,6 +355,28 @@ describe('a failing message', () => {
     await queue.has({ retrying: 1 })
     await queue.send('c')
     for (const Body of 'abxc') expect(await queue.receive()).toMatchObject({ Body })
+  })
+
+  test.each(['idle', 'busy'])('does not starve a tenant at its limit while other workers are %s', async (others) => {
+    const { mq, q } = await sqsWorld()
+    await admin(mq).groups.set('$queues/q', {
+      tenants: { by: { topicLevel: tenantLevelOf('$queues/q') }, inWorkMax: 1 },
+    })
+    for (const body of 'xab') await q.send(body, { MessageGroupId: 'limited' })
+    for (const _ of 'abc') expect(await q.fail()).toMatchObject({ Body: 'x' })
+    const first = await q.receive()
+    if (others === 'idle') expect(await q.receiveNow()).toEqual({})
+    else
+      for (const body of 'cde') {
+        await q.send(body, { MessageGroupId: body })
+        await q.receive()
+      }
+    await q.delete(first)
+    for (const Body of 'bx') {
+      const next = await q.receive()
+      expect(next).toMatchObject({ Body })
+      await q.delete(next)
+    }
   })
 
   test('stays the first of its group', async () => {

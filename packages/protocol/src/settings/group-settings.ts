@@ -99,7 +99,7 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
   if (said.labels !== undefined) Object.assign(said, { labels: changedLabels(known?.labels, said.labels) })
   if (said.labels ?? known?.labels) {
     const { labels, ...implied } = impliedByLabels(name, { ...said, labels: part.labels ?? {} }, known?.labels)
-    Object.assign(said, implied, labels && { labels: changedLabels(said.labels ?? known?.labels, labels) })
+    Object.assign(said, implied, labels && { labels: changedLabels(known?.labels, { ...part.labels, ...labels }) })
   }
   if (said.filters === undefined && known === undefined)
     throw new GomqError('NO_SUCH_GROUP', `there is no group ${shown(name)} yet; give topic filters to make it`)

@@ -10,6 +10,8 @@ const RETENTION = 'sqs:MessageRetentionPeriod'
 const CREATED = 'sqs:CreatedTimestamp'
 /** See {@link QueueRetention.fromOffset}. */
 const RETENTION_FROM = 'sqs:RetentionFromOffset'
+/** See {@link QueueRetention.ttlMs}. */
+const RETENTION_AS_TTL = 'sqs:RetentionAsTtl'
 
 /** The retention period of a queue in seconds, as at Amazon. */
 export const RETENTION_SEC = { min: 60, max: 1_209_600, byDefault: 345_600 } as const
@@ -17,8 +19,10 @@ export const RETENTION_SEC = { min: 60, max: 1_209_600, byDefault: 345_600 } as 
 /** For how long the jobs of a queue may wait. */
 export interface QueueRetention {
   readonly ms: number
-  /** Release 0.7.0 has stored the jobs below this offset. They expire only by their own `ttlMs`. */
+  /** The jobs below this offset expire only by their own `ttlMs`, as in release 0.7.0. */
   readonly fromOffset: number
+  /** Set in a queue of 0.7.0 until its period changes. Only SQS messages and copies expire there, by this `ttlMs`. */
+  readonly ttlMs?: number
 }
 
 /** Where the dead jobs of a queue are copied to, and after how many attempts. */
@@ -58,8 +62,10 @@ export function retentionOf(group: string, labels: Labels | undefined): QueueRet
   const sec = Number(labels[RETENTION])
   const isSet = Number.isInteger(sec) && sec >= RETENTION_SEC.min && sec <= RETENTION_SEC.max
   if (!isSet && labels[CREATED] === undefined) return undefined
-  const fromOffset = Number(labels[RETENTION_FROM] ?? Number.POSITIVE_INFINITY)
-  return { ms: 1000 * (isSet ? sec : RETENTION_SEC.byDefault), fromOffset }
+  const ms = 1000 * (isSet ? sec : RETENTION_SEC.byDefault)
+  if (labels[RETENTION_AS_TTL] || !labels[RETENTION_FROM])
+    return { ms, fromOffset: Number.POSITIVE_INFINITY, ttlMs: ms }
+  return { ms, fromOffset: Number(labels[RETENTION_FROM]) }
 }
 
 /** What follows from a change of settings. `maxReceiveCount` and `maxAttempts` are one limit: each sets the other. */
@@ -71,7 +77,8 @@ export function impliedByLabels(
   const after = Object.fromEntries(Object.entries({ ...known, ...labels }).filter(([, text]) => text)) as Labels
   const policy = redrivePolicyOf(group, after)
   const implied: ReturnType<typeof impliedByLabels> = {}
-  if (retentionOf(group, after) && !retentionOf(group, known)) implied.labels = { [RETENTION_FROM]: '0' }
+  const [oldMs, newMs] = [known, after].map((each) => retentionOf(group, each)?.ms)
+  if (newMs !== oldMs) implied.labels = oldMs ? { [RETENTION_AS_TTL]: null } : { [RETENTION_FROM]: '0' }
   if (policy && labels?.[REDRIVE]) implied.maxAttempts = policy.maxReceiveCount
   else if (policy && typeof maxAttempts === 'number') {
     const text = JSON.stringify({ ...JSON.parse(policy.text), maxReceiveCount: maxAttempts })
@@ -95,6 +102,6 @@ export function upgradeOfLabels(
   if (receives === maxAttempts && !lacksStart) return undefined
   return {
     maxAttempts: Math.min(receives, maxAttempts),
-    ...(lacksStart && { labels: { [RETENTION_FROM]: String(logEndOffset) } }),
+    ...(lacksStart && { labels: { [RETENTION_FROM]: String(logEndOffset), [RETENTION_AS_TTL]: 'true' } }),
   }
 }

@@ -91,10 +91,10 @@ function noteFor({ request, port }: Call, { systemAttributes, delaySec, group, d
 
 function jobFor(queue: Queue, message: Message, note: Note): CheckedInputOf<'addJobs'>['jobs'][number] {
   const { body, attributes, delaySec, group, deduplicationId: id } = message
-  const [headers, delayMs] = [headersOf(attributes, note), 1000 * delaySec || undefined]
-  if (id === undefined) return { body, headers, delayMs, tenant: tenantOf(group) }
+  const [headers, ttlMs, delayMs] = [headersOf(attributes, note), queue.ttlMs, 1000 * delaySec || undefined]
+  if (id === undefined) return { body, headers, ttlMs, delayMs, tenant: tenantOf(group) }
   const dedupeId = queue.attributes['DeduplicationScope'] === 'queue' ? id : sha256(`${group} ${id}`)
-  return { body, headers, delayMs, key: group, dedupeId, dedupeMs: DEDUPE_MS }
+  return { body, headers, ttlMs, delayMs, key: group, dedupeId, dedupeMs: DEDUPE_MS }
 }
 
 function tenantOf(group: string | undefined): string | undefined {

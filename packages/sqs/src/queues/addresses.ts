@@ -37,7 +37,7 @@ export function nameInUrl(url: string): string {
   return url.slice(url.lastIndexOf('/') + 1)
 }
 
-/** The ARN of a queue. It keeps the slashes, because a stored policy must mean the same queue to every user. */
+/** The ARN of a queue. Tools read the SQS name from its end. */
 export function arnOf(name: string): string {
-  return `arn:aws:sqs:us-east-1:${ACCOUNT}:${name}`
+  return `arn:aws:sqs:us-east-1:${ACCOUNT}:${sqsNameOf(name)}`
 }

@@ -1,13 +1,14 @@
 import { randomUUID } from 'node:crypto'
 import { GomqError } from '@gomq/protocol'
-import { COPY_HEADERS, jobIdIn, nameInArn } from '@gomq/protocol/internal'
+import { COPY_HEADERS, jobIdIn, nameInArn, queueOf } from '@gomq/protocol/internal'
 import type { Action } from '../action.js'
 import { MOVE_TASKS_MAX, MOVES_PER_SEC_MAX } from '../limits.js'
 import { headersAfterMove, noteOf } from '../messages/job-headers.js'
 import type { MoveRoute, MoveTask, QueuePort } from '../queue-port.js'
 import { invalid, SqsError, sqsErrorOf } from '../sqs-error.js'
 import { isFifo } from './addresses.js'
-import { queueNamed, queueWith } from './queue.js'
+import { queueNamed, queueWith, resolveName } from './queue.js'
+import { storeTask, tasksOf } from './stored-move-task.js'
 
 /** Milliseconds between two looks of a task that is ahead of its rate. */
 const PAUSE_MS = 200
@@ -17,7 +18,7 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
   async StartMessageMoveTask({ input, port }) {
     const [SourceArn, DestinationArn] = [input.required('SourceArn'), input.text('DestinationArn') || undefined]
     const source = queueIn(port, 'SourceArn', SourceArn)
-    const tasks = port.moveTasksOf(source)
+    const tasks = tasksOf(port, source)
     const users = await port.list((...other) => queueWith(...other).redrive?.target === source, '', 1)
     if (users.length === 0) throw invalid('Source queue must be configured as a Dead Letter Queue.')
     const destination = DestinationArn && queueIn(port, 'DestinationArn', DestinationArn)
@@ -39,11 +40,16 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
       Status: 'RUNNING',
     }
     if (tasks.unshift(task) > MOVE_TASKS_MAX) tasks.pop()
-    run(port, task, source, routeOf(port, source, destination)).catch((cause) => {
-      const { type, queryCode, message } = sqsErrorOf(GomqError.from(cause))
-      task.Status = 'FAILED'
-      task.FailureReason = type === 'QueueDoesNotExist' ? queryCode : message
-    })
+    const storing = storeTask(port, source, task)
+    void storing
+      .then(() => run(port, task, source, routeOf(port, source, destination)))
+      .catch(failureOf)
+      .then(async (end) => {
+        // If the end cannot be stored, the next leader lists the task as interrupted.
+        if (tasks[0] === task) await storeTask(port, source, { ...task, ...end }).catch(() => {})
+        Object.assign(task, end)
+      })
+    await storing
     return { TaskHandle: task.TaskHandle }
   },
 
@@ -51,21 +57,21 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
     const handle = input.required('TaskHandle')
     const arn = /"sourceArn": *"([^"]*)"/.exec(Buffer.from(handle, 'base64').toString())?.[1]
     if (arn === undefined) throw invalid('Value for parameter TaskHandle is invalid.')
-    const task = port.moveTasksOf(queueIn(port, 'SourceArn', arn)).find(({ TaskHandle }) => TaskHandle === handle)
+    const task = tasksOf(port, queueIn(port, 'SourceArn', arn)).find(({ TaskHandle }) => TaskHandle === handle)
     if (task === undefined) throw new SqsError('ResourceNotFoundException', 'Task does not exist.', 404)
     if (task.Status === 'RUNNING') task.Status = 'CANCELLING'
     return { ApproximateNumberOfMessagesMoved: task.ApproximateNumberOfMessagesMoved }
   },
 
   async ListMessageMoveTasks({ input, port }) {
-    const tasks = port.moveTasksOf(queueIn(port, 'SourceArn', input.required('SourceArn')))
+    const tasks = tasksOf(port, queueIn(port, 'SourceArn', input.required('SourceArn')))
     const newest = tasks.slice(0, input.integer('MaxResults', 1, MOVE_TASKS_MAX) ?? 1)
     return { Results: newest.map((task) => (task.Status === 'RUNNING' ? task : { ...task, TaskHandle: undefined })) }
   },
 }
 
 /** Moves no more messages than there were at the start, so that those which fail again do not go round for ever. */
-async function run(port: QueuePort, task: MoveTask, source: string, route: MoveRoute): Promise<void> {
+async function run(port: QueuePort, task: MoveTask, source: string, route: MoveRoute): Promise<Partial<MoveTask>> {
   const { ApproximateNumberOfMessagesToMove: total, MaxNumberOfMessagesPerSecond: rate, StartedTimestamp } = task
   while (task.Status === 'RUNNING' && task.ApproximateNumberOfMessagesMoved < total) {
     const allowed = rate ? Math.min(total, Math.floor((rate * (port.nowMs() - StartedTimestamp)) / 1000)) : total
@@ -77,13 +83,18 @@ async function run(port: QueuePort, task: MoveTask, source: string, route: MoveR
       task.ApproximateNumberOfMessagesMoved += count
     }
   }
-  task.Status = task.Status === 'RUNNING' ? 'COMPLETED' : 'CANCELLED'
+  return { Status: task.Status === 'RUNNING' ? 'COMPLETED' : 'CANCELLED' }
+}
+
+function failureOf(cause: unknown): Partial<MoveTask> {
+  const { type, queryCode, message } = sqsErrorOf(GomqError.from(cause))
+  return { Status: 'FAILED', FailureReason: type === 'QueueDoesNotExist' ? queryCode : message }
 }
 
 function routeOf(port: QueuePort, source: string, destination: string | undefined): MoveRoute {
   return (headers) => {
     const { DeadLetterQueueSourceArn = '', MessageId = '' } = noteOf({ headers })
-    const queue = destination ?? nameInArn(DeadLetterQueueSourceArn)
+    const queue = destination ?? queueOf(String(headers[COPY_HEADERS.topic])) ?? nameInArn(DeadLetterQueueSourceArn)
     // Any producer can write headers. They must not lead to a queue that has nothing to do with this one.
     if (queue === undefined || (queue !== destination && queueNamed(port, queue).redrive?.target !== source))
       throw invalid('CouldNotDetermineMessageSource')
@@ -93,7 +104,8 @@ function routeOf(port: QueuePort, source: string, destination: string | undefine
 }
 
 function queueIn(port: QueuePort, parameter: string, arn: string): string {
-  const name = nameInArn(arn)
+  const sqsName = nameInArn(arn)
+  const name = sqsName && resolveName(port, sqsName)
   if (name !== undefined && port.settingsOf(name) !== undefined) return name
   throw new SqsError(
     'ResourceNotFoundException',

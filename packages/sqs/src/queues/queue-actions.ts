@@ -15,7 +15,7 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     const name = input.required('QueueName')
     const given = input.pairs('Attributes')
     checkName(name, new Map(given).get('FifoQueue')?.toLowerCase() === 'true')
-    const wanted = checkedAttributes(name, given)
+    const wanted = withResolvedTarget(port, checkedAttributes(name, given))
     const tags = labelsFor([...input.pairs('tags'), ...input.pairs('Tags')])
     if (port.settingsOf(resolveName(port, name)) === undefined)
       await create(port, name, wanted, tags).catch((error) => {
@@ -25,12 +25,13 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
         return create(port, nested, wanted, tags)
       })
     // Also after creating it, because another request may have been first.
-    const { attributes, name: found } = queueNamed(port, resolveName(port, name))
+    const { attributes, retentionMs, name: found } = queueNamed(port, resolveName(port, name))
     // A pin must not stop a program that creates its queue at each start.
     const unpinned = queueWith(found, port.settingsWithoutPins(found)).attributes
-    const differing = Object.keys(wanted).find(
-      (each) => wanted[each] !== attributes[each] && wanted[each] !== unpinned[each],
-    )
+    // A queue without retention keeps messages for as long as any caller wants.
+    const isMet = (each: string) =>
+      [attributes[each], unpinned[each]].includes(wanted[each]) || (each === 'MessageRetentionPeriod' && !retentionMs)
+    const differing = Object.keys(wanted).find((each) => !isMet(each))
     if (differing === undefined) return { QueueUrl: urlOf(request, name) }
     throw new SqsError(
       'QueueNameExists',
@@ -47,6 +48,7 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     const { queued, retrying, inWork, delayed, blocked } = await call.port.call('countJobs', { queue: queue.name })
     const all = {
       ...queue.attributes,
+      RedrivePolicy: sqsNameOf(queue.attributes['RedrivePolicy']!),
       QueueArn: arnOf(queue.name),
       ApproximateNumberOfMessages: String(queued + retrying),
       ApproximateNumberOfMessagesNotVisible: String(inWork),
@@ -62,7 +64,7 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
   async SetQueueAttributes(call) {
     const [queue, { input, port }] = [queueOf(call), call]
     const { name } = queue
-    const wanted = checkedAttributes(name, input.pairs('Attributes'))
+    const wanted = withResolvedTarget(port, checkedAttributes(name, input.pairs('Attributes')))
     checkRedriveTarget(port, name, wanted)
     await port.change(name, settingsFor({ ...wanted, LastModifiedTimestamp: timestampOf(port) }, queue))
   },
@@ -101,6 +103,13 @@ function checkName(name: string, wantsFifo: boolean): void {
   throw invalid(
     'A queue name has 1 to 80 alphanumeric characters, hyphens or underscores. It ends with .fifo if, and only if, the attribute FifoQueue is true.',
   )
+}
+
+/** A stored policy has the target's name in GoMQ, because it must mean the same queue to every user. */
+function withResolvedTarget(port: QueuePort, wanted: Attributes): Attributes {
+  if (!wanted['RedrivePolicy']) return wanted
+  const { text, target } = parseRedrivePolicy(wanted['RedrivePolicy'])!
+  return { ...wanted, RedrivePolicy: text.replace(`:${target}"`, `:${resolveName(port, target)}"`) }
 }
 
 function checkRedriveTarget(port: QueuePort, name: string, { RedrivePolicy: policy }: Attributes): void {

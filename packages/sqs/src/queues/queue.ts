@@ -1,9 +1,9 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, type RedrivePolicy, redrivePolicyOf, retentionOf } from '@gomq/protocol/internal'
+import { groupOfQueue, RETENTION_SEC, type RedrivePolicy, redrivePolicyOf, retentionOf } from '@gomq/protocol/internal'
 import type { Call } from '../action.js'
 import type { QueuePort } from '../queue-port.js'
 import { invalidValue, missing, noSuchQueue } from '../sqs-error.js'
-import { isFifo, isServed, nameInUrl, withSlashes } from './addresses.js'
+import { isFifo, isServed, nameInUrl, sqsNameOf, withSlashes } from './addresses.js'
 import { type Attributes, attributesOf } from './queue-attributes.js'
 import { parseAllowPolicy } from './redrive-allow-policy.js'
 
@@ -15,6 +15,8 @@ export interface Queue {
   readonly attributes: Attributes
   /** Undefined: its jobs do not expire. */
   readonly retentionMs: number | undefined
+  /** Of each new message; see `QueueRetention.ttlMs`. */
+  readonly ttlMs: number | undefined
   readonly redrive: RedrivePolicy | undefined
 }
 
@@ -30,7 +32,6 @@ export function queueOf({ input, request, port }: Call): Queue {
 
 /** The name in GoMQ for an SQS name: the one with slashes if the user has only that queue, else the name itself. */
 export function resolveName(port: QueuePort, sqsName: string): string {
-  if (sqsName.includes('/')) throw noSuchQueue()
   const nested = withSlashes(sqsName)
   const exists = (name: string) => isServed(name) && port.settingsOf(name) !== undefined
   return nested !== sqsName && !exists(sqsName) && exists(nested) ? nested : sqsName
@@ -47,13 +48,19 @@ export function queueNamed(port: QueuePort, name: string): Queue {
 export function queueWith(name: string, settings: GroupSettings): Queue {
   const known = KNOWN.get(settings)
   if (known !== undefined) return known
-  const attributes = attributesOf(name, settings)
+  const retention = retentionOf(groupOfQueue(name), settings.labels)
+  // SQS has no value for "no limit", and programs expect a valid one.
+  const attributes = {
+    ...attributesOf(name, settings),
+    ...(!retention && { MessageRetentionPeriod: String(RETENTION_SEC.max) }),
+  }
   const queue = {
     name,
     isFifo: isFifo(name),
     labels: settings.labels ?? {},
     attributes,
-    retentionMs: retentionOf(groupOfQueue(name), settings.labels)?.ms,
+    retentionMs: retention?.ms,
+    ttlMs: retention?.ttlMs,
     redrive: redrivePolicyOf(groupOfQueue(name), settings.labels),
   }
   KNOWN.set(settings, queue)
@@ -63,6 +70,6 @@ export function queueWith(name: string, settings: GroupSettings): Queue {
 /** @throws SqsError  the `RedriveAllowPolicy` of the target, which has these settings, excludes the source */
 export function checkRedriveAllowed(source: string, { target, text }: RedrivePolicy, settings: GroupSettings): void {
   const sources = parseAllowPolicy(queueWith(target, settings).attributes['RedriveAllowPolicy']!)?.sources
-  if (sources?.includes(source) === false)
+  if (sources && !sources.includes(source) && !sources.includes(sqsNameOf(source)))
     throw invalidValue('RedrivePolicy', text, `The RedriveAllowPolicy of ${target} does not allow the queue ${source}`)
 }

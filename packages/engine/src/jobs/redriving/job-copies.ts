@@ -16,8 +16,10 @@ import {
   JOB_HEADER,
   jobTopicOf,
   jobTraitsOf,
+  laneOf,
   NO_PRODUCER,
   redrivePolicyOf,
+  retentionOf,
 } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -96,14 +98,16 @@ export class JobCopies {
 
   /** The caller must append the result at once. @param offset  where the first copy will be */
   add(copies: readonly Copy[], offset: number): TakenChanges {
-    const { jobs, options, delivery } = this.#context
+    const { jobs, state, options, delivery } = this.#context
     const added = copies.map(({ id: wanted, topic, record, timestampMs }, i) => {
       // Clients choose their ids, and the log must never have two jobs with one id.
       const id = wanted === undefined || jobs.withId(wanted) ? newJobId(options.random) : wanted
       const others = Object.entries(record.headers ?? {}).filter(([name]) => name !== JOB_HEADER)
       const headers = Object.fromEntries([[JOB_HEADER, id], ...others].slice(0, RECORD_HEADERS_MAX))
       const { key, value, isText } = record
-      const builder = new BatchBuilder(topic, QOS | (key === null ? 0 : Attribute.KEYED))
+      const group = laneOf(topic)
+      const ttlMs = retentionOf(group, state.groups.get(group)?.settings.labels)?.ttlMs
+      const builder = new BatchBuilder(topic, QOS | (key === null ? 0 : Attribute.KEYED), ttlMs)
       builder.append({ timestampDeltaMs: 0, key, value, isText, headers })
       const batch = builder.finish({ baseTimestampMs: timestampMs, ...NO_PRODUCER }, options.crc32)
       return { batch, topic, ...this.#adding.expectOwn(batch, id, offset + i, delivery.nowMs) }

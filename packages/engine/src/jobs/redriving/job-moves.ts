@@ -1,5 +1,13 @@
 import { GomqError, type Headers } from '@gomq/protocol'
-import { COPY_HEADERS, type DescribedJob, groupOfQueue, jobTopicOf, jobTraitsOf, laneOf } from '@gomq/protocol/internal'
+import {
+  COPY_HEADERS,
+  type DescribedJob,
+  groupOfQueue,
+  jobTopicOf,
+  jobTraitsOf,
+  laneOf,
+  redrivePolicyOf,
+} from '@gomq/protocol/internal'
 import { noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
@@ -102,7 +110,10 @@ export class JobMoves {
     const topic = jobTopicOf(group, jobTraitsOf(headerOf(record, COPY_HEADERS.topic) ?? job.kind.topic))
     principal.publishes(topic)
     if (this.#parts.groups.of(group).topics === undefined) throw noSuchGroup(group)
-    const found = jobs.withId(originalId)
+    // Any producer can write the header that names the original, and not each may retry that job.
+    const policy = redrivePolicyOf(group, state.groups.get(group)?.settings.labels)
+    const isSource = policy !== undefined && groupOfQueue(policy.target) === job.kind.group
+    const found = isSource || principal.mayManage([group]) ? jobs.withId(originalId) : undefined
     const isThere = found?.kind.group === group && !state.jobs.isOfDeletedQueue(found) && !state.isErased(found)
     const original = isThere && found.state !== 'cancelled' ? found : undefined
     const mayHaveExpired = original?.state === 'dead' && original.kind.ttlMs > 0

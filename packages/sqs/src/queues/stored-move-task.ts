@@ -1,0 +1,35 @@
+import type { MoveTask, QueuePort } from '../queue-port.js'
+import { queueNamed } from './queue.js'
+import { ATTRIBUTE_LABEL } from './queue-attributes.js'
+
+/** Holds the newest task of a queue as JSON, as it was at its start or its end. */
+const LABEL = `${ATTRIBUTE_LABEL}MoveTask`
+
+const INTERRUPTED = {
+  Status: 'FAILED',
+  FailureReason: 'The broker has restarted, or another one leads. Start another task for the remaining messages.',
+} as const
+
+/** Lets the next leader list the task. @throws SqsError  the queue is deleted */
+export async function storeTask(port: QueuePort, source: string, task: MoveTask): Promise<void> {
+  await port.change(queueNamed(port, source).name, { labels: { [LABEL]: JSON.stringify(task) } })
+}
+
+/** Like {@link QueuePort.moveTasksOf}, with the last task of an earlier leader. */
+export function tasksOf(port: QueuePort, source: string): MoveTask[] {
+  const tasks = port.moveTasksOf(source)
+  const stored = parseTask(queueNamed(port, source).labels[LABEL] ?? '')
+  if (stored && !tasks.some(({ TaskHandle }) => TaskHandle === stored.TaskHandle))
+    tasks.unshift({ ...stored, ...(stored.Status === 'RUNNING' && INTERRUPTED) })
+  return tasks
+}
+
+/** Labels can also be set over HTTP, so an invalid one is ignored. */
+function parseTask(text: string): MoveTask | undefined {
+  try {
+    const task = JSON.parse(text)
+    return typeof task.TaskHandle === 'string' ? task : undefined
+  } catch {
+    return undefined
+  }
+}
