@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { ReceiptAnswer, TakenItem } from '@gomq/api/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { StatsRecorder } from '../../../../src/node/http/operating/stats-recorder.js'
 import { startBroker } from '../../../harness/broker-process.js'
 import { basic, call, get, itemsOf, publish, publishEach, put } from '../../../harness/http-client.js'
 
@@ -41,6 +42,9 @@ const POLL = { timeout: 10_000, interval: 10 }
 const codes = (answers: readonly ReceiptAnswer[]) => answers.map(({ ok, code }) => (ok ? 'ok' : code))
 
 test('requests that show no consumers build no view of a group, which visits all messages in flight', async () => {
+  // The recorder builds views on its own timer.
+  const measure = vi.spyOn(StatsRecorder.prototype, 'measure').mockReturnValue()
+  onTestFinished(() => measure.mockRestore())
   const { broker, take, extend, settle } = await withGroup()
   const views = vi.spyOn(broker.broker.listing, 'group')
   await call(broker, 'POST', '/v1/jobs', { queue: 'q', body: 1 })
