@@ -1,6 +1,6 @@
 import type { AnswerOf, EntryOf, InputOf, ListName, OperationName, Page } from '@gomq/api/internal'
 import type { ComponentChildren, JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { ask, type Call, call, onceHeader } from './broker.js'
 import { brokerNowMs } from './clock.js'
 import { environmentName } from './environment.js'
@@ -224,6 +224,8 @@ function amountOf(answer: unknown): number {
 export function Change<Name extends OperationName>(props: ChangeProps<Name>): JSX.Element {
   const { label, isMain = false, isDisabled = false, about, headers, timeoutMs, onDone } = props
   const [asked, setAsked] = useState<Asked<Name>>()
+  const open = useRef(asked)
+  open.current = asked
   const [hasAsked, setHasAsked] = useState(false)
   const [isBusy, setBusy] = useState(false)
   // One key for each question, so that a second Yes after a lost answer does not repeat the change.
@@ -258,6 +260,8 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
       await change.check?.()
       if (amount !== undefined) {
         const again = await preview(change)
+        // The user may have said No during a long count.
+        if (open.current !== asked) return
         // The second question names no fixed amount, or a change to a busy topic could never be confirmed.
         if (again.amount! > amount)
           return setAsked({

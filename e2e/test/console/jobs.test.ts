@@ -467,7 +467,7 @@ test('the buttons of a wait resume a tenant, raise its limit and run the retries
   await follow(page, 'Change the limit')
   await page.getByLabel('Its rate limit').fill('')
   await change(page, 'Save limits', 'from 1 to no limit')
-  await follow(page, 'Jobs')
+  await page.getByRole('main').getByRole('link', { name: 'Jobs', exact: true }).click()
   await see(page, /2 jobs wait for a retry after .*<b>closed/)
   await change(page, 'Retry now', 'Run 2 retrying jobs now?')
   await expect.poll(() => queue.counts()).toMatchObject({ done: 2 })

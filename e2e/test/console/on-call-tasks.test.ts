@@ -91,6 +91,7 @@ test("on-call finds an order's job without knowing its queue, and sees its flow"
   await filter(page, 'Payload', 'order 1007')
   await expect.poll(() => rowsOf(page)).toEqual([expect.stringContaining(`shop/bills ${MARKUP}`)])
   await expectAccessible(page)
+  expect(await page.getByRole('button', { name: /^Retry/ }).count()).toBe(0)
   await follow(page, bill.id)
   await expect
     .poll(() => flowOf(page))
@@ -207,6 +208,21 @@ test('a search goes on by itself, shows its progress, and can be stopped and con
   await expect.poll(() => rowsOf(page)).toHaveLength(25)
   await press(page, 'Next page')
   await expect.poll(() => rowsOf(page)).toHaveLength(5)
+})
+
+test('No stops a change that is still being counted', async () => {
+  const { states } = await deadJobs('shop/kept', 'umbrella')
+  const page = await open('jobs?text=umbrella')
+  await press(page, 'Remove all that match')
+  await see(page, 'Remove 1 job')
+  const held: Route[] = []
+  await page.route(/dryRun/, (route) => held.push(route))
+  await press(page, 'Yes')
+  await expect.poll(() => held.length).toBe(1)
+  await press(page, 'No')
+  await held[0]!.continue()
+  await page.getByRole('button', { name: 'Remove all that match', disabled: false }).waitFor()
+  expect(await states()).toEqual(['dead'])
 })
 
 test('a user with fewer rights is offered only what these allow', async () => {

@@ -19,10 +19,11 @@ export function JobActions(props: {
   readonly group: string | undefined
   readonly counts: JobCounts
   readonly filter: JobFilter
+  readonly shown: readonly JobInfo[]
   readonly chosen: readonly JobInfo[]
   readonly onDone: () => void
 }): JSX.Element {
-  const { group, counts, filter, chosen, onDone } = props
+  const { group, counts, filter, shown, chosen, onDone } = props
   const { state, kind, tenant, error, errorKind, since, until, text } = filter
   const { queue, group: named, ...conditions } = queryOf(group, filter)
   const owner = { queue, group: named, allQueues: (queue ?? named) === undefined }
@@ -41,10 +42,14 @@ export function JobActions(props: {
 
   /** What an action for jobs in these states would get; undefined: there is no such job. */
   const targetOf = (fitting: readonly JobState[]) => {
+    // The counts say nothing about the jobs that match.
+    if (matching !== '' && !shown.some((job) => job.mayChange && fitting.includes(job.state))) return undefined
     const ofChosen = chosen.filter((job) => fitting.includes(job.state))
     // A chosen job that has left its state meanwhile is not what the user saw.
     const states = fitting.filter((one) =>
-      chosen.length > 0 ? ofChosen.some((job) => job.state === one) : (state ?? one) === one && counts[one] > 0,
+      chosen.length > 0
+        ? ofChosen.some((job) => job.state === one)
+        : (state ?? one) === one && (matching !== '' || counts[one] > 0),
     )
     if (states.length === 0) return undefined
     const only = states.length === 1 ? states[0] : undefined
@@ -93,7 +98,11 @@ export function JobActions(props: {
       {cancel && (
         <Change
           label={`Cancel ${cancel.which}`}
-          question={{ dryRun: ({ cancelled }) => `Cancel ${cancel.text(cancelled)}?`, fixed }}
+          question={{
+            dryRun: ({ cancelled }) =>
+              `Cancel ${cancel.text(cancelled)}?${cancel.input.states.length > 1 && cancel.input.states.includes('inWork') ? ' This includes running jobs.' : ''}`,
+            fixed,
+          }}
           operation="cancelJobs"
           input={cancel.input}
           timeoutMs={TIMEOUT_MS}

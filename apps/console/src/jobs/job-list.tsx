@@ -98,6 +98,7 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
             group={group}
             counts={heldCounts ?? counts}
             filter={filter}
+            shown={jobs}
             chosen={jobs.filter(({ id }) => ids.includes(id))}
             onDone={() => {
               setChoice(undefined)
