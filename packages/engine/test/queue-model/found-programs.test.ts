@@ -177,3 +177,12 @@ test('a job that has just lost its place in keep does not push out an older one 
     ...[add({}, {}), finish, finish, add({ after: [3] })],
     { does: 'changeAll', action: 'remove', filter: { states: ['dead'] } },
   ))
+
+test('a parent that died before a purge of its other child is not dropped when it is requeued', () =>
+  run(
+    {},
+    add({}, {}, { after: [0, 1], onChildFailure: 'fail' }),
+    { does: 'cancel', job: 0 },
+    { does: 'purge' },
+    { does: 'update', job: 0, update: { value: 'a', delayMs: 21_000, priority: 3 } },
+  ))

@@ -463,7 +463,8 @@ export class JobSweep implements Timed, TableWatcher {
   #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
     const { state, jobs } = this.#context
     const { skippedBefore } = state.jobs.ofGroup(kind.group)!
-    if (key >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
+    const placedAt = state.jobs.updates.byKey.get(key)?.placedAt ?? key
+    if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
     this.#checkedSeeks.set(key, skippedBefore)
     return wait!.after.some((childKey) => {
       const child = jobs.get(childKey)
