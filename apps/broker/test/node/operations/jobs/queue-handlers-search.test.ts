@@ -87,5 +87,5 @@ test('across queues a user sees and changes only what the permissions allow', as
   expect(await read('/v1/users/rights?topic=seen')).toEqual({ mayPublish: false, mayAdminister: false })
   expect(await read('/v1/users/rights?topic=seen', root)).toEqual({ mayPublish: true, mayAdminister: true })
   await send('PUT', '/v1/jobs/remove-all', { allQueues: true, states: ['queued', 'blocked'] }, ann)
-  expect(idsOf((await read('/v1/jobs/list', root))['items'])).toEqual([seen, hidden])
+  expect(idsOf((await read('/v1/jobs/list?states=queued&states=blocked', root))['items'])).toEqual([seen, hidden])
 })
