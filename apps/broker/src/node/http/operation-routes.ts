@@ -22,6 +22,9 @@ const BODY_PROBLEMS: readonly number[] = [413, 415]
 
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
+/** The operations without a query that can destroy jobs or payloads. */
+const DESTROYING: ReadonlySet<OperationName> = new Set(['removeJob', 'updateJob', 'settleMessages', 'setGroup'])
+
 /** A route for each admin operation. */
 export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
@@ -44,8 +47,11 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       usesMemory: STORED_CHANGES.has(name),
       dropsJobs: DROPPING_JOBS.has(name),
       handle: (request, reply, memory) => {
-        if (!hasQuery && method !== 'GET' && (Object(request.query).dryRun ?? 'false') !== 'false')
-          throw new GomqError('INVALID_ARGUMENT', 'this route has no dryRun, and has changed nothing; leave it out')
+        if (!hasQuery && method !== 'GET' && (Object(request.query).dryRun ?? 'false') !== 'false') {
+          if (DESTROYING.has(name))
+            throw new GomqError('INVALID_ARGUMENT', 'this route has no dryRun, and has changed nothing; leave it out')
+          reply.header('gomq-warning', 'this route has no dryRun, and makes the change')
+        }
         const given = {
           // Released brokers ignore the query of a route without parameters.
           ...(hasQuery && parseQuery(request, query)),
