@@ -1,3 +1,4 @@
+import { MONITOR_ROLE } from '@gomq/engine'
 import { checkRole, checkUser } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
@@ -6,7 +7,7 @@ import { archiveAt } from '../archive.js'
 import { etcdCertificatesOf } from '../cluster-ports.js'
 import { certificatesOf } from '../tls/server-certificates.js'
 import { passwordIn } from '../users/password-file.js'
-import { readUsersFile } from '../users/users-file.js'
+import { administratorsIn, readUsersFile, type UsersFile } from '../users/users-file.js'
 import type { Configuration } from './configuration.js'
 
 /**
@@ -28,6 +29,17 @@ export async function checkFiles(configuration: Configuration, log: BrokerLog): 
   } catch (cause) {
     throw new GomqError('CONFIG_INVALID', `--users-file ${usersFile}: ${errorMessage(cause)}`, { cause })
   }
+  warnOfMissing({ roles, users }, log)
+}
+
+/** These are only warnings, because the data directory may have what the file lacks. */
+function warnOfMissing({ roles, users }: UsersFile, log: BrokerLog): void {
+  const known = new Set([MONITOR_ROLE, ...roles.map(({ name }) => name)])
+  const missing = [...new Set(users.flatMap((user) => user.roles))].filter((name) => !known.has(name))
+  if (missing.length > 0)
+    log.warn({ roles: missing }, 'these roles are not in --users-file, so a start fails unless they exist')
+  if (users.length > 0 && administratorsIn({ roles, users }).every(({ password }) => password === null))
+    log.warn({}, '--users-file has no administrator with a password, so a start fails unless one exists')
   const withoutLogin = users.filter(({ password }) => password === undefined).map(({ name }) => name)
   if (withoutLogin.length > 0)
     log.warn({ users: withoutLogin }, 'these users have no passwordFile or login, so a start fails unless they exist')

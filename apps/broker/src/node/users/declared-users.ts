@@ -6,7 +6,7 @@ import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'
 import { leftUsersText } from './left-users.js'
 import { isPassword } from './secrets.js'
-import { type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
+import { administratorsIn, readUsersFile, type UsersFile } from './users-file.js'
 
 /** Interval between checks whether this broker of a cluster has begun to lead, and must apply the file. */
 const LOOK_INTERVAL_MS = 250
@@ -141,11 +141,7 @@ export class DeclaredUsers {
     const { roles, users } = this.#declaration
     const known = broker.users!
     for (const role of roles) if (!isSame(known.role(role.name), role)) yield { kind: 'putRole', role }
-    const isAdministrator = (user: DeclaredUser) =>
-      [user, ...roles.filter(({ name }) => user.roles.includes(name))].some(({ administer }) =>
-        administer.includes('#'),
-      )
-    for (const user of [...users.filter(isAdministrator), ...users.filter((user) => !isAdministrator(user))]) {
+    for (const user of new Set([...administratorsIn({ roles, users }), ...users])) {
       const { password, ...fields } = user
       const before = known.get(user.name)
       const isKept =

@@ -56,6 +56,13 @@ export async function readUsersFile(file: string): Promise<UsersFile> {
   }
 }
 
+/** The users who may administer everything, by themselves or through a role of the file. */
+export function administratorsIn({ roles, users }: UsersFile): DeclaredUser[] {
+  return users.filter((user) =>
+    [user, ...roles.filter(({ name }) => user.roles.includes(name))].some(({ administer }) => administer.includes('#')),
+  )
+}
+
 /**
  * Parses the roles or users in the file.
  * @throws GomqError  names the entry that cannot be used

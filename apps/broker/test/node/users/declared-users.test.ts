@@ -62,6 +62,20 @@ test('a file that is read again while the one before is being applied is applied
   await expect.poll(() => broker.users!.role('late')).toBeDefined()
 })
 
+test('the log names a user who was deleted from the file, until the file has that user again', async () => {
+  const directory = await temporaryDirectory()
+  const [file, warn, bob] = [join(directory, 'users.json'), vi.fn(), { name: 'bob', login: 'certificate' }]
+  await writeFile(join(directory, 'ann.txt'), 'correct horse')
+  const broker = await openBroker()
+  const authentication = { secretOf: secretOfGenerated } as unknown as Authentication
+  for (const users of [[bob, ANN], [ANN], [bob, ANN]]) {
+    await writeFile(file, JSON.stringify({ users }))
+    const declared = await DeclaredUsers.start({ file, broker, authentication, log: { ...silentLog, warn } })
+    declared.close()
+  }
+  expect(warn.mock.calls).toEqual([[{}, expect.stringContaining('gomqctl users remove bob')]])
+})
+
 describe('the start is refused, and the error names the mistake', () => {
   test.each([
     ['', 'it is empty'],
