@@ -122,7 +122,9 @@ export function queueHandlers(
         const counts = await countsOf(broker, requester, ownerOf(query), query)
         const leftMs = endMs - broker.nowMs()
         if (leftMs <= 0 || openCountOf(counts) === 0)
-          return startable ? { ...counts, queued: startableJobs(broker, QUEUES_PREFIX + query.queue) } : counts
+          return startable
+            ? { ...counts, queued: startableJobs(broker, QUEUES_PREFIX + query.queue, counts.inWork) }
+            : counts
         gone ??= whenGone ? [whenGone()] : []
         await Promise.race([sleep(Math.min(leftMs, COUNT_AGAIN_MS)), ...gone])
       }

@@ -69,10 +69,15 @@ function waitJson<Wait extends JobWaitFacts>(
   }
 }
 
-/** Number of a queue's due jobs that wait only for a worker. */
-export function startableJobs(broker: Broker, group: string): number {
-  const waits = measureWaits(broker, group)!.waits.filter(({ reason }) =>
-    ['noWorker', 'lostWorker', 'busy'].includes(reason),
-  )
-  return waits.reduce((sum, { count }) => sum + count, 0)
+/** Number of a queue's due jobs that wait only for a worker. @param inWork  how many of its jobs run */
+export function startableJobs(broker: Broker, group: string, inWork: number): number {
+  const { waits } = measureWaits(broker, group)!
+  const countOf = (...reasons: QueueWait['reason'][]) =>
+    waits.reduce((sum, { reason, count }) => sum + (reasons.includes(reason) ? count : 0), 0)
+  const { inWorkMax, rate, ratePerSec, tenants } = broker.listing.settingsOf(group) ?? {}
+  const withoutWorker = countOf('noWorker', 'lostWorker')
+  // The waits name these limits only while there is a worker, so ask for one worker first.
+  const isLimited = rate || ratePerSec || tenants?.rate || tenants?.inWorkMax
+  const count = countOf('busy') + (isLimited ? Math.min(1, withoutWorker) : withoutWorker)
+  return inWorkMax ? Math.min(count, Math.max(0, inWorkMax - inWork)) : count
 }

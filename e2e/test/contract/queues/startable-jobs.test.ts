@@ -1,0 +1,24 @@
+import type { QueueOptions } from '@gomq/client'
+import { expect, test } from 'vitest'
+import { queueWorld } from '../../support/clients/queue-world.js'
+
+const DAILY = { count: 1, perMs: 86_400_000 }
+
+test.for<[QueueOptions, number, number]>([
+  [{}, 30, 29],
+  [{ inWorkMax: 20 }, 20, 19],
+  [{ rate: DAILY }, 1, 0],
+  [{ tenants: { rate: DAILY } }, 1, 0],
+  [{ tenants: { inWorkMax: 1 } }, 1, 0],
+])('with %j an autoscaler sees %i of 30 jobs, and %i once one runs', async ([settings, before, after]) => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const counts = async () => (await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)).json()
+  const queue = mq.queue('q', { tenants: true, ...settings })
+  await queue.addAll(Array.from({ length: 30 }, (_, value) => ({ value, tenant: 'acme' })))
+  expect(await counts()).toMatchObject({ queued: before })
+  let finish = () => {}
+  const running = new Promise<void>((resolve) => (finish = resolve))
+  queue.work(() => running, { concurrency: 1 })
+  await expect.poll(counts).toMatchObject({ queued: after, inWork: 1 })
+  finish()
+})
