@@ -31,7 +31,13 @@ export {
 export type { Removal } from './requests/unfinished-tally.js'
 export { ScatteredOffsets } from './scattered-offsets.js'
 export type { AnsweredSchedule } from './schedules/schedule-warning.js'
-export { coveredSettings, declaredSettings, pinnedSettingsOf, unpinnedValue } from './state/groups/setting-pins.js'
+export {
+  coveredSettings,
+  declaredSettings,
+  isPinned,
+  pinnedSettingsOf,
+  unpinnedValue,
+} from './state/groups/setting-pins.js'
 export { storedWaitOf } from './state/groups/stored-wait.js'
 export { isPostponement } from './state/groups/waits.js'
 export { Holdings } from './state/holdings.js'

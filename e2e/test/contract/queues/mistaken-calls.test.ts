@@ -22,6 +22,7 @@ test('a call that is given dryRun destroys nothing, and says so', async () => {
     [job, 'cancel'],
     [job, 'remove'],
     [queue, 'delete'],
+    [queue, 'unpin', undefined],
     [queue.schedules, 'remove', 'daily'],
     [mq.delayed('later'), 'cancel', offset],
   ]
@@ -35,8 +36,12 @@ test('a call that is given dryRun destroys nothing, and says so', async () => {
   }
   const answer = await fetch(`${broker.httpUrl}/v1/jobs/remove?dryRun=true`, request)
   expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining('dryRun')])
+  const deletion = { ...request, method: 'DELETE', body: JSON.stringify(dry) }
+  for (const path of ['groups?name=$queues/q', 'topics?topic=later'])
+    expect(await (await fetch(`${broker.httpUrl}/v1/${path}`, deletion)).text()).toContain('has changed nothing')
   const left = [await queue.schedules.list(), await mq.delayed('later').list()]
   expect([(await job.status()).state, ...left.map(({ length }) => length)]).toEqual(['queued', 1, 1])
+  expect(await call(job, 'cancel', { dryRun: false })).toBe(true)
 })
 
 test('each option that a call ignores gets one warning, and so does a path in the address', async () => {

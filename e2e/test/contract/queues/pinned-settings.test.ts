@@ -113,6 +113,20 @@ test('an SQS program leaves pins alone, and still starts', async () => {
   await queue.set({ ackTimeoutMs: 9000, maxAttempts: 2, pin: true })
   await sqs.createQueue({ QueueName: 'q', Attributes })
   await sqs.setQueueAttributes({ QueueUrl, Attributes })
+  const warnings: unknown[] = []
+  sqs.middlewareStack.add(
+    (next) => async (request) => {
+      const answer = await next(request)
+      warnings.push(Object(answer.response).headers['gomq-warning'])
+      return answer
+    },
+    { step: 'initialize' },
+  )
+  for (const VisibilityTimeout of ['9', '60'])
+    await sqs.setQueueAttributes({ QueueUrl, Attributes: { VisibilityTimeout } })
+  expect(warnings).toEqual([undefined, expect.stringContaining('keeps its ackTimeoutMs')])
+  const inForce = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['VisibilityTimeout'] })
+  expect(inForce.Attributes).toEqual({ VisibilityTimeout: '9' })
   const labels = { 'sqs:RedrivePolicy': expect.stringContaining('"maxReceiveCount":2') }
   expect(await get()).toMatchObject({ ackTimeoutMs: 9000, maxAttempts: 2, labels })
   await queue.unpin()
@@ -128,7 +142,10 @@ test('only a pin needs feature level 8', async () => {
   await deploy({ inWorkMax: 20 })
   await queue.set({ inWorkMax: 3 })
   await queue.unpin()
-  await expect(queue.set({ inWorkMax: 2, pin: true })).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
+  await expect(queue.set({ inWorkMax: 2, pin: true })).rejects.toMatchObject({
+    code: 'UNSUPPORTED_FEATURE',
+    message: expect.stringContaining('would work without a pin'),
+  })
   expect((await get()).inWorkMax).toBe(3)
 })
 

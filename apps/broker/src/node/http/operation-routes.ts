@@ -52,14 +52,20 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
             throw new GomqError('INVALID_ARGUMENT', 'this route has no dryRun, and has changed nothing; leave it out')
           reply.header('gomq-warning', 'this route has no dryRun, and makes the change')
         }
+        if (method === 'DELETE' && Object(request.body).dryRun && Object(request.query).dryRun !== 'true')
+          throw new GomqError(
+            'INVALID_ARGUMENT',
+            `this route takes no dryRun in a body, and has changed nothing; ${'dryRun' in query ? 'add dryRun=true to the query' : 'leave it out'}`,
+          )
         const given = {
           // Released brokers ignore the query of a route without parameters.
           ...(hasQuery && parseQuery(request, query)),
           ...(hasBody && parseBody(body, request.body, example)),
         }
         const [warning] = readTimesOf(name, given).flatMap((time) => secondsWarning(...time) ?? [])
-        if (warning !== undefined) reply.header('gomq-warning', warning)
-        return handler(given, callerOf(request, reply, held, waiting, memory))
+        const caller = callerOf(request, reply, held, waiting, memory)
+        if (warning !== undefined) caller.warn?.(warning)
+        return handler(given, caller)
       },
     }
   })
@@ -82,6 +88,7 @@ export function callerOf(
     isForwarded: HOPS_HEADER in request.headers,
     hold: (bytes) => held.hold(request.raw, bytes),
     willWait: (kind) => waiting.add(kind, requesterOf(request).user ?? null, reply.raw, request.raw.socket),
+    warn: (text) => void reply.header('gomq-warning', text),
     traced: (publish) => withTrace(publish, request.headers),
     ifUnanswered: (run) => ifUnanswered(reply.raw, request.raw.socket, run),
     whenGone: () =>

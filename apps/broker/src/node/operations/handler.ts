@@ -20,6 +20,8 @@ export interface Caller {
   hold(bytes: number): void
   /** Set if the request has an idempotency key, and its operation stores the answer with the change. */
   readonly memory?: RequestMemory | undefined
+  /** Sends a warning with the answer. The text must fit into an HTTP header. */
+  readonly warn?: (text: string) => void
   /** Adds the trace of the request to messages. */
   readonly traced?: (publish: PublishRequest) => PublishRequest
   /** Counts the request among those that wait, until it is answered. @throws GomqError LIMIT_EXCEEDED */

@@ -77,7 +77,13 @@ const SCHEDULED_NAMES = [...TRAIT_NAMES, 'key', 'headers', 'ttlMs']
  */
 export class Queue<Value = unknown, Result = unknown, Input = Value> {
   static {
-    checkExtraOptions('queue', Queue.prototype, { addAll: null, pause: null, resume: null, delete: () => undefined })
+    checkExtraOptions('queue', Queue.prototype, {
+      addAll: null,
+      pause: null,
+      resume: null,
+      unpin: () => undefined,
+      delete: () => undefined,
+    })
     keepFormerNames(Queue, 'target')
   }
 

@@ -8,7 +8,7 @@ interface Answer {
 }
 
 const OTHER_EVENTS =
-  "has another setting events than this program expects; give events: true or false to mq.queue in the worker's program, or to queue.set"
+  "has another setting events than this program expects, or does not exist yet; give events: true or false to mq.queue in the worker's program, or to queue.set"
 
 /** Warns a program once of each setting in which a queue differs from what the program says. */
 export class SettingWarnings {

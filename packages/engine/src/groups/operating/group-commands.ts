@@ -104,7 +104,7 @@ export class GroupCommands {
     const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
     const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
     const group = { settings, isPaused, history }
-    if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'a pinned setting', nowMs)
+    if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'the change would work without a pin, but a pin', nowMs)
     needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)

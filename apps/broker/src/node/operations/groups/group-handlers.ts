@@ -1,7 +1,7 @@
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/api/internal'
-import { checkSetsGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
+import { checkSetsGroup, isPinned, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
+import { isOfQueue, queueTopics, unappliedSettings } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import { chartsOf } from '../../../measuring/stored-charts.js'
@@ -53,7 +53,7 @@ export function groupHandlers(
       return chartsOf(broker.listing.charts, group, last, broker.nowMs(), recent)
     },
 
-    setGroup: async ({ name, from, ...change }, { requester, remote, memory }) => {
+    setGroup: async ({ name, from, ...change }, { requester, remote, memory, warn }) => {
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
       const checkRights = () => checkSetsGroup(requester, name, broker.listing.settingsOf(name), change, filters)
       checkRights()
@@ -70,7 +70,11 @@ export function groupHandlers(
         const isByTeam = isTeamOf(requester, broker.listing.filtersOf(name) ?? filters)
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
-      return groupJson(groupViewOf(broker, name), new LagCounter(broker), requester)
+      const view = groupViewOf(broker, name)
+      const kept = unappliedSettings(view.settings, change).filter((setting) => !change.pin && isPinned(view, setting))
+      if (kept.length > 0)
+        warn?.(`the queue keeps its ${kept.join(', ')}, which an operator has pinned; unpin that, or pin the new value`)
+      return groupJson(view, new LagCounter(broker), requester)
     },
 
     deleteGroup: async ({ name }, caller) => {
