@@ -149,7 +149,13 @@ interface Wait {
  */
 export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   static {
-    checkExtraOptions('job', Job.prototype, { retry: () => undefined, runNow: () => undefined })
+    checkExtraOptions('job', Job.prototype, {
+      status: null,
+      get: null,
+      logs: null,
+      retry: () => undefined,
+      runNow: () => undefined,
+    })
     printAs(Job, 'Job', (job) => {
       const { group, ...names } = job.toJSON()
       return job.queue === undefined ? { ...names, group } : names

@@ -140,6 +140,7 @@ export interface SchedulesPort {
 export class Schedules {
   static {
     checkExtraOptions('schedules', Schedules.prototype, {
+      list: null,
       pause: null,
       resume: null,
       run: null,

@@ -79,6 +79,10 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
   static {
     checkExtraOptions('queue', Queue.prototype, {
       addAll: null,
+      job: null,
+      find: null,
+      isPaused: null,
+      workers: null,
       pause: null,
       resume: null,
       unpin: () => undefined,
