@@ -34,24 +34,9 @@ export function withHeadlines(readme: string, results: Results): string {
     const spread = ['range', rangeOf(metric, own)]
     return { case: `${title} (${metric.unit})`, ...Object.fromEntries(cells.toSpliced(1, 0, spread)) }
   })
-  const memory = results.tables['waiting-memory'] ?? []
-  for (const jobs of new Set(memory.map((row) => row['jobs']))) {
-    const measured = memory.filter((row) => row['jobs'] === jobs)
-    rows.push(memoryRow(measured, ['gomq', ...peers.map(({ name }) => name)], heads))
-  }
   const { runs, machine } = cases[0]!.comparison.run
   const method = `Each rate is the median of ${runs} short runs, on ${machine.cores} cores (${machine.cpu}, Node.js ${machine.node}), which broker and clients share. The best figure of a row is bold; \`-\` has no result. † acknowledges before the message is on disk; the others sync first.`
   return `${before}${BEGIN}\n\n${markdownTable(rows)}\n\n${method}\n\n${END}${after}`
-}
-
-function memoryRow(measured: Results['tables'][string], systems: readonly string[], heads: readonly string[]) {
-  const all = systems.map((name) => Number(measured.find((row) => row['system'] === name)?.['resident bytes each']))
-  const least = Math.min(...all.filter(Number.isFinite))
-  const textOf = (bytes: number) => (bytes === least ? `**${roughly(bytes)}**` : bytes ? roughly(bytes) : '-')
-  const cells = all.map((bytes, i) => [heads[i], textOf(bytes)])
-  const runs = ['range', 'one run']
-  const title = `memory of ${roughly(Number(measured[0]!['jobs']))} waiting jobs (bytes each)`
-  return { case: title, ...Object.fromEntries(cells.toSpliced(1, 0, runs)) }
 }
 
 function isOf(name: string): (figure: { readonly system: string }) => boolean {

@@ -20,9 +20,9 @@ export function renderPage(results: Results): Map<string, string> {
     'A broker _syncs_ if a message is on disk before it is acknowledged, as with GoMQ. A broker that does not can lose acknowledged messages when the power fails. More messages a second are better; less latency and memory are better.',
     summaryTable(results),
     [
-      "- **`add`**: each caller adds a job of 500 bytes and awaits that, and one worker with a concurrency of 10 returns a small result. All keep the finished jobs. BullMQ's worker has the best of three concurrencies, and pg-boss handles batches without results. _As installed_ is a Redis with its defaults, which does not sync.",
-      '- **A small service** adds jobs of 450 bytes and handles them in one process. _New_ is the first 2,000 jobs after the service and the broker have started; the other rows begin after 8,000.',
-      '- **1,000 callers publish** the same objects, without an id, a state or a result. Job queues do more than that, so only brokers are in the rows of messages.',
+      "- **Producers** each add a job of 500 bytes and await that, and one worker with a concurrency of 10 returns a small result. All keep the finished jobs. BullMQ's worker has the best of three concurrencies, and pg-boss handles batches without results. Default Redis does not sync. The _mixed workload_ has 5 kinds, 3 priorities and 100 tenants, which get fair shares only in GoMQ.",
+      '- **One or 10 producers** add jobs of 450 bytes, and share a process with the worker. A _cold start_ is the first 2,000 jobs after that process and the broker have started; the other rows begin after 8,000.',
+      '- **1,000 publishers** send the same objects, without an id, a state or a result. Job queues do more than that, so only brokers are in the rows of messages.',
       '- **Many at a time** is `publishAll` for GoMQ, and pipelines or windows of about 1,000 messages for the others.',
       '- **A consumer** of a group has a handler that does nothing, and a producer runs beside it. So this is the cost of delivery alone, without the state of a job.',
       '- **Latency** is the time from the planned moment of a publish to its arrival at a consumer. Its chart shows the run with the median p99.',

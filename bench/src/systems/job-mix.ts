@@ -10,7 +10,7 @@ export function drawBelow(count: number): number {
   return seed % count
 }
 
-/** The traits of the next job of the real mix. They are drawn, since tenants that take turns would flatter GoMQ. */
+/** The traits of the next job of the mix. They are drawn, since tenants that take turns would flatter GoMQ. */
 export function nextTraits(): { readonly kind: string; readonly priority: number; readonly tenant: string } {
   return {
     kind: KINDS[drawBelow(KINDS.length)]!,

@@ -22,20 +22,8 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
   expect(after).toMatch(/^A\n[\s\S]*\| +slow \| +fast † \|[\s\S]*median of 3 short runs[\s\S]*\nB\n$/)
   expect(after).not.toContain('stale')
   expect(rowsOf(after.match(/^\|.*$/gm)!.join('\n'))).toEqual([
-    ['`queue.add`, 1,000 callers (jobs/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
-    ['a small service, one caller, warm (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
-  ])
-})
-
-test('each size of a backlog has its own row of memory', () => {
-  const figures = ['gomq', 'fast'].map((system) => figureOf(system, 1, { workload: 'add 1000' }))
-  const row = (system: string, jobs: number, bytes: number) => ({ system, jobs, 'resident bytes each': bytes })
-  const memory = [row('gomq', 10, 900), row('fast', 10, 500), row('gomq', 1000, 300), row('fast', 1000, 400)]
-  const results = { ...resultsOf([comparisonOf('rate', figures)]), tables: { 'waiting-memory': memory } }
-  const table = withHeadlines(README, results).match(/^\|.*$/gm)!
-  expect(rowsOf(table.join('\n')).slice(1)).toEqual([
-    ['memory of 10 waiting jobs (bytes each)', '900', 'one run', '**500**'],
-    ['memory of 1,000 waiting jobs (bytes each)', '**300**', 'one run', '400'],
+    ['1,000 concurrent producers (jobs/s)', '**1,200,000**', '1,200,000 to 1,200,000', '46,000', '99,000'],
+    ['one producer and a worker in one process (jobs/s)', '2,000', '1,500 to 2,100', '-', '**8,000**'],
   ])
 })
 
