@@ -158,8 +158,9 @@ async function send(url: string, request: RequestInit & { headers: Record<string
   if (ok) return response
   // A wrong password in a form does not end the session.
   if (status === 401 && 'authorization' in request.headers) throw new RequestError('The name or the password is wrong.')
-  // Neither does the refusal of a request from before the sign-in.
-  if (status === 401 && token === tokenName()) handleUnknownUser()
+  // Neither does the refusal of a request from before the sign-in. Nor that of `/version`, which a follower
+  // answers itself, perhaps before it knows a new token.
+  if (status === 401 && token === tokenName() && url !== '/version') handleUnknownUser()
   const problem = (await response.json().catch(() => undefined)) as Problem | undefined
   // An error without a problem document comes from a proxy.
   if (problem?.detail === undefined && status >= 500)
