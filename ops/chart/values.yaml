@@ -24,6 +24,19 @@ existingSecret: ""
 # Such as [{ name: shop, existingSecret: shop-login, publish: ["orders/#"], subscribe: ["orders/#"] }].
 users: []
 
+# Single sign-on for the console: docs/operating/single-sign-on.md.
+oidc:
+  # Empty: off.
+  issuer: ""
+  clientId: ""
+  # A Secret with the key client-secret. Empty: a public client.
+  existingSecret: ""
+  # Groups and their roles, such as [sre=operator, developers=monitor].
+  roles: []
+  scopes: openid email profile
+  nameClaim: email
+  groupsClaim: groups
+
 # Each broker's volume. Kubernetes refuses a change after the install.
 storage:
   size: 50Gi

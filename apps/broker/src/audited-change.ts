@@ -3,9 +3,9 @@ import { queueOf } from '@gomq/protocol/internal'
 import type { BrokerLog } from './broker-log.js'
 import { printable } from './printable.js'
 
-/** Whether the audit log gets a line when a request has succeeded. Publishing and consuming get none. */
+/** Whether a request that has succeeded is logged as a change. Publishing, consuming and signing in are not. */
 export function isAudited({ method, right }: { readonly method: string; readonly right: RequiredRight }): boolean {
-  return method !== 'GET' && right !== 'publish' && right !== 'subscribe'
+  return method !== 'GET' && right !== 'publish' && right !== 'subscribe' && right !== 'open'
 }
 
 /** The fields of a request that choose jobs or messages. Others are not logged, because they may be secret. */

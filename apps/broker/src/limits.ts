@@ -150,3 +150,12 @@ export const MEND_PAUSE_MS_MAX = 60_000
 
 /** How long consumers wait for a handover or a copy after damage was found. Then they get the error. */
 export const MEND_WAIT_MS = 15_000
+
+/** Largest body of an HTTP request that needs no user, so that strangers cannot fill the memory for bodies. */
+export const OPEN_BODY_BYTES_MAX: number = 16 * 1024
+
+/** Time for each answer of the OpenID provider, so that a sign-in does not hang with it. */
+export const OIDC_TIMEOUT_SEC = 10
+
+/** Number of codes that are exchanged at once, so that strangers cannot flood the OpenID provider through a broker. */
+export const OIDC_EXCHANGES_MAX = 32

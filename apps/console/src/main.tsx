@@ -5,8 +5,9 @@ import { Navigation } from './navigation.js'
 import { Notice, OldNotice } from './notice.js'
 import { NewPassword } from './pages/new-password.js'
 import { OverviewPage } from './pages/overview-page.js'
-import { SignInPage } from './pages/sign-in-page.js'
+import { SignInPage, signInError } from './pages/sign-in-page.js'
 import { signInState } from './session.js'
+import { finishSingleSignOn, isBackFromProvider } from './single-sign-on.js'
 import { useShared } from './use-shared.js'
 import { showDirectionControls } from './visible-controls.js'
 import { partsOfUrl } from './words.js'
@@ -62,4 +63,10 @@ function focusLostPage(): void {
 }
 
 showDirectionControls()
-render(<Console />, document.body)
+const show = () => render(<Console />, document.body)
+if (isBackFromProvider()) {
+  render(<main class="sign-in">Signing in…</main>, document.body)
+  void finishSingleSignOn()
+    .catch((error) => signInError.set(error))
+    .then(show)
+} else show()

@@ -1,11 +1,9 @@
+import type { FinishedSignIn } from '@gomq/api/internal'
 import { SharedState } from './shared-state.js'
 
 /** The signed-in user. The page keeps a token of the broker, never the password. */
-interface SignedIn {
-  readonly user: string
-  /** Name of the token, by which it is revoked. */
-  readonly name: string
-  readonly token: string
+interface SignedIn extends FinishedSignIn {
+  readonly isSingleSignOn?: true
 }
 
 const KEY = 'gomq-session'
@@ -33,6 +31,11 @@ export function keepSession(next: SignedIn | undefined): void {
 /** Name of the signed-in user; undefined if there is none. */
 export function signedInUser(): string | undefined {
   return session?.user
+}
+
+/** Whether the user has signed in at the provider, and so has no password. */
+export function isSingleSignOn(): boolean {
+  return session?.isSingleSignOn === true
 }
 
 /** Name of the session's token; undefined if nobody is signed in. */

@@ -41,7 +41,24 @@ test('the value environment reaches the brokers', async () => {
   expect(rendered).toMatch(/name: GOMQ_ENVIRONMENT\s+value: production/)
 })
 
+test('the values of oidc reach the brokers, with the client secret from a Secret', async () => {
+  const oidc = { issuer: 'https://login.example', clientId: '7', existingSecret: 'sso', roles: ['a=b', 'c=d'] }
+  const rendered = await helm(['template', 'ops/chart', '--values=-'], { oidc, existingSecret: 's' })
+  expect(
+    Object.fromEntries([...rendered.matchAll(/GOMQ_OIDC_(\w+)\s+value: (.*)/g)].map((match) => match.slice(1))),
+  ).toEqual({
+    ISSUER: oidc.issuer,
+    CLIENT_ID: '"7"',
+    ROLES: 'a=b,c=d',
+    SCOPES: 'openid email profile',
+    NAME_CLAIM: 'email',
+    GROUPS_CLAIM: 'groups',
+  })
+  expect(rendered).toMatch(/GOMQ_OIDC_CLIENT_SECRET\s+valueFrom:\s+secretKeyRef:\s+key: client-secret\s+name: sso/)
+})
+
 test.each([
+  [{ oidc: { issuer: 'https://login.example', clientId: 'gomq' } }, 'roles'],
   [{ replicas: 2 }, 'replicas'],
   [{ replica: 3 }, 'replica'],
   [{ resources: { limits: { memory: null } } }, 'memory'],

@@ -24,3 +24,30 @@ export interface Health {
   /** Number of the troubles that this broker knows; for those who may monitor. */
   readonly troubles?: number
 }
+
+/** Says whether the console offers single sign-on. Like the next two it is no operation, because it needs no user. */
+export const SIGN_IN_ENDPOINT: Endpoint = { method: 'GET', path: '/v1/sign-in' }
+
+/** Answers with a {@link StartedSignIn}. */
+export const SIGN_IN_START_ENDPOINT: Endpoint = { method: 'POST', path: '/v1/sign-in/start' }
+
+/** Takes a {@link StartedSignIn} with the address to which the browser has returned. */
+export const SIGN_IN_FINISH_ENDPOINT: Endpoint = { method: 'POST', path: '/v1/sign-in/finish' }
+
+/** A sign-in at an OpenID provider. Only the page keeps it, so it survives a restart or failover of the broker. */
+export interface StartedSignIn {
+  /** Where the browser goes. */
+  readonly url: string
+  readonly state: string
+  readonly nonce: string
+  /** The code verifier of PKCE (RFC 7636). */
+  readonly verifier: string
+}
+
+/** A session of the console. */
+export interface FinishedSignIn {
+  readonly user: string
+  /** Name of the token, by which it is revoked. */
+  readonly name: string
+  readonly token: string
+}

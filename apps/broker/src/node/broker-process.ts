@@ -38,6 +38,7 @@ import { withTls } from './tls/tls-handshake.js'
 import { DeclaredUsers } from './users/declared-users.js'
 import { makeFirstAdministrator } from './users/first-administrator.js'
 import { PasswordAuthentication } from './users/password-authentication.js'
+import { NEEDS_ADMINISTRATOR, SingleSignOn } from './users/sign-on/single-sign-on.js'
 import { GOMQ_VERSION } from './version.js'
 
 /** Mode of new data files with `--group-read`. */
@@ -200,6 +201,10 @@ export class BrokerProcess {
       broker,
       authentication,
       certificates,
+      signOn:
+        configuration.oidcIssuer === undefined
+          ? undefined
+          : new SingleSignOn(broker, configuration, (name) => declared?.has(name) === true),
       hasPlain: httpPlain !== undefined,
       loadBalancers,
       webSocketIntake: mqtt && new ClientIntake({ protocol: mqttClients, isPlain: true, connections, accept }),
@@ -419,6 +424,7 @@ function tellWhoIsServed(configuration: Configuration, users: number | undefined
     (address) => address !== undefined && !isLoopback(address.host),
   )
   if (insecure && users !== 0) log.warn({}, '--insecure is for a broker without users; with users it changes nothing')
+  if (users === 0 && configuration.oidcIssuer !== undefined) log.warn({}, NEEDS_ADMINISTRATOR)
   if (users !== 0 || !isReachable) return
   if (insecure)
     log.warn(

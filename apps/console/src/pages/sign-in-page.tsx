@@ -1,20 +1,27 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Failure, Heading } from '../parts.js'
+import { usePolled } from '../poll.js'
 import type { RequestError } from '../request-error.js'
+import { SharedState } from '../shared-state.js'
 import { signIn } from '../sign-in.js'
+import { OFFER, startSingleSignOn } from '../single-sign-on.js'
+import { useShared } from '../use-shared.js'
 import { NewPassword } from './new-password.js'
 
-/** Asks for a name and a password. */
+/** Why the last sign-in has failed. */
+export const signInError: SharedState<RequestError | undefined> = new SharedState<RequestError | undefined>(undefined)
+
+/** Asks for a name and a password, and offers single sign-on if the broker has it. */
 export function SignInPage({ hasEnded }: { readonly hasEnded: boolean }): JSX.Element {
-  const [error, setError] = useState<RequestError>()
+  const error = useShared(signInError)
   const [isBusy, setBusy] = useState(false)
-  const submit = async (event: SubmitEvent) => {
+  const [isLeaving, setLeaving] = useState(false)
+  const isOffered = usePolled(OFFER, 0).answer?.hasProvider
+  const submit = (event: SubmitEvent) => {
     event.preventDefault()
     const fields = new FormData(event.currentTarget as HTMLFormElement)
-    setBusy(true)
-    await signIn(String(fields.get('user')), String(fields.get('password'))).catch(setError)
-    setBusy(false)
+    return attempt(signIn(String(fields.get('user')), String(fields.get('password'))), setBusy)
   }
   return (
     <main class="sign-in">
@@ -33,8 +40,21 @@ export function SignInPage({ hasEnded }: { readonly hasEnded: boolean }): JSX.El
         <button type="submit" class="main" disabled={isBusy}>
           Sign in
         </button>
+        {isOffered && (
+          <button type="button" disabled={isLeaving} onClick={() => attempt(startSingleSignOn(), setLeaving)}>
+            Single sign-on
+          </button>
+        )}
       </form>
       <Failure error={error} />
     </main>
   )
+}
+
+/** Each button is busy by itself, so that passwords work while the provider hangs. */
+async function attempt(signingIn: Promise<void>, setBusy: (isBusy: boolean) => void): Promise<void> {
+  signInError.set(undefined)
+  setBusy(true)
+  await signingIn.catch((error) => signInError.set(error))
+  setBusy(false)
 }

@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import { call } from '../broker.js'
 import { Change, Heading, Loaded, Moment, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { isSingleSignOn } from '../session.js'
 import { UserForm } from './user-form.js'
 
 /** The users and their rights. */
@@ -37,6 +38,8 @@ export function UsersPage(): JSX.Element {
             )}
             {items.length > 0 && !items[0]!.mayChange ? (
               <p class="dim">Only an administrator sees and changes other users.</p>
+            ) : isSingleSignOn() ? (
+              <p class="dim">Single sign-on cannot change users. Sign in as an administrator with a password.</p>
             ) : (
               <>
                 <h2>{items.length === 0 ? 'Add the first user' : 'Add or remove a user'}</h2>

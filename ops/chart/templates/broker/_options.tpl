@@ -46,6 +46,18 @@
 {{- with .Values.environment }}
 - { name: GOMQ_ENVIRONMENT, value: {{ quote . }} }
 {{- end }}
+{{- if (.Values.oidc).issuer }}
+- { name: GOMQ_OIDC_ISSUER, value: {{ quote .Values.oidc.issuer }} }
+- { name: GOMQ_OIDC_CLIENT_ID, value: {{ quote .Values.oidc.clientId }} }
+- { name: GOMQ_OIDC_ROLES, value: {{ join "," .Values.oidc.roles | quote }} }
+- { name: GOMQ_OIDC_SCOPES, value: {{ quote .Values.oidc.scopes }} }
+- { name: GOMQ_OIDC_NAME_CLAIM, value: {{ quote .Values.oidc.nameClaim }} }
+- { name: GOMQ_OIDC_GROUPS_CLAIM, value: {{ quote .Values.oidc.groupsClaim }} }
+{{- with .Values.oidc.existingSecret }}
+- name: GOMQ_OIDC_CLIENT_SECRET
+  valueFrom: { secretKeyRef: { name: {{ quote . }}, key: client-secret } }
+{{- end }}
+{{- end }}
 {{- with .Values.archive.url }}
 - { name: GOMQ_ARCHIVE, value: {{ quote . }} }
 {{- end }}

@@ -16,8 +16,8 @@ import { parseDuration } from '../units.js'
 /** A user, without its password. */
 export interface UserInfo extends TopicPermissions {
   readonly name: string
-  /** `none`: the user `anonymous`, for clients that name no user. */
-  readonly login: 'password' | 'generated' | 'certificate' | 'none'
+  /** `none`: the user `anonymous`, for clients that name no user. `oidc`: single sign-on. */
+  readonly login: 'password' | 'generated' | 'certificate' | 'none' | 'oidc'
   readonly roles: readonly string[]
   /** Until when the previous password is still accepted, in milliseconds since 1970. */
   readonly oldPasswordUntil?: number
@@ -32,8 +32,8 @@ export interface UserInfo extends TopicPermissions {
 const USER = object<UserInfo>({
   name: string(),
   login: literal(
-    ['password', 'generated', 'certificate', 'none'],
-    'none: the user `anonymous`, for clients that name no user.',
+    ['password', 'generated', 'certificate', 'none', 'oidc'],
+    'none: the user `anonymous`, for clients that name no user. oidc: single sign-on.',
   ),
   roles: list(string()),
   ...PERMISSIONS,

@@ -5,11 +5,19 @@ import type { ConsumerGroups } from '../groups/consumer-groups.js'
 import { RECORDS_PER_BATCH } from '../limits.js'
 import { type ControlRecord, levelOf } from '../state/control-record.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
-import { ANONYMOUS, MONITOR_ROLE, type Permissions, type Role, type Token, type User } from '../state/users/user.js'
+import {
+  ANONYMOUS,
+  CONSOLE_TOKEN_PREFIX,
+  MONITOR_ROLE,
+  type Permissions,
+  type Role,
+  type Token,
+  type User,
+} from '../state/users/user.js'
 import { isUserRecord, USERS_FEATURE_LEVEL, type UserRecord } from '../state/users/user-records.js'
 import type { Users } from '../state/users/users.js'
 import { UserAuthorizer } from './user-authorizer.js'
-import { checkRole, checkToken, checkUser, checkUserCounts } from './user-rules.js'
+import { checkRole, checkToken, checkUser, checkUserCounts, nameTaken } from './user-rules.js'
 
 /** A change of users, roles or tokens. */
 export type UserChange =
@@ -34,6 +42,10 @@ export type UserChange =
   | { readonly kind: 'removeRole'; readonly name: string }
   | { readonly kind: 'addToken'; readonly token: Token }
   | { readonly kind: 'revokeToken'; readonly user: string; readonly name: string }
+  /** Adds the token, and adds its user or replaces the user's roles. An existing user must have this `secret`. */
+  | { readonly kind: 'signIn'; readonly secret: string; readonly roles: readonly string[]; readonly token: Token }
+  /** Revokes the tokens of all users with this `secret`: a person whom the provider has renamed has several. */
+  | { readonly kind: 'revokeTokens'; readonly secret: string }
 
 /** The leader's commands for users. Each appends control records, and takes effect when they have committed. */
 export class UserKeeper {
@@ -66,7 +78,8 @@ export class UserKeeper {
         'UNAVAILABLE',
         `the password of ${JSON.stringify(by)} is being changed; try again in a moment`,
       )
-    const records = userRecordsOf(change, ahead)
+    const records = userRecordsOf(change, ahead, nowMs)
+    if (records.length === 0) return void onCommitted?.(undefined)
     // `ahead` is changed now. If a check below fails, it must be built again without this change.
     this.#ahead = undefined
     for (const [i, record] of records.entries()) ahead.apply(record, queue.logEndOffset + i)
@@ -78,9 +91,10 @@ export class UserKeeper {
           ? 'the first user must be an administrator with a password, because from then on every client must log in; let it administer # (gomqctl: --admin)'
           : 'nobody would be left who may administer the broker and has a password; make another user an administrator first',
       )
-    const level = Math.max(...records.map(levelOf))
+    const level = Math.max(...new Set(records.map(levelOf)))
     needFeatureLevel(level, level > USERS_FEATURE_LEVEL ? 'a rule that denies topics' : 'a user', nowMs)
     this.#ahead = ahead
+    while (records.length > RECORDS_PER_BATCH) queue.appendControl(records.splice(0, RECORDS_PER_BATCH), nowMs)
     queue.appendControl([...records, ...recordsOf(onCommitted, undefined)], nowMs, () => onCommitted?.(undefined))
     if (change.kind === 'removeUser') this.#forgetSessions(change.name, nowMs)
   }
@@ -131,15 +145,39 @@ export class UserKeeper {
   }
 }
 
-/** The control records for a change, which are appended together. @throws GomqError  the change is not possible */
-function userRecordsOf(change: UserChange, users: Users): UserRecord[] {
+/** The control records for a change. @throws GomqError  the change is not possible */
+function userRecordsOf(change: UserChange, users: Users, nowMs: number): UserRecord[] {
+  if (change.kind === 'signIn') return signInRecords(change, users, nowMs)
+  if (change.kind === 'revokeTokens')
+    return [...users.tokens()].filter(({ user }) => users.get(user)?.secret === change.secret).map(revocationOf)
   const record = recordOf(change, users)
   if (change.kind !== 'addUser' || change.keepsAnonymous !== true) return [record]
   // The anonymous user comes first, so that there is no moment in which only other users exist.
   return [recordOf({ kind: 'addUser', user: ANONYMOUS }, users), record]
 }
 
-function recordOf(change: UserChange, users: Users): UserRecord {
+/** Also removes the user's expired sessions, of which each sign-in would leave one. */
+function signInRecords(
+  { secret, roles, token }: Extract<UserChange, { readonly kind: 'signIn' }>,
+  users: Users,
+  nowMs: number,
+): UserRecord[] {
+  const name = token.user
+  const before = users.get(name)
+  if (name === ANONYMOUS.name || (before !== undefined && before.secret !== secret)) throw nameTaken(name)
+  const user = recordOf(
+    before === undefined
+      ? { kind: 'addUser', user: { name, secret, roles, publish: [], subscribe: [], administer: [] } }
+      : { kind: 'changeUser', name, fields: { roles } },
+    users,
+  )
+  const expired = [...users.tokens()].filter(
+    (old) => old.user === name && old.name.startsWith(CONSOLE_TOKEN_PREFIX) && (old.expiresAtMs ?? Infinity) <= nowMs,
+  )
+  return [user, newTokenRecord(token, users), ...expired.map(revocationOf)]
+}
+
+function recordOf(change: Exclude<UserChange, { readonly kind: 'signIn' | 'revokeTokens' }>, users: Users): UserRecord {
   switch (change.kind) {
     case 'usersFile':
       return change
@@ -173,24 +211,28 @@ function recordOf(change: UserChange, users: Users): UserRecord {
     case 'removeRole':
       if (users.role(change.name) === undefined) throw noSuch('role', change.name)
       return { kind: 'removeRole', name: change.name }
-    case 'addToken': {
-      const { token } = change
-      known(users, token.user)
-      if (users.token(token.user, token.name) !== undefined)
-        throw new GomqError(
-          'USER_EXISTS',
-          `the user has a token ${JSON.stringify(token.name)} already; revoke it, or choose another name`,
-        )
-      checkToken(token)
-      checkUserCounts(users)
-      return { kind: 'token', token }
-    }
-    case 'revokeToken': {
-      const { user, name } = change
-      if (users.token(user, name) === undefined) throw noSuch('token', name)
-      return { kind: 'token', token: { user, name, secret: null, expiresAtMs: null } }
-    }
+    case 'addToken':
+      known(users, change.token.user)
+      return newTokenRecord(change.token, users)
+    case 'revokeToken':
+      if (users.token(change.user, change.name) === undefined) throw noSuch('token', change.name)
+      return revocationOf(change)
   }
+}
+
+function newTokenRecord(token: Token, users: Users): UserRecord {
+  if (users.token(token.user, token.name) !== undefined)
+    throw new GomqError(
+      'USER_EXISTS',
+      `the user has a token ${JSON.stringify(token.name)} already; revoke it, or choose another name`,
+    )
+  checkToken(token)
+  checkUserCounts(users)
+  return { kind: 'token', token }
+}
+
+function revocationOf({ user, name }: Pick<Token, 'user' | 'name'>): UserRecord {
+  return { kind: 'token', token: { user, name, secret: null, expiresAtMs: null } }
 }
 
 /** Removes an empty list of denied topics, so that the record does not need a higher feature level. */

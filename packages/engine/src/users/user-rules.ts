@@ -3,6 +3,22 @@ import { PERMISSIONS_PER_USER_MAX, USER_NAME_BYTES_MAX, USERS_MAX } from '../lim
 import { MONITOR_ROLE, type Permissions, type Role, type Token, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
 
+/** These have a meaning in topic filters or in HTTP Basic credentials. */
+const RESERVED_CHARACTERS = /[+#/:$%]/g
+
+/** Replaces the reserved characters in a name from elsewhere, such as `bob+ops@example.com`. */
+export function fitName(name: string): string {
+  return name.replace(RESERVED_CHARACTERS, '_')
+}
+
+/** The refusal of a sign-in at a provider under the name of somebody else. */
+export function nameTaken(name: string): GomqError {
+  return new GomqError(
+    'USER_EXISTS',
+    `the name ${JSON.stringify(name)} belongs to another user; ask an administrator to remove that user`,
+  )
+}
+
 /** Checks a user. @throws GomqError INVALID_ARGUMENT, INVALID_FILTER, LIMIT_EXCEEDED */
 export function checkUser(user: User): void {
   checkName('user', user.name)
@@ -37,7 +53,8 @@ export function checkUserCounts(users: Users): void {
 
 /** Checks a name, which is used in topics, in HTTP Basic credentials and in log lines. */
 function checkName(what: string, name: string): void {
-  const isFit = name !== '' && name !== '.' && name !== '..' && !/[+#/:$%]|\p{Cc}|\p{Surrogate}/u.test(name)
+  const isFit =
+    name !== '' && name !== '.' && name !== '..' && fitName(name) === name && !/\p{Cc}|\p{Surrogate}/u.test(name)
   if (isFit && name.trim() === name && utf8Bytes(name) <= USER_NAME_BYTES_MAX) return
   throw new GomqError(
     'INVALID_ARGUMENT',

@@ -632,3 +632,36 @@ test('a publisher of QoS 0 learns from time to time that it may not publish, but
   publish()
   expect(bench.take(1)).toHaveLength(1)
 })
+
+describe('single sign-on', () => {
+  const tokenOf = (name: string, expiresAtMs: number | null, user = 'ann') => ({
+    user,
+    name,
+    secret: user + name,
+    expiresAtMs,
+  })
+  const signIn = (token: ReturnType<typeof tokenOf>, secret = 'oidc$ann'): UserChange => ({
+    kind: 'signIn',
+    secret,
+    roles: ['monitor'],
+    token,
+  })
+  const addToken = (token: ReturnType<typeof tokenOf>): UserChange => ({ kind: 'addToken', token })
+
+  test("removes only the user's expired sessions, and keeps its denials", () => {
+    const bench = benchWith(add('ann', { secret: 'oidc$ann', deny: ['pay'] }))
+    const kept = [tokenOf('script', 0), tokenOf('console 1', 0, 'root'), tokenOf('console live', bench.nowMs + 1e6)]
+    const expired = Array.from({ length: 1001 }, (_, i) => tokenOf(`console ${i}`, 0))
+    const added = tokenOf('console new', null)
+    bench.changeUsers(...[...kept, ...expired].map(addToken), signIn(added))
+    expect([...bench.state.users.tokens()]).toEqual([...kept, added])
+    expect(bench.state.users.get('ann')).toMatchObject({ roles: ['monitor'], deny: ['pay'] })
+  })
+
+  test('takes neither the name anonymous, nor that of a user who has not committed yet', () => {
+    const bench = benchWith()
+    bench.engine.commands.users.change(add('ann'), bench.nowMs)
+    for (const user of ['ann', 'anonymous'])
+      expect(refusalOf(bench, signIn(tokenOf('t', null, user)))).toBe('USER_EXISTS')
+  })
+})

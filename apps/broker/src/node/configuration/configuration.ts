@@ -1,3 +1,4 @@
+import type { GroupRole } from './oidc-values.js'
 import type { Endpoint, OptionalEndpoint, RecoverAt } from './values.js'
 
 /** The checked options of the broker, with sizes in bytes. `option-table.ts` says what each of them means. */
@@ -97,6 +98,15 @@ export interface Configuration {
   readonly insecure: boolean
   readonly adminPasswordFile: string | undefined
   readonly usersFile: string | undefined
+  /** Undefined: no single sign-on. */
+  readonly oidcIssuer: string | undefined
+  readonly oidcClientId: string | undefined
+  /** Empty: a public client. */
+  readonly oidcClientSecret: string
+  readonly oidcRoles: readonly GroupRole[]
+  readonly oidcScopes: readonly string[]
+  readonly oidcNameClaim: string
+  readonly oidcGroupsClaim: string
 }
 
 /** How much is logged. */

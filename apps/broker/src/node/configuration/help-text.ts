@@ -10,6 +10,7 @@ const INDENT = '      '
 const SECTIONS: readonly (readonly [heading: string, flags: RegExp])[] = [
   ['Data and addresses', /^(data-dir|tcp|http|mqtt|sqs(-.*)?)$/],
   ['Users and access', /^(admin-|users-|insecure|http-hosts|websocket-|proxy-|group-read)/],
+  ['Single sign-on', /^oidc-/],
   ['TLS', /^tls-|-plain$/],
   ['Logs and monitoring', /^(environment|log-|ready-|count-)/],
   ['Stopping and upgrading', /^(shutdown-|pre-stop-|feature-level-)/],

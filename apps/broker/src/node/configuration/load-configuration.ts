@@ -63,6 +63,7 @@ export function loadConfiguration(
   for (const [flag, value] of commandLine.values) put(flag, value, 'command line')
   const configuration = check(values, origins, sources.memoryBytes)
   checkTls(configuration)
+  if (configuration.oidcIssuer !== undefined) checkOidc(configuration)
   if (configuration.etcd.length > 0) checkCluster(configuration)
   return {
     configuration,
@@ -156,6 +157,13 @@ function adviceOn(flag: string, value: unknown, flags: ReadonlySet<string>): str
   return typeof value === 'object' && !Array.isArray(value)
     ? `options do not belong in a table: leave out [${flag}] and '${flag}.'`
     : "'gomq --help' shows every option"
+}
+
+function checkOidc({ oidcClientId, oidcRoles }: Configuration): void {
+  if (oidcClientId === undefined)
+    throw invalid('--oidc-issuer needs the id under which the provider knows the console; add --oidc-client-id')
+  if (oidcRoles.length === 0)
+    throw invalid("--oidc-issuer lets in only groups that have a role; add --oidc-roles, as in 'developers=monitor'")
 }
 
 function checkTls(configuration: Configuration): void {

@@ -4,6 +4,7 @@ import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN, MESSAGE_BYTES_LIMIT } from '@gomq
 import { DEDUPE_IDS_LIMIT, HTTP_CONNECTIONS_MAX, SCRUB_WITHIN_MS_DEFAULT } from '../../limits.js'
 import { MEMORY_BYTES_MIN, type MemoryPlan } from '../../memory-plan.js'
 import type { Configuration } from './configuration.js'
+import { groupRoles, issuerOrNone, scopes } from './oidc-values.js'
 import {
   boolean,
   durationMs,
@@ -486,6 +487,45 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
       'File in JSON that declares users and roles, read at the start and on SIGHUP: see docs/operating/security.md. Users and roles that it does not name are kept.',
     schema: pathOrNone,
   },
+  oidcIssuer: {
+    placeholder: 'url',
+    description: 'OpenID provider at which people sign in to the console: see docs/operating/single-sign-on.md.',
+    schema: issuerOrNone,
+  },
+  oidcClientId: {
+    placeholder: 'id',
+    description: 'Client id of the console at that provider. Required with --oidc-issuer.',
+    schema: nameOrNone,
+  },
+  oidcClientSecret: {
+    placeholder: 'text|@file',
+    description: 'Secret of that client, unless it is a public one.',
+    schema: password,
+  },
+  oidcRoles: {
+    placeholder: 'pairs',
+    description:
+      "The roles that the provider's groups get, such as sre=operator,developers=monitor. Nobody else can sign in. Required with --oidc-issuer.",
+    schema: groupRoles,
+  },
+  oidcScopes: {
+    placeholder: 'scopes',
+    fallback: 'openid email profile',
+    description: 'Scopes that a sign-in asks for.',
+    schema: scopes,
+  },
+  oidcNameClaim: {
+    placeholder: 'claim',
+    fallback: 'email',
+    description: 'Claim that becomes the name of the user.',
+    schema: name,
+  },
+  oidcGroupsClaim: {
+    placeholder: 'claim',
+    fallback: 'groups',
+    description: 'Claim with a group or a list of groups. For a provider without groups, use email or hd.',
+    schema: name,
+  },
   insecure: {
     placeholder: undefined,
     fallback: 'false',
@@ -509,4 +549,9 @@ export function environmentName(key: keyof Configuration): string {
 }
 
 /** Options whose values are secret. They never appear in messages, process lists or reports. */
-export const SECRETS: readonly (keyof Configuration)[] = ['clusterSecret', 'etcdPassword', 'sqsSecret']
+export const SECRETS: readonly (keyof Configuration)[] = [
+  'clusterSecret',
+  'etcdPassword',
+  'sqsSecret',
+  'oidcClientSecret',
+]

@@ -317,7 +317,7 @@ export function formatEndpoint({ host, port }: Endpoint): string {
 }
 
 /** The entries of a list: an array, or a comma-separated string. */
-function entriesOf(value: unknown): string[] {
+export function entriesOf(value: unknown): string[] {
   const entries: readonly unknown[] = Array.isArray(value) ? value : String(value).split(',')
   return entries.map((entry) => String(entry).trim()).filter((entry) => entry !== '')
 }
@@ -332,6 +332,7 @@ function orElse<T>(words: string, check: () => T): T {
   }
 }
 
-function refuse(message: string): never {
+/** Throws a {@link RefusedValue}. */
+export function refuse(message: string): never {
   throw new RefusedValue(message)
 }

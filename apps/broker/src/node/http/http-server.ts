@@ -8,12 +8,14 @@ import type { Handlers } from '../operations/handler.js'
 import { type AdminParts, adminHandlers } from '../operations/handlers.js'
 import { jobsReviewed } from '../operations/jobs/jobs-reviewed.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
+import type { SingleSignOn } from '../users/sign-on/single-sign-on.js'
 import { admit } from './access/access.js'
 import { AnonymousRequests } from './access/anonymous-requests.js'
 import { browserGuard } from './access/guard.js'
 import { NativePortClients } from './access/native-port-clients.js'
 import { RequestClients } from './access/request-clients.js'
 import { requesterOf } from './access/requester.js'
+import { signInRoutes } from './access/sign-in-routes.js'
 import { UncertifiedClients } from './access/uncertified-clients.js'
 import { answerTunnels, clientErrorHandler } from './access/unparsed-requests.js'
 import { beginAudit } from './change-audit.js'
@@ -53,6 +55,8 @@ export interface HttpServerOptions extends AdminParts {
   /** Host names, in lower case, that requests may use in addition to `localhost` and IP addresses. */
   readonly httpHosts: readonly string[]
   readonly log: BrokerLog
+  /** Undefined: there is no OpenID provider. */
+  readonly signOn?: SingleSignOn | undefined
   /** Whether the server also speaks the API of Amazon SQS. */
   readonly hasSqs?: boolean
   /** With certificates this broker forwards requests over TLS; undefined: without TLS. */
@@ -234,6 +238,7 @@ export function httpRoutes(
     ...healthRoutes(broker, uncertified, troubles),
     metricsRoute(broker, certificates, troubles),
     consoleRoute(),
+    ...signInRoutes(options.signOn, options.log),
   ].map(withChangeKey)
   return [...routes, openApiRoute(routes)]
 }

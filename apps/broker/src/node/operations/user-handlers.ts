@@ -1,18 +1,15 @@
-import { randomBytes } from 'node:crypto'
 import { type CheckedPage, type NewUser, permissionsIn, type TokenInfo, type UserInfo } from '@gomq/api/internal'
 import { ANONYMOUS, type Role, type Token, type User, type UserChange, type Users } from '@gomq/engine'
+import { isOidcSecret } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
-import { generatedPassword, secretOfGenerated, secretOfToken } from '../users/secrets.js'
+import { generatedPassword, generatedToken, secretOfGenerated, secretOfToken } from '../users/secrets.js'
 import type { Caller, Handlers } from './handler.js'
 import { answerPage, nameOf, sortedAbove } from './listing-page.js'
 import type { Requester } from './requester.js'
 import { storedChange } from './stored-change.js'
 
-/** Prefix of every token, by which secret scanners find tokens in source code. */
-const TOKEN_PREFIX = 'gomq_'
-const TOKEN_BYTES = 24
 const NO_PERMISSIONS = { publish: [], subscribe: [], administer: [] }
 
 type UserOperation =
@@ -110,7 +107,7 @@ export function userHandlers(
       const user = named ?? requester.user
       requester.managesUser(user ?? null)
       const expiresAtMs = lifetimeMs == null ? null : broker.nowMs() + lifetimeMs
-      const token = TOKEN_PREFIX + randomBytes(TOKEN_BYTES).toString('base64url')
+      const token = generatedToken()
       const added: Token = { user: user ?? '', name, secret: secretOfToken(token), expiresAtMs }
       const forSqs = sqs && { accessKeyId: await accessKeyIdOf(token, sqsSecret) }
       await change(requester, { kind: 'addToken', token: added })
@@ -187,6 +184,7 @@ function userJson({ name, secret, roles, publish, subscribe, administer, deny, o
 function loginOf(secret: string | null): UserInfo['login'] {
   if (secret === null) return 'certificate'
   if (secret === ANONYMOUS.secret) return 'none'
+  if (isOidcSecret(secret)) return 'oidc'
   return secret.startsWith('sha256$') ? 'generated' : 'password'
 }
 

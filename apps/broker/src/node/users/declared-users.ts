@@ -1,4 +1,5 @@
 import type { User, UserChange } from '@gomq/engine'
+import { isOidcSecret } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../broker.js'
@@ -63,6 +64,11 @@ export class DeclaredUsers {
     return this.#declaration.users.length > 0
   }
 
+  /** Whether the file declares this user, who may not have been created yet. */
+  has(name: string): boolean {
+    return this.#declaration.users.some((user) => user.name === name)
+  }
+
   /** Reads and applies the file again. Errors are logged. If the file cannot be parsed, nothing changes. */
   async renew(): Promise<void> {
     try {
@@ -91,8 +97,9 @@ export class DeclaredUsers {
     this.#isSaying = true
     const declaration = this.#declaration
     try {
+      const applied = this.#withoutOidcUsers(declaration)
       let count = 0
-      for await (const change of this.#changes()) {
+      for await (const change of this.#changes(applied)) {
         await broker
           .command(({ users }, nowMs) => users.change(change, nowMs))
           .catch((cause: GomqError) => {
@@ -100,10 +107,10 @@ export class DeclaredUsers {
           })
         count++
       }
-      await this.#noteNames(declaration)
+      await this.#noteNames(applied)
       this.#saidIn = epoch
       const left = broker.users!.declared(false)
-      const otherUsers = broker.users!.count - declaration.users.length
+      const otherUsers = broker.users!.count - applied.users.length
       const outcome =
         otherUsers === 0
           ? 'users and roles are as --users-file says'
@@ -121,6 +128,19 @@ export class DeclaredUsers {
     }
   }
 
+  /** A name that a sign-in has taken must not prevent a start: only a running broker can remove its user. */
+  #withoutOidcUsers({ roles, users }: UsersFile): UsersFile {
+    const { broker, log } = this.#options
+    const isTaken = ({ name }: DeclaredUser) => isOidcSecret(broker.users!.get(name)?.secret)
+    const taken = users.filter(isTaken).map(({ name }) => name)
+    if (taken.length > 0)
+      log.warn(
+        { users: taken },
+        "--users-file names users of single sign-on, and these entries are skipped; choose other names, or run 'gomqctl users remove' and reload the file",
+      )
+    return { roles, users: users.filter((user) => !isTaken(user)) }
+  }
+
   async #noteNames({ users }: UsersFile): Promise<void> {
     const { broker } = this.#options
     const noted = new Set(broker.users!.declared(true))
@@ -136,9 +156,8 @@ export class DeclaredUsers {
    * Yields the changes that make the broker match the file. Roles are first, because they need no hashing.
    * Administrators are next, because the first user must be an administrator.
    */
-  async *#changes(): AsyncGenerator<DeclaredChange> {
+  async *#changes({ roles, users }: UsersFile): AsyncGenerator<DeclaredChange> {
     const { broker, authentication } = this.#options
-    const { roles, users } = this.#declaration
     const known = broker.users!
     for (const role of roles) if (!isSame(known.role(role.name), role)) yield { kind: 'putRole', role }
     for (const user of new Set([...administratorsIn({ roles, users }), ...users])) {

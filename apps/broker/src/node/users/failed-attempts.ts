@@ -42,13 +42,14 @@ export class FailedAttempts {
 
   /**
    * Settles when a password from the address may be checked.
+   * @param what  names the failures in the error
    * @throws GomqError UNAVAILABLE  too many attempts from this address are already waiting
    */
-  async turn(remote: string): Promise<void> {
+  async turn(remote: string, what: string = 'wrong passwords'): Promise<void> {
     const failures = this.#of(networkOf(remote))
     if (failures === undefined || failures.count < FREE_FAILURES) return
     if (failures.waiting >= WAITING_MAX)
-      throw new GomqError('UNAVAILABLE', 'too many wrong passwords came from this address; connect again in a minute')
+      throw new GomqError('UNAVAILABLE', `too many ${what} came from this address; connect again in a minute`)
     failures.waiting++
     await this.#pause(Math.min(DELAY_MAX_MS, DELAY_MIN_MS * 2 ** (failures.count - FREE_FAILURES)))
     failures.waiting--

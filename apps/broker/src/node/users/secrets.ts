@@ -1,5 +1,6 @@
 import { createHash, pbkdf2, randomBytes, type ScryptOptions, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
+import { OIDC_SECRET_PREFIX } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 
 /**
@@ -11,6 +12,9 @@ const SALT_BYTES = 16
 const HASH_BYTES = 32
 /** Random bytes of a generated password. It cannot be guessed, so a fast hash is enough. */
 const SECRET_BYTES = 16
+/** Prefix of every token, by which secret scanners find tokens in source code. */
+const TOKEN_PREFIX = 'gomq_'
+const TOKEN_BYTES = 24
 
 const pbkdf2Of = promisify(pbkdf2)
 const scryptOf = promisify<string, Uint8Array, number, ScryptOptions, Buffer>(scrypt)
@@ -68,6 +72,16 @@ export function generatedPassword(): string {
 /** The stored hash of a {@link generatedPassword}: `sha256$<hash>`. */
 export function secretOfGenerated(password: string): string {
   return `sha256$${secretOfToken(password)}`
+}
+
+/** What is stored in place of a password for a person at an OpenID provider: `oidc$<hash>`. */
+export function secretOfSubject(issuer: string, subject: string): string {
+  return OIDC_SECRET_PREFIX + secretOfToken(JSON.stringify([issuer, subject]))
+}
+
+/** A new token of 192 random bits. */
+export function generatedToken(): string {
+  return TOKEN_PREFIX + randomBytes(TOKEN_BYTES).toString('base64url')
 }
 
 /** The stored hash of a token, by which it is found. */

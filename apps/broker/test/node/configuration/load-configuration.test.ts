@@ -335,3 +335,29 @@ test('with TLS fewer connections fit into the memory, as the page on sizing says
 test.each(Object.keys(TABLES) as TableName[])('the option that a refusal names sets the limit of %s', (table) => {
   expect(tableLimitsOf(load({ args: [TABLES[table].option, '77'] }))[LIMIT_KEYS[table]]).toBe(77)
 })
+
+describe('single sign-on', () => {
+  const file = `oidc-issuer = "https://login.example"
+    oidc-client-id = "gomq"
+    oidc-roles = ["cn=sre,ou=teams=operator"]`
+
+  test('splits a pair at its last =, and keeps the commas of a list in the file', () => {
+    expect(load({ file }).oidcRoles).toEqual([{ group: 'cn=sre,ou=teams', role: 'operator' }])
+  })
+
+  test.each([
+    ['oidc-client-id', ''],
+    ...['', 'sre', 'sre=', '=operator'].map((pair) => ['oidc-roles', pair]),
+    ['oidc-issuer', 'login.example'],
+    ['oidc-issuer', 'http://login.example'],
+    ['oidc-issuer', 'https://login.example?realm=staff'],
+    ['oidc-issuer', 'https://login.example/.well-known/openid-configuration'],
+    ['oidc-scopes', 'email'],
+  ])('refuses --%s %j', (flag, value) => {
+    expect(refusal({ file, args: [`--${flag}`, value!] })).toContain(flag)
+  })
+
+  test('treats the client secret as a secret', () => {
+    expect(refusal({ file, args: ['--oidc-client-secret', '@missing'] })).toContain('oidc-client-secret = ... ')
+  })
+})

@@ -48,6 +48,25 @@ export const ANONYMOUS: User = {
   administer: ['#'],
 }
 
+/**
+ * Begins the `secret` of a user who signs in at an OpenID provider. A hash of issuer and subject follows. No password
+ * matches it, in older releases either.
+ */
+export const OIDC_SECRET_PREFIX = 'oidc$'
+
+/** Whether a user with this `secret` signs in at an OpenID provider. */
+export function isOidcSecret(secret: string | null | undefined): boolean {
+  return secret?.startsWith(OIDC_SECRET_PREFIX) === true
+}
+
+/** Whether the user can log in with a password. */
+export function hasPassword({ secret }: User): boolean {
+  return secret !== null && secret !== ANONYMOUS.secret && !isOidcSecret(secret)
+}
+
+/** Begins the name of the token of each session of the console. */
+export const CONSOLE_TOKEN_PREFIX = 'console '
+
 /** A built-in role that allows a user to monitor the broker, and nothing else. */
 export const MONITOR_ROLE = 'monitor'
 

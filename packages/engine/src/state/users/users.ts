@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { StateRows } from '../state-rows.js'
-import { ANONYMOUS, type Permissions, type Role, type Token, type User } from './user.js'
+import { ANONYMOUS, hasPassword, type Permissions, type Role, type Token, type User } from './user.js'
 import { roleFields, tokenFields, USER_RECORDS, type UserRecord } from './user-records.js'
 
 /** A value with the offset of the record that last changed it. */
@@ -167,8 +167,7 @@ export class Users implements Feature {
   /** Whether there is a user with a password who may administer everything. */
   get hasAdministrator(): boolean {
     for (const user of this.values())
-      if (user.secret !== null && user.secret !== ANONYMOUS.secret && this.permissionsOf(user).administer.includes('#'))
-        return true
+      if (hasPassword(user) && this.permissionsOf(user).administer.includes('#')) return true
     return false
   }
 

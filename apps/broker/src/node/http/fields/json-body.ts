@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
-import { OPERATIONS } from '@gomq/api/internal'
+import { OPERATIONS, type RequiredRight } from '@gomq/api/internal'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { OPEN_BODY_BYTES_MAX } from '../../../limits.js'
 import type { HeldBytes } from './held-bytes.js'
 
 /**
@@ -49,12 +50,14 @@ export function takeTextBodies(server: FastifyInstance, bytesMax: number, held: 
 function readText(
   request: FastifyRequest,
   payload: IncomingMessage,
-  bytesMax: number,
+  userBytesMax: number,
   held: HeldBytes,
   done: (error: GomqError | null, text: string) => void,
 ): void {
+  const isOpen = (request.routeOptions.config as { readonly right?: RequiredRight }).right === 'open'
+  const bytesMax = isOpen ? OPEN_BODY_BYTES_MAX : userBytesMax
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) {
-    done(tooLarge(bytesMax), '')
+    done(tooLarge(bytesMax, isOpen), '')
     return
   }
   let chunks: Uint8Array[] = []
@@ -69,7 +72,7 @@ function readText(
   payload.on('data', (chunk: Uint8Array) => {
     if (isDone) return
     bytes += chunk.byteLength
-    if (bytes > bytesMax) return finish(tooLarge(bytesMax))
+    if (bytes > bytesMax) return finish(tooLarge(bytesMax, isOpen))
     try {
       held.hold(request.raw, chunk.byteLength)
     } catch (error) {
@@ -95,9 +98,9 @@ function readText(
   payload.on('close', lost)
 }
 
-function tooLarge(bytesMax: number): GomqError {
+function tooLarge(bytesMax: number, isFixed: boolean): GomqError {
   return new GomqError(
     'MESSAGE_TOO_LARGE',
-    `the body has more than ${bytesMax} bytes; send less or raise --message-bytes-max`,
+    `the body has more than ${bytesMax} bytes; send less${isFixed ? '' : ' or raise --message-bytes-max'}`,
   )
 }

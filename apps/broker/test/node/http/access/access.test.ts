@@ -116,6 +116,9 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /console.js': {},
   'GET /pages.js': {},
   'GET /plot.js': {},
+  'GET /v1/sign-in': {},
+  'POST /v1/sign-in/start': { body: { redirectUri: 'http://localhost/' } },
+  'POST /v1/sign-in/finish': { body: { url: 'http://localhost/', state: 's', nonce: 'n', verifier: 'v' } },
   'GET /healthz': {},
   'GET /readyz': {},
   'GET /metrics': {},
@@ -184,6 +187,10 @@ test('every route refuses unknown users and users without its right and changes 
     if (before !== undefined) {
       const [needed, where, what] = before()
       expect(await ask(needed, where, what, root), `before ${name}`).toBe(200)
+    }
+    if (name.startsWith('POST /v1/sign-in/')) {
+      for (const as of [{}, root]) expect(await ask(method, path, body, as), `${name} without a provider`).toBe(401)
+      continue
     }
     const end = await settled()
     expect(await ask(method, path + query, body, {}), `${name} of a stranger`).toBe(right === 'open' ? 200 : 401)

@@ -1,0 +1,136 @@
+import type { StartedSignIn } from '@gomq/api/internal'
+import { GomqError } from '@gomq/protocol'
+import { errorMessage } from '@gomq/protocol/internal'
+import * as client from 'openid-client'
+import { OIDC_EXCHANGES_MAX, OIDC_TIMEOUT_SEC } from '../../../limits.js'
+import { printable } from '../../../printable.js'
+
+/** A provider, and the console's registration there. */
+export interface ProviderOptions {
+  readonly issuer: string
+  readonly clientId: string
+  /** Empty: a public client. */
+  readonly clientSecret: string
+  readonly scopes: readonly string[]
+}
+
+/** What the provider says about a person. */
+export interface Claims {
+  readonly iss: string
+  readonly sub: string
+  readonly [name: string]: unknown
+}
+
+/** The library's codes for an answer that is late, cut off, or the error page of a proxy. */
+const OUTAGE_CODES: readonly unknown[] = [
+  'OAUTH_TIMEOUT',
+  'OAUTH_PARSE_ERROR',
+  'OAUTH_RESPONSE_IS_NOT_CONFORM',
+  'OAUTH_RESPONSE_IS_NOT_JSON',
+]
+
+/** The authorization code flow of OpenID Connect, with PKCE. */
+export class OpenIdProvider {
+  readonly #options: ProviderOptions
+  #discovered: client.Configuration | undefined
+  #discovering: Promise<client.Configuration> | undefined
+  #exchanges = 0
+
+  constructor(options: ProviderOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Asks the provider for its addresses each time, so that no browser is sent to a provider that is down.
+   * @throws GomqError UNAVAILABLE
+   */
+  async start(redirectUri: string): Promise<StartedSignIn> {
+    const [state, nonce, verifier] = [client.randomState(), client.randomNonce(), client.randomPKCECodeVerifier()]
+    try {
+      const url = client.buildAuthorizationUrl(await this.#discover(), {
+        redirect_uri: redirectUri,
+        scope: this.#options.scopes.join(' '),
+        state,
+        nonce,
+        code_challenge: await client.calculatePKCECodeChallenge(verifier),
+        code_challenge_method: 'S256',
+      })
+      return { url: url.href, state, nonce, verifier }
+    } catch (error) {
+      throw this.#unavailable(reasonOf(error))
+    }
+  }
+
+  /**
+   * Exchanges the code in `url` for the claims of the person.
+   * @param needed  if the ID token lacks one of these claims, the userinfo endpoint is asked too
+   * @throws GomqError AUTH_FAILED, UNAVAILABLE
+   */
+  async finish({ url, state, nonce, verifier }: StartedSignIn, needed: readonly string[]): Promise<Claims> {
+    if (this.#exchanges >= OIDC_EXCHANGES_MAX) throw this.#unavailable(`${OIDC_EXCHANGES_MAX} sign-ins wait for it`)
+    this.#exchanges++
+    try {
+      const provider = this.#discovered ?? (await this.#discover())
+      const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true }
+      const tokens = await client.authorizationCodeGrant(provider, new URL(url), checks)
+      const claims = tokens.claims()!
+      if (needed.every((name) => name in claims) || !provider.serverMetadata().userinfo_endpoint) return claims
+      return { ...(await client.fetchUserInfo(provider, tokens.access_token, claims.sub)), ...claims }
+    } catch (error) {
+      // The error is not kept as the cause, because it may hold the provider's tokens.
+      if (isOutage(error)) throw this.#unavailable(reasonOf(error))
+      throw new GomqError(
+        'AUTH_FAILED',
+        `the sign-in at ${this.#options.issuer} has failed (${reasonOf(error)}); try again, or ask an administrator`,
+      )
+    } finally {
+      this.#exchanges--
+    }
+  }
+
+  /** Concurrent calls share one request. */
+  async #discover(): Promise<client.Configuration> {
+    const { issuer, clientId, clientSecret } = this.#options
+    const url = new URL(issuer)
+    // By default the library trusts TLS, and does not check the signature of the ID token.
+    const execute = [client.enableNonRepudiationChecks]
+    if (url.protocol === 'http:') execute.push(client.allowInsecureRequests)
+    this.#discovering ??= client
+      .discovery(url, clientId, undefined, authenticationWith(clientSecret), { execute, timeout: OIDC_TIMEOUT_SEC })
+      .finally(() => (this.#discovering = undefined))
+    this.#discovered = await this.#discovering
+    return this.#discovered
+  }
+
+  #unavailable(reason: string): GomqError {
+    return new GomqError(
+      'UNAVAILABLE',
+      `the provider ${this.#options.issuer} is not available (${reason}); try again, or sign in with a password`,
+    )
+  }
+}
+
+/** Prefers the secret in the body, because providers disagree on how it is escaped in the header. */
+function authenticationWith(secret: string): client.ClientAuth {
+  if (secret === '') return client.None()
+  return (provider, ...request) => {
+    const takesBody = provider.token_endpoint_auth_methods_supported?.includes('client_secret_post')
+    return (takesBody ? client.ClientSecretPost : client.ClientSecretBasic)(secret)(provider, ...request)
+  }
+}
+
+function isOutage(error: unknown): boolean {
+  // `fetch` reports a failed connection as a TypeError.
+  return error instanceof TypeError || (error instanceof client.ClientError && OUTAGE_CODES.includes(error.code))
+}
+
+/** The provider's error code, or else what the library has found. The provider's own text could quote the secret. */
+function reasonOf(error: unknown): string {
+  if (error instanceof client.ResponseBodyError || error instanceof client.AuthorizationResponseError)
+    return printable(error.error)
+  if (error instanceof client.WWWAuthenticateChallengeError)
+    return printable(error.cause[0]?.parameters.error ?? `status ${error.status}`)
+  const { cause } = error as Error
+  if (cause instanceof Response && !cause.ok) return `status ${cause.status}`
+  return printable(errorMessage(cause instanceof Error ? cause : error))
+}

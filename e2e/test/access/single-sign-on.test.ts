@@ -1,0 +1,174 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import {
+  type Answer,
+  AS_ROOT,
+  addRootAndRole,
+  ask,
+  authorize,
+  bearer,
+  finish,
+  person,
+  start,
+} from '../support/clients/sign-on.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { CLIENT_SECRET, TestProvider } from '../support/processes/test-provider.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
+
+const DISCOVERY = '/.well-known/openid-configuration'
+
+let provider: TestProvider
+let broker: BrokerProcess
+
+beforeAll(async () => {
+  provider = await TestProvider.start()
+  broker = await BrokerProcess.start({ env: provider.env, args: ['--log-level', 'trace'] })
+  await addRootAndRole(broker)
+})
+beforeEach(() => provider.register([broker.httpUrl]))
+afterAll(async () => {
+  provider[Symbol.dispose]()
+  await broker[Symbol.asyncDispose]()
+  for (const secret of [CLIENT_SECRET, 'gomq_', 'code=']) expect(broker.stderr).not.toContain(secret)
+})
+
+const signIn = async (who: TestProvider['person'], at = broker) => finish(at, await authorize(at, provider, who))
+const stored = () => Promise.all(['users', 'tokens'].map((list) => ask(broker, `GET /v1/${list}`, AS_ROOT)))
+const usersFor = (session: Answer, at = broker) => ask(at, 'GET /v1/users', bearer(session))
+const refusal = (text: string) => ({ code: 'AUTH_FAILED', detail: expect.stringContaining(text) })
+const outage = () => ({ code: 'UNAVAILABLE', detail: expect.stringContaining(provider.issuer) })
+
+test('a sign-in gives a token for twelve hours, and the next one replaces the roles', async () => {
+  const groups = [...Array.from({ length: 900 }, (_, i) => `a group with the number ${i}`), '/teams/sre']
+  const session = await signIn(person('bob+ops', { groups }))
+  const { items } = await ask(broker, 'GET /v1/tokens', bearer(session))
+  const token = items!.find(({ name }) => name === session['name'])!
+  expect(Math.round((Number(token['expiresAt']) - Date.now()) / 3_600_000)).toBe(12)
+  expect((await ask(broker, 'POST /v1/tokens', bearer(session), { name: 'for ever' })).status).toBe(403)
+  expect((await ask(broker, 'DELETE /v1/users?name=root', AS_ROOT))['detail']).toContain('has a password')
+
+  await signIn(person('bob+ops', { groups: 'developers' }))
+  expect((await usersFor(session)).items).toMatchObject([
+    { name: 'bob_ops@example.com', login: 'oidc', roles: ['monitor'] },
+  ])
+  await expect.poll(() => broker.stderr).toMatch(/"audit":"connected".*bob_ops@/)
+  expect(broker.stderr).not.toMatch(/"audit":"changed".*sign-in/)
+})
+
+test('a person without a mapped group loses the earlier sessions, also after a change of name', async () => {
+  const [leaver, other] = [await signIn(person('leaver')), await signIn(person('other'))]
+  expect(await signIn(person('leaver', { email: 'other@example.com', groups: undefined }))).toMatchObject(
+    refusal('no role'),
+  )
+  expect([(await usersFor(leaver)).status, (await usersFor(other)).status]).toEqual([401, 200])
+})
+
+test.each([
+  ['a group that is named like a role', person('eve', { groups: ['operator', 'monitor'] }), {}, 'no role'],
+  ['a role that does not exist', person('ann', { groups: ['interns', 'developers'] }), {}, '"misspelt"'],
+  ['the name of a local user', person('eve', { email: 'root' }), {}, 'name "root"'],
+  ['the name of another subject', person('eve', { email: 'ann@example.com' }), {}, 'name "ann@'],
+  ['a missing name', person('eve', { email: undefined }), {}, 'no name'],
+  ['an unverified address', person('eve', { email_verified: false }), {}, 'not verified'],
+  ['a wrong state', person('eve'), { state: 'wrong' }, '"state"'],
+  ['a wrong nonce', person('eve'), { nonce: 'wrong' }, '"nonce"'],
+  ['a denial', 'denied' as const, {}, 'access_denied'],
+])('%s is refused, and changes nothing', async (_, who, changes, reason) => {
+  await signIn(person('ann'))
+  const before = await stored()
+  expect(await finish(broker, { ...(await authorize(broker, provider, who)), ...changes })).toMatchObject(
+    refusal(reason),
+  )
+  expect(await stored()).toEqual(before)
+  await expect.poll(() => broker.stderr).toContain(JSON.stringify(reason).slice(1, -1))
+})
+
+test('a code works once, even with an idempotency key', async () => {
+  const returned = await authorize(broker, provider, person('ann'))
+  const send = () => ask(broker, 'POST /v1/sign-in/finish', { 'idempotency-key': 'k' }, returned)
+  expect((await send()).status).toBe(200)
+  expect(await send()).toMatchObject(refusal('invalid_grant'))
+})
+
+test('an ID token with a wrong signature is refused', async () => {
+  provider.publishWrongKey()
+  expect(await signIn(person('ann'))).toMatchObject(refusal('signature'))
+})
+
+test('an address with many refusals may have only a few sign-ins waiting', async () => {
+  await using own = await BrokerProcess.start({ env: provider.env })
+  await addRootAndRole(own)
+  const fail = () => finish(own, { url: own.httpUrl, state: 's', nonce: 'n', verifier: 'v' })
+  await expect
+    .poll(() => Promise.any(Array.from({ length: 25 }, fail)))
+    .toMatchObject({ detail: expect.stringContaining('too many failed sign-ins') })
+})
+
+test('a large body, an empty verifier and a malformed address are refused', async () => {
+  const returned = await authorize(broker, provider, person('ann'))
+  expect((await finish(broker, { ...returned, verifier: '' })).status).toBe(400)
+  expect((await finish(broker, { ...returned, url: 'http://' })).status).toBe(400)
+  expect((await finish(broker, { ...returned, state: 'x'.repeat(16 * 1024) })).status).toBe(413)
+})
+
+test('a provider may take the secret only in a header, and have all claims in the ID token', async () => {
+  provider.register([broker.httpUrl], 'client_secret_basic', true)
+  provider.faults['/me'] = ({ socket }) => socket.destroy()
+  expect((await signIn(person('ann'))).status).toBe(200)
+})
+
+test('a failure of the userinfo endpoint ends no session', async () => {
+  const session = await signIn(person('ann'))
+  provider.faults['/me'] = (_, response) => response.writeHead(502).end()
+  expect(await signIn(person('ann'))).toMatchObject(outage())
+  expect((await usersFor(session)).status).toBe(200)
+})
+
+test('while the provider is down or silent the broker starts, logins work, and calls are bounded', async () => {
+  const session = await signIn(person('ann'))
+  provider.faults[DISCOVERY] = ({ socket }) => socket.destroy()
+  await broker.restart()
+  expect(await start(broker)).toMatchObject(outage())
+
+  provider.faults = {}
+  const returned = await authorize(broker, provider, person('ann'))
+  const calls = { discovery: 0, token: 0 }
+  provider.faults = { [DISCOVERY]: () => calls.discovery++, '/token': () => calls.token++ }
+  const waiting = [start(broker), start(broker), ...Array.from({ length: 33 }, () => finish(broker, returned))]
+  expect((await usersFor(session)).status).toBe(200)
+  expect(await stored()).toMatchObject([{ status: 200 }, { status: 200 }])
+  for (const answer of await Promise.all(waiting)) expect(answer).toMatchObject(outage())
+  expect(calls).toEqual({ discovery: 1, token: 32 })
+
+  provider.faults = {}
+  expect((await signIn(person('ann'))).status).toBe(200)
+})
+
+test('a broker without users warns, and a public client works once it has an administrator', async () => {
+  await using own = await BrokerProcess.start({ env: { ...provider.env, GOMQ_OIDC_CLIENT_SECRET: '' } })
+  provider.register([own.httpUrl], 'none')
+  await expect.poll(() => own.stderr).toContain('add an administrator first')
+  expect(await start(own)).toMatchObject(refusal('add an administrator first'))
+  await addRootAndRole(own)
+  expect((await signIn(person('ann'), own)).status).toBe(200)
+})
+
+test('the users file and a sign-in do not take over each other', async () => {
+  await using own = await BrokerProcess.start({ env: provider.env })
+  provider.register([own.httpUrl])
+  await addRootAndRole(own)
+  const session = await signIn(person('ann', { groups: 'developers' }), own)
+  const file = join(temporaryDirectory(), 'users.json')
+  const users = [
+    { name: 'ann@example.com', administer: ['#'] },
+    { name: 'device', login: 'certificate' },
+  ]
+  writeFileSync(file, JSON.stringify({ users }))
+  await own.restart({ args: ['--users-file', file] })
+  expect((await usersFor(session, own)).items).toMatchObject([{ login: 'oidc', roles: ['monitor'], administer: [] }])
+  await expect.poll(() => own.stderr).toContain('these entries are skipped')
+
+  expect((await ask(own, 'DELETE /v1/users?name=device', AS_ROOT)).status).toBe(200)
+  expect(await signIn(person('eve', { email: 'device' }), own)).toMatchObject(refusal('name "device"'))
+})
