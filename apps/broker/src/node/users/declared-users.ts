@@ -7,7 +7,7 @@ import type { BrokerLog } from '../../broker-log.js'
 import type { Authentication } from '../../clients/authentication.js'
 import { leftUsersText } from './left-users.js'
 import { isPassword } from './secrets.js'
-import { administratorsIn, readUsersFile, type UsersFile } from './users-file.js'
+import { administratorsIn, type DeclaredUser, readUsersFile, type UsersFile } from './users-file.js'
 
 /** Interval between checks whether this broker of a cluster has begun to lead, and must apply the file. */
 const LOOK_INTERVAL_MS = 250
