@@ -21,15 +21,15 @@ import { RolesAdmin, TokensAdmin, UsersAdmin } from './resources/users.js'
 /** Options of {@link admin}. With a client only `timeoutMs` is allowed. */
 export interface AdminOptions {
   /** The user name, for a broker with users. It may also be given in the address: `gomq://ann:secret@host:9000`. */
-  readonly username?: string
+  readonly username?: string | undefined
   /** The user's password. */
-  readonly password?: string
+  readonly password?: string | undefined
   /** A token, in place of user name and password. It is not enough to change users or roles, or to make tokens. */
-  readonly token?: string
+  readonly token?: string | undefined
   /** Certificates for `gomqs://` and `https://`, if the defaults of Node.js are not enough. */
-  readonly tls?: TlsOptions
+  readonly tls?: TlsOptions | undefined
   /** Milliseconds that a call, or a page of a list, may take with all its attempts; 30,000 by default. */
-  readonly timeoutMs?: number
+  readonly timeoutMs?: number | undefined
 }
 
 /**

@@ -46,24 +46,24 @@ export interface WillOptions extends Pick<PublishOptions, 'qos' | 'retain' | 'tt
   /** The value, as for `publish`. The whole will, with topic, key and headers, may have about 60 KiB. */
   readonly value: unknown
   /** As for `publish`. */
-  readonly key?: string | Uint8Array
+  readonly key?: string | Uint8Array | undefined
   /** As for `publish`. */
-  readonly headers?: Readonly<Record<string, string | Uint8Array>>
+  readonly headers?: Readonly<Record<string, string | Uint8Array>> | undefined
   /**
    * Seconds that the broker waits after the connection has ended, 0 by default. If the client reconnects in that time,
    * nothing is published.
    */
-  readonly delaySec?: number
+  readonly delaySec?: number | undefined
 }
 
 /** Certificates for `gomqs://`, in PEM format. Pass the contents of the files, not their paths. */
 export interface TlsOptions {
   /** The CA certificates used to verify the broker's certificate. They replace the default CAs of Node.js. */
-  readonly ca?: string | Uint8Array
+  readonly ca?: string | Uint8Array | undefined
   /** This client's certificate, for a broker that asks for one. */
-  readonly cert?: string | Uint8Array
+  readonly cert?: string | Uint8Array | undefined
   /** The private key for `cert`. It may also be included in `cert`, after the certificate. */
-  readonly key?: string | Uint8Array
+  readonly key?: string | Uint8Array | undefined
 }
 
 /** How the client compresses what it publishes. */
@@ -75,13 +75,13 @@ export interface ConnectOptions {
    * The id of this client. An id has at most one connection: a second connection takes over the session and ends the
    * first. Durable subscriptions need an id. By default the broker generates one for each connection.
    */
-  readonly clientId?: string
+  readonly clientId?: string | undefined
   /** The user name, for a broker with users. It may also be given in the address: `gomq://ann:secret@host:9000`. */
-  readonly username?: string
+  readonly username?: string | undefined
   /** The user's password; empty by default. Needs a `username`. */
-  readonly password?: string
+  readonly password?: string | undefined
   /** Certificates for `gomqs://`, if the defaults of Node.js are not enough. */
-  readonly tls?: TlsOptions
+  readonly tls?: TlsOptions | undefined
   /**
    * Which subscriptions are durable. By default those with a `name` are.
    *
@@ -89,65 +89,65 @@ export interface ConnectOptions {
    * - `true`: the first connection discards what the broker had kept for this `clientId`, and the broker keeps nothing
    *   after the last connection, unless you set `sessionExpirySec`.
    */
-  readonly cleanSession?: boolean
+  readonly cleanSession?: boolean | undefined
   /**
    * Seconds for which the broker keeps durable subscriptions after the connection has ended, 0 to 4,294,967,295.
    * `Infinity`: until somebody deletes them. Time in which no broker runs does not count. Brokers before 0.4.0 allow 7
    * days at most. By default 604,800 (7 days) with a `clientId`, and 0 without one or with `cleanSession: true`.
    */
-  readonly sessionExpirySec?: number
+  readonly sessionExpirySec?: number | undefined
   /** A message that the broker publishes if this client is lost. None by default. */
-  readonly will?: WillOptions
+  readonly will?: WillOptions | undefined
   /**
    * The keep-alive interval in seconds, 0 to 65,535; 10 by default. The broker allows at most an hour, and 0 means an
    * hour. An idle client sends a ping after half of this time. If the broker is silent for 1.5 times this time, the
    * client reconnects.
    */
-  readonly keepAliveSec?: number
+  readonly keepAliveSec?: number | undefined
   /** Milliseconds to wait for an address to answer, handshake included; 5,000 by default. */
-  readonly connectTimeoutMs?: number
+  readonly connectTimeoutMs?: number | undefined
   /**
    * Milliseconds for which `connect` tries again while no broker answers or none is ready. By default 0: it tries each
    * address once. With `Infinity` it tries until it connects or `signal` fires.
    */
-  readonly waitForBrokerMs?: number
+  readonly waitForBrokerMs?: number | undefined
   /** Milliseconds that `subscribe`, `unsubscribe` and requests may take, reconnecting included; 10,000 by default. */
-  readonly requestTimeoutMs?: number
+  readonly requestTimeoutMs?: number | undefined
   /**
    * Milliseconds that a publish may take, reconnecting included; 30,000 by default. The default timeout is extended
    * while a large message is being sent or received; a timeout that you set is not.
    */
-  readonly publishTimeoutMs?: number
+  readonly publishTimeoutMs?: number | undefined
   /**
    * The size of the publish buffer: how many bytes of messages may be unacknowledged; 8,388,608 (8 MiB) by default.
    * While the buffer is full, further publishes wait.
    */
-  readonly bufferBytesMax?: number
+  readonly bufferBytesMax?: number | undefined
   /**
    * Whether the broker stores all messages in the order in which they are published. By default only messages to the
    * same topic keep their order, which makes publishing to many topics several times as fast.
    */
-  readonly keepOrder?: boolean
+  readonly keepOrder?: boolean | undefined
   /**
    * `'deflate'` compresses batches of 1 KiB and more if that saves at least a tenth. This saves network traffic and
    * disk space, but blocks the event loop for about 0.4 ms per 128 KiB. Retained messages, messages with a
    * `dedupeId`, wills and batches above 1 MiB are not compressed. Subscribers need no option; they spend about 0.1 ms
    * per 128 KiB. A broker that takes no compressed batches gets them uncompressed. `'none'` by default.
    */
-  readonly compression?: Compression
+  readonly compression?: Compression | undefined
   /**
    * The backoff before reconnecting, in milliseconds. It starts at `minMs` (100 by default) and doubles each time all
    * addresses have failed, up to `maxMs` (5,000 by default). Each delay is shortened at random by up to half, so that
    * clients do not all reconnect at once.
    */
-  readonly reconnect?: { readonly minMs?: number; readonly maxMs?: number }
+  readonly reconnect?: { readonly minMs?: number | undefined; readonly maxMs?: number | undefined } | undefined
   /**
    * Functions that the client calls around each publish and around the work on each message, for tracing and
    * frameworks. None by default. The first hook is the outermost.
    */
-  readonly hooks?: readonly ClientHook[]
+  readonly hooks?: readonly ClientHook[] | undefined
   /** Aborts `connect`. Once connected, the client ignores it. */
-  readonly signal?: AbortSignal
+  readonly signal?: AbortSignal | undefined
 }
 
 /** {@link ConnectOptions} with all defaults. */
