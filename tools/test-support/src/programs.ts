@@ -34,6 +34,7 @@ export type ProgramName =
   | 'haproxy'
   | 'postgres'
   | 'pgbouncer'
+  | 'redis-server'
   | 'bun'
   | 'deno'
   | 'minio'
@@ -65,6 +66,7 @@ export const PROGRAMS: Readonly<Record<ProgramName, Program>> = {
   haproxy: { debian: 'haproxy' },
   postgres: { debian: 'postgresql', conda: 'postgresql' },
   pgbouncer: { debian: 'pgbouncer' },
+  'redis-server': { debian: 'redis-server', conda: 'redis-server' },
   bun: { conda: 'bun', tier: 'nightly' },
   deno: { conda: 'deno', tier: 'nightly' },
   minio: { conda: 'minio-server' },

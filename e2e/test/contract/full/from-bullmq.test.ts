@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
 import { connect, type Job, type Queue, type QueueJob, type QueueJobOptions } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
 import { gate } from '../../support/clients/job-world.js'
 import { NO_JOBS, queueWorld, valuesOf } from '../../support/clients/queue-world.js'
@@ -222,12 +223,55 @@ const QUEUES_AND_WORKERS: Record<string, Check> = {
     await queue.add(data)
     await expect.poll(() => errors).toHaveLength(1)
   },
+  'a listener that throws causes an error event': async (_, { queue }) => {
+    const uncaught = new Promise((resolve) => process.setUncaughtExceptionCaptureCallback(resolve))
+    onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null))
+    const worker = queue.work(() => {})
+    worker.on('error', () => {})
+    worker.on('completed', () => {
+      throw new Error('in the listener')
+    })
+    await queue.add(data)
+    expect(await uncaught).toMatchObject({ message: 'in the listener' })
+  },
   "new QueueEvents('emails')": async (row, { mq }) => {
     const queue = mq.queue('emails', row.run())
     const [events, types] = [await row.run({ queue }, 1), [] as string[]]
     await handled(queue, fail, { maxAttempts: 2, retry: { delaysMs: [1] } })
     for await (const { type } of events) if (types.push(type) === 2) break
     expect(types).toEqual([row.text(3), row.text(2)])
+  },
+  'the queue events deduplicated, duplicated': async (row, { queue }) => {
+    for (const expected of [false, true])
+      expect(row.run({ job: await queue.add(data, { unique: 'ann' }) })).toBe(expected)
+  },
+  'the queue event drained': async (row, { queue }) => {
+    await queue.add(data, { delayMs: 50 })
+    queue.work(() => {})
+    await row.run({ queue })
+    expect(await queue.counts()).toEqual({ ...NO_JOBS, done: 1 })
+  },
+  'the queue events removed, cleaned': async (row, { mq }) => {
+    const queue = mq.queue('emails', { events: true })
+    const [events, types] = [await queue.events(), [] as string[][]]
+    const [done, waiting] = [await handled(queue, () => {}), await queue.add(data)]
+    for (const job of [done, waiting]) await job.remove()
+    for await (const { type, id } of events) if (types.push([type, id]) === 2) break
+    expect(types).toEqual([
+      ['completed', done.id],
+      [row.text(), waiting.id],
+    ])
+  },
+  'the queue events paused, resumed': async (row, { queue }) => {
+    await queue.add(data)
+    expect(await row.run({ queue })).toBe(false)
+    await queue.pause()
+    expect(await row.run({ queue })).toBe(true)
+  },
+  "prefix: 'staging'": async (row, { mq, queue }) => {
+    await queue.add(data)
+    await addMany(row.run({ mq }), 2)
+    await untilCounts(queue, { queued: 1 })
   },
   'Bull Board, or another dashboard': async () => {
     await using broker = await startTestBroker({ http: true })
@@ -251,6 +295,20 @@ const IN_A_HANDLER: Record<string, Check> = {
   },
   'job.updateProgress(40)': async (row, { queue }) => {
     expect(await (await handled(queue, (job) => row.run({ job }))).get()).toMatchObject({ progress: 40 })
+  },
+  'job.updateProgress(chunk), to stream text': async (row, { mq, queue }) => {
+    const [output, chunks, received] = [await mq.subscribe('output/+'), [...'streamed'], [] as unknown[]]
+    await handled(queue, async (job) => {
+      for (const chunk of chunks) await row.run({ mq, job, chunk })
+    })
+    for await (const { value } of output) if (received.push(value) === chunks.length) break
+    expect(received).toEqual(chunks)
+  },
+  'job.failedReason of the previous attempt': async (row, { queue }) => {
+    const handler = (job: QueueJob) =>
+      job.attempt === 1 ? fail().catch((error) => row.run({ job, error }).then(fail)) : job.value
+    const job = await handled(queue, handler, { retry: { delaysMs: [1] } })
+    expect(await job.result()).toEqual({ ...data, lastError: 'no answer' })
   },
   "throw new UnrecoverableError('no such user')": async (row, { queue }) => {
     const job = await handled(queue, (job) => row.run({ job }))
@@ -315,14 +373,30 @@ const OPTIONS_OF_A_JOB: Record<string, Check> = {
     await expect(interrupted.result()).rejects.toThrow('in the next worker')
     expect(await interrupted.get()).toMatchObject({ state: 'dead', attempt: 1 })
   },
+  'attempts without backoff': async (row, { mq }) => {
+    const job = await handled(mq.queue('emails', SLOW_RETRY), fail, { maxAttempts: 3, ...row.run() })
+    expect(await job.get()).toMatchObject({ state: 'dead', attempt: 3 })
+  },
   "backoff: { type: 'exponential', delay: 1000 }": (row, { mq }) =>
     expectRetry(mq.queue('emails', SLOW_RETRY), fail, row.run(), [500, 1000]),
   "backoff: { type: 'fixed', delay: 1000 }": (row, { mq }) =>
     expectRetry(mq.queue('emails', SLOW_RETRY), fail, row.run(), [1000, 1000]),
+  'removeOnComplete: true for one job': async (row, { queue }) => {
+    await handled(queue, () => {}, row.run())
+    await untilCounts(queue, {})
+  },
   'jobId, to find a job again': async (row, { queue }) => {
     const { id } = await handled(queue, () => {}, row.run())
     expect((await row.run({ queue }, 1)).id).toBe(id)
     expect((await queue.add(data, row.run())).isDuplicate).toBe(false)
+  },
+  'jobId with removeOnComplete: true, for one job at a time': async (row, { mq }) => {
+    const queue = mq.queue('emails', { keep: { done: { count: 0 } } })
+    const options = [0, 1].map((index) => row.run({ id: 'ann' }, index))
+    for (const each of options) await handled(queue, () => {}, each)
+    await untilCounts(queue, {})
+    expect((await queue.add(data, options[0])).isDuplicate).toBe(false)
+    expect((await queue.add(data, options[1])).isDuplicate).toBe(true)
   },
   'jobId, to add a job once; deduplication: { id, ttl }': async (row, { queue, broker }) => {
     const options = row.run({ id: 'ann', ttl: 60_000 })
@@ -378,6 +452,22 @@ const SETTINGS_OF_A_QUEUE: Record<string, Check> = {
     await addMany(queue, 10)
     await untilCounts(queue, { inWork: 4, queued: 6 })
   },
+  'queue.getMeta(), getGlobalConcurrency(), getGlobalRateLimit()': async (row, { mq }) => {
+    const settings = { [row.text(1)]: 4, [row.text(2)]: { count: 10, perMs: 1000 } }
+    await mq.queue('emails', settings).add(data)
+    expect(await row.run({ admin, mq })).toMatchObject(settings)
+  },
+  'queue.isMaxed()': async (row, { mq }) => {
+    const queue = mq.queue('emails', { inWorkMax: 2 })
+    await addMany(queue, 5)
+    queue.work(slowHandler().processor, { concurrency: 5 })
+    await expect.poll(() => row.run({ queue }, 1)).toMatchObject({ [row.text()]: 2 })
+  },
+  'queue.getRateLimitTtl()': async (row, { mq, queue }) => {
+    queue.work((job) => job.postpone(HOUR_MS, { wholeGroup: true }))
+    await untilState(await queue.add(data), 'delayed')
+    expect(Number((await row.run({ admin, mq }))[row.text(1)])).toBeGreaterThan(Date.now())
+  },
   'groups of BullMQ Pro': async (row, { mq }) => {
     const [queue, { processor, running }] = [mq.queue('emails', row.run()), slowHandler()]
     await addMany(queue, 10, row.run({}, 1))
@@ -409,6 +499,23 @@ const ONE_JOB: Record<string, Check> = {
     const details = await (await handled(queue, () => {})).get()
     for (const index of [0, 1, 2]) expect(details).toHaveProperty(row.text(index), expect.any(Date))
   },
+  'job.processedBy': async (row, { queue }) => {
+    expect(await row.run({ job: await handled(queue, () => {}) }, 1)).toHaveProperty(row.text(), 'shop')
+  },
+  'job.delay, also after a failure': async (row, { queue }) => {
+    queue.work(fail)
+    const job = await queue.add(data, SLOW_RETRY)
+    await untilState(job, 'retrying')
+    expect(await row.run({ job }, 1)).toHaveProperty(row.text(), expect.any(Date))
+  },
+  'job.stacktrace': async (row, { queue }) => {
+    const code = { [row.text(2)]: 'NO_ADDRESS' }
+    const job = await handled(queue, () => Promise.reject(Object.assign(new TypeError('no address'), code)), ONCE)
+    const [details, { cause }] = [await row.run({ job }), await row.run({ job }, 1).catch((error: Error) => error)]
+    expect([details, cause]).toMatchObject([code, code])
+    expect(details).not.toHaveProperty('stack')
+    expect(cause).not.toBeInstanceOf(TypeError)
+  },
   'job.waitUntilFinished(queueEvents)': async (row, { queue }) => {
     const result = row.run({ job: await queue.add(data) })
     queue.work(() => 'sent')
@@ -430,10 +537,16 @@ const ONE_JOB: Record<string, Check> = {
     expect(await job.result()).toBe(1)
     await expect(row.run({ job })).rejects.toMatchObject({ code: 'WRONG_JOB_STATE' })
   },
-  'job.updateData(), job.changePriority(), job.changeDelay()': async (row, { queue }) => {
+  'job.updateData(), job.changePriority()': async (row, { queue }) => {
     const job = await queue.add('old')
-    await row.run({ job, value: 'new', priority: 1, ...LATER })
-    expect(await job.get()).toMatchObject({ value: 'new', priority: 1, state: 'delayed' })
+    await row.run({ job, value: 'new', priority: 1 })
+    expect(await job.get()).toMatchObject({ value: 'new', priority: 1, state: 'queued' })
+  },
+  'job.changeDelay(delayMs)': async (row, { queue }) => {
+    const jobs = [await handled(queue, fail, ONCE), await queue.add(data), await queue.add(data, LATER)]
+    for (const job of jobs) await row.run({ job, delayMs: 3 * HOUR_MS })
+    expect(await Promise.all(jobs.map(stateOf))).toEqual(['dead', 'queued', 'delayed'])
+    expect((await jobs[2]!.get()).dueAt!.getTime()).toBeGreaterThan(Date.now() + 2 * HOUR_MS)
   },
   'job.log(line), queue.getJobLogs(id)': async (row, { queue }) => {
     const { id } = await handled(queue, (job) => row.run({ job, line: 'started' }))
@@ -493,16 +606,25 @@ const MANY_JOBS: Record<string, Check> = {
     await row.run({ queue })
     expect(await queue.counts()).toEqual({ ...NO_JOBS, queued: 120 })
   },
+  'queue.promoteJobs()': async (row, { queue }) => {
+    const [job] = await addMany(queue, 3, LATER)
+    await row.run({ queue })
+    await untilCounts(queue, { queued: 3 })
+    await expect(job!.runNow()).rejects.toMatchObject({ code: row.text(1) })
+  },
   'queue.drain()': async (row, { mq, queue }) => {
-    const [parents, after] = [mq.queue('parents'), [await queue.add(data)]]
+    const [parents, left, after] = [mq.queue('parents'), mq.queue('left'), [await queue.add(data)]]
     await Promise.all([
       queue.add(data, LATER),
-      parents.add(1, { after }),
-      parents.add(2, { after, onChildFailure: 'wait' }),
+      queue.add(data, { after }),
+      parents.add(data, { after }),
+      left.add(data, { after, ...row.run({}, 2) }),
     ])
+    await row.run({ parents }, 1)
     await row.run({ queue })
-    expect(await queue.counts()).toMatchObject({ queued: 0, delayed: 1 })
-    await untilCounts(parents, { queued: 1, blocked: 1 })
+    expect(await queue.counts()).toMatchObject({ queued: 0, blocked: 0, delayed: 1 })
+    expect(await parents.counts()).toEqual(NO_JOBS)
+    await untilCounts(left, { blocked: 1 })
   },
   'queue.drain(true)': async (row, { queue }) => {
     await handled(queue, () => {})
@@ -603,7 +725,7 @@ const FLOWS: Record<string, Check> = {
     const parent = await handled(queue, () => {}, { after: [await handled(queue, fail, ONCE)], ...row.run() })
     expect(await stateOf(parent)).toBe('dead')
   },
-  ignoreDependencyOnFailure: async (row, world) => {
+  'ignoreDependencyOnFailure, removeDependencyOnFailure': async (row, world) => {
     const ends = await parentResult(world, (job) => allOf(job.results()))
     expect(ends).toMatchObject(['done', 'dead', 'done'].map((state) => ({ [row.text()]: state })))
   },
@@ -621,6 +743,27 @@ const SMALLER_DIFFERENCES: Record<string, Check> = {
     expect(await queue.remove({ states: ['done'] })).toBe(0)
     await parent.remove()
     await expect.poll(() => queue.remove({ states: ['done'] })).toBe(1)
+  },
+  'you can remove or clean the finished children of a waiting parent': async (row, { queue }) => {
+    const after = [await handled(queue, () => {}), await handled(queue, fail, ONCE)]
+    await queue.add(data, { after, onChildFailure: 'wait' })
+    await expect(row.run({ child: after[0] })).rejects.toMatchObject({ code: 'WRONG_JOB_STATE' })
+    expect(await row.run({ queue }, 1)).toBe(0)
+  },
+  'job.getChildrenValues() works in a completed listener': async (row, { queue }) => {
+    const worker = queue.work((job) => (job.value === 'child' ? 'part' : allOf(row.run({ job }))))
+    const results: unknown[] = []
+    worker.on('completed', ({ result }) => results.push(result))
+    await queue.add('parent', { after: [await queue.add('child')] })
+    await expect.poll(() => results).toMatchObject(['part', [{ result: 'part' }]])
+  },
+  'job.updateData() works in a failed listener': async (row, { queue }) => {
+    const worker = queue.work(fail)
+    const updated = new Promise((resolve) =>
+      worker.on('failed', ({ message }) => resolve(row.run({ job: message, value: 'new' }))),
+    )
+    const [job] = await Promise.all([queue.add(data, SLOW_RETRY), expect(updated).rejects.toThrow()])
+    expect((await job.get()).value).toEqual(data)
   },
   'a result that cannot be encoded fails the job': async (row, { queue }) => {
     const job = await handled(queue, () => Symbol('no data'))
@@ -647,6 +790,10 @@ const SMALLER_DIFFERENCES: Record<string, Check> = {
     const job = await handled(queue, fail, ONCE)
     await job.retry()
     expect(await job.get()).toHaveProperty(row.text(), expect.any(Date))
+  },
+  'an undefined payload arrives as {}': async (row, { queue }) => {
+    await expect(row.run({ queue })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+    expect((await (await row.run({ queue }, 1)).get()).value).toEqual({})
   },
   'a Date arrives as text': async (_, { queue }) => {
     queue.work(({ value }) => value instanceof Date)
@@ -691,6 +838,13 @@ const NOT_BUILT: Record<string, Check> = {
       if (value === 'first step') await queue.add('last step', row.run({ children: await addMany(queue, 2) }))
     })
     await expect.poll(() => ran).toEqual(['first step', 0, 1, 'last step'])
+  },
+  'continueParentOnFailure, job.removeUnprocessedChildren()': async (row, { queue }) => {
+    const after = [await handled(queue, fail, ONCE), await queue.add(data, LATER)]
+    const parent = await queue.add(data, { after, ...row.run() })
+    expect(await stateOf(parent)).toBe('blocked')
+    await row.run({ queue, childIds: after.map(({ id }) => id) }, 1)
+    await untilState(parent, 'queued')
   },
   'lifo: true': expectUrgent,
   'worker.pause(), for one worker': async (row, { queue }) => {

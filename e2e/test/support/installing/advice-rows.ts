@@ -42,7 +42,7 @@ export class AdviceRow {
   // biome-ignore lint/suspicious/noExplicitAny: the code comes from a page
   run(variables: object = {}, index = 0): any {
     const code = this.text(index).replace(/\((\{[^}]+\})\) => \.\.\./, '($1) => listener($1)')
-    const value = /^\w+: /.test(code) ? `{ ${code} }` : code.startsWith('for ') ? `(async () => { ${code} })()` : code
+    const value = /^\w+: /.test(code) ? `{ ${code} }` : /^(for|if) /.test(code) ? `(async () => { ${code} })()` : code
     return new Function(...Object.keys(variables), `return (${value})`)(...Object.values(variables))
   }
 }

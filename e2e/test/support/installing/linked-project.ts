@@ -19,6 +19,8 @@ const INSTALLED = {
   '@gomq/api': 'packages/api',
   '@gomq/storage': 'packages/storage',
   gomqctl: 'apps/gomqctl',
+  bullmq: 'bench/node_modules/bullmq',
+  ioredis: 'bench/node_modules/ioredis',
   mqtt: 'e2e/node_modules/mqtt',
   '@opentelemetry/api': 'e2e/node_modules/@opentelemetry/api',
   '@opentelemetry/sdk-trace-node': 'e2e/node_modules/@opentelemetry/sdk-trace-node',
