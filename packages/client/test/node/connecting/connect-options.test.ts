@@ -81,3 +81,9 @@ test('a program may reuse the bytes of its will', () => {
   bytes[0] = 2
   expect(will?.request.value).toEqual(Uint8Array.of(1))
 })
+
+test('undefined counts as left out, also for the compiler', () => {
+  const allUndefined: { [Name in keyof ConnectOptions]?: undefined } = { tls: undefined, username: undefined }
+  for (const options of [allUndefined, { tls: { ca: undefined }, reconnect: { minMs: undefined } }])
+    expect(resolveConnectOptions(options)).toEqual(resolveConnectOptions({}))
+})
