@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { missing } from '@gomq/test-support/node'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test } from 'vitest'
 import { allOf } from '../support/clients/job-world.js'
 import { NO_JOBS, queueWorld, valuesOf } from '../support/clients/queue-world.js'
 import { blocksOf } from '../support/installing/doc-blocks.js'
@@ -10,6 +10,7 @@ import { LinkedProject } from '../support/installing/linked-project.js'
 import { finish } from '../support/installing/packed-project.js'
 import { startRedis } from '../support/processes/redis-process.js'
 
+const redisMissing = missing('redis-server')
 const DAY_MS = 86_400_000
 const SCRIPT = blocksOf(readPage('docs/guides/from-bullmq.md')).find(({ text }) => text.includes("from 'bullmq'"))!.text
 
@@ -35,7 +36,9 @@ async function migration() {
   return { broker, mq, inBullmq, copy: (name: string) => node('copy-jobs.mjs', name, redis.url, broker.url) }
 }
 
-describe.skipIf(missing('redis-server'))('the script in "From BullMQ"', () => {
+describe('the script in "From BullMQ"', () => {
+  beforeEach(({ skip }) => skip(redisMissing !== undefined, redisMissing))
+
   test('keeps the payload, name, priority, due time and remaining attempts of each job', async () => {
     const { mq, inBullmq, copy } = await migration()
     const beforeMs = Date.now()

@@ -502,7 +502,7 @@ const ONE_JOB: Record<string, Check> = {
   'job.processedBy': async (row, { queue }) => {
     expect(await row.run({ job: await handled(queue, () => {}) }, 1)).toHaveProperty(row.text(), 'shop')
   },
-  'job.delay, also after a failure': async (row, { queue }) => {
+  'job.delay, before the first attempt or a retry': async (row, { queue }) => {
     queue.work(fail)
     const job = await queue.add(data, SLOW_RETRY)
     await untilState(job, 'retrying')
