@@ -84,7 +84,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /**
-   * Saves the handler's place: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
+   * Saves a checkpoint: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
    * then has it too. Call it as often as you like; each value replaces the one before. It waits during an
    * outage, and works until the handler returns or another attempt has the job.
    *
