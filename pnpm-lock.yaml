@@ -56,7 +56,7 @@ importers:
         specifier: 0.4.3
         version: link:../../packages/cluster
       '@gomq/console':
-        specifier: 0.6.1
+        specifier: 0.7.0
         version: link:../console
       '@gomq/engine':
         specifier: 0.8.0
@@ -68,7 +68,7 @@ importers:
         specifier: 0.8.0
         version: link:../../packages/protocol
       '@gomq/sqs':
-        specifier: 0.1.1
+        specifier: 0.2.0
         version: link:../../packages/sqs
       '@gomq/storage':
         specifier: 0.4.3
