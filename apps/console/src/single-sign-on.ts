@@ -8,7 +8,7 @@ import {
 } from '@gomq/api/internal'
 import { ask, type Call } from './broker.js'
 import { RequestError } from './request-error.js'
-import { keepSession } from './session.js'
+import { keepSession, signedInUser } from './session.js'
 
 const KEY = 'gomq-sign-in'
 
@@ -45,6 +45,8 @@ export async function finishSingleSignOn(): Promise<void> {
   const pending = JSON.parse(sessionStorage.getItem(KEY) ?? 'null') as Pending | null
   sessionStorage.removeItem(KEY)
   history.replaceState(null, '', consoleAddress() + (pending ?? location).hash)
+  // The browser's back button can lead here after a sign-in.
+  if (pending === null && signedInUser() !== undefined) return
   if (pending === null) throw new RequestError('This tab has started no sign-in with that state. Sign in again.')
   const session = await ask<FinishedSignIn>(requestOf(SIGN_IN_FINISH_ENDPOINT, { url, ...pending.checks }))
   keepSession({ ...session, isSingleSignOn: true })

@@ -64,6 +64,12 @@ test('a person without a mapped group loses the earlier sessions, also after a c
   expect([(await usersFor(leaver)).status, (await usersFor(other)).status]).toEqual([401, 200])
 })
 
+test.each(['Kim@example.com', 'married@example.com'])('a person renamed to %s stays one user', async (email) => {
+  const earlier = await signIn(person('kim'))
+  expect(await signIn(person('kim', { email, groups: 'developers' }))).toMatchObject({ user: 'kim@example.com' })
+  expect((await usersFor(earlier)).items).toMatchObject([{ name: 'kim@example.com', roles: ['monitor'] }])
+})
+
 test.each([
   ['a group that is named like a role', person('eve', { groups: ['operator', 'monitor'] }), {}, 'no role'],
   ['a role that does not exist', person('ann', { groups: ['interns', 'developers'] }), {}, '"misspelt"'],
@@ -71,6 +77,7 @@ test.each([
   ['the name of another subject', person('eve', { email: 'ann@example.com' }), {}, 'name "ann@'],
   ['a missing name', person('eve', { email: undefined }), {}, 'no name'],
   ['an unverified address', person('eve', { email_verified: false }), {}, 'not verified'],
+  ['email_verified as the text False', person('eve', { email_verified: 'False' }), {}, 'not verified'],
   ['a wrong state', person('eve'), { state: 'wrong' }, '"state"'],
   ['a wrong nonce', person('eve'), { nonce: 'wrong' }, '"nonce"'],
   ['a denial', 'denied' as const, {}, 'access_denied'],
@@ -94,6 +101,38 @@ test('a code works once, even with an idempotency key', async () => {
 test('an ID token with a wrong signature is refused', async () => {
   provider.publishWrongKey()
   expect(await signIn(person('ann'))).toMatchObject(refusal('signature'))
+})
+
+test('the provider may rotate its key while a person is at its page', async () => {
+  using rotating = await TestProvider.start()
+  await using own = await BrokerProcess.start({ env: rotating.env })
+  await addRootAndRole(own)
+  rotating.register([own.httpUrl])
+  const { status: _, url, ...checks } = await start(own)
+  expect((await finish(own, await authorize(own, rotating, person('ann')))).status).toBe(200)
+  rotating.rotateKey()
+  rotating.register([own.httpUrl])
+  expect((await finish(own, { ...checks, url: await rotating.visit(url!) })).status).toBe(200)
+})
+
+test('a wrong secret, clock or issuer is refused with advice', async () => {
+  await using own = await BrokerProcess.start({ env: { ...provider.env, GOMQ_OIDC_CLIENT_SECRET: 'wrong' } })
+  await addRootAndRole(own)
+  provider.register([own.httpUrl])
+  expect(await signIn(person('ann'), own)).toMatchObject(refusal('check --oidc-client-id and --oidc-client-secret'))
+
+  const answer = (path: string, body: object) => {
+    provider.faults[path] = (_, response) =>
+      response.setHeader('content-type', 'application/json').end(JSON.stringify(body))
+  }
+  const expired = [{ alg: 'RS256' }, { exp: 1 }, {}].map((part) =>
+    Buffer.from(JSON.stringify(part)).toString('base64url'),
+  )
+  answer('/token', { access_token: 'a', token_type: 'Bearer', id_token: expired.join('.') })
+  expect(await signIn(person('ann'), own)).toMatchObject(refusal('check the clocks'))
+
+  answer(DISCOVERY, { issuer: `${provider.issuer}/staff/` })
+  expect((await start(own))['detail']).toContain(`set --oidc-issuer to "${provider.issuer}/staff/"`)
 })
 
 test('an address with many refusals may have only a few sign-ins waiting', async () => {
@@ -134,8 +173,11 @@ test('while the provider is down or silent the broker starts, logins work, and c
   provider.faults = {}
   const returned = await authorize(broker, provider, person('ann'))
   const calls = { discovery: 0, token: 0 }
-  provider.faults = { [DISCOVERY]: () => calls.discovery++, '/token': () => calls.token++ }
-  const waiting = [start(broker), start(broker), ...Array.from({ length: 33 }, () => finish(broker, returned))]
+  provider.faults = { '/token': () => calls.token++ }
+  const waiting = Array.from({ length: 33 }, () => finish(broker, returned))
+  await expect.poll(() => calls.token).toBe(32)
+  provider.faults[DISCOVERY] = () => calls.discovery++
+  waiting.push(start(broker), start(broker))
   expect((await usersFor(session)).status).toBe(200)
   expect(await stored()).toMatchObject([{ status: 200 }, { status: 200 }])
   for (const answer of await Promise.all(waiting)) expect(answer).toMatchObject(outage())

@@ -56,6 +56,31 @@ test('a person signs in at the provider, arrives at the link, and signs out', as
   await expectAccessible(page)
 })
 
+test('two tabs sign in at once, and neither a reload nor an old answer of the provider disturbs them', async () => {
+  provider.register([broker.httpUrl])
+  provider.person = person('ann')
+  await using context = await browser.newContext()
+  const tabs = [await context.newPage(), await context.newPage()]
+  const started = new Map<Page, string>()
+  for (const tab of tabs) {
+    await tab.route(`${provider.issuer}/**`, (route) => route.fulfill({ contentType: 'text/html', body: 'Log in' }))
+    await tab.goto(broker.httpUrl)
+    await click(tab)
+    await tab.waitForURL(`${provider.issuer}/**`)
+    started.set(tab, tab.url())
+  }
+  for (const [tab, url] of started) {
+    const answer = await provider.visit(url)
+    await tab.goto(answer)
+    await tab.getByRole('button', { name: 'Sign out' }).waitFor()
+    await tab.reload()
+    await tab.goto(answer)
+    await click(tab, 'Sign out')
+    await tab.getByRole('button', { name: 'Single sign-on' }).waitFor()
+    expect(await tab.getByText('started no sign-in').count()).toBe(0)
+  }
+})
+
 test('a person signs in under the path of a proxy', async ({ skip }) => {
   skip(nginxMissing !== undefined, nginxMissing)
   await using nginx = await startNginx(`location /gomq/ { proxy_pass ${broker.httpUrl}/; }`)

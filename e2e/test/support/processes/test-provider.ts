@@ -8,9 +8,9 @@ export const CLIENT_SECRET = 'only-for-tests+0f9a'
 
 const SCOPE = 'openid email profile'
 
-function newKeys() {
+function newKeys(kid = 'k') {
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
-  return [privateKey, publicKey].map((key) => ({ keys: [{ ...key.export({ format: 'jwk' }), kid: 'k' }] }))
+  return [privateKey, publicKey].map((key) => ({ keys: [{ ...key.export({ format: 'jwk' }), kid }] }))
 }
 
 /** A real OpenID provider on loopback, in the test's process. It signs in {@link person} without asking. */
@@ -20,7 +20,7 @@ export class TestProvider {
   /** By path: replaces the provider's answer. */
   faults: Record<string, RequestListener> = {}
   #serve: RequestListener | undefined
-  readonly #keys = newKeys()[0]!
+  #keys = newKeys()[0]!
   readonly #server = createServer((request, response) => (this.faults[request.url!] ?? this.#serve!)(request, response))
 
   private constructor(port: number) {
@@ -69,6 +69,11 @@ export class TestProvider {
       grant.addOIDCScope(SCOPE)
       return provider.interactionFinished(request, response, { login, consent: { grantId: await grant.save() } })
     }
+  }
+
+  /** Signs with a new key from the next {@link register} on. */
+  rotateKey(): void {
+    this.#keys = newKeys('rotated')[0]!
   }
 
   /** Publishes another key than the one that signs. */

@@ -44,7 +44,7 @@ export type UserChange =
   | { readonly kind: 'revokeToken'; readonly user: string; readonly name: string }
   /** Adds the token, and adds its user or replaces the user's roles. An existing user must have this `secret`. */
   | { readonly kind: 'signIn'; readonly secret: string; readonly roles: readonly string[]; readonly token: Token }
-  /** Revokes the tokens of all users with this `secret`: a person whom the provider has renamed has several. */
+  /** Revokes the tokens of all users with this `secret`. */
   | { readonly kind: 'revokeTokens'; readonly secret: string }
 
 /** The leader's commands for users. Each appends control records, and takes effect when they have committed. */

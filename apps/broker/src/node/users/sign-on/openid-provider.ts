@@ -32,7 +32,6 @@ const OUTAGE_CODES: readonly unknown[] = [
 /** The authorization code flow of OpenID Connect, with PKCE. */
 export class OpenIdProvider {
   readonly #options: ProviderOptions
-  #discovered: client.Configuration | undefined
   #discovering: Promise<client.Configuration> | undefined
   #exchanges = 0
 
@@ -57,7 +56,7 @@ export class OpenIdProvider {
       })
       return { url: url.href, state, nonce, verifier }
     } catch (error) {
-      throw this.#unavailable(reasonOf(error))
+      throw this.#unavailable(reasonOf(error), adviceOn(error))
     }
   }
 
@@ -70,7 +69,7 @@ export class OpenIdProvider {
     if (this.#exchanges >= OIDC_EXCHANGES_MAX) throw this.#unavailable(`${OIDC_EXCHANGES_MAX} sign-ins wait for it`)
     this.#exchanges++
     try {
-      const provider = this.#discovered ?? (await this.#discover())
+      const provider = await this.#discover()
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true }
       const tokens = await client.authorizationCodeGrant(provider, new URL(url), checks)
       const claims = tokens.claims()!
@@ -79,17 +78,18 @@ export class OpenIdProvider {
     } catch (error) {
       // The error is not kept as the cause, because it may hold the provider's tokens.
       if (isOutage(error)) throw this.#unavailable(reasonOf(error))
+      const advice = adviceOn(error) ?? 'try again, or ask an administrator'
       throw new GomqError(
         'AUTH_FAILED',
-        `the sign-in at ${this.#options.issuer} has failed (${reasonOf(error)}); try again, or ask an administrator`,
+        `the sign-in at ${this.#options.issuer} has failed (${reasonOf(error)}); ${advice}`,
       )
     } finally {
       this.#exchanges--
     }
   }
 
-  /** Concurrent calls share one request. */
-  async #discover(): Promise<client.Configuration> {
+  /** Concurrent calls share one request. The result is not kept, because it caches keys that may be rotated. */
+  #discover(): Promise<client.Configuration> {
     const { issuer, clientId, clientSecret } = this.#options
     const url = new URL(issuer)
     // By default the library trusts TLS, and does not check the signature of the ID token.
@@ -98,14 +98,13 @@ export class OpenIdProvider {
     this.#discovering ??= client
       .discovery(url, clientId, undefined, authenticationWith(clientSecret), { execute, timeout: OIDC_TIMEOUT_SEC })
       .finally(() => (this.#discovering = undefined))
-    this.#discovered = await this.#discovering
-    return this.#discovered
+    return this.#discovering
   }
 
-  #unavailable(reason: string): GomqError {
+  #unavailable(reason: string, advice = 'try again'): GomqError {
     return new GomqError(
       'UNAVAILABLE',
-      `the provider ${this.#options.issuer} is not available (${reason}); try again, or sign in with a password`,
+      `the provider ${this.#options.issuer} is not available (${reason}); ${advice}, or sign in with a password`,
     )
   }
 }
@@ -122,6 +121,16 @@ function authenticationWith(secret: string): client.ClientAuth {
 function isOutage(error: unknown): boolean {
   // `fetch` reports a failed connection as a TypeError.
   return error instanceof TypeError || (error instanceof client.ClientError && OUTAGE_CODES.includes(error.code))
+}
+
+/** What to do about a mistake in the setup, which another attempt would meet again. */
+function adviceOn(error: unknown): string | undefined {
+  if (reasonOf(error) === 'invalid_client')
+    return 'check --oidc-client-id and --oidc-client-secret, and choose client_secret_post at the provider'
+  if (!(error instanceof client.ClientError)) return undefined
+  if (error.code === 'OAUTH_JWT_TIMESTAMP_CHECK_FAILED') return 'check the clocks of the broker and the provider'
+  const { attribute, body } = (error.cause ?? {}) as { attribute?: string; body: client.ServerMetadata }
+  return attribute === 'issuer' ? `set --oidc-issuer to "${printable(body.issuer)}"` : undefined
 }
 
 /** The provider's error code, or else what the library has found. The provider's own text could quote the secret. */

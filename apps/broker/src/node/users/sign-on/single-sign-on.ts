@@ -73,16 +73,16 @@ export class SingleSignOn {
       refuse(`${who} has no role, because the claim "${oidcGroupsClaim}" ${lack}; ask an administrator`)
     }
     // Some providers send this claim as text.
-    if (String(claims['email_verified']) === 'false')
+    if (String(claims['email_verified']).toLowerCase() === 'false')
       refuse(`the email address of ${who} is not verified; verify it at the provider`)
     if (typeof name !== 'string')
       refuse(`the provider gives no name in the claim "${oidcNameClaim}"; check --oidc-name-claim and --oidc-scopes`)
     return this.#addSession(fitName(name), secret, [...roles])
   }
 
-  #addSession(user: string, secret: string, roles: readonly string[]): Promise<FinishedSignIn> {
+  #addSession(claimedName: string, secret: string, roles: readonly string[]): Promise<FinishedSignIn> {
     return this.#broker.command(({ users }, nowMs) => {
-      if (this.#broker.users?.get(user) === undefined && this.#isDeclared(user)) throw nameTaken(user)
+      const user = this.#userFor(claimedName, secret)
       const time = new Date(nowMs).toISOString().replaceAll(':', '.')
       const name = `${CONSOLE_TOKEN_PREFIX}${time} ${randomUUID().slice(0, 8)}`
       const token = generatedToken()
@@ -90,6 +90,16 @@ export class SingleSignOn {
       users.change({ kind: 'signIn', secret, roles, token: stored }, nowMs)
       return { user, name, token }
     })
+  }
+
+  /** A renamed person keeps the first name. A second user would escape its denials, and leave its roles in force. */
+  #userFor(claimedName: string, secret: string): string {
+    const users = this.#broker.users!
+    // The engine refuses the name of somebody else.
+    if (users.get(claimedName) !== undefined) return claimedName
+    if (this.#isDeclared(claimedName)) throw nameTaken(claimedName)
+    for (const user of users.values()) if (user.secret === secret) return user.name
+    return claimedName
   }
 
   /** Loads the library at the first sign-in. */
