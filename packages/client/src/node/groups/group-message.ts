@@ -18,7 +18,8 @@ import { keepFormerNames } from '../former-names.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
-import { checkOptions, flag, isRecord, numberOf, optionRules, refuse, unchecked } from '../options/option-rules.js'
+import { warnOfNames } from '../options/extra-options.js'
+import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
@@ -49,11 +50,7 @@ const ACK_RULES = optionRules<AckOptions>({ result: unchecked }, 'ack')
 
 /** The result among the options of `ack`. As a callback, `ack` may get any other value. @internal */
 export function resultIn(options: AckOptions | undefined): unknown {
-  try {
-    if (isRecord(options)) checkOptions(options, ACK_RULES)
-  } catch {
-    // The check only warns. A getter of another field that throws must not prevent the acknowledgement.
-  }
+  warnOfNames(options, ACK_RULES)
   return options?.result
 }
 

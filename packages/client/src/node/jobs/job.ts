@@ -19,7 +19,7 @@ import { JOB_POLL_MS } from '../../session/limits.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
-import { checkExtraOptions, isDryRun } from '../options/extra-options.js'
+import { checkExtraOptions, isDryRun, warnOfNames } from '../options/extra-options.js'
 import { checkNames } from '../options/option-names.js'
 import type { RulesOf } from '../options/option-rules.js'
 import {
@@ -478,10 +478,9 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
 
 /** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
 function scopeOf(options: unknown): { withChildren?: true } {
-  if (!isRecord(options)) return {}
-  return checkOptions(options as JobEndOptions, END_RULES).children && Object.hasOwn(options!, 'children')
-    ? { withChildren: true }
-    : {}
+  warnOfNames(options, END_RULES)
+  if (!isRecord(options) || !Object.hasOwn(options!, 'children')) return {}
+  return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {

@@ -1,11 +1,11 @@
-import { checkOptions, isRecord, optionRules, unchecked, warnOnce } from './option-rules.js'
+import { checkOptions, isRecord, type OptionRules, optionRules, unchecked, warnOnce } from './option-rules.js'
 
 /**
  * Whether a call that destroys something was given `dryRun`. Only the admin client has previews, so this warns, and the
  * call must do nothing.
  */
 export function isDryRun(call: string, options: unknown): boolean {
-  if (!isRecord(options) || !(options as { dryRun?: unknown }).dryRun) return false
+  if (!isRecord(options) || !Object(options).dryRun) return false
   warnOnce(`${call} with dryRun`, `${call} has no option dryRun, and has changed nothing; leave dryRun out to run it`)
   return true
 }
@@ -28,11 +28,20 @@ export function checkExtraOptions<T>(
     function checked(this: T, ...args: never[]): unknown {
       const options = args[method.length]
       if (instead && isDryRun(call, options)) return Promise.resolve(instead(this, args[0]!))
-      if (isRecord(options)) checkOptions(options, rules)
+      warnOfNames(options, rules)
       return method.apply(this, args)
     }
     const value = Object.defineProperties(checked, { name: { value: name }, length: { value: method.length } })
     Object.defineProperty(prototype, name, { value })
+  }
+}
+
+/** Checks the names in an argument that may be anything, as that of a callback. */
+export function warnOfNames(options: unknown, rules: OptionRules): void {
+  try {
+    if (isRecord(options)) checkOptions(options, rules)
+  } catch {
+    // The check only warns. A getter that throws must not prevent the call.
   }
 }
 
