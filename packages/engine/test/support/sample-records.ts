@@ -78,7 +78,6 @@ export const RECORDS: ControlRecord[] = [
   },
   { kind: 'removeUser', name: 'ann' },
   { kind: 'role', role: { name: 'readers', publish: [], subscribe: ['#'], administer: ['orders/#'] } },
-  { kind: 'usersFile', names: ['ann'], isInFile: false },
   { kind: 'removeRole', name: 'readers' },
   { kind: 'token', token: { user: 'ann', name: 'ci', secret: 'aGFzaA', expiresAtMs: 1_700_000_000_000 } },
   {
@@ -239,4 +238,5 @@ export const RECORDS: ControlRecord[] = [
     runs: [{ begunMs: 1_767_225_600_000, attempt: 2, worker: 'mailer-1', keys: [812, 813] }],
     progress: [[812, Uint8Array.of(50)]],
   },
+  { kind: 'usersFile', names: ['ann'], isInFile: false },
 ]

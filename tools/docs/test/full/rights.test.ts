@@ -61,8 +61,8 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   'jobs counts': { line: 'jobs counts --queue q' },
   'jobs show': { line: 'jobs show n --group j', before: job },
   'jobs wait': { line: 'jobs wait n --group j', before: job },
-  'jobs cancel': { line: 'jobs cancel n --group j', before: job },
   'jobs update': { line: 'jobs update late new --queue q', before: ['jobs add --queue q 1 --unique late --delay 1h'] },
+  'jobs cancel': { line: 'jobs cancel n --group j', before: job },
   'jobs retry': {
     line: 'jobs retry dead --queue q',
     before: ['jobs add --queue q 1 --unique dead', 'work --queue q -n 1 -- node -e process.exit(1)'],
