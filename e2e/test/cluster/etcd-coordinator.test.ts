@@ -1,9 +1,10 @@
+import { createRequire } from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LeaderKey, RegisteredBroker } from '@gomq/cluster'
 import { EtcdCoordinator } from '@gomq/cluster/node'
 import type { Epoch } from '@gomq/protocol'
 import { freePort } from '@gomq/test-support'
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { EtcdProcess, etcdMissing } from '../support/processes/etcd-process.js'
 
 const addresses = { tcp: '127.0.0.1:1', http: '127.0.0.1:2', replication: '127.0.0.1:3' }
@@ -63,6 +64,27 @@ describe('etcd as the coordinator', () => {
     await using a = open()
     await a.register(broker('a'), 1000)
     await expect.poll(async () => (await a.read()).brokers.length, { interval: 200 }).toBe(0)
+  })
+
+  test.for([
+    ['LeaseClient', ['leaseGrant']],
+    ['KVClient', ['put', 'txn']],
+  ] as const)('a registration that has timed out in the %s does not replace a later one', async ([client, methods]) => {
+    const { prototype } = createRequire(new URL('../../../packages/cluster/', import.meta.url))('etcd3')[client]
+    await using a = open([etcd.url], 5_000)
+    let sendLate!: () => Promise<unknown>
+    onTestFinished(() => void vi.restoreAllMocks())
+    for (const method of methods)
+      vi.spyOn(prototype, method).mockImplementation(function (this: typeof prototype, request) {
+        vi.restoreAllMocks()
+        return new Promise((resolve) => (sendLate = () => this[method](request).then(resolve)))
+      })
+    await a.read()
+    await expect(a.register({ ...broker('a'), version: 'late' }, 60_000)).rejects.toThrow()
+    await a.register(broker('a'), 60_000)
+    await sendLate()
+    await sleep(300)
+    expect((await a.read()).brokers).toEqual([broker('a')])
   })
 
   test('a cluster can be formed only once', async () => {

@@ -338,12 +338,22 @@ export class EtcdCoordinator implements Coordinator {
     })
   }
 
+  /**
+   * An attempt that has timed out may still go on. It must not replace the value of a later one, or the key would
+   * vanish with a lease that nobody renews.
+   */
   #putUnderLease(key: Buffer, value: Buffer, ttlMs: number): Promise<Lease> {
+    let [attempts, isOver] = [0, false]
     return this.#safely('register', async ({ kv, leaseClient }) => {
-      const { ID: id, TTL: ttlSec } = await leaseClient.leaseGrant({ TTL: Math.ceil(ttlMs / 1000) })
-      await kv.put({ key, value, lease: id })
+      const attempt = ++attempts
+      const { ID: id, TTL: ttlSec, header } = await leaseClient.leaseGrant({ TTL: Math.ceil(ttlMs / 1000) })
+      for (let answer = { header, succeeded: false }; !answer.succeeded; ) {
+        if (isOver || attempt < attempts) throw new SilenceError(this.#timeoutMs)
+        const unchanged: ICompare = { ...modified(key, Number(answer.header.revision) + 1), result: 'Less' }
+        answer = await kv.txn({ compare: [unchanged], success: [put(key, value, id)] })
+      }
       return { id, ttlMs: 1000 * Number(ttlSec) }
-    })
+    }).finally(() => (isOver = true))
   }
 
   /** Runs one transaction. Whether it succeeds or not, it also returns all keys. */
