@@ -71,8 +71,10 @@ const CASES: readonly Case[] = [
   { name: 'idle', title: 'memory when idle', metric: MEMORY },
 ]
 
-/** The published workloads that have tables of their own. A report runs each with these numbers as `--entries`. */
+/** The published workloads that have tables of their own. Each runs with these `--entries`, or 0 if it takes none. */
 export const REPORTED_TABLES: Readonly<Record<string, readonly number[]>> = {
+  network: [0],
+  recovery: [0],
   outbox: [10_000],
   sqs: [100_000],
   'waiting-memory': [100_000, 1_000_000],
