@@ -41,6 +41,16 @@ export function renderPage(results: Results): Map<string, string> {
           cluster,
         ]),
     ...sectionOf(
+      'Over a network',
+      'A simulated network and cloud disk add 2 ms to each round trip and each sync. BullMQ runs on a Redis that syncs. A _slot_ runs one job at a time, and _at most once_ is `maxAttempts: 1`. With a ratio above 1, GoMQ is better.',
+      tables['network'],
+    ),
+    ...sectionOf(
+      'Recovery',
+      'Seconds from `kill -9` until a backlog runs at nine tenths of its earlier rate. The killed process is started again at once. BullMQ runs on a Redis that syncs.',
+      tables['recovery'],
+    ),
+    ...sectionOf(
       'SQS',
       'Callers send, receive and delete messages of 500 bytes in batches of ten, on a broker without users. The SDK shares the cores with the broker, so its rows include what the SDK itself costs.',
       tables['sqs'],
@@ -97,6 +107,8 @@ function methodOf({ machine, args, runs }: Comparison['run']): string[] {
 function sectionOf(title: string, about: string, rows: Results['tables'][string] = []): string[] {
   if (rows.length === 0) return []
   const textOf = (cell: string | number) => (typeof cell === 'number' ? roughly(cell) : labelOf(cell))
-  const shown = rows.map((row) => Object.fromEntries(Object.entries(row).map(([name, cell]) => [name, textOf(cell)])))
+  const shown = rows.map((row) =>
+    Object.fromEntries(Object.entries(row).map(([name, cell]) => [labelOf(name), textOf(cell)])),
+  )
   return [`## ${title}`, about, markdownTable(shown)]
 }

@@ -30,3 +30,21 @@ test('the best figure of a row is bold also if GoMQ loses, and a broker without 
 test('a README without the markers is refused', () => {
   expect(() => withHeadlines('A', resultsOf([]))).toThrow('the README has no line')
 })
+
+test('over a network the higher rate is bold, and in recovery the shorter time', () => {
+  const results = resultsOf([comparisonOf('rate', [figureOf('gomq', 9, { workload: 'add 1000' })])])
+  const tables = {
+    network: [{ work: 'ten producers', gomq: 900, 'bullmq-always': 1200 }],
+    recovery: [
+      { killed: 'broker', system: 'gomq', seconds: 1 },
+      { killed: 'worker', system: 'gomq', seconds: 0.3 },
+      { killed: 'worker', system: 'bullmq-always', seconds: 0.6 },
+    ],
+  }
+  const rows = rowsOf(
+    withHeadlines(README, { ...results, tables })
+      .match(/^\|.*$/gm)!
+      .join('\n'),
+  )
+  expect(rows.slice(1).map(([, own]) => own)).toEqual(['900', '**0.3**'])
+})
