@@ -178,8 +178,12 @@ export class HostedLog {
     const levels = { featureLevelMax: this.featureLevelMax, featureLevelAllowed: this.#featureLevelAllowed }
     const about = { brokerId, version: this.#options.brokerVersion, ...levels, startedAtMs: scheduler.nowMs() }
     this.#replication =
-      cluster?.replicate({ ...parts, health, scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0 }) ??
-      new SoloReplication({ ...parts, ...about })
+      cluster?.replicate({
+        ...parts,
+        health,
+        scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0,
+        compactUpTo: (offset) => this.#cleaning?.compactUpTo(offset),
+      }) ?? new SoloReplication({ ...parts, ...about })
     // Without a cluster, the recovery is logged when the broker serves.
     if (cluster !== undefined) this.#countRecovered()
   }

@@ -15,6 +15,7 @@ import { CompactionReports } from './compaction-reports.js'
 import type { Coordinator } from './coordinator.js'
 import { CoordinatorRounds } from './coordinator-rounds.js'
 import { answerFetch, copySources, type WatchedLog } from './copy-fetch.js'
+import { compactionOf } from './core/compaction.js'
 import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
 import { leftInSyncSet } from './leaving.js'
@@ -70,6 +71,8 @@ export interface ClusterReplicationOptions {
   appliedOffset(): Offset
   /** The last request for a scrub that this broker has carried out; 0, the default: none. */
   scrubbedTo?(): number
+  /** Asks for the log to be compacted below `offset` soon, because other copies have removed tombstones there. */
+  compactUpTo?: ((offset: Offset) => void) | undefined
 }
 
 /**
@@ -460,8 +463,8 @@ export class ClusterReplication implements Replication {
   /** Adds to a confirmation what the leader should know of this broker's scrubs, compaction and disk. */
   #withReports(message: ReplicaMessage): ReplicaMessage {
     if (message.kind !== 'synced') return message
-    const { compaction } = this.#options.log
-    if (compaction !== undefined) message = { ...message, compactedTo: compaction.compactedTo }
+    const compaction = compactionOf(this.#options.log)
+    if (compaction !== undefined) message = { ...message, compaction }
     const scrubbedTo = this.#options.scrubbedTo?.() ?? 0
     const { waitMs = 0, fault } = this.#options.health?.condition ?? {}
     if (waitMs > 0 || fault !== undefined) return { ...message, scrubbedTo, disk: { waitMs, fault } }
@@ -505,11 +508,11 @@ export class ClusterReplication implements Replication {
           if (isFilling) return link.close()
           return this.#await(answerFetch(link, message, { clusterUuid, storeId: log.storeId }, health))
         }
-        if (message.kind === 'compacted') return this.#options.log.compaction?.handleClusterCompacted(message.offset)
-        if (message.kind === 'synced') {
-          this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
-          this.#compaction.handleReport(id, message.compactedTo)
+        if (message.kind === 'compacted') {
+          this.#options.log.compaction?.handleClusterCompacted(message.compactedTo)
+          return this.#options.compactUpTo?.(message.tombstonesTo)
         }
+        if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
         this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))
       },
       handleProgress: () => this.#input((replica, nowMs) => replica.handleProgress(id, nowMs)),

@@ -17,7 +17,6 @@ const REPORT_LEVEL = 8
 export class CompactionReports {
   readonly #log: ReplicaLog
   readonly #send: (link: LinkId, message: ReplicaMessage) => void
-  readonly #reported = new Map<LinkId, Offset>()
   readonly #sent = new Map<LinkId, Offset>()
 
   constructor(log: ReplicaLog, send: (link: LinkId, message: ReplicaMessage) => void) {
@@ -25,37 +24,31 @@ export class CompactionReports {
     this.#send = send
   }
 
-  handleReport(link: LinkId, compactedTo: Offset | undefined): void {
-    if (compactedTo !== undefined) this.#reported.set(link, compactedTo)
-  }
-
   handleClosed(link: LinkId): void {
-    this.#reported.delete(link)
     this.#sent.delete(link)
   }
 
   handleTick({ leadership, view }: Replica): void {
     const { compaction } = this.#log
     if (compaction === undefined) return
-    if (leadership !== undefined) compaction.handleClusterCompacted(this.#share(leadership, compaction.compactedTo))
+    if (leadership !== undefined) compaction.handleClusterCompacted(this.#share(leadership))
     else compaction.handleClusterCompacted(hasOldLeader(view) ? compaction.compactedTo : undefined)
   }
 
-  /** Sends members the minimum if it has changed, and returns it. Undefined while an in-sync member is silent. */
-  #share({ members, inSync }: Leadership, own: Offset): Offset | undefined {
-    let offset = own
-    for (const { replica, link, state } of members.values()) {
-      if (!includesReplica(inSync.union(), replica)) continue
-      if (state !== 'streaming') return undefined
-      offset = Math.min(offset, this.#reported.get(link!) ?? offset) as Offset
+  /** Sends members what has changed, and returns the minimum. Undefined while an in-sync member is silent. */
+  #share({ members, inSync, compaction }: Leadership): Offset | undefined {
+    const all = compaction!
+    for (const { replica, state } of members.values())
+      if (includesReplica(inSync.union(), replica) && state !== 'streaming') return undefined
+    for (const { link, compaction: own } of members.values()) {
+      if (own === undefined) continue
+      // A member that compacts nothing has no use for the minimum. One that must compact is asked until it has.
+      const isNews = own.compactedTo > 0 && this.#sent.get(link!) !== all.compactedTo
+      if (!isNews && own.compactedTo >= all.tombstonesTo) continue
+      this.#sent.set(link!, all.compactedTo)
+      this.#send(link!, { kind: 'compacted', ...all })
     }
-    for (const [link, reported] of this.#reported) {
-      // A member that compacts nothing has no use for the offset.
-      if (reported === 0 || this.#sent.get(link) === offset) continue
-      this.#sent.set(link, offset)
-      this.#send(link, { kind: 'compacted', offset })
-    }
-    return offset
+    return all.compactedTo
   }
 }
 

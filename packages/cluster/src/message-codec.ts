@@ -12,6 +12,7 @@ import {
   readU32,
   writeU32,
 } from '@gomq/protocol'
+import type { Compaction } from './core/compaction.js'
 import type { DiskCondition } from './core/disk-condition.js'
 import type { Outage, ReplicaMessage } from './messages.js'
 import type { EpochStart } from './replica-log.js'
@@ -129,10 +130,10 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         offset: fields.offset('offset'),
         ...(!fields.isDone && { scrubbedTo: fields.number('scrub') }),
         ...(!fields.isDone && fields.disk()),
-        ...(!fields.isDone && { compactedTo: fields.offset('compacted offset') }),
+        ...(!fields.isDone && { compaction: fields.compaction() }),
       }
     case TYPE.compacted:
-      return { kind: 'compacted', offset: fields.offset('offset') }
+      return { kind: 'compacted', ...fields.compaction() }
     case TYPE.fetch:
       return {
         kind: 'fetch',
@@ -181,8 +182,9 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
     case 'cleaned':
       return [message.endOffset, flat(message.epochStarts)]
     case 'reset':
-    case 'compacted':
       return [message.offset]
+    case 'compacted':
+      return [message.compactedTo, message.tombstonesTo]
     case 'fetch':
       return [message.clusterUuid, message.storeId, message.from, message.bytesMax]
     case 'fetched':
@@ -202,9 +204,9 @@ function bodyOf(message: ReplicaMessage): readonly Uint8Array[] {
   return message.kind === 'chunk' ? [message.bytes] : []
 }
 
-function syncedFields({ offset, scrubbedTo, disk, compactedTo }: ReplicaMessage & { kind: 'synced' }): unknown[] {
+function syncedFields({ offset, scrubbedTo, disk, compaction }: ReplicaMessage & { kind: 'synced' }): unknown[] {
   const fields = [offset, scrubbedTo ?? 0, disk?.waitMs ?? 0, disk?.fault ?? '']
-  if (compactedTo !== undefined) return [...fields, compactedTo]
+  if (compaction !== undefined) return [...fields, compaction.compactedTo, compaction.tombstonesTo]
   return disk === undefined ? fields.slice(0, scrubbedTo === undefined ? 1 : 2) : fields
 }
 
@@ -270,6 +272,10 @@ class Fields {
   disk(): { disk?: DiskCondition } {
     const disk = { waitMs: this.number('wait'), fault: this.text('fault') || undefined }
     return disk.waitMs > 0 || disk.fault !== undefined ? { disk } : {}
+  }
+
+  compaction(): Compaction {
+    return { compactedTo: this.offset('compacted offset'), tombstonesTo: this.offset('end of removed tombstones') }
   }
 
   get isDone(): boolean {

@@ -1,4 +1,5 @@
 import type { Epoch, Offset } from '@gomq/protocol'
+import type { Compaction } from './core/compaction.js'
 import type { DiskCondition } from './core/disk-condition.js'
 import type { EpochStart } from './replica-log.js'
 
@@ -69,17 +70,17 @@ export type ReplicaMessage =
   /**
    * From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
    * `scrubbedTo` names the last request for a scrub that the member has carried out. `disk` is left out while its
-   * disk is quick and sound. Its log is compacted below `compactedTo`. Earlier releases ignore all three.
+   * disk is quick and sound. Earlier releases ignore both, and `compaction`.
    */
   | {
       readonly kind: 'synced'
       readonly offset: Offset
       readonly scrubbedTo?: number
       readonly disk?: DiskCondition
-      readonly compactedTo?: Offset
+      readonly compaction?: Compaction
     }
-  /** From the leader, only to a member that has sent `compactedTo`: all in-sync copies are compacted below `offset`. */
-  | { readonly kind: 'compacted'; readonly offset: Offset }
+  /** From the leader, only to a member that has sent its `compaction`: that of the in-sync set. */
+  | ({ readonly kind: 'compacted' } & Compaction)
   /** From the leader: it has resigned, so the member may try to become the leader at once. */
   | { readonly kind: 'handover' }
   /** From any broker, on a link of its own: it needs committed batches of this copy to mend its own (R28). */

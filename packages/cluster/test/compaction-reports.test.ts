@@ -48,3 +48,34 @@ test('a leader of an earlier release keeps no tombstones', async () => {
   new CompactionReports(others[0]!.node.log, () => undefined).handleTick({ view } as unknown as Replica)
   expect(logs[1]!.clusterTo).toBe(20)
 })
+
+/** A member returns with all records. Another broker has removed tombstones below 30, and it is compacted up to 20. */
+async function returned(remover: 'leader' | 'member') {
+  const made = await compacted(40, 40, 20)
+  const { leader, others, logs, known, start } = made
+  const disk = others[1]!.crash()
+  Object.assign((remover === 'leader' ? leader : others[0]!).node.log, { removedTombstones: { to: 30, version: 1 } })
+  await known()
+  const { node } = start(others[1]!.node.id, disk)
+  Object.assign(node.log, { compaction: logs[2] })
+  await known()
+  return { ...made, node }
+}
+
+test.each(['leader', 'member'] as const)(
+  '[R21] a copy joins only without the values whose tombstones a %s has removed',
+  async (remover) => {
+    const { inSync, logs, known, node } = await returned(remover)
+    expect(inSync()).not.toContain(node.id)
+    logs[2]!.compactedTo = 30
+    await known()
+    expect(inSync()).toContain(node.id)
+  },
+)
+
+test('[R21] a copy that is needed for a majority joins before it is compacted', async () => {
+  const { inSync, others, known, node } = await returned('leader')
+  others[0]!.crash()
+  await known()
+  expect(inSync()).toContain(node.id)
+})

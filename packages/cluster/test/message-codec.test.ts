@@ -44,8 +44,8 @@ const MESSAGES: readonly ReplicaMessage[] = [
   { kind: 'synced', offset: offset(9), scrubbedTo: 3, disk: { waitMs: 500, fault: undefined } },
   { kind: 'fetch', clusterUuid: 'u', storeId: 's', from: offset(7), bytesMax: 100 },
   { kind: 'fetched', nextOffset: offset(12), tombstonesTo: offset(5), batches },
-  { kind: 'synced', offset: offset(9), scrubbedTo: 0, compactedTo: offset(0) },
-  { kind: 'compacted', offset: offset(4) },
+  { kind: 'synced', offset: offset(9), scrubbedTo: 0, compaction: { compactedTo: offset(0), tombstonesTo: offset(0) } },
+  { kind: 'compacted', compactedTo: offset(4), tombstonesTo: offset(2) },
 ]
 
 function frameOf(message: ReplicaMessage): Uint8Array {
@@ -129,11 +129,11 @@ describe('messages between brokers', () => {
       offset: offset(9),
       scrubbedTo: 7,
       disk: { waitMs: 500 },
-      compactedTo: offset(3),
+      compaction: { compactedTo: offset(3), tombstonesTo: offset(2) },
     } as const
     const frame = frameOf(message)
-    // The head is a list of six elements. This adds a seventh.
-    const head = concatBytes([Uint8Array.of(0x97), frame.subarray(9), Uint8Array.of(1)])
+    // The head is a list of seven elements. This adds an eighth.
+    const head = concatBytes([Uint8Array.of(0x98), frame.subarray(9), Uint8Array.of(1)])
     const front = new Uint8Array(8)
     writeU32(front, 0, head.byteLength)
     writeU32(front, 4, crc32(head))

@@ -85,7 +85,10 @@ export class BrokerLife {
   }
 
   /** Creates the replication in the same way as the real broker program. */
-  replicate({ log, handler, appliedOffset, health, quietly }: Parts, records: ReplicaRecordStore): Replication {
+  replicate(
+    { log, handler, appliedOffset, health, compactUpTo, quietly }: Parts,
+    records: ReplicaRecordStore,
+  ): Replication {
     const { crc32, random, plant } = this.#world
     const { id } = this.#host
     this.log = log
@@ -124,6 +127,7 @@ export class BrokerLife {
       random,
       handler: this.#witnessed(handler, log),
       appliedOffset,
+      compactUpTo,
       health: plant === 'unwatched-disk' ? undefined : health,
       onWarning: (reason) => this.#host.handleWarning(reason),
     })

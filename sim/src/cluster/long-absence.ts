@@ -4,6 +4,7 @@ import type { Log } from '@gomq/storage'
 import { messageBatch } from '../clients/message-batch.js'
 import type { World } from '../world.js'
 import type { Cluster } from './cluster.js'
+import type { ClusterMachine } from './cluster-machine.js'
 
 const TOPIC = 'table'
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
@@ -45,14 +46,17 @@ export class LongAbsence {
     await this.#write(10, 0.1)
     await this.#until('not all brokers are in sync', () => this.#cluster.isWell)
     const away = random.pick(machines)
+    const hasTombstones = random.chance(0.3)
+    if (hasTombstones) await this.#write(4, 0.6)
     away.crash(AWAY_MS)
-    faults.add('long absence')
-    await this.#write(4, 0.6)
+    faults.add(hasTombstones ? 'long absence with tombstones' : 'long absence')
+    if (!hasTombstones) await this.#write(4, 0.6)
     // The first scrub removes the values, and the second their tombstones.
     for (const waitMs of [2_000 + policy.tombstoneMs, 1_500]) {
       await this.#call((broker) => broker.scrub())
       await this.#run(waitMs)
     }
+    if (hasTombstones) return this.#checkReturn(away)
     if (random.chance(0.5)) this.#cluster.changeHands()
     await this.#write(1, 0.5)
     away.start()
@@ -64,6 +68,19 @@ export class LongAbsence {
     if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell && hasAll()))) return
     // If a broker is down, the call rejects and is repeated.
     for (const machine of machines) await this.#call(async () => this.#compare(machine.id, machine.life!.log!))
+  }
+
+  /** Once the broker may lead, it must have no value whose deletion the next leader could not deliver. */
+  async #checkReturn(away: ClusterMachine): Promise<void> {
+    away.start()
+    if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
+    await this.#call(async () => {
+      const own = await this.#recordsOf(away.life!.log!)
+      const known = new Map(await this.#recordsOf(this.#cluster.leader!.life!.log!))
+      for (const [key, value] of own)
+        if (value !== '' && !known.has(key))
+          this.#world.report('no reader misses a deletion', `${away.id} is in sync with the deleted ${key}`)
+    })
   }
 
   async #write(count: number, tombstoneShare: number): Promise<void> {
@@ -78,16 +95,22 @@ export class LongAbsence {
     }
   }
 
-  async #compare(id: string, log: Log): Promise<void> {
-    const found = new Map<unknown, string>()
+  /** The keys and values in a log, oldest first. */
+  async #recordsOf(log: Log): Promise<[unknown, string][]> {
+    const found: [unknown, string][] = []
     for (let from = log.logStartOffset; from < log.highWatermark; ) {
       const { batches, nextOffset } = await log.read({ from, bytesMax: 64 * 1024 })
       for (const batch of batches.filter((each) => !isControl(each) && topicOf(each) === TOPIC)) {
         const { key, value } = DeliveredRecords.ofBatch(batch, this.#world.crc32).record(0)
-        found.set(key, String.fromCharCode(...value))
+        found.push([key, String.fromCharCode(...value)])
       }
       from = nextOffset
     }
+    return found
+  }
+
+  async #compare(id: string, log: Log): Promise<void> {
+    const found = new Map(await this.#recordsOf(log))
     for (const [key, value] of this.#table)
       if ((found.get(key) ?? '') !== value)
         this.#world.report('all brokers agree on each key', `${id} has ${key} as '${found.get(key)}', not '${value}'`)

@@ -55,7 +55,17 @@ export async function joinCluster(
   const records = replicaRecordStore(place)
   const membership: ClusterMembership = {
     isFilling: (await records.load())?.isFilling ?? false,
-    replicate: ({ log: ours, handler, appliedOffset, ownOutage, health, scrubbedTo, quietly, skipOffsets }) => {
+    replicate: ({
+      log: ours,
+      handler,
+      appliedOffset,
+      ownOutage,
+      health,
+      scrubbedTo,
+      compactUpTo,
+      quietly,
+      skipOffsets,
+    }) => {
       const replicated = replicaLog(ours)
       const emptied: ReplicaLog = Object.create(replicated, {
         reset: { value: (offset: Offset) => quietly(() => replicated.reset(offset)) },
@@ -83,6 +93,7 @@ export async function joinCluster(
         handler,
         appliedOffset,
         ...(scrubbedTo && { scrubbedTo }),
+        compactUpTo,
         ownOutage,
         health,
         onWarning: (reason) => log.warn({}, reason),

@@ -70,6 +70,8 @@ export class CleaningTurns {
   readonly #intervalMs: number
   /** The last request for a scrub for which a cleaning was begun. */
   #requestAt = 0
+  /** The last offset of {@link compactUpTo} for which a cleaning was begun. */
+  #compactingTo = 0
   #timer: Timer | undefined
   /** Settles when the last queued task has ended; see {@link alone}. */
   #last: Promise<void> = Promise.resolve()
@@ -133,6 +135,14 @@ export class CleaningTurns {
     const requestAt = this.#options.committedState()?.erasures.scrubAt ?? 0
     if (requestAt <= this.#requestAt) return
     this.#requestAt = requestAt
+    void this.run()
+  }
+
+  /** Scrubs if the log has replaced values below `offset`. A repeated call leaves that to the next cleaning. */
+  compactUpTo(offset: Offset): void {
+    this.scrubs.tombstonesTo = offset
+    if (offset === this.#compactingTo || !this.scrubs.isCompactionDue) return
+    this.#compactingTo = offset
     void this.run()
   }
 

@@ -57,6 +57,8 @@ export class Scrubs {
   /** No file holds a message that was removed before this time, ms since 1970. */
   #cleanAsOfMs: number
   #scrubbedTo = 0
+  /** Other brokers have removed tombstones below this offset, so this log must not keep the values that they hide. */
+  tombstonesTo = 0
   #failed: { readonly atMs: number; readonly requestAt: number; readonly waitMs: number } | undefined
 
   constructor(options: ScrubsOptions) {
@@ -82,29 +84,40 @@ export class Scrubs {
     return this.#scrubbedTo
   }
 
+  /** Whether the log has all records below {@link tombstonesTo}, but has not compacted them. */
+  get isCompactionDue(): boolean {
+    const { log, appliedOffset } = this.#options
+    return log.tombstones.compactedTo < this.tombstonesTo && this.tombstonesTo <= appliedOffset()
+  }
+
   /** Called when the log gets files from another broker, which may not have scrubbed them yet. */
   handleReplaced(): void {
     this.#scrubbedTo = 0
   }
 
-  /** Scrubs, if the deadline or a request asks for it. Must not run beside another task of the cleaner. */
+  /** Scrubs, if the deadline, a request or the cluster asks for it. Must not run beside another task of the cleaner. */
   async runIfDue({ erasures }: CommittedState): Promise<void> {
-    const { scheduler, withinMs } = this.#options
+    const { log, scheduler, withinMs } = this.#options
     const nowMs = scheduler.nowMs()
     const requestAt = erasures.scrubAt
     // The clock may have been set back.
     const hasPassed = (sinceMs: number, waitMs: number) => Math.abs(nowMs - sinceMs) >= waitMs
-    if (requestAt <= this.#scrubbedTo && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
+    const compactedTo = this.isCompactionDue ? this.tombstonesTo : 0
+    const isAsked = requestAt > this.#scrubbedTo || compactedTo > 0
+    if (!isAsked && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
     const failed = this.#failed?.requestAt === requestAt ? this.#failed : undefined
     if (failed !== undefined && !hasPassed(failed.atMs, failed.waitMs)) return
     const waitMs = Math.min(failed === undefined ? RETRY_FIRST_MS : 2 * failed.waitMs, withinMs * RETRY_SHARE)
     this.#failed = { atMs: nowMs, requestAt, waitMs }
-    const isUrgent = requestAt > this.#scrubbedTo || hasPassed(this.#cleanAsOfMs, withinMs * PUT_OFF_SHARE)
+    const isUrgent = isAsked || hasPassed(this.#cleanAsOfMs, withinMs * PUT_OFF_SHARE)
     const outcome = await this.#scrub(erasures.erasedAt, isUrgent)
     if (outcome !== 'failed') this.#failed = undefined
     if (outcome !== 'done') return
     this.#cleanAsOfMs = nowMs
     this.#scrubbedTo = requestAt
+    log.tombstones.handleScrubbed(compactedTo as Offset)
+    // The leader asks again if that was not enough.
+    this.tombstonesTo = 0
   }
 
   async #scrub(erasedAt: number, isUrgent: boolean): Promise<'done' | 'later' | 'failed'> {

@@ -14,7 +14,13 @@ function requestedScrub() {
       if (!world.isFailing) snapshots.olderBeginOffset = 10
     },
   }
-  const log = { sealedSegments: [{ endOffset: 10 }], timeBefore: () => 0, seal: async () => undefined }
+  const tombstones = {
+    compactedTo: 0,
+    handleScrubbed(to: number) {
+      this.compactedTo = Math.max(to, this.compactedTo)
+    },
+  }
+  const log = { tombstones, sealedSegments: [{ endOffset: 10 }], timeBefore: () => 0, seal: async () => undefined }
   const scrubs = new Scrubs({
     log: log as never,
     snapshots: snapshots as never,
@@ -32,7 +38,7 @@ function requestedScrub() {
     for (const endMs = world.nowMs + ms; world.nowMs < endMs; world.nowMs += 10_000)
       await scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 } } as never)
   }
-  return { world, scrubs, pass }
+  return { world, scrubs, pass, tombstones }
 }
 
 test('a scrub that failed once, as when the broker became the leader meanwhile, is done by the next cleaning', async () => {
@@ -49,4 +55,21 @@ test('a scrub that keeps failing is tried ever more seldom, but at least once in
   await pass(6 * HOUR_MS)
   expect(world.attemptsAtMs.length).toBeLessThan(20)
   expect(world.attemptsAtMs.at(-1)! - world.attemptsAtMs.at(-2)!).toBe(HOUR_MS)
+})
+
+test('tombstones that others have removed cause one scrub, once the log has reached them', async () => {
+  const { world, scrubs, pass, tombstones } = requestedScrub()
+  world.isFailing = false
+  await pass(10_000)
+  const scrubsAfter = async (tombstonesTo: number) => {
+    world.attemptsAtMs = []
+    scrubs.tombstonesTo = tombstonesTo
+    await pass(30_000)
+    return world.attemptsAtMs.length
+  }
+  expect([await scrubsAfter(11), await scrubsAfter(10), await scrubsAfter(10)]).toEqual([0, 1, 0])
+  // The policy is removed, and no leader asks any more.
+  tombstones.handleScrubbed = () => {}
+  tombstones.compactedTo = 0
+  expect(await scrubsAfter(10)).toBe(1)
 })

@@ -3,6 +3,7 @@ import type { ClusterView, LeaderKey, Replica } from '../cluster-view.js'
 import { TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
+import { type Compaction, combined, compactionOf } from './compaction.js'
 import { hasBetterSuccessor, type OwnCondition } from './disk-condition.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
@@ -73,6 +74,11 @@ export class Leadership {
   /** All other known brokers. */
   get members(): ReadonlyMap<string, MemberProgress> {
     return this.#members
+  }
+  /** The compaction of the in-sync set, as far as its members have reported it. */
+  get compaction(): Compaction | undefined {
+    const own = compactionOf(this.#context.log)
+    return own && this.inSync.union().reduce((all, each) => combined(all, this.#progressOf(each)?.compaction), own)
   }
   /** Whether a record of this epoch has committed, and with it everything below (R14). */
   get hasCommitted(): boolean {
@@ -183,6 +189,7 @@ export class Leadership {
     if (member === undefined) return
     if (message.kind === 'synced') {
       member.disk = message.disk
+      member.compaction = message.compaction
       if (member.state === 'greeting' || !member.handleSynced(message.offset, nowMs)) return
       this.#marks.handleSynced(member.replica, member.syncedOffset)
       this.#review(nowMs)
@@ -321,7 +328,17 @@ export class Leadership {
     return [...this.#members.values()]
       .filter((member) => !includesReplica(this.inSync.members, member.replica))
       .filter((member) => member.isCaughtUp(floor) && !this.isLagging(member.replica, nowMs))
+      .filter((member) => !this.#compactsFirst(member, nowMs))
       .map((member) => member.replica)
+  }
+
+  /**
+   * Whether a copy must remove deleted values before it joins, and so may lead (R21). It does not wait if nothing can
+   * commit without it, because only committed records are compacted.
+   */
+  #compactsFirst({ compaction }: MemberProgress, nowMs: number): boolean {
+    if (compaction === undefined || compaction.compactedTo >= (this.compaction?.tombstonesTo ?? 0)) return false
+    return this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs)).length >= copiesMin(this.#replicas)
   }
 
   /** Requests a change of the in-sync set if one is needed and none is in progress. */

@@ -12,4 +12,5 @@ export type LogView = Pick<
   | 'epochStarts'
   | 'snapshotNeededFrom'
   | 'removedTombstones'
+  | 'compaction'
 >

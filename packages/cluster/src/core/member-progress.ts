@@ -3,6 +3,7 @@ import type { Replica } from '../cluster-view.js'
 import { APPEND_BYTES_MAX, BUSY_MS_MAX, CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, WINDOW_BYTES } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
+import type { Compaction } from './compaction.js'
 import type { DiskCondition } from './disk-condition.js'
 import { alignmentOf } from './divergence.js'
 import type { LogView } from './log-view.js'
@@ -39,6 +40,8 @@ export class MemberProgress {
   refusal: string | undefined
   /** What the member has last said of its disk. */
   disk: DiskCondition | undefined
+  /** What the member has said of its compaction over this link. Releases before 0.8.0 say nothing. */
+  compaction: Compaction | undefined
   /** Why no publish can commit; sent to the member with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
@@ -143,6 +146,7 @@ export class MemberProgress {
     this.#emit({ kind: 'closeLink', link: this.#link })
     this.#link = undefined
     this.#state = 'closed'
+    this.compaction = undefined
     this.#isReading = false
     this.#inFlight = []
     this.#bytesInFlight = 0

@@ -83,6 +83,11 @@ export class TombstoneHistory {
       this.#compacted = compacted
   }
 
+  /** Called when a scrub has left no replaced value below `to`, which may be in the active segment. */
+  handleScrubbed(to: Offset): void {
+    this.handleCompacted(this.#compacted && [to, this.#compacted[1]])
+  }
+
   /**
    * Another broker may still serve values that records from `to` on have replaced. Their removal lasts until a higher
    * offset is reported. Without an offset, the last report stays in force.

@@ -152,6 +152,8 @@ test('a log knows how far it is compacted, over a restart, until other topics ar
   }
   const end = log.sealedSegments.at(-1)!.endOffset
   expect([await withoutPass('a'), await withoutPass('#'), await withoutPass('unused')]).toEqual([end, 0, end])
+  log.tombstones.handleScrubbed(offset(end + 1))
+  expect(await withoutPass('unused')).toBe(end + 1)
 })
 
 test('an erased message takes the older values of its key along, and counts as a removed tombstone', async () => {
