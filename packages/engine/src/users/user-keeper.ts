@@ -165,6 +165,9 @@ function signInRecords(
   const name = token.user
   const before = users.get(name)
   if (name === ANONYMOUS.name || (before !== undefined && before.secret !== secret)) throw nameTaken(name)
+  // The caller knows only committed users, so it may have missed the person's first name.
+  if (before === undefined && [...users.values()].some((other) => other.secret === secret))
+    throw new GomqError('UNAVAILABLE', 'another sign-in of this person is being stored; sign in again')
   const user = recordOf(
     before === undefined
       ? { kind: 'addUser', user: { name, secret, roles, publish: [], subscribe: [], administer: [] } }

@@ -658,6 +658,12 @@ describe('single sign-on', () => {
     expect(bench.state.users.get('ann')).toMatchObject({ roles: ['monitor'], deny: ['pay'] })
   })
 
+  test('makes one user of a person who signs in under two names at once', () => {
+    const bench = benchWith()
+    bench.engine.commands.users.change(signIn(tokenOf('t', null)), bench.nowMs)
+    expect(refusalOf(bench, signIn(tokenOf('t', null, 'anna')))).toBe('UNAVAILABLE')
+  })
+
   test('takes neither the name anonymous, nor that of a user who has not committed yet', () => {
     const bench = benchWith()
     bench.engine.commands.users.change(add('ann'), bench.nowMs)
