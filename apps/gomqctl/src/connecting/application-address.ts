@@ -1,3 +1,4 @@
+import { splitAddresses } from '@gomq/client/internal'
 import type { Command } from 'commander'
 import { Notes } from '../output/notes.js'
 import type { GlobalOptions } from '../program/options.js'
@@ -18,11 +19,10 @@ export function warnOfApplicationAddress(program: Command, { connect, http, name
   )
 }
 
-/** The addresses without users and paths. A password may contain commas, so only those after the last user count. */
+/** The addresses without users and paths. */
 function addressesIn(text: string): string[] {
-  return text.split(/,(?=\s*gomqs?:\/\/)/).flatMap((part) => {
-    const [, scheme = 'gomq://', hosts] = /^(gomqs?:\/\/)?(?:.*@)?([^/?#]*)/s.exec(part.trim())!
-    const all = hosts!.split(',').flatMap((host) => host.trim() || [])
-    return all.map((host) => `${scheme}${host}${/:\d+$/.test(host) ? '' : ':9000'}`)
+  return splitAddresses(text).flatMap((address) => {
+    const [, scheme = 'gomq://', host] = /^(gomqs?:\/\/)?(?:.*@)?([^/?#]*)/s.exec(address)!
+    return host ? `${scheme}${host}${/:\d+$/.test(host) ? '' : ':9000'}` : []
   })
 }

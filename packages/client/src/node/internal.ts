@@ -2,6 +2,7 @@
 export { type AdminAddress, parseAdminAddress } from './admin/admin-address.js'
 export type { AddressAdvice } from './admin/admin-failures.js'
 export { AdminTransport, type AdminTransportOptions, type CallOptions } from './admin/admin-transport.js'
+export { splitAddresses } from './connecting/given-addresses.js'
 export { memberOf } from './former-names.js'
 export { HookedPublish } from './hooks.js'
 export { newJobId, withJobId } from './jobs/job-ids.js'

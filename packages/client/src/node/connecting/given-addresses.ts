@@ -15,7 +15,7 @@ export function addressesOf<Parsed extends Address>(
   parse: (url: string) => Parsed,
 ): Parsed[] {
   warnOfMarkedVariable()
-  const addresses = (Array.isArray(urls) ? urls : [urls as string]).flatMap(split).map((url) => parse(url))
+  const addresses = (Array.isArray(urls) ? urls : [urls as string]).flatMap(splitAddresses).map((url) => parse(url))
   if (addresses.length === 0) throw new GomqError('INVALID_ARGUMENT', `${call} needs at least one address`)
   if (options.tls && !addresses.some(({ isTls }) => isTls))
     throw new GomqError(
@@ -29,7 +29,7 @@ export function addressesOf<Parsed extends Address>(
  * Splits a text at the commas between addresses. A password may contain commas too, but no slash. An address without a
  * scheme gets that of the one before, so that `gomqs://a,b` never sends a password without TLS.
  */
-function split(text: string): string[] {
+export function splitAddresses(text: string): string[] {
   if (typeof text !== 'string') return [text]
   return text.split(/,(?=\s*\w+:\/\/)/).flatMap((part) => {
     const [, scheme = '', rest = ''] = /^(\w+:\/\/)?(.*)$/s.exec(part.trim())!

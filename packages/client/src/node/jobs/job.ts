@@ -478,9 +478,10 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
 
 /** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
 function scopeOf(options: unknown): { withChildren?: true } {
+  if (isRecord(options) && Object.hasOwn(options!, 'children'))
+    return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
   warnOfNames(options, END_RULES)
-  if (!isRecord(options) || !Object.hasOwn(options!, 'children')) return {}
-  return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
+  return {}
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {

@@ -1,6 +1,4 @@
-import { GomqError } from '@gomq/protocol'
-import { shown } from '@gomq/protocol/internal'
-import { closest, isRecord, refuse } from './option-rules.js'
+import { isRecord, refuse, refuseOthers } from './option-rules.js'
 
 const SETTING = 'give it to mq.queue(name, { … })'
 const WORKER = 'give it to queue.work(handler, { … })'
@@ -72,14 +70,13 @@ export function checkNames<Options extends object>(call: string, options: Option
     const hint = call === 'add' ? ', after the value; a name for the job is the option kind' : ''
     refuse(`the last argument of ${call}`, options, `an object of options${hint}`)
   }
-  for (const name of Object.keys(options)) {
-    if (known.includes(name) || options[name as keyof Options] === undefined) continue
-    const meant = closest(name, known)
-    const advice =
-      ADVICE.get(`${call} ${name}`) ??
-      ADVICE.get(name) ??
-      (meant === undefined ? `it has ${known.join(', ')}` : `did you mean ${meant}?`)
-    throw new GomqError('INVALID_ARGUMENT', `${call} has no option ${shown(name)}; ${advice}`)
-  }
+  const others = Object.keys(options).filter(
+    (name) => !known.includes(name) && options[name as keyof Options] !== undefined,
+  )
+  refuseOthers(others, known, call, adviceOn)
   return options
+}
+
+function adviceOn(name: string, call?: string): string | undefined {
+  return ADVICE.get(`${call} ${name}`) ?? ADVICE.get(name)
 }

@@ -1,5 +1,5 @@
 import { GomqError, isUnicode, utf8Bytes } from '@gomq/protocol'
-import { secondsWarning } from '@gomq/protocol/internal'
+import { secondsWarning, shown } from '@gomq/protocol/internal'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
 
 /** What an option accepts. An option that is undefined or null counts as left out and is not checked. */
@@ -142,13 +142,32 @@ export function refuseUnknown(options: object, rules: OptionRules): void {
   if (names.length > 0) refuseOthers(names, Object.keys(rules))
 }
 
-/** Refuses the names of options that are not `known`. @throws GomqError INVALID_ARGUMENT */
-export function refuseOthers(names: readonly string[], known: readonly string[]): void {
+/**
+ * Refuses the names of options that are not `known`, for all calls whose release has refused them.
+ *
+ * @param call      names the call in the error
+ * @param adviceOn  what to write in place of a name; by default the most similar one
+ * @throws GomqError INVALID_ARGUMENT
+ */
+export function refuseOthers(
+  names: readonly string[],
+  known: readonly string[],
+  call?: string,
+  adviceOn?: (name: string, call?: string) => string | undefined,
+): void {
   const unknown = names.find((name) => !known.includes(name))
   if (unknown === undefined) return
-  const meant = closest(unknown, known)
-  const advice = meant === undefined ? `there are ${known.join(', ')}` : `did you mean ${meant}?`
-  throw new GomqError('INVALID_ARGUMENT', `there is no option ${describe(unknown).slice(1, -1)}; ${advice}`)
+  const problem = call
+    ? `${call} has no option ${shown(unknown)}`
+    : `there is no option ${describe(unknown).slice(1, -1)}`
+  const advice =
+    adviceOn?.(unknown, call) ?? suggestionFor(unknown, known) ?? `${call ? 'it has' : 'there are'} ${known.join(', ')}`
+  throw new GomqError('INVALID_ARGUMENT', `${problem}; ${advice}`)
+}
+
+function suggestionFor(name: string, known: readonly string[], where = ''): string | undefined {
+  const meant = closest(name, known)
+  return meant && `did you mean ${where}${meant}?`
 }
 
 /** Throws INVALID_ARGUMENT with the name, its value and what is expected. */
@@ -254,8 +273,7 @@ function noteUnknown(where: string, name: string, rules: OptionRules): void {
   // Checks each name only once, because a program usually passes the same names with every message.
   if (unknownNames.has(name) || unknownNames.size >= UNKNOWN_NAMES_MAX) return
   unknownNames.add(name)
-  const meant = closest(name, Object.keys(rules))
-  const advice = meant === undefined ? FOREIGN_OPTIONS.get(name) : `did you mean ${where}${meant}?`
+  const advice = suggestionFor(name, Object.keys(rules), where) ?? FOREIGN_OPTIONS.get(name)
   const option = `${where}${describe(name).slice(1, -1)}`
   warn(
     `there is no option ${option}, and it is ignored; ${advice ?? `remove it from ${callByRules.get(rules) ?? 'the call'}`}`,
