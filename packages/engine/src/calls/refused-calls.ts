@@ -27,8 +27,11 @@ export class RefusedCalls {
     } catch (error) {
       const { call } = packet
       if (connection.isPipelining && call != null && error instanceof GomqError && isFinal(packet, error)) {
-        const open = this.#refused.get(connection)?.filter((each) => each.call.number >= call.floor) ?? []
-        this.#refused.set(connection, [...open, { call, error }].slice(-REFUSALS_PER_CONNECTION_MAX))
+        const open = this.#refused.get(connection) ?? []
+        open.push({ call, error })
+        while (open.length > REFUSALS_PER_CONNECTION_MAX || (open[0]?.call.number ?? call.floor) < call.floor)
+          open.shift()
+        this.#refused.set(connection, open)
       }
       throw error
     }
