@@ -81,6 +81,8 @@ async function run(port: QueuePort, task: MoveTask, source: string, route: MoveR
       const count = await port.move(source, countMax, route)
       if (count === 0) break
       task.ApproximateNumberOfMessagesMoved += count
+      // After a cancellation, the label may belong to a newer task.
+      if (task.Status === 'RUNNING') await storeTask(port, source, task)
     }
   }
   return { Status: task.Status === 'RUNNING' ? 'COMPLETED' : 'CANCELLED' }

@@ -2,7 +2,7 @@ import type { MoveTask, QueuePort } from '../queue-port.js'
 import { queueNamed } from './queue.js'
 import { ATTRIBUTE_LABEL } from './queue-attributes.js'
 
-/** Holds the newest task of a queue as JSON, as it was at its start or its end. */
+/** Holds the newest task of a queue as JSON, as it was after its last step. */
 const LABEL = `${ATTRIBUTE_LABEL}MoveTask`
 
 const INTERRUPTED = {
