@@ -5,7 +5,7 @@ import { gomqctl } from '../support/clients/gomqctl.js'
 import { SQS_ARGS, sqsClient } from '../support/clients/sqs.js'
 import { sharedBroker } from '../support/processes/shared-broker.js'
 
-const broker = sharedBroker({ args: SQS_ARGS })
+const broker = sharedBroker({ args: [...SQS_ARGS, '--message-bytes-max', '20MiB'] })
 const BODY = '{"cents": 5, "page": 0}'
 const text = (StringValue: string) => ({ DataType: 'String', StringValue })
 const AS_JSON = { 'content-type': text('application/json') }
@@ -93,4 +93,23 @@ test("gomqctl and the console's search find a job by its MessageId", async () =>
 test("the refusal of encryption names the Terraform module's switch", async () => {
   const creating = sqsClient(broker).createQueue({ QueueName: 'sealed', Attributes: { SqsManagedSseEnabled: 'true' } })
   await expect(creating).rejects.toThrow('set sqs_managed_sse_enabled')
+})
+
+test('the log names a dead job that is too large for the dead-letter queue', async () => {
+  await using mq = await connect(broker.url)
+  const sqs = sqsClient(broker)
+  const policy = { deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:large-dead', maxReceiveCount: 1 }
+  await sqs.createQueue({ QueueName: 'large-dead' })
+  await sqs.createQueue({ QueueName: 'large', Attributes: { RedrivePolicy: JSON.stringify(policy) } })
+  const job = await mq.queue('large').add(new Uint8Array(17 * 1024 * 1024))
+  mq.queue('large').work((own) => own.fail())
+  await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  await expect.poll(() => broker.stderr.split('\n').find((line) => line.includes('gets no copy'))).toContain(job.id)
+})
+
+test('the log warns of a change through SQS that a pin keeps out', async () => {
+  await using mq = await connect(broker.url)
+  await mq.queue('pinned').set({ ackTimeoutMs: 9000, pin: true })
+  await sqsClient(broker).setQueueAttributes({ QueueUrl: 'pinned', Attributes: { VisibilityTimeout: '60' } })
+  await expect.poll(() => broker.stderr).toContain('keeps its ackTimeoutMs')
 })

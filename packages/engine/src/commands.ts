@@ -10,6 +10,7 @@ import type { JobRequests } from './jobs/operating/job-requests.js'
 import type { JobUpdating } from './jobs/operating/job-updating.js'
 import type { JobMoves } from './jobs/redriving/job-moves.js'
 import type { LateFinishes } from './jobs/redriving/late-finishes.js'
+import type { FreeKeys } from './jobs/waiting/free-keys.js'
 import type { Erasing } from './requests/erasing.js'
 import type { NamingPublishers } from './requests/naming-publishers.js'
 import type { Publishing } from './requests/publishing.js'
@@ -67,6 +68,8 @@ export interface Commands {
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
   /** @internal */
   readonly jobMoves?: JobMoves
+  /** @internal */
+  readonly freeKeys?: FreeKeys
   /** @internal */
   readonly lateFinishes?: LateFinishes
   /** @internal */

@@ -289,6 +289,7 @@ export class Engine extends DeprecatedEngineMethods {
       jobQueries: this.#jobs.queries,
       jobCommands: this.#jobs.commands,
       jobMoves: this.#jobs.moves,
+      freeKeys: this.#jobs.freeKeys,
       lateFinishes: this.#jobs.lateFinishes,
       jobUpdating: this.#jobs.updating,
       whenJobsReviewed: (then) => this.#jobs.whenSwept(then),

@@ -100,6 +100,8 @@ export interface Outbox {
   consumerLost?(group: string, lost: LostConsumer): void
   /** Messages of a group became dead letters. */
   messagesDied?(group: string, died: DiedMessages): void
+  /** A dead job is too large for a copy in the target of its queue's redrive policy. */
+  jobNotCopied?(group: string, jobId: string): void
   /** A policy has removed `messages` below `beforeOffset` that a group had not delivered; `total` with earlier ones. */
   messagesMissed?(group: string, missed: Readonly<Record<'messages' | 'total' | 'beforeOffset', number>>): void
   /** A durable subscription has expired. Its first unacknowledged message is at `offset`. */

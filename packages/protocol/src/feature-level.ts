@@ -37,8 +37,11 @@ export const PIPELINING_FEATURE = 'pipelining'
 /** The lowest feature level with pinned settings. An earlier leader would let a worker change them. */
 export const PINNED_SETTINGS_LEVEL = 8
 
-/** The feature of a broker that knows `pin` and `unpin` in QUEUEREQ. */
+/** The feature of a broker that knows `pin`, `unpin` and `isProvisional` in QUEUEREQ. */
 export const PINNED_SETTINGS_FEATURE = 'pinned-settings'
+
+/** The feature of a broker that knows the actions `hold` and `unhold` of QUEUEREQ. */
+export const JOB_HOLDS_FEATURE = 'job-holds'
 
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {

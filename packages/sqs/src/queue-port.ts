@@ -39,7 +39,9 @@ export interface QueuePort {
     after: string,
     countMax: number,
   ): Promise<string[]>
-  /** Makes a queue unless it exists. */
+  /** Whether only readers of events have used the queue. Only for a queue that `settingsOf` has just found. */
+  isProvisional(queue: string): boolean
+  /** Makes a queue unless it exists and is not provisional. */
   create(queue: string, settings: SomeGroupSettings): Promise<void>
   change(queue: string, settings: SomeGroupSettings): Promise<void>
   /** Leases jobs. It never makes the queue, and takes nothing if the client has gone. */

@@ -19,6 +19,7 @@ function door(jobs: TakenItem[] = [], labels: Record<string, string> = {}) {
   const change = vi.fn().mockResolvedValue({ jobs: [JOB, JOB], items: [{ ok: true }] })
   const port: QueuePort = {
     ...{ call: change, create: change, change, purge: change, delete: change, list: async () => [] },
+    isProvisional: () => false,
     ...{ finishLate: change, move: change, sleep: change, moveTasksOf: () => [] },
     nowMs: () => 1000,
     settingsWithoutPins: (name) => port.settingsOf(name)!,

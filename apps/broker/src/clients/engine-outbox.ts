@@ -186,6 +186,13 @@ export class EngineOutbox implements Outbox {
     )
   }
 
+  jobNotCopied(group: string, jobId: string): void {
+    this.#parts.pacedLog.warn(
+      { group: printable(group), jobId },
+      'a dead job is larger than 16 MiB, so the dead-letter queue gets no copy; retry or remove it in its own queue',
+    )
+  }
+
   messagesMissed(group: string, missed: Parameters<NonNullable<Outbox['messagesMissed']>>[1]): void {
     this.#parts.brokerLog.warn(
       { group: printable(group), ...missed },

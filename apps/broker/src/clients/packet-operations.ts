@@ -87,7 +87,7 @@ export function operationOf(packet: EngineRequest): NamedOperation | undefined {
       // A program that adds jobs makes its queue, as `addJob` does.
       if (action === 'create') return undefined
       // A handler that saves its place does its work, and is no operator.
-      if (action === 'update' && packet.holder) return undefined
+      if ((action === 'update' && packet.holder) || action === 'hold' || action === 'unhold') return undefined
       if (action === 'delete') return ['deleteGroup', { name: group }]
       if (action === 'workers') return ['listGroups', { name: group }]
       if (action === 'pause' || action === 'resume' || action === 'set') return ['setGroup', { name: group }]

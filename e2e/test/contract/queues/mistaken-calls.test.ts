@@ -63,3 +63,26 @@ test.for([{ events: true }, {}])('a reader of events creates its queue, with the
   await mq.queue('q').add(1)
   expect((await events[Symbol.asyncIterator]().next()).value).toMatchObject({ type: 'completed' })
 })
+
+test.for<[string, number]>([
+  ['reader', 1],
+  ['restart', 1],
+  ['producer', 7],
+  ['worker', 7],
+])('after a reader of events and a %s, a producer with maxAttempts 1 finds %i', async ([between, maxAttempts]) => {
+  const { mq, broker } = await queueWorld()
+  await (await mq.queue('q', { maxAttempts: 7 }).events()).close()
+  if (between === 'reader') await (await mq.queue('q').events()).close()
+  if (between === 'restart') await broker.stop().then(() => broker.start())
+  if (between === 'producer') await mq.queue('q').add(0)
+  if (between === 'worker') await mq.queue('q').work(() => {}).ready
+  const job = await mq.queue('q', { maxAttempts: 1 }).add(1)
+  await mq.queue('q', { maxAttempts: 2 }).add(2)
+  expect(await job.get()).toMatchObject({ maxAttempts })
+})
+
+test('a dry removal of an unknown schedule fails, as the real one does', async () => {
+  const { schedules } = (await queueWorld()).mq
+  const removal = Reflect.apply(schedules.remove, schedules, ['nightly', { dryRun: true }])
+  await expect(removal).rejects.toMatchObject({ code: 'NO_SUCH_SCHEDULE' })
+})

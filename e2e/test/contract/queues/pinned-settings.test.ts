@@ -157,3 +157,11 @@ test('a wrong request to pin or unpin is refused', async () => {
   await expect(groups.set('$queues/q', { unpin: ['speed' as never] })).rejects.toThrow('cannot unpin')
   await expect(groups.set('g', { filters: ['t'], inWorkMax: 1, pin: true })).rejects.toThrow('of a queue')
 })
+
+test('the admin client warns of a change that a pin keeps out', async () => {
+  const { queue, groups } = await world()
+  await queue.set({ maxInterruptions: 2, inWorkMax: 2, pin: true })
+  const warnings = collectWarnings()
+  await groups.set('$queues/q', { maxInterruptions: 9, inWorkMax: 9 })
+  await expect.poll(() => String(warnings)).toContain('which an operator has pinned')
+})

@@ -182,19 +182,39 @@ test.for(['function', 'thread', 'batch'])('a %s saves after postpone, nack, fail
   }
 })
 
-test.for([1, 4])(
-  'a step that is saved after postpone(0) does not repeat for ever; concurrency %i',
-  async (concurrency) => {
-    const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
-    const handler = async (job: QueueJob) => {
-      if (job.value === 'ship') return 'shipped'
-      await job.postpone(0)
-      return job.update({ value: 'ship' })
-    }
-    queue.work(handler, { concurrency }).on('failed', () => {})
-    expect(await (await queue.add('charge')).result()).toBe('shipped')
-  },
-)
+test('a step that is saved after postpone(0) runs once, although another worker is idle', async () => {
+  const { mq, broker } = await queueWorld()
+  await using other = await connect(broker.url)
+  const steps: unknown[] = []
+  const handler = async (job: QueueJob) => {
+    steps.push(job.value)
+    if (job.value === 'ship') return
+    await job.postpone(0)
+    await job.update({ value: 'ship' })
+  }
+  for (const client of [mq, other]) await client.queue('q').work(handler, { concurrency: 4 }).ready
+  await (await mq.queue('q').add('charge')).result()
+  expect(steps).toEqual(['charge', 'ship'])
+})
+
+test('a step that is saved long after postpone(0) does not repeat for ever', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
+  const handler = async (job: QueueJob) => {
+    if (job.value === 'ship') return 'shipped'
+    await job.postpone(0)
+    await delay(1_200)
+    return job.update({ value: 'ship' })
+  }
+  queue.work(handler, { concurrency: 4 }).on('failed', () => {})
+  expect(await (await queue.add('charge')).result()).toBe('shipped')
+})
+
+test('with strictCheckpoints, a new amount that equals the stored input is refused', async () => {
+  const schema = z.object({ open: z.number().transform((euros) => 100 * euros) })
+  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  queue.work(async (job) => [await codeOf(job.update({ value: { open: 100 } })), job.value.open])
+  expect(await (await queue.add({ open: 100 })).result()).toEqual(['INVALID_ARGUMENT', 10_000])
+})
 
 test('after a restart of the broker, only the last handler that has postponed a job saves', async () => {
   const { mq, broker } = await queueWorld()

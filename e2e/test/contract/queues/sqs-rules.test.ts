@@ -255,7 +255,31 @@ describe('a redrive policy', () => {
   })
 })
 
+test('CreateQueue gives its attributes to a queue that only a reader of events has used', async () => {
+  const { mq, sqs } = await sqsWorld()
+  await (await mq.queue('read').events()).close()
+  const create = (VisibilityTimeout: string) =>
+    sqs.createQueue({ QueueName: 'read', Attributes: { VisibilityTimeout } })
+  await create('77')
+  await expect(create('78')).rejects.toThrow('already exists')
+})
+
 describe('a move task', () => {
+  test('that a restart has interrupted says how many messages it has moved', async () => {
+    const { broker, sqs, q, dead, hasTask } = await sqsWorld(redrive(1))
+    await dead.node.addAll(Array.from({ length: 900 }, () => ({ value: 'x' })))
+    await sqs.startMessageMoveTask({ SourceArn, DestinationArn: arnOf('q'), MaxNumberOfMessagesPerSecond: 1 })
+    for (const moved of [60, 120]) {
+      broker.moveClock(MINUTE_MS)
+      await expect.poll(async () => (await q.node.counts()).queued).toBeGreaterThanOrEqual(moved)
+    }
+    await broker.crash()
+    await broker.start()
+    await hasTask({ Status: 'FAILED' })
+    const [task] = (await sqs.listMessageMoveTasks({ SourceArn })).Results!
+    expect(task!.ApproximateNumberOfMessagesMoved).toBeGreaterThanOrEqual(60)
+  })
+
   test('is listed after a restart, as failed if it was running', async () => {
     const { broker, sqs, dead, hasTask } = await sqsWorld(redrive(1))
     const task = { SourceArn, DestinationArn: arnOf('q') }

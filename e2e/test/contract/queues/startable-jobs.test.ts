@@ -1,5 +1,6 @@
 import type { QueueOptions } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { gate } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
 
 const DAILY = { count: 1, perMs: 86_400_000 }
@@ -21,4 +22,20 @@ test.for<[QueueOptions, number, number]>([
   queue.work(() => running, { concurrency: 1 })
   await expect.poll(counts).toMatchObject({ queued: after, inWork: 1 })
   finish()
+})
+
+test.for([
+  { jobs: 30, keys: 1 },
+  { jobs: 5_000, keys: 3 },
+  { jobs: 5_000, keys: 5_000 },
+])('an autoscaler sees $jobs jobs with $keys keys as one job for each free key', async ({ jobs, keys }) => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const counts = async () => (await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)).json()
+  const queue = mq.queue('q')
+  await queue.addAll(Array.from({ length: jobs }, (_, value) => ({ value, key: `k${value % keys}` })))
+  expect(await counts()).toMatchObject({ queued: keys })
+  const end = gate()
+  queue.work(() => end.opened, { concurrency: 1 })
+  await expect.poll(counts).toMatchObject({ queued: keys - 1, inWork: 1 })
+  end.open()
 })

@@ -19,6 +19,7 @@ import {
 import {
   CREDIT_RESET_FEATURE,
   FENCES_FEATURE,
+  JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   PINNED_SETTINGS_FEATURE,
@@ -107,6 +108,7 @@ export class ConnectRequest {
         QUEUE_CALLS_FEATURE,
         PIPELINING_FEATURE,
         PINNED_SETTINGS_FEATURE,
+        JOB_HOLDS_FEATURE,
       ],
       clientId,
       authMethod,

@@ -36,6 +36,11 @@ const LOST_RUN = 'the connection was lost before the broker answered; the schedu
 const LOST_COUNT =
   'the connection was lost before the broker answered; none of the messages waits any more, but only @gomq/broker 0.4.0 or newer can tell how many this call changed'
 
+const HOLD_ACTIONS = ['hold', 'unhold']
+
+/** The actions of QUEUEREQ that may run twice, and so need no stored answer. */
+const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers', ...HOLD_ACTIONS]
+
 /** A request that can be repeated, without its request id. */
 export type Inquiry =
   | Omit<ListreqPacket, 'requestId'>
@@ -226,8 +231,7 @@ export class Inquiries {
 function isCall(inquiry: Inquiry): boolean {
   if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
   if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
-  if (inquiry.type === PacketType.QUEUEREQ)
-    return !['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers'].includes(inquiry.action)
+  if (inquiry.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(inquiry.action)
   if (inquiry.type === PacketType.TENANTREQ) return inquiry.change !== null
   return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
 }
@@ -299,7 +303,8 @@ function needsOf(inquiry: Inquiry): Needs {
       return [...needsOfGroup(inquiry.group, { rate: inquiry.change?.rate || false }), 'tenants']
     case PacketType.QUEUEREQ:
       return [
-        (inquiry.pin || inquiry.unpin) && 'pins',
+        (inquiry.pin || inquiry.unpin || inquiry.isProvisional) && 'pins',
+        HOLD_ACTIONS.includes(inquiry.action) && 'holds',
         (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)) && 'queueCalls',
         (inquiry.withChildren || inquiry.selection?.isByEnd) && 'flows',
         needsJobRows(inquiry) && 'jobCommands',

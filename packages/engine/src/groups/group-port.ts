@@ -75,7 +75,11 @@ export interface MessagesOfGroup {
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined
 
   /** Makes the group of a queue unless it exists. @param principal  undefined: the broker itself */
-  makeQueue(settings: GroupSettingsPart, principal: Principal | undefined, nowMs: number): void
+  makeQueue(
+    settings: GroupSettingsPart & { readonly isProvisional?: boolean },
+    principal: Principal | undefined,
+    nowMs: number,
+  ): void
   /** Changes settings as an operator, and makes the group if need be. It checks the rights. */
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void
   /** @throws GomqError NO_SUCH_GROUP, SUBSCRIPTION_IN_USE */

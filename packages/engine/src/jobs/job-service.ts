@@ -15,6 +15,7 @@ import { CommandWaits } from './operating/command-waits.js'
 import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
 import { JobErrors } from './operating/job-errors.js'
+import { JobHolds } from './operating/job-holds.js'
 import { JobPayloads } from './operating/job-payloads.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
@@ -29,6 +30,7 @@ import { LateFinishes } from './redriving/late-finishes.js'
 import { JobSweep } from './upkeep/job-sweep.js'
 import { verifyJobs } from './verify-jobs.js'
 import { ComingStarts } from './waiting/coming-starts.js'
+import { FreeKeys } from './waiting/free-keys.js'
 import { QueueWaits } from './waiting/queue-waits.js'
 
 /** Joins the parts that handle jobs on the leader. */
@@ -40,6 +42,7 @@ export class JobService {
   readonly updating: JobUpdating
   readonly queueRequests: QueueRequests
   readonly queueWaits: QueueWaits
+  readonly freeKeys: FreeKeys
   readonly deaths: DeathNotices
   readonly copies: JobCopies
   readonly moves: JobMoves
@@ -93,8 +96,10 @@ export class JobService {
     this.queries = queries
     this.commands = commands
     this.queueWaits = new QueueWaits(context, groups)
+    this.freeKeys = new FreeKeys(context, records)
     const starts = new ComingStarts(context, this.queueWaits, queries.scans)
-    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, groups })
+    const holds = new JobHolds(context, groups, waits)
+    this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, holds, groups })
     this.deaths = new DeathNotices(context, groups, reports)
     this.timed = [this.deaths, sweep, waiters, waits, this.#deadLimits]
   }

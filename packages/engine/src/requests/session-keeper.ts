@@ -28,6 +28,7 @@ import {
 import {
   CREDIT_RESET_FEATURE,
   FENCES_FEATURE,
+  JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   PINNED_SETTINGS_FEATURE,
@@ -78,6 +79,7 @@ const OWN_FEATURES: readonly string[] = [
   QUEUE_CALLS_FEATURE,
   PIPELINING_FEATURE,
   PINNED_SETTINGS_FEATURE,
+  JOB_HOLDS_FEATURE,
 ]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */

@@ -1,7 +1,16 @@
 import type { Handler, NamedHandler } from './decorators.js'
 
 /** The options in which the workers of one group may differ. */
-const OWN_OPTIONS = new Set(['concurrency', 'timeoutMs', 'prefetch', 'parseJson', 'from', 'schema', 'kinds'])
+const OWN_OPTIONS = new Set([
+  'concurrency',
+  'timeoutMs',
+  'prefetch',
+  'parseJson',
+  'from',
+  'schema',
+  'kinds',
+  'strictCheckpoints',
+])
 
 /** Tells at the start which handlers of an application cannot work as they are written. */
 export class StartChecks {

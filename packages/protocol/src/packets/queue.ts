@@ -45,6 +45,8 @@ const ACTIONS = [
   'set',
   'workers',
   'delete',
+  'hold',
+  'unhold',
 ] as const
 
 /** The most names of queues in a packet. */
@@ -134,6 +136,9 @@ export interface LoggedLine {
  *
  * - `update` with a `holder` changes the value of a job that this worker runs.
  * - `set` gives the queue the `settings`, `workers` lists its workers, and `delete` deletes it if it exists.
+ *
+ * With the feature `job-holds`, a `holder` sends `hold` before it postpones its job. No worker gets the job until
+ * `unhold`, the end of the connection, or for nine seconds. So a checkpoint can follow the postponement.
  */
 export interface QueuereqPacket {
   readonly type: typeof PacketType.QUEUEREQ
@@ -157,6 +162,8 @@ export interface QueuereqPacket {
   readonly pin?: boolean | null | undefined
   /** For `set`, with the feature `pinned-settings`: the settings to unpin first. */
   readonly unpin?: string[] | null | undefined
+  /** For `create`, with the feature `pinned-settings`: the queue still takes the settings of its first producer. */
+  readonly isProvisional?: boolean | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -266,6 +273,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     withChildren: addedLater(bool),
     pin: addedLater(bool),
     unpin: addedLater(settingNamesField),
+    isProvisional: addedLater(bool),
   },
 }
 

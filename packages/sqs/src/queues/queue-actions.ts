@@ -17,13 +17,15 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     checkName(name, new Map(given).get('FifoQueue')?.toLowerCase() === 'true')
     const wanted = withResolvedTarget(port, checkedAttributes(name, given))
     const tags = labelsFor([...input.pairs('tags'), ...input.pairs('Tags')])
-    if (port.settingsOf(resolveName(port, name)) === undefined)
+    const known = resolveName(port, name)
+    if (port.settingsOf(known) === undefined)
       await create(port, name, wanted, tags).catch((error) => {
         // A team that may use only `shop/#` means `shop/emails` by `shop__emails`.
         const [nested, isDenied] = [withSlashes(name), GomqError.from(error).code === 'NOT_AUTHORIZED']
         if (!isDenied || nested === name || !isServed(nested)) throw error
         return create(port, nested, wanted, tags)
       })
+    else if (port.isProvisional(known)) await create(port, known, wanted, tags)
     // Also after creating it, because another request may have been first.
     const { attributes, retentionMs, name: found } = queueNamed(port, resolveName(port, name))
     // A pin must not stop a program that creates its queue at each start.

@@ -338,7 +338,10 @@ function twinsOf(made: Scene): Twin[] {
     ],
   }
   const queues: Record<
-    Exclude<QueuereqPacket['action'], 'create' | 'logs' | 'queues' | 'total' | 'workers' | 'delete'>,
+    Exclude<
+      QueuereqPacket['action'],
+      'create' | 'logs' | 'queues' | 'total' | 'hold' | 'unhold' | 'workers' | 'delete'
+    >,
     Twin[]
   > = {
     counts: [['countJobs', { group: QUEUE }, ofQueue('counts', inStates())]],

@@ -65,7 +65,8 @@ export class AdminCalls {
   ): Promise<AnswerOf<Name>> {
     const input = inputOf(name, given, options)
     warnOfUndefined(name, options ?? {}, REMOVING_FILTERS[name] ?? [])
-    for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
+    // For a change, the broker's own warning is shown.
+    if (OPERATIONS[name].method === 'GET') for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
     return await this.#transport.call(name, input, options)
   }
 

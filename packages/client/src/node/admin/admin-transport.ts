@@ -53,6 +53,8 @@ export interface AdminTransportOptions {
    */
   readonly isReached?: boolean
   readonly advice?: AddressAdvice
+  /** Gets the broker's warning about a change that has succeeded. */
+  readonly onWarning?: (text: string) => void
 }
 
 /** Options of one call. */
@@ -205,11 +207,14 @@ export class AdminTransport {
       throw new GomqError('UNAVAILABLE', `the answer was lost, and the broker at ${address.text} has not kept it`)
     }
     const keyed = isKeyed ? { ...request, headers: { ...request.headers, 'idempotency-key': key } } : request
-    const { status, body } = await this.#send(attempt, keyed, () => {
+    const { status, headers, body } = await this.#send(attempt, keyed, () => {
       call.isInDoubt = key !== undefined
       call.mayResend = key === undefined || isKeyed
     })
-    if (status === 200 && body !== undefined) return body
+    if (status === 200 && body !== undefined) {
+      if (key !== undefined && headers['gomq-warning']) this.#options.onWarning?.(String(headers['gomq-warning']))
+      return body
+    }
     const error = operationRefusal(this.#failuresOf(address).ofAnswer(status, body), status, call.operation)
     // The first attempt may itself have ended the login or the right, so these refusals say nothing about it.
     const isAboutLogin = error.code === 'AUTH_FAILED' || error.code === 'NOT_AUTHORIZED'

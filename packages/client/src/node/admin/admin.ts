@@ -5,7 +5,7 @@ import { CONNECT_RULES, resolveTls, type TlsOptions } from '../connecting/connec
 import { addressesOf, withCredentials } from '../connecting/given-addresses.js'
 import { memberOf } from '../former-names.js'
 import type * as internal from '../member-keys.js'
-import { checkOptions, type RulesOf, refuse, refuseOthers } from '../options/option-rules.js'
+import { checkOptions, type RulesOf, refuse, refuseOthers, warnOnce } from '../options/option-rules.js'
 import { parseAdminAddress } from './admin-address.js'
 import { AdminCalls, optionsOf, refuseExtraArguments } from './admin-calls.js'
 import { AdminTransport, type AdminTransportOptions } from './admin-transport.js'
@@ -98,7 +98,8 @@ export function admin(broker: GomqClient | string | readonly string[], options?:
   refuseOthers(Object.keys(optionsOf(options)), isAddress ? Object.keys(RULES) : ['timeoutMs'])
   const checked = checkOptions(optionsOf(options), RULES)
   const access = isAddress ? accessAt(broker, checked) : accessOf(broker as GomqClient)
-  const calls = new AdminCalls(new AdminTransport({ ...access, timeoutMs: checked.timeoutMs }))
+  const onWarning = (text: string) => warnOnce(text, text)
+  const calls = new AdminCalls(new AdminTransport({ ...access, timeoutMs: checked.timeoutMs, onWarning }))
   const resources: Admin = {
     groups: new GroupsAdmin(calls),
     policies: new PoliciesAdmin(calls),

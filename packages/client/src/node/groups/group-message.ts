@@ -24,9 +24,9 @@ import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
-import { nextTurn } from '../timer.js'
+import { atMost, nextTurn } from '../timer.js'
 import { JobSaves } from './job-saves.js'
-import { lateSaves } from './late-saves.js'
+import { lateSaves, SAVE_TIME_MS } from './late-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */
@@ -102,6 +102,8 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   log?(held: Held, line: string): void
   /** Stores the value of a running job. In a thread it resolves with what `QueueJob.saveWith` has returned. */
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
+  /** Lets no worker get a job that is about to be postponed, until the returned function is called. */
+  hold?(held: Held, jobId: string): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
@@ -137,6 +139,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** Where a worker's call of its handler is; undefined in a loop or a thread. */
   #handler: 'running' | 'ended' | undefined
   #saves: JobSaves | undefined
+  /** Lets the next attempt of a postponed job start. */
+  #endHold: (() => void) | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
@@ -413,7 +417,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'UNSUPPORTED_FEATURE',
           'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
         )
-      if (!wholeTenant && !wholeGroup) return this.#settle('returned', { delayMs, reason: null })
+      if (!wholeTenant && !wholeGroup) return this.#postpone({ delayMs, reason: null })
       if (!canPause) throw unsupported('tenants')
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
@@ -421,7 +425,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
+      return this.#postpone({ delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
   }
 
@@ -449,6 +453,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   [internal.handleEnded](): void {
     this.#handler = 'ended'
     lateSaves.handleEnded(this)
+    this.#endHold?.()
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
 
@@ -574,6 +579,22 @@ export class GroupMessage<T = unknown> extends Message<T> {
       this.#call = refusal
       return refusal
     }
+  }
+
+  /** A checkpoint may follow, so even a short delay lasts until the handler ends, for up to {@link SAVE_TIME_MS}. */
+  #postpone(details: SettleDetails & { readonly delayMs: number }): Promise<void> {
+    const maySave = this.#handler === 'running' && !this.isSettled && isOfQueue(this.topic)
+    if (!maySave || details.delayMs >= SAVE_TIME_MS || this.jobId === undefined)
+      return this.#settle('returned', details)
+    const unhold = this.#groupOwner.hold?.(this.#held, this.jobId)
+    const ended = new Promise<void>((resolve) => {
+      this.#endHold = resolve
+    })
+    const stored = this.#settle('returned', details)
+    void Promise.allSettled([stored])
+      .then(() => atMost(SAVE_TIME_MS, ended))
+      .then(unhold)
+    return stored
   }
 
   #fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {

@@ -21,6 +21,7 @@ import { MessageIterator, type MessageSource } from '../subscribing/message-iter
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
 import type { GroupMessage, GroupMessageOwner } from './group-message.js'
+import { SAVE_TIME_MS } from './late-saves.js'
 
 /** What a subscription to a group needs from its client. */
 export interface GroupSubscriptionOwner extends JobPort {
@@ -91,6 +92,12 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       transacted: () => undefined,
       settled: () => Promise.resolve(),
     }
+    const askAsHolder = async (held: HeldMessage, question: Parameters<typeof askAboutQueue>[2], timeoutMs: number) => {
+      const { membership, number } = held.handout
+      const holder = { member: membership.key, handout: number }
+      const port = { ask: (inquiry: Inquiry) => owner.ask(inquiry, timeoutMs) }
+      return askAboutQueue(port, membership.request.group, { ...question, holder })
+    }
     this.#groupOwner = {
       group: () => this.#membership.request.group,
       acknowledge: (held, result) => {
@@ -139,10 +146,12 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         held.handout.membership.log(held, line)
         owner.flushAfterTurn()
       },
-      save: async ({ handout: { membership, number } }, id, update) => {
-        const holder = { member: membership.key, handout: number }
-        const patient = { ask: (inquiry: Inquiry) => owner.ask(inquiry, Number.POSITIVE_INFINITY) }
-        return void (await askAboutQueue(patient, membership.request.group, { action: 'update', id, update, holder }))
+      save: async (held, id, update) =>
+        void (await askAsHolder(held, { action: 'update', id, update }, Number.POSITIVE_INFINITY)),
+      hold: (held, id) => {
+        // Without a hold, as on an older broker, the job is postponed all the same.
+        void silent(askAsHolder(held, { action: 'hold', id }, SAVE_TIME_MS))
+        return () => void silent(askAsHolder(held, { action: 'unhold', id }, SAVE_TIME_MS))
       },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,

@@ -2,8 +2,11 @@ import { performance } from 'node:perf_hooks'
 import { BoundedMap, shown } from '@gomq/protocol/internal'
 import { warnOnce } from '../options/option-rules.js'
 
-/** After an attempt has overtaken a save, the next postponement is so many ms longer than that save needed. */
-const HEAD_START_MS = 1_000
+/**
+ * Milliseconds that a handler has for a checkpoint after it has postponed its job. If the next attempt overtakes a
+ * slower save, the next postponement is so much longer than that save needed.
+ */
+export const SAVE_TIME_MS = 1_000
 const OVERTAKEN_MAX = 10_000
 
 /**
@@ -39,7 +42,7 @@ class LateSaves {
   handleOvertaken(job: Job, queue: string): void {
     const sinceMs = this.#givenBackMs.get(job)
     if (sinceMs === undefined) return
-    this.#headStarts.set(job.jobId!, Math.ceil(performance.now() - sinceMs) + HEAD_START_MS)
+    this.#headStarts.set(job.jobId!, Math.ceil(performance.now() - sinceMs) + SAVE_TIME_MS)
     warnOnce(
       `late save of ${queue}`,
       `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0; call update before postpone`,

@@ -73,13 +73,7 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
 export function askAboutQueue(
   port: { ask(inquiry: Inquiry): Promise<InquiryAnswer> },
   group: string,
-  question: Pick<QueuereqPacket, 'action'> &
-    Partial<
-      Pick<
-        QueuereqPacket,
-        'id' | 'selection' | 'settings' | 'before' | 'update' | 'soonMs' | 'holder' | 'withChildren' | 'pin' | 'unpin'
-      >
-    >,
+  question: Pick<QueuereqPacket, 'action'> & Partial<Omit<QueuereqPacket, 'type' | 'requestId' | 'group' | 'call'>>,
 ): Promise<QueuerespPacket> {
   const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
   return port.ask(inquiry) as Promise<QueuerespPacket>

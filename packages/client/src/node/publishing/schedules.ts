@@ -1,6 +1,7 @@
 import {
   type Crc32,
   completeScheduleSettings,
+  GomqError,
   jsonOf,
   type ListedSchedule,
   type MissedRuns,
@@ -10,7 +11,15 @@ import {
   type ScheduleSettingsPart,
   validateScheduleName,
 } from '@gomq/protocol'
-import { hasNextRun, ignoredChange, isOfQueue, jobTraitsOf, QUEUES_PREFIX, timeOf } from '@gomq/protocol/internal'
+import {
+  hasNextRun,
+  ignoredChange,
+  isOfQueue,
+  jobTraitsOf,
+  QUEUES_PREFIX,
+  shown,
+  timeOf,
+} from '@gomq/protocol/internal'
 import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'
@@ -144,7 +153,12 @@ export class Schedules {
       pause: null,
       resume: null,
       run: null,
-      remove: async (self, name) => (await self.list()).find((each) => each.name === name),
+      remove: async (self, name) => {
+        const found = (await self.list()).find((each) => each.name === name)
+        if (found === undefined)
+          throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${shown(String(name))}`)
+        return found
+      },
     })
   }
 

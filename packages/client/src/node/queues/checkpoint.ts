@@ -20,6 +20,8 @@ export interface CheckpointRequest {
   readonly wanted: unknown
   /** Whether the handler has got a structured clone of the output. */
   readonly isInThread?: boolean
+  /** Whether a change is refused where it would get a warning. */
+  readonly isStrict?: boolean
 }
 
 /** The payload to store, and what the schema makes of it. */
@@ -64,7 +66,7 @@ function* find(request: CheckpointRequest): Parsing<Checkpoint> {
 }
 
 function* attempt(
-  { queue, stored, wanted }: CheckpointRequest,
+  { queue, stored, wanted, isStrict }: CheckpointRequest,
   seen: unknown,
   byItem: boolean,
   onWire: (result: SchemaResult<unknown>) => unknown,
@@ -98,9 +100,9 @@ function* attempt(
       if (isHarmless && typeof at(wanted) === 'number')
         isHarmless = at(onWire(yield withField(payload, path, PROBE))) === PROBE
     }
-    if (!isHarmless) return new GomqError('INVALID_ARGUMENT', `${problem}; ${WAY_OUT}`)
+    if (isStrict || !isHarmless) return new GomqError('INVALID_ARGUMENT', `${problem}; ${WAY_OUT}`)
     warnings.push(
-      `${problem}; ${verb === 'strips' ? 'add the field to the schema' : 'leave the field as job.value has it'}`,
+      `${problem}; ${verb === 'strips' ? 'add the field to the schema' : 'leave the field as job.value has it'}, or give the queue strictCheckpoints to refuse such a save`,
     )
   }
   for (const warning of warnings) warnOfLoss(warning)

@@ -66,7 +66,8 @@ export async function openEvents(
     checkNames('events', options, ['name', 'from', 'untilEnd', 'signal']),
     SUBSCRIBE_RULES,
   )
-  await askAboutQueue(port, group, { action: 'create', settings: { events: true, ...settings } }).catch((error) => {
+  const create = { action: 'create', settings: { events: true, ...settings }, isProvisional: true } as const
+  await askAboutQueue(port, group, create).catch((error) => {
     if (!CANNOT_CREATE.includes(GomqError.from(error).code)) throw error
   })
   // An older broker refuses this question, and a queue that is missing or lacks the setting causes a warning.

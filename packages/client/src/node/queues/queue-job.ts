@@ -30,6 +30,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   #schema: StandardSchema | undefined
   /** The last save that waits for an async schema. */
   #checking: Promise<unknown> | undefined
+  #isStrict = false
   #isSaved = false
 
   /** The id of the job, as `queue.add` has returned it. */
@@ -117,7 +118,13 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     }
     const answer =
       this.#schema &&
-      checkpointOf(this.#schema, { queue: this.queue, stored: this[internal.valueIn](before), wanted, isInThread })
+      checkpointOf(this.#schema, {
+        queue: this.queue,
+        stored: this[internal.valueIn](before),
+        wanted,
+        isInThread,
+        isStrict: this.#isStrict,
+      })
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
@@ -132,7 +139,8 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** Names the schema for {@link update}. @internal */
-  [internal.checkWith](schema: StandardSchema | undefined): void {
+  [internal.checkWith](schema: StandardSchema | undefined, isStrict = false): void {
+    this.#isStrict = isStrict
     this.#schema = schema
   }
 

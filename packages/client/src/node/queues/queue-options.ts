@@ -31,6 +31,11 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   readonly schema?: StandardSchema
   /** In place of `schema`: the kinds of its jobs, each with a schema or with `jobKind<Value, Result>()`. */
   readonly kinds?: JobKinds
+  /**
+   * Makes this program's handlers refuse every checkpoint that the schema would not give back exactly. By default
+   * some get only a warning, such as a new amount that equals the schema's input.
+   */
+  readonly strictCheckpoints?: boolean
 }
 
 /** Options of `queue.add`. */
@@ -57,9 +62,10 @@ export interface QueueTarget {
   readonly settings: GroupSettingsPart | null
   readonly schema: StandardSchema | undefined
   readonly kinds?: JobKinds | undefined
+  readonly strictCheckpoints?: boolean | undefined
 }
 
-const QUEUE_NAMES = [
+const STORED_NAMES = [
   'ackTimeoutMs',
   'maxAttempts',
   'maxInterruptions',
@@ -70,9 +76,8 @@ const QUEUE_NAMES = [
   'deadLetterTopic',
   'tenants',
   'events',
-  'schema',
-  'kinds',
 ]
+const QUEUE_NAMES = [...STORED_NAMES, 'schema', 'kinds', 'strictCheckpoints']
 const ADD_NAMES = [...TRAIT_NAMES, ...JOB_OPTION_NAMES]
 
 /** @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
@@ -81,7 +86,8 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
   const warning = queueNameWarning(name)
   if (warning !== undefined) warnOnce(warning, warning)
   if (Object(options)['~standard'] !== undefined) refuse('the last argument', 'a schema', 'options: write { schema }')
-  const { schema, kinds, tenants, ...rest } = checkNames('queue', options, QUEUE_NAMES)
+  const { schema, kinds, strictCheckpoints, tenants, ...rest } = checkNames('queue', options, QUEUE_NAMES)
+  if (typeof (strictCheckpoints ?? false) !== 'boolean') refuse('strictCheckpoints', strictCheckpoints, 'true or false')
   if (schema != null && typeof schema['~standard']?.validate !== 'function')
     refuse('schema', schema, 'one of zod, valibot or any library with Standard Schema')
   if (kinds != null) checkKinds(kinds)
@@ -92,7 +98,14 @@ export function queueTarget(name: string, options: QueueOptions): QueueTarget {
   const settings = { ...rest, tenants: tenants && { ...(tenants === true ? {} : tenants), by } }
   completeGroupSettings(group, settings)
   const isEmpty = Object.values(settings).every((value) => value == null)
-  return { name, group, settings: isEmpty ? null : settings, schema: schema ?? undefined, kinds: kinds ?? undefined }
+  return {
+    name,
+    group,
+    settings: isEmpty ? null : settings,
+    schema: schema ?? undefined,
+    kinds: kinds ?? undefined,
+    strictCheckpoints,
+  }
 }
 
 /** The settings of `queue.set`. @throws GomqError INVALID_ARGUMENT, INVALID_TOPIC */
@@ -100,8 +113,7 @@ export function changedSettings(
   name: string,
   given: QueueOptions & { readonly pin?: boolean },
 ): GroupSettingsPart | null {
-  const stored = QUEUE_NAMES.filter((each) => each !== 'schema' && each !== 'kinds')
-  const { pin, ...settings } = checkNames('set', given, [...stored, 'pin'])
+  const { pin, ...settings } = checkNames('set', given, [...STORED_NAMES, 'pin'])
   if (typeof (pin ?? false) !== 'boolean') refuse('pin', pin, 'true or false')
   return queueTarget(name, settings).settings
 }

@@ -321,7 +321,9 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.7.0, or than 0.8.0 for `pin`
    */
-  async set(change: Omit<QueueOptions, 'schema' | 'kinds'> & { readonly pin?: boolean }): Promise<void> {
+  async set(
+    change: Omit<QueueOptions, 'schema' | 'kinds' | 'strictCheckpoints'> & { readonly pin?: boolean },
+  ): Promise<void> {
     const settings = changedSettings(this.name, change)
     const pin = change.pin || undefined
     // A later `work` of this object must not undo the change. It cannot undo a pin.
@@ -343,7 +345,9 @@ export class Queue<Value = unknown, Result = unknown, Input = Value> {
    * @throws GomqError INVALID_ARGUMENT, NOT_AUTHORIZED, NO_SUCH_GROUP
    * @throws GomqError UNSUPPORTED_FEATURE  the broker is older than @gomq/broker 0.8.0
    */
-  async unpin(settings?: readonly Exclude<keyof QueueOptions, 'schema' | 'kinds'>[]): Promise<void> {
+  async unpin(
+    settings?: readonly Exclude<keyof QueueOptions, 'schema' | 'kinds' | 'strictCheckpoints'>[],
+  ): Promise<void> {
     const unpin = validatePinNames(settings ?? PINNABLE_SETTINGS)
     await askAboutQueue(this.#port, this[internal.target].group, { action: 'set', unpin })
   }

@@ -138,4 +138,5 @@ test.for<[string, z.ZodType, object, object]>([
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
   expect((await save(schema, stored, wanted)).payload).toEqual(wanted)
   expect(warn.mock.calls).toEqual([[expect.stringContaining(text), 'GomqWarning']])
+  expect(() => checkpointOf(schema, { queue: 'payouts', stored, wanted, isStrict: true })).toThrow(text)
 })

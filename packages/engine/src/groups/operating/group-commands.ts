@@ -43,6 +43,8 @@ export interface GroupChange extends GroupSettingsPart, PinChange {
   readonly isByTeam?: boolean | undefined
   /** Whether the settings came with the first use of a queue, and not from an operator. */
   readonly isImplicit?: boolean
+  /** Only for a new queue; see `GroupHistory.isProvisional`. */
+  readonly isProvisional?: boolean | undefined
   /** Offset of a stored message that a new group will not get, because the group starts later; null: there is none. */
   readonly passedOver?: number | null
 }
@@ -103,7 +105,8 @@ export class GroupCommands {
     )
     const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
     const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
-    const group = { settings, isPaused, history }
+    const { isProvisional } = change
+    const group = { settings, isPaused, history: isProvisional ? { ...history!, isProvisional } : history }
     if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'the change would work without a pin, but a pin', nowMs)
     needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
     const more = change.isPaused === false ? records.endOfPause(name, null, nowMs) : []
@@ -128,18 +131,20 @@ export class GroupCommands {
 
   /**
    * Makes the group of a queue unless it exists, for a user who may add jobs. It is in the log before what follows.
+   * A provisional queue gets the settings as a new one does.
    * @param principal  undefined: the broker itself
    * @throws GomqError  as {@link put}; NOT_AUTHORIZED
    */
   makeQueue(
     name: string,
-    settings: GroupSettingsPart,
+    settings: GroupSettingsPart & Pick<GroupChange, 'isProvisional'>,
     principal: Principal | undefined,
     nowMs: number,
-    by = 'its first job',
+    by: string = settings.isProvisional ? 'a reader of its events' : 'its first job',
   ): void {
     const { records } = this.#consumerGroups
-    if ((records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)) !== undefined) return
+    const known = records.changing.has(name) ? records.coming(name) : this.#context.state.groups.get(name)
+    if (known !== undefined && (!known.history?.isProvisional || settings.isProvisional)) return
     const { deadLetterTopic } = completeGroupSettings(name, settings)
     if (principal !== undefined && deadLetterTopic !== deadLetterTopicOf(name))
       checkCopiesJobs(principal, name, deadLetterTopic)

@@ -19,6 +19,7 @@ import { unappliedIn } from '../../state/groups/setting-authors.js'
 import { workerNameOf } from '../../state/sessions/session-key.js'
 import type { ComingStarts } from '../waiting/coming-starts.js'
 import type { ChangeReply, JobCommands } from './job-commands.js'
+import type { JobHolds } from './job-holds.js'
 import type { JobQueries } from './job-queries.js'
 import { orFail } from './job-refusals.js'
 import type { JobUpdating } from './job-updating.js'
@@ -31,6 +32,7 @@ export interface QueueRequestParts {
   readonly starts: ComingStarts
   readonly commands: JobCommands
   readonly updating: JobUpdating
+  readonly holds: JobHolds
   readonly groups: GroupPort
 }
 
@@ -47,8 +49,9 @@ export class QueueRequests {
   /** @throws GomqError  the errors of {@link JobQueries} and {@link JobCommands} */
   handle(connection: Connection, packet: QueuereqPacket, nowMs: number): void {
     const { authorizer, calls, send } = this.#context
-    const { queries, commands, updating } = this.#parts
-    const { requestId, action, group, id, holder } = packet
+    const { queries, commands, updating, holds } = this.#parts
+    const { requestId, action, group, id } = packet
+    const holder = packet.holder && { ...packet.holder, worker: workerNameOf(connection.clientId) }
     for (const name of group === '' ? (packet.selection?.queues ?? []) : [group]) validateGroupName(name)
     const principal = new Principal(authorizer, connection.identity)
     const answerOf = (outcome: Outcome | GomqError) => {
@@ -76,11 +79,14 @@ export class QueueRequests {
         return queries.logs(principal, address, (lines) => answer(lines instanceof GomqError ? lines : { lines }))
       case 'workers':
         return this.#listWorkers(principal, group, answer)
+      case 'hold':
+        if (holder) holds.hold(connection, principal, address, holder)
+        return answer({})
+      case 'unhold':
+        if (holder) holds.unhold(connection, address, holder)
+        return answer({})
       case 'update':
-        if (holder) {
-          const named = { ...holder, worker: workerNameOf(connection.clientId) }
-          return once((reply) => updating.save(principal, address, updateOf(packet), named, reply))
-        }
+        if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))
         return once((reply) => updating.update(principal, address, updateOf(packet), reply))
       case 'list':
         return queries.list(principal, group, { ...selectionOf(packet), before: packet.before }, answer)
@@ -88,7 +94,6 @@ export class QueueRequests {
         return queries.get(principal, address, (job) => answer(job instanceof GomqError ? job : { jobs: [job] }))
       case 'retry':
       case 'runNow':
-
       case 'remove':
         if (id !== null)
           return once((reply) => commands[action](principal, address, reply, packet.withChildren === true))
@@ -135,7 +140,7 @@ export class QueueRequests {
         if (records.length === 0) reply(done)
         else groups.write([], records, () => reply(done))
       })
-    groups.of(group).makeQueue(settings ?? {}, principal, nowMs)
+    groups.of(group).makeQueue({ ...settings, isProvisional: packet.isProvisional === true }, principal, nowMs)
     if (action === 'create') return this.#context.queue.whenCommitted(() => reply(done))
     groups.of(group).setPaused(action === 'pause', reply.by, nowMs, answer)
   }

@@ -58,7 +58,7 @@ export class JobCopies {
 
   /** See {@link JobPort.copyDead}. A death cannot be refused, so in a full table the copy replaces the dead job. */
   ofDead(...[group, dead, offset]: Parameters<JobPort['copyDead']>): TakenChanges | undefined {
-    const { state, jobs, delivery } = this.#context
+    const { state, jobs, options, delivery } = this.#context
     const policy = redrivePolicyOf(group, state.groups.get(group)?.settings.labels)
     const target = policy && groupOfQueue(policy.target)
     if (target === undefined || this.#groups.of(target).topics === undefined) return undefined
@@ -67,7 +67,10 @@ export class JobCopies {
       const job = jobs.ofMessage(group, baseOffsetOf(batch) + index)
       if (job?.state !== 'dead' || isExpired(batch, delivery.nowMs)) continue
       // Its copy and its dead letter must fit into one atomic unit.
-      if (recordsBytesOf(batch, index, index + 1) > ATOMIC_UNIT_BYTES_MAX) continue
+      if (recordsBytesOf(batch, index, index + 1) > ATOMIC_UNIT_BYTES_MAX) {
+        options.outbox.jobNotCopied?.(group, jobs.idOf(job.key)!)
+        continue
+      }
       originals.push(job)
       copies.push(this.#copyFor(target, job, storedRecord(batch, index), baseTimestampMsOf(batch)))
     }

@@ -31,6 +31,8 @@ export interface GroupHistory {
   readonly declared?: GroupSettingsPart
   /** Only for a queue. Missing: none. */
   readonly pins?: readonly SettingPin[] | undefined
+  /** Whether only readers of events have used the queue, so that its first producer still gives it its settings. */
+  readonly isProvisional?: true
 }
 
 /** Keeps a setting of a queue at its present value. */
@@ -45,7 +47,7 @@ export interface SettingPin {
 
 type StoredPin = [setting: keyof GroupSettings, by: string, atMs: number, covered: unknown[]]
 
-/** The index of the declared settings in a stored history. The pins follow. */
+/** The index of the declared settings in a stored history. The pins and `isProvisional` follow. */
 const DECLARED_AT = 8
 
 /** Who has given which setting of a queue last. The other settings are defaults, or came with its first job. */
@@ -79,8 +81,9 @@ export function storedGroupFields(
     ...((history.teamSettings ?? history.setBy) ? [history.teamSettings ?? null] : []),
     ...(history.setBy ? [history.setBy.workers, history.setBy.operators] : []),
     // Only a history with authors has these.
-    ...((history.declared ?? history.pins) ? [toGroupFields(history.declared ?? {})] : []),
-    ...(history.pins ? [history.pins.map(storedPin)] : []),
+    ...((history.declared ?? history.pins ?? history.isProvisional) ? [toGroupFields(history.declared ?? {})] : []),
+    ...((history.pins ?? history.isProvisional) ? [history.pins?.map(storedPin) ?? null] : []),
+    ...(history.isProvisional ? [true] : []),
   ]
   fields[SLOTS.history] = stored ?? null
   if (hasPlaces) {
@@ -121,7 +124,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
   if (!Array.isArray(history)) return undefined
   const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings, workers, operators = []] =
     history as [...[number, string, string, number | null], string[]?, ...(keyof GroupSettings)[][]]
-  const [declared, pins] = history.slice(DECLARED_AT) as [unknown[]?, StoredPin[]?]
+  const [declared, pins, isProvisional] = history.slice(DECLARED_AT) as [unknown[]?, StoredPin[]?, true?]
   return {
     changedAtMs,
     changedBy,
@@ -131,6 +134,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     ...(teamSettings && { teamSettings }),
     ...(workers && { setBy: { workers, operators } }),
     ...(declared?.some((value) => value !== null) && { declared: partIn(declared) }),
+    ...(isProvisional && { isProvisional }),
     ...(pins && {
       pins: pins.map(([setting, by, atMs, covered]) => ({ setting, by, atMs, covered: partIn(covered) })),
     }),

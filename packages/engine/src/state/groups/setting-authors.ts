@@ -6,7 +6,8 @@ import type { Groups } from './groups.js'
 import { declaredSettings, isPinned } from './setting-pins.js'
 
 /**
- * Notes who has given these settings to a queue, and the values that a worker has given.
+ * Notes who has given these settings to a queue, and the values that a worker has given. The queue is no longer
+ * provisional then.
  * @param before   undefined: the queue is made
  * @param changed  the history after the change; undefined: the settings stay as they are
  * @returns the history to store; undefined: it stays as it is
@@ -25,11 +26,12 @@ export function withAuthor(
   const declared = declaredSettings(before, author === 'workers' ? given : {})
   const isDeclaredAlike =
     JSON.stringify(toGroupFields(declared)) === JSON.stringify(toGroupFields(declaredSettings(before)))
-  if (changed === undefined && names.length === 0 && isDeclaredAlike) return undefined
+  const { isProvisional, ...lasting } = history
+  if (changed === undefined && names.length === 0 && isDeclaredAlike && !isProvisional) return undefined
   const after = (who: keyof SettingAuthors) =>
     who === author ? [...known[who], ...names] : known[who].filter((each) => !names.includes(each))
   return {
-    ...history,
+    ...lasting,
     setBy: { workers: after('workers'), operators: after('operators') },
     ...(Object.keys(declared).length > 0 && { declared }),
   }
@@ -59,7 +61,7 @@ export function unappliedIn(
     const known = groups.get(each.group)
     if (known === undefined && each.action === 'counts' && each.settings.events)
       byGroup.set(each.group, { group: each.group, names: ['events'] })
-    if (known === undefined) continue
+    if (known === undefined || (known.history?.isProvisional && each.action !== 'counts')) continue
     const names = unappliedSettings(known.settings, each.settings)
     const pinned = names.filter((name) => isPinned(known, name))
     byGroup.set(each.group, {

@@ -62,6 +62,10 @@ export class SqsQueues implements QueuePort {
     return coveredSettings(view.name, pinnedSettingsOf(view))
   }
 
+  isProvisional(queue: string): boolean {
+    return this.#broker.listing.group(groupOfQueue(queue))!.history?.isProvisional === true
+  }
+
   list(isWanted: Parameters<QueuePort['list']>[0], after: string, countMax: number): Promise<string[]> {
     return smallestAbove(this.#names(isWanted), after, countMax)
   }

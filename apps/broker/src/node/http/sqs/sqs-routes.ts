@@ -78,7 +78,13 @@ export class SqsRoutes {
     const { answerRequest } = await this.#door()
     const body = String(request.body ?? '')
     this.#proofs.get(request)?.(body, Date.now())
-    const queues = new SqsQueues(broker, handlers, this.#memory, callerOf(request, reply), (change, queue, answer) =>
+    const caller = callerOf(request, reply)
+    // No SDK shows the header of a warning.
+    const warn = (warning: string) => {
+      caller.warn?.(warning)
+      log.warn({ ...auditOf(request), warning }, 'a change by an SQS client has not taken full effect')
+    }
+    const queues = new SqsQueues(broker, handlers, this.#memory, { ...caller, warn }, (change, queue, answer) =>
       logChange(log, { ...auditOf(request), request: `SQS ${change}` }, { queue }, { ...answer }),
     )
     send(reply, await answerRequest(sqsRequestOf(request), body, queues))

@@ -123,7 +123,7 @@ export function queueHandlers(
         const leftMs = endMs - broker.nowMs()
         if (leftMs <= 0 || openCountOf(counts) === 0)
           return startable
-            ? { ...counts, queued: startableJobs(broker, QUEUES_PREFIX + query.queue, counts.inWork) }
+            ? { ...counts, queued: await startableJobs(broker, QUEUES_PREFIX + query.queue, counts.inWork) }
             : counts
         gone ??= whenGone ? [whenGone()] : []
         await Promise.race([sleep(Math.min(leftMs, COUNT_AGAIN_MS)), ...gone])

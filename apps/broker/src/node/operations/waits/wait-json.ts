@@ -1,6 +1,7 @@
 import type { JobInfo, QueueWaitInfo } from '@gomq/api/internal'
 import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type QueueWait } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
+import { commandAnswer } from '../command-answer.js'
 import type { Requester } from '../requester.js'
 import { faultWords, waitWords } from './wait-words.js'
 
@@ -70,7 +71,7 @@ function waitJson<Wait extends JobWaitFacts>(
 }
 
 /** Number of a queue's due jobs that wait only for a worker. @param inWork  how many of its jobs run */
-export function startableJobs(broker: Broker, group: string, inWork: number): number {
+export async function startableJobs(broker: Broker, group: string, inWork: number): Promise<number> {
   const { waits } = measureWaits(broker, group)!
   const countOf = (...reasons: QueueWait['reason'][]) =>
     waits.reduce((sum, { reason, count }) => sum + (reasons.includes(reason) ? count : 0), 0)
@@ -79,5 +80,9 @@ export function startableJobs(broker: Broker, group: string, inWork: number): nu
   // The waits name these limits only while there is a worker, so ask for one worker first.
   const isLimited = rate || ratePerSec || tenants?.rate || tenants?.inWorkMax
   const count = countOf('busy') + (isLimited ? Math.min(1, withoutWorker) : withoutWorker)
-  return inWorkMax ? Math.min(count, Math.max(0, inWorkMax - inWork)) : count
+  const allowed = inWorkMax ? Math.min(count, Math.max(0, inWorkMax - inWork)) : count
+  if (allowed === 0) return 0
+  // The waits name a key only after a worker with a free slot has made the broker read the job.
+  const keys = commandAnswer<number>(broker, ({ freeKeys }, _, then) => freeKeys!.count(group, then))
+  return Math.min(allowed, await broker.whileServing(keys))
 }
