@@ -85,7 +85,7 @@ export class GroupReports implements JobsOfGroup {
     const { parents, stored } = this.#table
     const job = this.#table.ofMessage(this.#name, offset)
     if (job?.stage !== 'queued' || !parents.isDoomed(job)) return undefined
-    const child = parents.fatalChildOf(job)
+    const child = parents.fatalChildOf(job.key)
     return { cause: child ? `its child ${stored.idOf(child.key)} is ${child.stage}` : 'one of its children had failed' }
   }
 

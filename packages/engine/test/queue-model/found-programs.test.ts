@@ -186,3 +186,15 @@ test('a parent that died before a purge of its other child is not dropped when i
     { does: 'purge' },
     { does: 'update', job: 0, update: { value: 'a', delayMs: 21_000, priority: 3 } },
   ))
+
+test.for<Deed>([{ does: 'cancel', job: 0 }, giveUp])(
+  'a retried parent names the child that has ended since, by $does (seed 113)',
+  (end) =>
+    run(
+      {},
+      add({}, {}, { kind: 'b', after: [0, 1], onChildFailure: 'fail' }),
+      giveUp,
+      { does: 'changeAll', action: 'retry', filter: { states: ['dead'], kind: 'b' } },
+      end,
+    ),
+)

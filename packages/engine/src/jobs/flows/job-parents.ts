@@ -87,14 +87,21 @@ export class JobParents {
 
   /** Whether an open job is about to die because of a child. */
   isDoomed(job: Job): boolean {
-    return job.detail === DOOMED || this.fatalChildOf(job) !== undefined
+    return job.detail === DOOMED || this.#hasFatalChild(job)
   }
 
-  /** A child of which an open parent must die. It waits for those that were already dead when it was retried. */
-  fatalChildOf({ key, wait, detail }: Job): Job | undefined {
-    if (wait?.onChildFailure !== 'fail') return undefined
-    for (const child of this.#failedChildrenOf(key)) if (child.stage !== 'dead' || child.detail > detail) return child
-    return undefined
+  /** A parent waits for the children that were already dead when it was retried. */
+  #hasFatalChild({ key, wait, detail }: Job): boolean {
+    if (wait?.onChildFailure !== 'fail') return false
+    for (const child of this.#failedChildrenOf(key)) if (child.stage !== 'dead' || child.detail > detail) return true
+    return false
+  }
+
+  /** The child of which a doomed parent dies: a cancelled one, or the last to die. Others may predate its retry. */
+  fatalChildOf(parent: number): Job | undefined {
+    const newest = this.childLetterOffsetOf(parent)
+    const failed = [...this.#failedChildrenOf(parent)]
+    return failed.find(({ stage }) => stage !== 'dead') ?? failed.find(({ detail }) => detail === newest)
   }
 
   /** The offset of the newest dead letter among the children that stop the parent, or {@link NO_DETAIL}. */
