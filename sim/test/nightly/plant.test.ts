@@ -36,7 +36,12 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
     ...{ steps: 200, faults: ['sleep'], isGoverned: false },
   },
   'forgotten-failures': { invariant: /every message is done or dead/, seed: 2, steps: FEW_STEPS },
-  'heard-too-late': { invariant: /a message is done once|done is final/, seed: 14, faults: ['member-stands-still'] },
+  'heard-too-late': {
+    invariant: /a message is done once|done is final/,
+    seed: 8,
+    steps: 500,
+    faults: ['member-stands-still'],
+  },
   'unacked-results': { invariant: /a message is done once/, seed: 2 },
   'foreign-acks': { invariant: /a client acknowledges its own messages/, seed: 2, steps: FEW_STEPS },
   'unclaimed-work': { invariant: /members keep their work/, seed: 2, faults: ['cut', 'kill'] },
