@@ -686,8 +686,11 @@ export const UNHEARD_DEATHS_MAX = 10_000
 /** Size of the sample of each state that tells why a queue waits. So a long queue costs no more than a short one. */
 export const JOB_SAMPLE_MAX = 500
 
-/** Bytes of the log that are read for the keys of such a sample. An autoscaler asks every few seconds. */
-export const KEY_SAMPLE_BYTES_MAX: number = 32 * 1024 * 1024
+/**
+ * What one count of a queue's free keys reads at most: queued jobs, jobs of each other state, bytes of payloads, and
+ * jobs in one step. An autoscaler asks every few seconds.
+ */
+export const KEY_COUNT = { jobsMax: 50_000, holdersMax: 10_000, bytesMax: 67_108_864, pageJobs: 1_000 } as const
 
 /** Most combinations of kind, tenant and priority whose counts correct that sample. Each takes a moment to add up. */
 export const JOB_KINDS_COUNTED_MAX = 100_000

@@ -26,7 +26,7 @@ test.for<[QueueOptions, number, number]>([
 
 test.for([
   { jobs: 30, keys: 1 },
-  { jobs: 5_000, keys: 3 },
+  { jobs: 5_000, keys: 1_500 },
   { jobs: 5_000, keys: 5_000 },
 ])('an autoscaler sees $jobs jobs with $keys keys as one job for each free key', async ({ jobs, keys }) => {
   const { mq, broker } = await queueWorld({ http: true })
@@ -38,4 +38,25 @@ test.for([
   queue.work(() => end.opened, { concurrency: 1 })
   await expect.poll(counts).toMatchObject({ queued: keys - 1, inWork: 1 })
   end.open()
+})
+
+test('an autoscaler sees a few jobs behind a long backlog of one key, and none behind a backoff', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const queue = mq.queue('q')
+  await queue.addAll([{ value: 'nack', key: 'a' }, { value: 'postpone', key: 'b' }, { value: 'nack' }])
+  const worker = queue.work((job) =>
+    job.value === 'nack' ? job.nack({ delayMs: 3_600_000 }) : job.postpone(3_600_000),
+  )
+  await expect.poll(() => queue.counts()).toMatchObject({ retrying: 2, delayed: 1 })
+  await worker.close()
+  await queue.addAll([...'a'.repeat(5_000), ...'bccd'].map((key) => ({ value: 0, key })))
+  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
+  expect(await counts.json()).toMatchObject({ queued: 2 })
+})
+
+test('an autoscaler sees all jobs of a long queue without keys', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  await mq.queue('q').addAll(Array.from({ length: 2_500 }, (_, value) => ({ value })))
+  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
+  expect(await counts.json()).toMatchObject({ queued: 2_500 })
 })
