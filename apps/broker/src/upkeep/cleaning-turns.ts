@@ -143,6 +143,7 @@ export class CleaningTurns {
     this.scrubs.tombstonesTo = offset
     if (offset === this.#compactingTo || !this.scrubs.isCompactionDue) return
     this.#compactingTo = offset
+    this.#options.brokerLog.info({ offset }, 'other brokers have removed tombstones, so this one compacts its log now')
     void this.run()
   }
 

@@ -124,7 +124,9 @@ test('an SQS program leaves pins alone, and still starts', async () => {
   )
   for (const VisibilityTimeout of ['9', '60'])
     await sqs.setQueueAttributes({ QueueUrl, Attributes: { VisibilityTimeout } })
-  expect(warnings).toEqual([undefined, expect.stringContaining('keeps its ackTimeoutMs')])
+  await sqs.setQueueAttributes({ QueueUrl, Attributes: { RedrivePolicy } })
+  const kept = ['ackTimeoutMs', 'maxAttempts'].map((name) => expect.stringContaining(`the queue q keeps its ${name}`))
+  expect(warnings).toEqual([undefined, ...kept])
   const inForce = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['VisibilityTimeout'] })
   expect(inForce.Attributes).toEqual({ VisibilityTimeout: '9' })
   const labels = { 'sqs:RedrivePolicy': expect.stringContaining('"maxReceiveCount":2') }

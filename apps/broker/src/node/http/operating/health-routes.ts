@@ -84,7 +84,11 @@ export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, wa
         if (state !== 'serving' && (state !== 'following' || broker.leader === undefined))
           return sendProblem(reply, 'UNAVAILABLE', `the broker is ${state} and takes no clients`)
         if (broker.isBehind)
-          return sendProblem(reply, 'UNAVAILABLE', 'the broker is not in sync yet: it still copies the log')
+          return sendProblem(
+            reply,
+            'UNAVAILABLE',
+            'the broker is not in sync yet: it still copies the log, or compacts its copy',
+          )
         if (outage === undefined)
           return { status: 'ready', publishes: 'taken', ...(isDetailed && logFault && { reason: logFault }) }
         return { status: 'ready', publishes: 'refused', ...(isDetailed && { reason: outage.reason }) }

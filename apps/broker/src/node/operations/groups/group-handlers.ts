@@ -1,7 +1,7 @@
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/api/internal'
 import { checkSetsGroup, isPinned, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { isOfQueue, queueTopics, unappliedSettings } from '@gomq/protocol/internal'
+import { isOfQueue, queueOf, queueTopics, redrivePolicyOf, unappliedSettings } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import { chartsOf } from '../../../measuring/stored-charts.js'
@@ -71,9 +71,14 @@ export function groupHandlers(
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
       const view = groupViewOf(broker, name)
-      const kept = unappliedSettings(view.settings, change).filter((setting) => !change.pin && isPinned(view, setting))
+      const maxAttempts = change.maxAttempts ?? redrivePolicyOf(name, change.labels)?.maxReceiveCount
+      const kept = unappliedSettings(view.settings, { ...change, maxAttempts }).filter(
+        (setting) => !change.pin && isPinned(view, setting),
+      )
       if (kept.length > 0)
-        warn?.(`the queue keeps its ${kept.join(', ')}, which an operator has pinned; unpin that, or pin the new value`)
+        warn?.(
+          `the queue ${encodeURI(queueOf(name)!)} keeps its ${kept.join(', ')}, which an operator has pinned; unpin that, or pin the new value`,
+        )
       return groupJson(view, new LagCounter(broker), requester)
     },
 
