@@ -553,6 +553,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         withChildren: null,
         pin: null,
         unpin: null,
+        isProvisional: null,
         id: null,
         settings: null,
       },

@@ -86,3 +86,14 @@ test('a dry removal of an unknown schedule fails, as the real one does', async (
   const removal = Reflect.apply(schedules.remove, schedules, ['nightly', { dryRun: true }])
   await expect(removal).rejects.toMatchObject({ code: 'NO_SUCH_SCHEDULE' })
 })
+
+test('unknown names in retry, and options of calls that have none, get a warning each', async () => {
+  const { mq } = await queueWorld()
+  const warned = warnings()
+  const queue = mq.queue('backoff', { retry: { firstMs: 1, maxMs: 9, factor: 3 } as never })
+  await queue.work(() => {}).ready
+  const transaction = Reflect.apply(mq.transaction, mq, [{ isolation: 1 }])
+  transaction.add(queue, 1, { retry: { delaysMs: [1], spread: 1 } })
+  await transaction.commit({ chained: true })
+  expect(warned()).toEqual(['factor', 'isolation', 'spread', 'chained'].map((name) => expect.stringContaining(name)))
+})

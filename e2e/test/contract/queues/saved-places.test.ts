@@ -243,3 +243,15 @@ test('a save outlasts an outage that is longer than the timeout of requests', as
   })
   expect(await job.result()).toBe(1)
 })
+
+test('a job that pauses its queue runs first afterwards, even if its handler has not returned', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { inWorkMax: 1 })
+  const [runs, end] = [[] as unknown[], gate()]
+  await queue.addAll([{ value: 0 }, { value: 1 }])
+  const handler = (job: QueueJob) =>
+    runs.push(job.value) === 1 && job.postpone(50, { wholeGroup: true }).then(() => end.opened)
+  queue.work(handler, { concurrency: 2 })
+  await queue.whenEmpty()
+  end.open()
+  expect(runs).toEqual([0, 0, 1])
+})

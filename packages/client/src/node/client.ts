@@ -35,6 +35,7 @@ import { PendingAdds } from './jobs/pending-adds.js'
 import type { TrackedJob } from './jobs/tracked-job.js'
 import * as internal from './member-keys.js'
 import { CLOSE_RULES, type CloseOptions } from './options/close-options.js'
+import { checkExtraOptions } from './options/extra-options.js'
 import { checkOptions, flag, optionRules, refuse, warnOfIgnored } from './options/option-rules.js'
 import {
   MESSAGE_RULES,
@@ -106,6 +107,7 @@ const newBatchPromises = () => new BatchPromises()
  */
 export class GomqClient {
   static {
+    checkExtraOptions('mq', GomqClient.prototype, { queues: null, group: null, transaction: null })
     keepFormerNames(GomqClient, 'access', 'fencePort', 'isClosed')
   }
 

@@ -183,6 +183,7 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       return value !== (settings[field] ?? false)
     if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))
+    if (field === 'retry') return JSON.stringify(value, RETRY_NAMES) !== JSON.stringify(settings.retry, RETRY_NAMES)
     return !isSame(canonical(value), canonical(settings[field]))
   })
 }
@@ -237,6 +238,9 @@ function fieldOf(name: keyof GroupSettings, value: unknown): unknown {
   if (name === 'labels') return labelsField(value as LabelChanges)
   return name === 'retry' ? retryField(value as RetryDelays) : value
 }
+
+/** Other names in `retry` are not stored. */
+const RETRY_NAMES = ['firstMs', 'maxMs', 'delaysMs']
 
 function retryField(retry: RetryDelays): number[] {
   return 'delaysMs' in retry ? [1, ...retry.delaysMs] : [0, retry.firstMs, retry.maxMs]

@@ -18,7 +18,7 @@ import { keepFormerNames } from '../former-names.js'
 import { lacksRoom } from '../jobs/follow-ups.js'
 import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-results.js'
 import * as internal from '../member-keys.js'
-import { warnOfNames } from '../options/extra-options.js'
+import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
 import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
@@ -123,6 +123,7 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
  */
 export class GroupMessage<T = unknown> extends Message<T> {
   static {
+    checkExtraOptions('job', GroupMessage.prototype, { fail: null })
     recogniseCopies(GroupMessage, 'GroupMessage')
     keepFormerNames(GroupMessage, 'cancel', 'group')
   }
@@ -425,7 +426,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#postpone({ delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
+      // It is not held, because it must run before the later jobs when the pause ends.
+      return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
   }
 

@@ -1,4 +1,7 @@
-import { isRecord, refuse, refuseOthers } from './option-rules.js'
+import { warnOfNames } from './extra-options.js'
+import { isRecord, optionRules, refuse, refuseOthers } from './option-rules.js'
+
+const RETRY_RULES = optionRules({}, 'retry', ['firstMs', 'maxMs', 'delaysMs'])
 
 const SETTING = 'give it to mq.queue(name, { … })'
 const WORKER = 'give it to queue.work(handler, { … })'
@@ -74,6 +77,7 @@ export function checkNames<Options extends object>(call: string, options: Option
     (name) => !known.includes(name) && options[name as keyof Options] !== undefined,
   )
   refuseOthers(others, known, call, adviceOn)
+  warnOfNames((options as { readonly retry?: unknown }).retry, RETRY_RULES)
   return options
 }
 

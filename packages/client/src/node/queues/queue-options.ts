@@ -32,7 +32,7 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   /** In place of `schema`: the kinds of its jobs, each with a schema or with `jobKind<Value, Result>()`. */
   readonly kinds?: JobKinds
   /**
-   * Makes this program's handlers refuse every checkpoint that the schema would not give back exactly. By default
+   * Makes this program's handlers refuse every checkpoint with a change that the schema converts or strips. By default
    * some get only a warning, such as a new amount that equals the schema's input.
    */
   readonly strictCheckpoints?: boolean

@@ -18,6 +18,7 @@ import { WatchedCall } from '../groups/watched-call.js'
 import { Job, type JobCommit, type JobPort } from '../jobs/job.js'
 import { type JobOptions, type JobRequest, jobRequest } from '../jobs/job-options.js'
 import * as internal from '../member-keys.js'
+import { checkExtraOptions } from '../options/extra-options.js'
 import type { PublishOptions } from '../options/options.js'
 import { TransactionBatches, type TransactionContent } from '../publishing/transaction-batches.js'
 import type { AddedJob, JobKinds } from '../queues/job-kinds.js'
@@ -76,6 +77,10 @@ export interface TransactionOwner {
  *     await mq.transaction().publish('invoices', invoice).publish('stock', change).ack(order).commit()
  */
 export class Transaction {
+  static {
+    checkExtraOptions('transaction', Transaction.prototype, { commit: null })
+  }
+
   readonly #owner: TransactionOwner
   readonly #batches: TransactionBatches
   readonly #jobs: Job[] = []
