@@ -50,8 +50,8 @@ test('a leader of an earlier release keeps no tombstones', async () => {
 })
 
 /** A member returns with all records. Another broker has removed tombstones below 30, and it is compacted up to 20. */
-async function returned(remover: 'leader' | 'member') {
-  const made = await compacted(40, 40, 20)
+async function returned(remover: 'leader' | 'member', offsets = [40, 40, 20]) {
+  const made = await compacted(...offsets)
   const { leader, others, logs, known, start } = made
   const disk = others[1]!.crash()
   Object.assign((remover === 'leader' ? leader : others[0]!).node.log, { removedTombstones: { to: 30, version: 1 } })
@@ -78,4 +78,14 @@ test('[R21] a copy that is needed for a majority joins before it is compacted', 
   others[0]!.crash()
   await known()
   expect(inSync()).toContain(node.id)
+})
+
+test('[R21] a copy is asked to compact until it has, even if it has never compacted', async () => {
+  const { node } = await returned('leader', [40, 40, 0])
+  expect(node.compactionsAsked.slice(0, 2)).toEqual([30, 30])
+})
+
+test('without compaction a copy joins, whatever the leader assumes of segments that others have cleaned', async () => {
+  const { inSync, node } = await returned('leader', [0, 0, 0])
+  expect([inSync().length, node.compactionsAsked]).toEqual([3, []])
 })

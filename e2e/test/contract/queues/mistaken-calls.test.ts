@@ -97,3 +97,9 @@ test('unknown names in retry, and options of calls that have none, get a warning
   await transaction.commit({ chained: true })
   expect(warned()).toEqual(['factor', 'isolation', 'spread', 'chained'].map((name) => expect.stringContaining(name)))
 })
+
+test('a second reader of events changes no setting', async () => {
+  const { mq } = await queueWorld()
+  for (const maxAttempts of [7, 2]) await (await mq.queue('q', { maxAttempts }).events()).close()
+  expect(await (await mq.queue('q').add(1)).get()).toMatchObject({ maxAttempts: 7 })
+})

@@ -60,3 +60,11 @@ test('an autoscaler sees all jobs of a long queue without keys', async () => {
   const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
   expect(await counts.json()).toMatchObject({ queued: 2_500 })
 })
+
+test('an autoscaler sees one job in a backlog of one key that is longer than the broker reads', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const jobs = Array.from({ length: 17_000 }, () => ({ value: 0, key: 'a' }))
+  for (let i = 0; i < 3; i++) await mq.queue('q').addAll(jobs)
+  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
+  expect(await counts.json()).toMatchObject({ queued: 1 })
+})

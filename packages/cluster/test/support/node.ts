@@ -74,6 +74,8 @@ export class Node implements ReplicationHandler {
   readonly warnings: string[] = []
   #isSyncing = false
 
+  readonly compactionsAsked: Offset[] = []
+
   constructor(options: NodeOptions) {
     const { id, clock, disk, random } = options
     this.id = id
@@ -109,6 +111,7 @@ export class Node implements ReplicationHandler {
       random,
       handler: this,
       appliedOffset: () => this.appliedOffset,
+      compactUpTo: (offset) => void this.compactionsAsked.push(offset),
       health: this.health,
       ownOutage: () => this.ownOutage,
       recovery: options.recovery && { ...options.recovery, skipOffsets: (epoch) => this.skipOffsets(epoch) },
