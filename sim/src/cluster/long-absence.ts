@@ -11,6 +11,7 @@ const KEYS = ['a', 'b', 'c', 'd', 'e', 'f']
 /** Virtual time within which the cluster must complete each step. */
 const STEP_MS_MAX = 60_000
 const AWAY_MS = 3_600_000
+const FROZEN_MS = 30_000
 
 type Run = (durationMs: number, isDone?: () => boolean) => Promise<boolean>
 
@@ -48,7 +49,9 @@ export class LongAbsence {
     const away = random.pick(machines)
     const hasTombstones = random.chance(0.3)
     if (hasTombstones) await this.#write(4, 0.6)
-    away.crash(AWAY_MS)
+    // A restarted broker would scrub while it waits for its old lease.
+    if (hasTombstones) away.pause(FROZEN_MS, false)
+    else away.crash(AWAY_MS)
     faults.add(hasTombstones ? 'long absence with tombstones' : 'long absence')
     if (!hasTombstones) await this.#write(4, 0.6)
     // The first scrub removes the values, and the second their tombstones.
@@ -72,7 +75,8 @@ export class LongAbsence {
 
   /** Once the broker may lead, it must have no value whose deletion the next leader could not deliver. */
   async #checkReturn(away: ClusterMachine): Promise<void> {
-    away.start()
+    // On a quick disk its own scrub ends before it could join anyway.
+    away.pace.syncMsMax = 300
     if (!(await this.#until(`${away.id} does not catch up`, () => this.#cluster.isWell))) return
     await this.#call(async () => {
       const own = await this.#recordsOf(away.life!.log!)

@@ -230,3 +230,13 @@ test('the cleaner is told of a nearly full disk, and that work leaves its budget
     [false, true],
   ])
 })
+
+test('the first request to compact up to an applied offset begins a cleaning at once', async () => {
+  const { turns, said } = makeTurns({}, { log: { ...LOG, tombstones: { compactedTo: 50 } } as unknown as Log })
+  const cleaned: boolean[] = []
+  for (const offset of [50, 101, 60, 60]) {
+    turns.compactUpTo(offset as never)
+    cleaned.push(await turns.alone(async () => said.splice(0).length > 0))
+  }
+  expect(cleaned).toEqual([false, false, true, false])
+})
