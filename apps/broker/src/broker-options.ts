@@ -17,8 +17,8 @@ export interface ReplicationParts {
   appliedOffset(): Offset
   /** The last request for a scrub that this broker has carried out; 0: none. */
   readonly scrubbedTo?: () => number
-  /** Asks for the log to be compacted below `offset` soon. */
-  readonly compactUpTo?: (offset: Offset) => void
+  /** Compacts the log below `offset`. */
+  readonly compactUpTo?: (offset: Offset) => Promise<void>
   /** @internal Whether the log can be written and read. */
   readonly health?: WatchedLog
   /** The outage that this broker would have as the leader, because its disk is full or hangs. */

@@ -182,7 +182,7 @@ export class HostedLog {
         ...parts,
         health,
         scrubbedTo: () => this.#cleaning?.scrubs.scrubbedTo ?? 0,
-        compactUpTo: (offset) => this.#cleaning?.compactUpTo(offset),
+        compactUpTo: (offset) => roles.applied().then(() => this.#cleaning?.compactUpTo(offset)),
       }) ?? new SoloReplication({ ...parts, ...about })
     // Without a cluster, the recovery is logged when the broker serves.
     if (cluster !== undefined) this.#countRecovered()

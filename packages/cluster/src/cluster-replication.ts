@@ -71,8 +71,8 @@ export interface ClusterReplicationOptions {
   appliedOffset(): Offset
   /** The last request for a scrub that this broker has carried out; 0, the default: none. */
   scrubbedTo?(): number
-  /** Asks for the log to be compacted below `offset` soon, because other copies have removed tombstones there. */
-  compactUpTo?: ((offset: Offset) => void) | undefined
+  /** Compacts the log below `offset`, because other copies have removed tombstones there. */
+  compactUpTo?: ((offset: Offset) => Promise<void>) | undefined
 }
 
 /**
@@ -389,6 +389,8 @@ export class ClusterReplication implements Replication {
         return this.#changes.beginSnapshot(item.beginOffset, () => this.#input((replica) => replica.handleChunkTaken()))
       case 'addChunk':
         return this.#changes.addChunk(item.bytes)
+      case 'compact':
+        return this.#await(this.#compactUpTo(item.to), (replica, _, nowMs) => replica.handleLogChanged(true, nowMs))
       case 'commit':
         if (item.offset <= log.highWatermark) return
         log.setHighWatermark(item.offset)
@@ -436,6 +438,10 @@ export class ClusterReplication implements Replication {
       await this.#pause()
       return false
     }
+  }
+
+  async #compactUpTo(offset: Offset): Promise<void> {
+    await this.#options.compactUpTo?.(offset)
   }
 
   #pause(): Promise<void> {
@@ -510,7 +516,7 @@ export class ClusterReplication implements Replication {
         }
         if (message.kind === 'compacted') {
           this.#options.log.compaction?.handleClusterCompacted(message.compactedTo)
-          return this.#options.compactUpTo?.(message.tombstonesTo)
+          return this.#await(this.#compactUpTo(message.tombstonesTo))
         }
         if (message.kind === 'synced') this.#scrubbedTo.set(id, message.scrubbedTo ?? 0)
         this.#input((replica, nowMs) => replica.handleMessage(id, message, nowMs))

@@ -104,7 +104,12 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
     case TYPE.refuse:
       return { kind: 'refuse', epoch: fields.number('epoch') as Epoch, reason: fields.text('reason') }
     case TYPE.cut:
-      return { kind: 'cut', offset: fields.offset('offset'), highWatermark: fields.offset('high watermark') }
+      return {
+        kind: 'cut',
+        offset: fields.offset('offset'),
+        highWatermark: fields.offset('high watermark'),
+        ...(!fields.isDone && { tombstonesTo: fields.offset('end of removed tombstones') }),
+      }
     case TYPE.reset:
       return { kind: 'reset', offset: fields.offset('offset') }
     case TYPE.snapshot:
@@ -174,7 +179,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
     case 'refuse':
       return [message.epoch, message.reason]
     case 'cut':
-      return [message.offset, message.highWatermark]
+      return [message.offset, message.highWatermark, ...(message.tombstonesTo ? [message.tombstonesTo] : [])]
     case 'snapshot':
       return [message.beginOffset, message.bytes]
     case 'append':

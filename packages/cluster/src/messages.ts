@@ -47,7 +47,13 @@ export type ReplicaMessage =
    */
   | { readonly kind: 'refuse'; readonly epoch: Epoch; readonly reason: string }
   /** From the leader: truncate the log at this offset, where the two logs diverge, and continue from there (R13). */
-  | { readonly kind: 'cut'; readonly offset: Offset; readonly highWatermark: Offset }
+  | {
+      readonly kind: 'cut'
+      readonly offset: Offset
+      readonly highWatermark: Offset
+      /** Other copies may have removed tombstones below this offset, so compact before answering (R21). */
+      readonly tombstonesTo?: Offset
+    }
   /** From the leader: empty the log and begin again at this offset. */
   | { readonly kind: 'reset'; readonly offset: Offset }
   /** From the leader: a snapshot follows in chunks, of which the last one is empty. */

@@ -49,6 +49,8 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   if (view.leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
   if (replica.isWaitingForSave)
     return waiting(`${view.leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
+  if (replica.isCompacting)
+    return waiting(`${view.leader.id} leads, and ${facts.id} compacts its log before it follows`)
   if (!replica.isFollowing)
     return waiting(`${view.leader.id} leads, and ${facts.id} does not hear from it: check the network between the two`)
   return replica.toldOutage

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { CompactionReports } from '../src/compaction-reports.js'
 import type { Replica } from '../src/core/replica.js'
+import { BUSY_MS_MAX } from '../src/limits.js'
 import { cluster } from './support/small-cluster.js'
 
 /** A cluster whose leader and members have compacted up to these offsets. Further members report nothing. */
@@ -73,7 +74,7 @@ test.each(['leader', 'member'] as const)(
   },
 )
 
-test('[R21] a copy that is needed for a majority joins before it is compacted', async () => {
+test('[R21] a copy that is needed for a majority joins even if its compaction has failed', async () => {
   const { inSync, others, known, node } = await returned('leader')
   others[0]!.crash()
   await known()
@@ -87,5 +88,45 @@ test('[R21] a copy is asked to compact until it has, even if it has never compac
 
 test('without compaction a copy joins, whatever the leader assumes of segments that others have cleaned', async () => {
   const { inSync, node } = await returned('leader', [0, 0, 0])
-  expect([inSync().length, node.compactionsAsked]).toEqual([3, []])
+  expect([inSync().length, node.compactionsAsked]).toEqual([3, [30]])
+})
+
+test.each([true, false])(
+  '[R21] a returning copy compacts before it gets records; majority: %s',
+  async (hasMajority) => {
+    // No policy compacts any more.
+    const { leader, others, known, start, inSync, clock } = await compacted(0, 0, 0)
+    const disk = others[1]!.crash()
+    Object.assign(leader.node.log, { removedTombstones: { to: 30, version: 1 } })
+    await known()
+    if (!hasMajority) others[0]!.crash()
+    const end = leader.node.append(21, 2)
+    const { node } = start(others[1]!.node.id, disk)
+    let finish!: () => void
+    node.compacting = new Promise((resolve) => (finish = resolve))
+    await clock.run(2 * BUSY_MS_MAX)
+    expect(node.log.logEndOffset).toBeLessThan(end)
+    expect(node.replication.status.outage?.reason).toContain('compacts its log')
+    finish()
+    await known()
+    expect([inSync().includes(node.id), node.log.highWatermark, node.replication.status.outage]).toEqual([
+      true,
+      end,
+      undefined,
+    ])
+  },
+)
+
+test('a copy that was compacted far enough follows at once', async () => {
+  // The one request comes with the leader's first report.
+  expect((await returned('leader', [40, 40, 30])).node.compactionsAsked).toEqual([30])
+})
+
+test('a copy in sync does not compact when another broker begins to lead', async () => {
+  const { leader, others, known, leading } = await compacted(0, 0, 0)
+  for (const { node } of others) Object.assign(node.log, { removedTombstones: { to: 30, version: 1 } })
+  leader.crash()
+  await known()
+  expect(leading()).toBeDefined()
+  expect(others.flatMap(({ node }) => node.compactionsAsked)).toEqual([])
 })

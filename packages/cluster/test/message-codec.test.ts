@@ -45,6 +45,7 @@ const MESSAGES: readonly ReplicaMessage[] = [
   { kind: 'fetch', clusterUuid: 'u', storeId: 's', from: offset(7), bytesMax: 100 },
   { kind: 'fetched', nextOffset: offset(12), tombstonesTo: offset(5), batches },
   { kind: 'synced', offset: offset(9), scrubbedTo: 0, compaction: { compactedTo: offset(0), tombstonesTo: offset(0) } },
+  { kind: 'cut', offset: offset(12), highWatermark: offset(12), tombstonesTo: offset(7) },
   { kind: 'compacted', compactedTo: offset(4), tombstonesTo: offset(2) },
 ]
 

@@ -59,6 +59,10 @@ export class LongAbsence {
       await this.#call((broker) => broker.scrub())
       await this.#run(waitMs)
     }
+    if (hasTombstones && random.chance(0.5))
+      await this.#call((broker) =>
+        broker.command(({ policies }, nowMs) => policies.put({ ...policy, isCompacted: false }, nowMs)),
+      )
     if (hasTombstones) return this.#checkReturn(away)
     if (random.chance(0.5)) this.#cluster.changeHands()
     await this.#write(1, 0.5)

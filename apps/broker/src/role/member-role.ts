@@ -55,6 +55,11 @@ export class MemberRole implements SnapshotState {
     return this.#appliedOffset
   }
 
+  /** Settles when the replays that were asked for have ended. */
+  get folded(): Promise<void> {
+    return this.#folding
+  }
+
   get isLoaded(): boolean {
     return this.#isLoaded
   }

@@ -179,6 +179,11 @@ export class Roles implements ReplicationHandler {
     if (!this.#isFilling) await this.#memberRole?.loaded
   }
 
+  /** Settles when a member has applied what has committed so far. */
+  async applied(): Promise<void> {
+    await this.#memberRole?.folded
+  }
+
   handleLeading(epoch: Epoch): void {
     const memberRole = this.#memberRole
     if (this.#isStopping || memberRole === undefined) return

@@ -139,12 +139,14 @@ export class CleaningTurns {
   }
 
   /** Scrubs if the log has replaced values below `offset`. A repeated call leaves that to the next cleaning. */
-  compactUpTo(offset: Offset): void {
+  async compactUpTo(offset: Offset): Promise<void> {
+    const policies = this.#options.committedState()?.policies.values() ?? []
+    if (![...policies].some(({ policy }) => policy.isCompacted)) return
     this.scrubs.tombstonesTo = offset
     if (offset === this.#compactingTo || !this.scrubs.isCompactionDue) return
     this.#compactingTo = offset
     this.#options.brokerLog.info({ offset }, 'other brokers have removed tombstones, so this one compacts its log now')
-    void this.run()
+    await this.run()
   }
 
   /** Adds appended bytes to the budget for rewriting. */

@@ -203,7 +203,7 @@ export class Leadership {
         this.#context.handleBehind(lack)
         return this.giveUp()
       }
-      const reason = member.handleWelcome(message, isInSync)
+      const reason = member.handleWelcome(message, isInSync, this.compaction?.tombstonesTo)
       if (member.isBehind) this.#review(nowMs)
       if (reason === undefined) return
       member.send({ kind: 'refuse', epoch: this.epoch, reason })

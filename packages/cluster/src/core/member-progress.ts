@@ -179,9 +179,10 @@ export class MemberProgress {
    * will not lead before it has them again.
    *
    * @param isInSync  whether the member is in the in-sync set, or being added or removed
+   * @param inSyncTombstonesTo  the in-sync copies have removed tombstones below this offset
    * @returns the reason if the member is refused
    */
-  handleWelcome(welcome: Welcome, isInSync: boolean): string | undefined {
+  handleWelcome(welcome: Welcome, isInSync: boolean, inSyncTombstonesTo = 0): string | undefined {
     this.#isBehind = welcome.isBehind === true
     const counts = isInSync && !this.#isBehind
     const alignment = alignmentOf(this.#log, welcome, counts)
@@ -214,7 +215,10 @@ export class MemberProgress {
     this.#needsSnapshot = !counts && (offset < this.#log.snapshotNeededFrom || !hasState)
     this.#state = 'aligning'
     this.#next = offset
-    if (kind === 'cut') this.send({ kind, offset, highWatermark: this.#log.highWatermark })
+    const { highWatermark, removedTombstones } = this.#log
+    const tombstonesTo = Math.min(offset, Math.max(removedTombstones?.to ?? 0, inSyncTombstonesTo)) as Offset
+    const compacts = !counts && keepsRecords && offset <= highWatermark && tombstonesTo > 0
+    if (kind === 'cut') this.send({ kind, offset, highWatermark, ...(compacts && { tombstonesTo }) })
     else this.send({ kind, offset })
     return undefined
   }

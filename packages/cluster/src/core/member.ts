@@ -36,6 +36,7 @@ export class Member {
   #inbox: ReplicaMessage[] = []
   /** Whether the log or the snapshot is being changed. */
   #isBusy = false
+  #isCompacting = false
   /** The link whose message caused the latest change of the log or the snapshot. */
   #changedFor: LinkId | undefined
   /** The step to run when the disk has finished, or when the replica's record ({@link RecordKeeper}) is saved. */
@@ -73,6 +74,10 @@ export class Member {
   /** Whether leader and member have agreed where the member's log continues, or the log is being emptied. */
   get isFollowing(): boolean {
     return this.#isAligned || (this.#link !== undefined && this.#context.records.current.isFilling)
+  }
+  /** Whether this copy removes deleted values before it follows. */
+  get isCompacting(): boolean {
+    return this.#isCompacting
   }
   /** Why no publish can commit, according to the leader. */
   get leaderOutage(): Outage | undefined {
@@ -140,6 +145,7 @@ export class Member {
   /** Called when the disk has finished the requested change. */
   handleLogChanged(): void {
     this.#isBusy = false
+    this.#isCompacting = false
     if (this.#mustAbandon) this.#abandon()
     else this.#resume('disk')
   }
@@ -235,7 +241,7 @@ export class Member {
    * Truncates the log where it diverges from the leader's (R13). The leader's high watermark may be used only
    * afterwards.
    */
-  #cut({ offset, highWatermark }: Of<'cut'>): void {
+  #cut({ offset, highWatermark, tombstonesTo }: Of<'cut'>): void {
     const { log } = this.#context
     if (offset < log.highWatermark) return this.#refuse(offset)
     if (offset > log.logEndOffset) return this.leave()
@@ -244,8 +250,16 @@ export class Member {
       this.#commit()
       this.#report()
     }
-    if (offset === log.logEndOffset) align()
-    else this.#change({ kind: 'truncate', to: offset }, align)
+    // Only now is the whole log committed, and the state has the policies under which the others compacted (R21).
+    const compact = () => {
+      if (tombstonesTo === undefined || tombstonesTo <= (log.compaction?.compactedTo ?? 0)) return align()
+      this.#leaderHighWatermark = highWatermark
+      this.#commit()
+      this.#isCompacting = true
+      this.#change({ kind: 'compact', to: tombstonesTo }, align)
+    }
+    if (offset === log.logEndOffset) compact()
+    else this.#change({ kind: 'truncate', to: offset }, compact)
   }
 
   #reset(offset: Offset): void {

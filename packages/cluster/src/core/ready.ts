@@ -73,6 +73,8 @@ export type Ready =
   | { readonly kind: 'append'; readonly batch: Uint8Array }
   /** Truncate the log and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'truncate'; readonly to: Offset }
+  /** Remove the values that records below `to` have replaced; then `handleLogChanged`. */
+  | { readonly kind: 'compact'; readonly to: Offset }
   /** Empty the log and notify the broker; then `handleLogChanged`. */
   | { readonly kind: 'reset'; readonly to: Offset }
   /**

@@ -130,6 +130,10 @@ export class Replica {
   get isFollowing(): boolean {
     return this.#member.isFollowing
   }
+  /** Whether this copy removes deleted values before it follows. */
+  get isCompacting(): boolean {
+    return this.#member.isCompacting
+  }
   /** Why no publish can commit, according to the leader. */
   get toldOutage(): Outage | undefined {
     return this.#member.leaderOutage

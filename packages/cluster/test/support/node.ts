@@ -75,6 +75,8 @@ export class Node implements ReplicationHandler {
   #isSyncing = false
 
   readonly compactionsAsked: Offset[] = []
+  /** A compaction lasts until this resolves. */
+  compacting: Promise<void> | undefined
 
   constructor(options: NodeOptions) {
     const { id, clock, disk, random } = options
@@ -111,7 +113,10 @@ export class Node implements ReplicationHandler {
       random,
       handler: this,
       appliedOffset: () => this.appliedOffset,
-      compactUpTo: (offset) => void this.compactionsAsked.push(offset),
+      compactUpTo: async (offset) => {
+        this.compactionsAsked.push(offset)
+        await this.compacting
+      },
       health: this.health,
       ownOutage: () => this.ownOutage,
       recovery: options.recovery && { ...options.recovery, skipOffsets: (epoch) => this.skipOffsets(epoch) },
