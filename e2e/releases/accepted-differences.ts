@@ -619,7 +619,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ],
       ['restored', 'A producer of 0.6.0 counted no jobs.', 'Unfiltered `counts()` gives the totals'],
       ['unsafe', 'Each save converted the payload again.', 'A checkpoint stores only what the handler has changed'],
-      ['unsafe', 'A step ran again before its save.', 'A job that its handler postpones for less than a second'],
       ['unsafe', 'A job ran twice although its worker lived.', "The broker's downtime does not count against a lease"],
       ['unsafe', 'Jobs expired in a queue without retention.', 'The retention period of SQS belongs to the queue'],
       ['unsafe', 'A job with one attempt ran many times.', 'A redrive policy and `maxAttempts` are one limit'],

@@ -197,16 +197,67 @@ test('a step that is saved after postpone(0) runs once, although another worker 
   expect(steps).toEqual(['charge', 'ship'])
 })
 
-test('a step that is saved long after postpone(0) does not repeat for ever', async () => {
+test('after one save has come too late, its worker repeats no step', async () => {
   const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
+  const steps: unknown[] = []
+  const [repeated, refused] = [gate(), gate()]
   const handler = async (job: QueueJob) => {
-    if (job.value === 'ship') return 'shipped'
+    if (steps.push(job.value) === 2) await Promise.all([repeated.open(), refused.opened])
+    if (job.value === 'ship') return
     await job.postpone(0)
-    await delay(1_200)
-    return job.update({ value: 'ship' })
+    await Promise.all([repeated.opened, delay(100)])
+    await job.update({ value: 'ship' }).catch(refused.open)
   }
-  queue.work(handler, { concurrency: 4 }).on('failed', () => {})
-  expect(await (await queue.add('charge')).result()).toBe('shipped')
+  queue.work(handler, { concurrency: 4 })
+  for (const value of ['first', 'second']) await (await queue.add(value)).result()
+  expect(steps).toEqual(['first', 'first', 'ship', 'second', 'ship'])
+})
+
+const SLOW_HANDLER = `export default async (work) => {
+  const [job] = [work].flat()
+  if (job.value === 'ship') return
+  if (job.value === 'nack' || job.value === 'release') await job[job.value]()
+  else await job.postpone(1, { wholeGroup: job.value === 'pause' })
+  await job.ack()
+  await new Promise((resolve) => setTimeout(resolve, 100))
+  await job.update({ value: 'ship' })
+}`
+
+test.for(['function', 'thread', 'batch'])('with strictCheckpoints, no attempt passes a slow %s', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q', { retry, strictCheckpoints: true })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, SLOW_HANDLER)
+  const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 1 } } : {}
+  const worker = queue.work(how === 'thread' ? path : (await import(path)).default, { ...options, concurrency: 2 })
+  const steps: unknown[] = []
+  worker.on('active', ({ message }) => steps.push(message.value))
+  for (const value of ['postpone', 'pause', 'nack', 'release']) {
+    await (await queue.add(value)).result()
+    expect(steps.splice(0)).toEqual([value, 'ship'])
+  }
+})
+
+test.for(['limit', 'close', 'crash'])('with strictCheckpoints, a postponement outlasts a %s', async (fault) => {
+  const { mq, broker } = await queueWorld()
+  const queue = mq.queue('q', { strictCheckpoints: true, maxAttempts: 1 })
+  const [postponed, end] = [gate(), gate()]
+  const worker = queue.work((own) =>
+    own
+      .postpone(3_600_000)
+      .then(postponed.open)
+      .then(() => end.opened),
+  )
+  worker.on('failed', () => {})
+  const job = await queue.add(0, fault === 'limit' ? { attemptTimeoutMs: 100 } : {})
+  await postponed.opened
+  if (fault === 'close') await worker.close({ timeoutMs: 1 })
+  if (fault === 'crash')
+    await broker
+      .crash()
+      .then(end.open)
+      .then(() => broker.start())
+  await reaches(job, { state: 'delayed' })
+  end.open()
 })
 
 test('with strictCheckpoints, a new amount that equals the stored input is refused', async () => {

@@ -67,6 +67,8 @@ export const isClosed: unique symbol = Symbol.for('gomq.member.isClosed')
 export const isFlushDue: unique symbol = Symbol.for('gomq.member.isFlushDue')
 /** A member of `GroupMessage`. */
 export const isGivenUp: unique symbol = Symbol.for('gomq.member.isGivenUp')
+/** A member of `GroupMessage` and `Worker`. */
+export const isStrict: unique symbol = Symbol.for('gomq.member.isStrict')
 /** A member of `GroupMessage`. */
 export const keep: unique symbol = Symbol.for('gomq.member.keep')
 /** A member of `GroupSubscription` and `Subscription`. */

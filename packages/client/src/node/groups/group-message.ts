@@ -26,7 +26,7 @@ import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { atMost, nextTurn } from '../timer.js'
 import { JobSaves } from './job-saves.js'
-import { lateSaves, SAVE_TIME_MS } from './late-saves.js'
+import { lateSaves, SAVE_START_MS, SAVE_TIME_MS } from './late-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */
@@ -142,6 +142,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #saves: JobSaves | undefined
   /** Lets the next attempt of a postponed job start. */
   #endHold: (() => void) | undefined
+  /** The queue's option `strictCheckpoints`. */
+  #isStrict = false
+  /** Sends the outcome that waits for the end of the handler. */
+  #deferred: (() => void) | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
@@ -202,7 +206,12 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** Whether the program has settled the message (with `ack`, `nack` and so on), or its `ackTimeoutMs` has passed. */
   get isSettled(): boolean {
-    return this.#held.isSettled
+    return this.#held.isSettled || this.#deferred !== undefined
+  }
+
+  /** @internal */
+  get [internal.isStrict](): boolean {
+    return this.#isStrict
   }
 
   /** Whether the program has called {@link fail}. */
@@ -338,10 +347,15 @@ export class GroupMessage<T = unknown> extends Message<T> {
     // For a handler in a thread, the main thread decides and waits.
     if (this[internal.group] === undefined) return send()
     const loss = () => this[internal.cancelledBy] ?? this[internal.lostBy]
-    this.#saves ??= new JobSaves({ loss, refusal: () => loss() ?? this.#whyOver(), isSettled: () => this.isSettled })
+    this.#saves ??= new JobSaves({
+      loss,
+      refusal: () => loss() ?? this.#whyOver(),
+      isSettled: () => this.#held.isSettled,
+    })
     return this.#saves.save(send).catch((error) => {
-      if (error?.code === 'MESSAGE_REASSIGNED' && this.#outcome === 'returned' && !this[internal.isGivenUp])
-        lateSaves.handleOvertaken(this, queueOf(this.topic)!)
+      const isLate = this.#outcome === 'returned' && this.#handler === 'running' && !this[internal.isGivenUp]
+      if (error?.code === 'MESSAGE_REASSIGNED' && isLate && loss() === undefined)
+        lateSaves.handleOvertaken(this.#groupOwner, queueOf(this.topic)!)
       throw error
     })
   }
@@ -410,7 +424,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   postpone<_None extends never = never>(ms: number, options?: PostponeOptions): Promise<void>
   postpone(ms: number, options: PostponeOptions = {}): Promise<void> {
     return this.#unlessRefused(() => {
-      const delayMs = lateSaves.takeDelayMs(this, wholeDelay(ms))
+      const delayMs = wholeDelay(ms)
       const { wholeTenant, wholeGroup } = checkOptions(options, POSTPONE_RULES)
       const { canPostpone, canPause, tenantsBy } = this[internal.traits]
       if (!canPostpone)
@@ -445,7 +459,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** Called before the handler starts. Keeps the message until the program settles it. @internal */
-  [internal.keep](): void {
+  [internal.keep](isStrict = false): void {
+    this.#isStrict = isStrict
     this.#handler = 'running'
     lateSaves.handleBegun(this)
     this.#groupOwner.extend(this.#held, Number.POSITIVE_INFINITY)
@@ -455,6 +470,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   [internal.handleEnded](): void {
     this.#handler = 'ended'
     lateSaves.handleEnded(this)
+    this.#deferred?.()
     this.#endHold?.()
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
@@ -529,6 +545,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
       this.#held,
     )
     next.#handler = 'running'
+    next.#isStrict = this.#isStrict
     return next
   }
 
@@ -541,7 +558,9 @@ export class GroupMessage<T = unknown> extends Message<T> {
   override [internal.transacted](result?: unknown): TransactedMessage {
     const transacted = this.#groupOwner.transacted(this.#held, this[internal.pack](result))
     const { reserve } = transacted
-    return Object.assign(transacted, { reserve: () => !this[internal.isGivenUp] && reserve() })
+    return Object.assign(transacted, {
+      reserve: () => !this[internal.isGivenUp] && this.#deferred === undefined && reserve(),
+    })
   }
 
   /** @internal */
@@ -562,7 +581,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** Why a handler can no longer save, although its job is neither lost nor cancelled. */
   #whyOver(): GomqError | undefined {
     if (this.#handler === 'ended') return this.#givenUpBy ?? this.#reassigned('its handler has ended; await update')
-    if (!this.isSettled || lateSaves.allows(this)) return undefined
+    if (!this.#held.isSettled || lateSaves.allows(this)) return undefined
     return this.#reassigned('it is settled, and is done or has another attempt; call update first')
   }
 
@@ -583,18 +602,27 @@ export class GroupMessage<T = unknown> extends Message<T> {
     }
   }
 
-  /** A checkpoint may follow, so even a short delay lasts until the handler ends, for up to {@link SAVE_TIME_MS}. */
+  /** Whether a handler has this job, and has not settled it. */
+  get #maySave(): boolean {
+    return this.#handler === 'running' && !this.isSettled && isOfQueue(this.topic) && this.jobId !== undefined
+  }
+
+  /** Whether the worker keeps the job until its handler ends, so that no next attempt can pass a checkpoint. */
+  get #keepsJob(): boolean {
+    const isOpen = this.#maySave && this[internal.cancelledBy] === undefined
+    return isOpen && (this.#isStrict || lateSaves.wasOvertaken(this.#groupOwner))
+  }
+
+  /** The broker holds a job with a short delay until a checkpoint that directly follows has reached it. */
   #postpone(details: SettleDetails & { readonly delayMs: number }): Promise<void> {
-    const maySave = this.#handler === 'running' && !this.isSettled && isOfQueue(this.topic)
-    if (!maySave || details.delayMs >= SAVE_TIME_MS || this.jobId === undefined)
-      return this.#settle('returned', details)
-    const unhold = this.#groupOwner.hold?.(this.#held, this.jobId)
+    if (!this.#maySave || this.#keepsJob || details.delayMs >= SAVE_TIME_MS) return this.#settle('returned', details)
+    const unhold = this.#groupOwner.hold?.(this.#held, this.jobId!)
     const ended = new Promise<void>((resolve) => {
       this.#endHold = resolve
     })
     const stored = this.#settle('returned', details)
     void Promise.allSettled([stored])
-      .then(() => atMost(SAVE_TIME_MS, ended))
+      .then(() => atMost(SAVE_START_MS, ended))
       .then(unhold)
     return stored
   }
@@ -606,10 +634,24 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
-    return this.#report(outcome, details, reason, result)
+    if ((outcome === 'returned' || outcome === 'retry') && this.#keepsJob) this.#defer(outcome, details, reason)
+    return this.#deferred === undefined ? this.#report(outcome, details, reason, result) : Promise.resolve()
+  }
+
+  #defer(outcome: SettleOutcome, details: SettleDetails | undefined, reason: unknown): void {
+    this.#outcome = outcome
+    this.#failure = reason
+    const stored = new Promise<void>((resolve) => {
+      this.#deferred = () => {
+        this.#deferred = undefined
+        resolve(this.#groupOwner.settle(this.#held, outcome, details))
+      }
+    })
+    this.#settled = silent(stored)
   }
 
   #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
+    this.#deferred?.()
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()

@@ -1,13 +1,10 @@
-import { performance } from 'node:perf_hooks'
-import { BoundedMap, shown } from '@gomq/protocol/internal'
+import { shown } from '@gomq/protocol/internal'
 import { warnOnce } from '../options/option-rules.js'
 
-/**
- * Milliseconds that a handler has for a checkpoint after it has postponed its job. If the next attempt overtakes a
- * slower save, the next postponement is so much longer than that save needed.
- */
+/** A postponement of fewer milliseconds may end before a checkpoint that directly follows it reaches the broker. */
 export const SAVE_TIME_MS = 1_000
-const OVERTAKEN_MAX = 10_000
+/** Milliseconds after `postpone` has resolved within which a checkpoint counts as following directly. */
+export const SAVE_START_MS = 50
 
 /**
  * Knows which handlers of this process may save although they have given their job back. The broker knows only which
@@ -16,9 +13,8 @@ const OVERTAKEN_MAX = 10_000
 class LateSaves {
   /** By job id: what the handler has got. */
   readonly #calls = new Map<string, object>()
-  /** By job id: the least time of its next postponement. */
-  readonly #headStarts = new BoundedMap<string, number>(OVERTAKEN_MAX)
-  readonly #givenBackMs = new WeakMap<Job, number>()
+  /** The workers for which a next attempt has started before a save. */
+  readonly #overtaken = new WeakSet<object>()
 
   allows(job: Job): boolean {
     return this.#calls.size > 0 && this.#calls.get(job.jobId!) === job
@@ -29,9 +25,7 @@ class LateSaves {
   }
 
   handleGivenBack(job: Job): void {
-    if (job.jobId === undefined) return
-    this.#calls.set(job.jobId, job)
-    this.#givenBackMs.set(job, performance.now())
+    if (job.jobId !== undefined) this.#calls.set(job.jobId, job)
   }
 
   handleEnded(job: Job): void {
@@ -39,21 +33,16 @@ class LateSaves {
   }
 
   /** Called when a save after `postpone` was refused. No attempt counts, so the step could repeat for ever. */
-  handleOvertaken(job: Job, queue: string): void {
-    const sinceMs = this.#givenBackMs.get(job)
-    if (sinceMs === undefined) return
-    this.#headStarts.set(job.jobId!, Math.ceil(performance.now() - sinceMs) + SAVE_TIME_MS)
+  handleOvertaken(worker: object, queue: string): void {
+    this.#overtaken.add(worker)
     warnOnce(
       `late save of ${queue}`,
-      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0; call update before postpone`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0. From now on this worker gives jobs back when their handler ends; set strictCheckpoints to do so from the start, or call update before postpone`,
     )
   }
 
-  /** The time for which to postpone a job whose handler asks for `ms`. */
-  takeDelayMs(job: Job, ms: number): number {
-    const leastMs = this.#headStarts.get(job.jobId!) ?? 0
-    this.#headStarts.delete(job.jobId!)
-    return Math.max(ms, leastMs)
+  wasOvertaken(worker: object): boolean {
+    return this.#overtaken.has(worker)
   }
 }
 

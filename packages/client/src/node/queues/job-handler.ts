@@ -48,14 +48,14 @@ export function kindsToName({ kinds }: QueueTarget): string[] | undefined {
 
 /** Gives a job the value that its schema returns, as {@link MessageChecker.check}. Undefined: it has no schema. */
 export function parseJob(
-  { kinds, schema, strictCheckpoints }: QueueTarget,
+  { kinds, schema }: QueueTarget,
   message: GroupMessage,
   onInvalid?: OnInvalid<GroupMessage>,
   onValid?: (job: QueueJob) => void,
 ): Promise<QueueJob | undefined> | undefined {
   const job = message as QueueJob
   const own = kinds !== undefined && hasKind(kinds, job.kind) ? kinds[job.kind] : schema
-  job[internal.checkWith](own, strictCheckpoints)
+  job[internal.checkWith](own)
   const accept = (_: GroupMessage, value: unknown) => {
     const valid = job[internal.withValue](value)
     onValid?.(valid)

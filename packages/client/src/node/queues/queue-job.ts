@@ -30,7 +30,6 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   #schema: StandardSchema | undefined
   /** The last save that waits for an async schema. */
   #checking: Promise<unknown> | undefined
-  #isStrict = false
   #isSaved = false
 
   /** The id of the job, as `queue.add` has returned it. */
@@ -123,7 +122,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
         stored: this[internal.valueIn](before),
         wanted,
         isInThread,
-        isStrict: this.#isStrict,
+        isStrict: this[internal.isStrict],
       })
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
@@ -139,8 +138,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** Names the schema for {@link update}. @internal */
-  [internal.checkWith](schema: StandardSchema | undefined, isStrict = false): void {
-    this.#isStrict = isStrict
+  [internal.checkWith](schema: StandardSchema | undefined): void {
     this.#schema = schema
   }
 

@@ -33,7 +33,8 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   readonly kinds?: JobKinds
   /**
    * Makes this program's handlers refuse every checkpoint with a change that the schema converts or strips. By default
-   * some get only a warning, such as a new amount that equals the schema's input.
+   * some get only a warning, such as a new amount that equals the schema's input. Also, `postpone`, `nack` and
+   * `release` resolve at once and are sent when the handler ends, so that no next attempt starts before a checkpoint.
    */
   readonly strictCheckpoints?: boolean
 }

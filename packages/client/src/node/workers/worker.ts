@@ -110,7 +110,9 @@ export class Worker<T = unknown> {
   /** Whether a listener for `dead` also gets jobs that die without a worker. Only one worker gets each. @internal */
   [internal.takesDeaths] = true;
   /** Whether a schema checks each job before the handler, and then calls {@link tellActive}. @internal */
-  [internal.checksFirst] = false
+  [internal.checksFirst] = false;
+  /** The queue's option `strictCheckpoints`. @internal */
+  [internal.isStrict] = false
   readonly #group: string
   readonly #isQueue: boolean
   readonly #timeoutMs: number
@@ -404,7 +406,7 @@ export class Worker<T = unknown> {
       if (answer !== 'never') {
         this.#running[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        message[internal.keep]()
+        message[internal.keep](this[internal.isStrict])
         if (this.#listeners.has('lost')) this.#watch(message)
         this.#calls.renew(call, message)
         if (!this[internal.checksFirst]) this[internal.tellActive](message)
@@ -492,7 +494,7 @@ export class Worker<T = unknown> {
       await subscription[internal.answerFor](waiting)
     }
     const begun = taken.filter(({ [internal.held]: held }) => !held.isSettled && held.lostBy === undefined)
-    for (const message of begun) run(message)[internal.keep]()
+    for (const message of begun) run(message)[internal.keep](this[internal.isStrict])
     if (!this[internal.checksFirst]) for (const message of begun) this[internal.tellActive](message)
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
