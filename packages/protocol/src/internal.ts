@@ -138,12 +138,13 @@ export {
   type GroupSetting,
   mapGroupSettings,
 } from './settings/group-setting-table.js'
-export { storedGroupSettings, unappliedSettings, validateRetry } from './settings/group-settings.js'
+export { RETRY_NAMES, storedGroupSettings, unappliedSettings, validateRetry } from './settings/group-settings.js'
 export { KEEP_COUNT_MAX, type KeepLimit, type KeepSettings, validateKeep } from './settings/keep.js'
-export { LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
+export { changedLabels, LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.js'
 export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'
 export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
 export {
+  impliedByLabels,
   nameInArn,
   parseRedrivePolicy,
   RETENTION_SEC,

@@ -54,8 +54,17 @@ export interface QueuePort {
   finishLate(queue: string, receipt: string, evenIfHeld: boolean): Promise<boolean>
   /** The move tasks of a queue that the user manages, the newest first. The caller changes the list. */
   moveTasksOf(queue: string): MoveTask[]
-  /** Moves some of the oldest waiting jobs, also after the request is answered. @returns how many; 0: none is left */
-  move(queue: string, countMax: number, route: MoveRoute): Promise<number>
+  /**
+   * Moves some of the oldest waiting jobs, also after the request is answered.
+   * @param labelsAfter  labels of the queue that are stored together with a move of so many jobs
+   * @returns how many; 0: none is left
+   */
+  move(
+    queue: string,
+    countMax: number,
+    route: MoveRoute,
+    labelsAfter: (count: number) => Record<string, string>,
+  ): Promise<number>
   sleep(ms: number): Promise<void>
   /** Cancels all jobs, frees their keys and forgets their `dedupeId`s. */
   purge(queue: string): Promise<void>

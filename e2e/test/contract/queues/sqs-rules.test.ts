@@ -277,7 +277,7 @@ describe('a move task', () => {
     await broker.start()
     await hasTask({ Status: 'FAILED' })
     const [task] = (await sqs.listMessageMoveTasks({ SourceArn })).Results!
-    expect(task!.ApproximateNumberOfMessagesMoved).toBeGreaterThanOrEqual(60)
+    expect(task!.ApproximateNumberOfMessagesMoved).toBe((await q.node.counts()).queued)
   })
 
   test('is listed after a restart, as failed if it was running', async () => {

@@ -240,7 +240,7 @@ function fieldOf(name: keyof GroupSettings, value: unknown): unknown {
 }
 
 /** Other names in `retry` are not stored. */
-const RETRY_NAMES = ['firstMs', 'maxMs', 'delaysMs']
+export const RETRY_NAMES: string[] = ['firstMs', 'maxMs', 'delaysMs']
 
 function retryField(retry: RetryDelays): number[] {
   return 'delaysMs' in retry ? [1, ...retry.delaysMs] : [0, retry.firstMs, retry.maxMs]

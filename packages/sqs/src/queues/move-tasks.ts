@@ -8,7 +8,7 @@ import type { MoveRoute, MoveTask, QueuePort } from '../queue-port.js'
 import { invalid, SqsError, sqsErrorOf } from '../sqs-error.js'
 import { isFifo } from './addresses.js'
 import { queueNamed, queueWith, resolveName } from './queue.js'
-import { storeTask, tasksOf } from './stored-move-task.js'
+import { labelsOf, storeTask, tasksOf } from './stored-move-task.js'
 
 /** Milliseconds between two looks of a task that is ahead of its rate. */
 const PAUSE_MS = 200
@@ -73,16 +73,19 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
 /** Moves no more messages than there were at the start, so that those which fail again do not go round for ever. */
 async function run(port: QueuePort, task: MoveTask, source: string, route: MoveRoute): Promise<Partial<MoveTask>> {
   const { ApproximateNumberOfMessagesToMove: total, MaxNumberOfMessagesPerSecond: rate, StartedTimestamp } = task
+  // After a cancellation, the label may belong to a newer task.
+  const labelsAfter = (count: number) =>
+    task.Status === 'RUNNING'
+      ? labelsOf({ ...task, ApproximateNumberOfMessagesMoved: task.ApproximateNumberOfMessagesMoved + count })
+      : {}
   while (task.Status === 'RUNNING' && task.ApproximateNumberOfMessagesMoved < total) {
     const allowed = rate ? Math.min(total, Math.floor((rate * (port.nowMs() - StartedTimestamp)) / 1000)) : total
     const countMax = Math.min(allowed - task.ApproximateNumberOfMessagesMoved, MOVES_PER_SEC_MAX)
     if (countMax < 1) await port.sleep(PAUSE_MS)
     else {
-      const count = await port.move(source, countMax, route)
+      const count = await port.move(source, countMax, route, labelsAfter)
       if (count === 0) break
       task.ApproximateNumberOfMessagesMoved += count
-      // After a cancellation, the label may belong to a newer task.
-      if (task.Status === 'RUNNING') await storeTask(port, source, task)
     }
   }
   return { Status: task.Status === 'RUNNING' ? 'COMPLETED' : 'CANCELLED' }

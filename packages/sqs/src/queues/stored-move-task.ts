@@ -12,7 +12,12 @@ const INTERRUPTED = {
 
 /** Lets the next leader list the task. @throws SqsError  the queue is deleted */
 export async function storeTask(port: QueuePort, source: string, task: MoveTask): Promise<void> {
-  await port.change(queueNamed(port, source).name, { labels: { [LABEL]: JSON.stringify(task) } })
+  await port.change(queueNamed(port, source).name, { labels: labelsOf(task) })
+}
+
+/** The labels that store a task. */
+export function labelsOf(task: MoveTask): Record<string, string> {
+  return { [LABEL]: JSON.stringify(task) }
 }
 
 /** Like {@link QueuePort.moveTasksOf}, with the last task of an earlier leader. */

@@ -1,6 +1,7 @@
 import { GomqError, type Headers } from '@gomq/protocol'
 import {
   COPY_HEADERS,
+  changedLabels,
   type DescribedJob,
   groupOfQueue,
   jobTopicOf,
@@ -12,6 +13,7 @@ import { noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
 import type { JobReports } from '../operating/job-reports.js'
@@ -25,6 +27,8 @@ export interface MoveRequest {
   readonly countMax: number
   /** From a job's headers: its destination, its headers there, and the job that it is a copy of. @throws GomqError */
   route(headers: Headers): { readonly queue: string; readonly headers: Headers; readonly originalId: string }
+  /** Labels of the source that are stored together with a move of so many jobs. */
+  labelsAfter(count: number): Readonly<Record<string, string>>
 }
 
 interface Move extends Copy {
@@ -87,7 +91,7 @@ export class JobMoves {
         }
         const names = [group, ...moves.map(({ topic }) => laneOf(topic))]
         const busy = moves.length === 0 ? group : names.find((name) => !this.#parts.groups.of(name).prepare())
-        if (busy === undefined) this.#apply(moves, then)
+        if (busy === undefined) this.#apply(request, moves, then)
         else this.#parts.groups.of(busy).whenReady(() => this.#choose(request, then))
       })
     })
@@ -121,13 +125,28 @@ export class JobMoves {
     return { job, original, usesOriginal, topic, record: { ...record, headers }, timestampMs: delivery.nowMs }
   }
 
+  /** The source must be ready, so that no change of its settings is pending. */
+  #labelled({ group: name, labelsAfter }: MoveRequest, count: number): ControlRecord | GomqError {
+    const group = this.#context.state.groups.get(name)
+    if (group === undefined) return noSuchGroup(name)
+    const { settings, isPaused } = group
+    try {
+      const labels = changedLabels(settings.labels, labelsAfter(count))
+      return { kind: 'group', name, settings: { ...settings, ...(labels && { labels }) }, isPaused }
+    } catch (error) {
+      return GomqError.from(error)
+    }
+  }
+
   /** A job ends for each new one, so a full table of jobs refuses no move. */
-  #apply(moves: readonly Move[], then: Answer): void {
+  #apply(request: MoveRequest, moves: readonly Move[], then: Answer): void {
     const { jobs, queue, reserve, delivery } = this.#context
     const { groups, copies, cancelling } = this.#parts
     const fresh = moves.filter(({ usesOriginal }) => !usesOriginal)
     groups.flush()
     if (reserve.noRoom !== undefined) return then(reserve.noRoom)
+    const labelled = this.#labelled(request, moves.length)
+    if (labelled instanceof GomqError) return then(labelled)
     for (const { job, original, usesOriginal } of moves) {
       cancelling.cancel(job, 'asked', 'a message move task')
       // An original that was retried already must not run twice.
@@ -136,7 +155,7 @@ export class JobMoves {
       else copies.discard(original.key)
     }
     const { batches, records, handleCommitted } = copies.add(fresh, queue.logEndOffset)
-    cancelling.flush(records, delivery.nowMs, handleCommitted, batches)
+    cancelling.flush([...records, labelled], delivery.nowMs, handleCommitted, batches)
     queue.whenCommitted(() => then(moves.length))
   }
 }

@@ -3,7 +3,7 @@ import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenI
 import { coveredSettings, maySeeGroup, noSuchGroup, parseReceipt, pinnedSettingsOf } from '@gomq/engine/internal'
 import { GomqError, type GroupSettings } from '@gomq/protocol'
 import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
-import type { MoveRoute, MoveTask, QueuePort } from '@gomq/sqs/internal'
+import type { MoveTask, QueuePort } from '@gomq/sqs/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../../operations/command-answer.js'
 import { checkRedriveRights } from '../../operations/groups/redrive-rights.js'
@@ -122,8 +122,8 @@ export class SqsQueues implements QueuePort {
     return this.#moveTasks.get(queue)!
   }
 
-  async move(queue: string, countMax: number, route: MoveRoute): Promise<number> {
-    const request = { principal: this.#caller.requester, group: groupOfQueue(queue), countMax, route }
+  async move(...[queue, countMax, route, labelsAfter]: Parameters<QueuePort['move']>): Promise<number> {
+    const request = { principal: this.#caller.requester, group: groupOfQueue(queue), countMax, route, labelsAfter }
     request.principal.staysKnown()
     const count = await this.#broker.whileServing(
       commandAnswer<number>(this.#broker, ({ jobMoves }, _, then) => jobMoves!.move(request, then)),
