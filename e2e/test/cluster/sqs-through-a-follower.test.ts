@@ -65,6 +65,7 @@ test('a planned handover fails no request at a follower, and repeats none', asyn
       ask(follower, `jobs?id=${id}&waitMs=20000`),
     ]),
   )
+  const take = ask(leader, 'groups/take', { queue: 'idle', waitMs: 20_000 })
   let [sent, sentMax] = [0, Number.POSITIVE_INFINITY]
   const stop = async () => {
     await expect.poll(() => sent).toBeGreaterThan(100)
@@ -76,6 +77,7 @@ test('a planned handover fails no request at a follower, and repeats none', asyn
   })
   await Promise.all([poll, stop(), ...callers])
   await sqs.purgeQueue({ QueueUrl: 'awaited' })
+  expect(await take).toEqual({ items: [] })
   for (const answers of waits) expect(await answers).toMatchObject([{ items: [] }, { id }])
   const { Attributes } = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })
   expect(Attributes).toMatchObject({ ApproximateNumberOfMessages: String(sent) })

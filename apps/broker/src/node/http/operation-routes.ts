@@ -12,7 +12,6 @@ import { clientAddressOf, clientRemoteOf, isOnThisMachine } from './access/reque
 import { requesterOf } from './access/requester.js'
 import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
-import { HOPS_HEADER } from './leader-proxy.js'
 import { withTrace } from './messages/trace-context.js'
 import type { Route } from './route.js'
 import type { WaitingRequests } from './waiting-requests.js'
@@ -85,7 +84,6 @@ export function callerOf(
     remote: clientRemoteOf(request),
     address: clientAddressOf(request),
     isOnThisMachine: isOnThisMachine(request),
-    isForwarded: HOPS_HEADER in request.headers,
     hold: (bytes) => held.hold(request.raw, bytes),
     willWait: (kind) => waiting.add(kind, requesterOf(request).user ?? null, reply.raw, request.raw.socket),
     warn: (text) => void reply.header('gomq-warning', text),

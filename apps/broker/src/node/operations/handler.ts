@@ -28,8 +28,6 @@ export interface Caller {
   readonly willWait?: (kind: 'take' | 'watch') => void
   /** Whether the jobs that the caller takes go to the back of their queue if they keep failing, as in SQS. */
   readonly sendsToBack?: boolean
-  /** Whether another broker has forwarded the request. */
-  readonly isForwarded?: boolean
   /** Rejects when the caller has hung up. */
   readonly whenGone?: () => Promise<never>
   /** Calls `run` if the caller hangs up, or has hung up, before the whole answer is written. */

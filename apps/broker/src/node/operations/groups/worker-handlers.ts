@@ -66,8 +66,9 @@ export function workerHandlers(
         return { items: itemsOf(await taking, caller) }
       } catch (error) {
         giveUp()
-        // The worker's own broker stays, and brings its next request to the new leader.
-        if (caller.isForwarded && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN') return { items: [] }
+        // The worker's next request can go to the new leader.
+        if (broker.cluster.replicas > 1 && GomqError.from(refusal ?? error).code === 'SHUTTING_DOWN')
+          return { items: [] }
         throw refusal ?? error
       } finally {
         stopChecks()
