@@ -103,3 +103,46 @@ test('a second reader of events changes no setting', async () => {
   for (const maxAttempts of [7, 2]) await (await mq.queue('q', { maxAttempts }).events()).close()
   expect(await (await mq.queue('q').add(1)).get()).toMatchObject({ maxAttempts: 7 })
 })
+
+test.for(['producer', 'worker'])('a reader of events hears of a deleted queue that a %s makes again', async (maker) => {
+  const { mq } = await queueWorld()
+  await using events = await mq.queue('q').events()
+  await mq.queue('q').delete()
+  if (maker === 'producer') await mq.queue('q').add(1)
+  await mq.queue('q').work(() => 'sent').ready
+  await mq.queue('q').add(2)
+  expect((await events[Symbol.asyncIterator]().next()).value).toMatchObject({ type: 'completed' })
+})
+
+test('a new queue gets events for a group that names it, but not for a wildcard or against its settings', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  await mq.queue('first', { events: true }).add(1)
+  await mq.worker(['$events/named', '$events/off'], { group: 'audit' }, () => {}).ready
+  await mq.subscribe('$events/#')
+  const hasEvents = async (name: string, settings = {}) => {
+    await mq.queue(name, settings).add(1)
+    return (await (await fetch(`${broker.httpUrl}/v1/groups?name=$queues/${name}`)).text()).includes('"events":true')
+  }
+  expect([await hasEvents('named'), await hasEvents('off', { events: false }), await hasEvents('other')]).toEqual([
+    true,
+    false,
+    false,
+  ])
+})
+
+test('an unknown name in the retry of a group gets a warning', async () => {
+  const { mq } = await queueWorld()
+  const warned = warnings()
+  await mq.worker('t', { group: 'g', retry: { delaysMs: [1], multiplier: 2 } as never }, () => {}).ready
+  expect(warned()).toEqual([expect.stringContaining('multiplier')])
+})
+
+test('an open reader that connects again warns if the queue has lost its events', async () => {
+  const { mq, broker } = await queueWorld()
+  const warned = warnings()
+  await (await mq.queue('closed').events()).close()
+  await mq.queue('silent').events()
+  for (const name of ['closed', 'silent']) await mq.queue(name).set({ events: false })
+  await broker.dropConnections()
+  await expect.poll(warned).toEqual([expect.stringContaining('"silent" has another setting events')])
+})

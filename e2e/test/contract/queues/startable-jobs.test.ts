@@ -68,3 +68,12 @@ test('an autoscaler sees one job in a backlog of one key that is longer than the
   const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
   expect(await counts.json()).toMatchObject({ queued: 1 })
 })
+
+test('an autoscaler counts a key once behind many jobs without keys', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  await mq
+    .queue('q')
+    .addAll(Array.from({ length: 4_000 }, (_, value) => ({ value, ...(value >= 1_500 && { key: 'a' }) })))
+  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
+  expect(await counts.json()).toMatchObject({ queued: 1_501 })
+})

@@ -498,6 +498,7 @@ export class GomqClient {
         ...this.#groupPort,
         schedules: this.schedules,
         subscribe: (topic, how) => this.subscribe(topic, how),
+        onConnected: (listener) => this.on('connected', listener),
         addTo: (...given) => this.#addToQueue(...given),
         transaction: () => this.transaction(),
         ask: async (...given) => this.#settingWarnings.handleAnswer(await this.#groupPort.ask(...given)),

@@ -204,6 +204,11 @@ export class Delivery {
     return this.#matching(topic).length > 0
   }
 
+  /** Whether any subscription asks for exactly this topic. */
+  isNamed(topic: string): boolean {
+    return this.#matching(topic).some(({ asked }) => asked.includes(topic))
+  }
+
   /** Continues the deliveries to a subscription. Call it after new credit, free output space or a new position. */
   pump(subscription: Subscription): void {
     this.holds.look(subscription, this.nowMs)

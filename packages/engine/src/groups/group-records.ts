@@ -2,11 +2,20 @@ import {
   ATOMIC_UNIT_BYTES_MAX,
   differingSetting,
   type GroupSettings,
+  type GroupSettingsPart,
   type Offset,
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import { GROUP_SETTINGS, hasBurst, hasQuota, nounsOf, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import {
+  eventsTopicOf,
+  GROUP_SETTINGS,
+  hasBurst,
+  hasQuota,
+  nounsOf,
+  QUEUE_CALLS_LEVEL,
+  QUEUES_LEVEL,
+} from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -217,6 +226,31 @@ export class GroupRecords {
     })
   }
 
+  /**
+   * Creates a group at `position`. A queue whose events are being read gets them, unless `given` says otherwise.
+   * @throws GomqError  as {@link change}
+   */
+  create(
+    name: string,
+    group: KnownGroup,
+    given: GroupSettingsPart,
+    position: number,
+    nowMs: number,
+    onCommitted?: Reply<undefined>,
+  ): void {
+    const { isPaused, history } = group
+    const getsEvents = given.events == null && this.#hasEventReader(name)
+    const settings = getsEvents ? { ...group.settings, events: true } : group.settings
+    const records: ControlRecord[] = [
+      { kind: 'group', name, settings, isPaused },
+      { kind: 'seekGroup', name, position },
+      // The history comes after `seekGroup`, because a seek clears `history.passedOver`: the offset of the first message
+      // that the group does not get because it was stored before the group was created.
+      { kind: 'group', name, settings, isPaused, history },
+    ]
+    this.change(name, records, nowMs, onCommitted)
+  }
+
   /** The record that ends a pause which consumers have asked for, if there is one. @param tenant  null: the group's */
   endOfPause(name: string, tenant: string | null, nowMs: number): TenantRecord[] {
     const pauses = this.#port.workOf(name)?.pauses
@@ -273,6 +307,16 @@ export class GroupRecords {
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }
 
+  /** A filter with wildcards does not count, because its reader has not asked for this queue. */
+  #hasEventReader(name: string): boolean {
+    const { state, queue, delivery, jobPort } = this.#context
+    if (!jobPort.of(name).rules.ownsMessages || queue.featureLevel < GROUP_SETTINGS.events.level!) return false
+    const topic = eventsTopicOf(name)
+    return (
+      delivery.isNamed(topic) || [...state.groups.values()].some(({ settings }) => settings.filters.includes(topic))
+    )
+  }
+
   #wakeLater(): void {
     this.#hasWritten = false
     this.#context.options.outbox.wakeLater!()
@@ -324,19 +368,4 @@ export class GroupRecords {
     this.changing.set(name, waiting)
     return waiting
   }
-}
-
-/** The records that create a group at `position`. */
-export function newGroupRecords(
-  name: string,
-  { settings, isPaused, history }: KnownGroup,
-  position: number,
-): readonly ControlRecord[] {
-  return [
-    { kind: 'group', name, settings, isPaused },
-    { kind: 'seekGroup', name, position },
-    // The history comes after `seekGroup`, because a seek clears `history.passedOver`: the offset of the first message
-    // that the group does not get because it was stored before the group was created.
-    { kind: 'group', name, settings, isPaused, history },
-  ]
 }

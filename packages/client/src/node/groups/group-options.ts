@@ -22,6 +22,8 @@ import {
 } from '@gomq/protocol/internal'
 import type { MembershipRequest } from '../../session/groups/membership.js'
 import { GROUP_BYTES_MAX_DEFAULT, GROUP_HELD_MAX_DEFAULT } from '../../session/limits.js'
+import { warnOfNames } from '../options/extra-options.js'
+import { RETRY_RULES } from '../options/option-names.js'
 import {
   checkOptions,
   integer,
@@ -208,6 +210,7 @@ export function groupRequest(filters: string | readonly string[], given: GroupOp
 }
 
 function settingsOf(filters: readonly string[], options: SettingOptions): GroupSettingsPart {
+  warnOfNames(options.retry, RETRY_RULES)
   return mapGroupSettings(({ kind }, name) => {
     if (name === 'filters') return filters.length === 0 ? null : filters
     if (name === 'priorities') return options.priorities == null ? null : prioritiesOf(filters, options.priorities)

@@ -1,7 +1,9 @@
+import { RETRY_NAMES } from '@gomq/protocol/internal'
 import { warnOfNames } from './extra-options.js'
-import { isRecord, optionRules, refuse, refuseOthers } from './option-rules.js'
+import { isRecord, type OptionRules, optionRules, refuse, refuseOthers } from './option-rules.js'
 
-const RETRY_RULES = optionRules({}, 'retry', ['firstMs', 'maxMs', 'delaysMs'])
+/** The fields of the option `retry`. */
+export const RETRY_RULES: OptionRules = optionRules({}, 'retry', RETRY_NAMES)
 
 const SETTING = 'give it to mq.queue(name, { … })'
 const WORKER = 'give it to queue.work(handler, { … })'

@@ -2,9 +2,11 @@ import { GomqError } from '@gomq/protocol'
 import { type EventValue, eventsTopicOf } from '@gomq/protocol/internal'
 import type { GroupPort } from '../groups/group.js'
 import { askAboutQueue } from '../jobs/job-details.js'
+import * as internal from '../member-keys.js'
 import { checkNames } from '../options/option-names.js'
 import { checkOptions, refuse } from '../options/option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeOptions } from '../options/options.js'
+import { silent } from '../subscribing/silent.js'
 import type { Subscription } from '../subscribing/subscription.js'
 import type { QueueTarget } from './queue-options.js'
 
@@ -51,6 +53,8 @@ export interface QueueEvents<Progress = unknown, Kind = string | null>
 export interface EventsPort extends Pick<GroupPort, 'ask'> {
   /** Optional only because the port of a released `Queue` has none. */
   subscribe?(topic: string, options: SubscribeOptions): Promise<Subscription<EventValue>>
+  /** Calls `listener` at each new connection, until the returned function is called. */
+  onConnected?(listener: () => void): () => void
 }
 
 /** See `queue.events`. */
@@ -71,12 +75,16 @@ export async function openEvents(
     if (!CANNOT_CREATE.includes(GomqError.from(error).code)) throw error
   })
   // An older broker refuses this question, and a queue that is missing or lacks the setting causes a warning.
-  await askAboutQueue(port, group, { action: 'counts', settings: { events: true } })
+  const check = () => askAboutQueue(port, group, { action: 'counts', settings: { events: true } })
+  await check()
   const subscription = await port.subscribe!(topic, {
     ...rest,
     ack: 'auto',
     ...(name != null && { name: `${topic}#${name}` }),
   })
+  // The queue may have been made again while the broker did not know of this reader.
+  const stopChecks = port.onConnected?.(() => void silent(check()))
+  subscription[internal.onEnd](() => stopChecks?.())
   return {
     [Symbol.asyncIterator]: () => eventsIn(subscription),
     close: (how) => subscription.unsubscribe(how),

@@ -31,7 +31,6 @@ import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js
 import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
 import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import { newGroupRecords } from '../group-records.js'
 import { joinedSettings, returnedSettings } from './joined-settings.js'
 import type { Member } from './member.js'
 
@@ -135,7 +134,7 @@ export class Joining {
     const first = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
     const history = withAuthor(name, undefined, first, 'workers', packet.settings)
     const join = this.#afterChange(connection, packet, progress)
-    records.change(name, newGroupRecords(name, { ...made, history }, position), nowMs, join)
+    records.create(name, { ...made, history }, packet.settings, position, nowMs, join)
   }
 
   #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {

@@ -29,7 +29,6 @@ import type { Group } from '../../state/groups/groups.js'
 import { withAuthor } from '../../state/groups/setting-authors.js'
 import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import { newGroupRecords } from '../group-records.js'
 import { type FindQueued, TenantCommands } from './tenant-commands.js'
 import { UnbegunCancelling } from './unbegun-cancelling.js'
 
@@ -113,7 +112,7 @@ export class GroupCommands {
     const reply = this.#consumerGroups.afterRecall(name, onCommitted)
     if (known !== undefined) return records.changeSettings(name, group, { isOperator: true, more }, nowMs, reply)
     const start = position === undefined || this.#ownsMessages(name) ? delivery.highWatermark : position
-    records.change(name, newGroupRecords(name, group, start), nowMs, onCommitted)
+    records.create(name, group, change, start, nowMs, onCommitted)
   }
 
   /**

@@ -18,10 +18,10 @@ export class FreeKeys {
   }
 
   /**
-   * Counts the due jobs that have no key, or are the first of theirs. It reads pages, up to {@link KEY_COUNT} or a page
-   * of due jobs without keys. The remaining jobs are taken to be like the last page.
+   * Counts the due jobs that have no key, or are the first of theirs. It reads pages, up to {@link KEY_COUNT} or until
+   * it has found `enough`. The remaining jobs are taken to be like the last page.
    */
-  count(group: string, then: (count: number) => void): void {
+  count(group: string, enough: number, then: (count: number) => void): void {
     const { jobs } = this.#context
     const open = STATES.flatMap((state) =>
       jobs.states.oldest(group, state, state === 'queued' ? KEY_COUNT.jobsMax : KEY_COUNT.holdersMax),
@@ -55,7 +55,7 @@ export class FreeKeys {
         }
         free += freeHere
         if (due > 0) freeShare = freeHere / due
-        if (seen.size === 0 && read.some(({ state }) => state === 'queued')) end()
+        if (free >= enough) end()
         else readPage(page.filter(({ offset }) => find(offset) === undefined))
       })
     }

@@ -1,7 +1,7 @@
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/api/internal'
 import { checkSetsGroup, isPinned, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { isOfQueue, queueOf, queueTopics, redrivePolicyOf, unappliedSettings } from '@gomq/protocol/internal'
+import { impliedByLabels, isOfQueue, queueOf, queueTopics, unappliedSettings } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import { chartsOf } from '../../../measuring/stored-charts.js'
@@ -71,7 +71,7 @@ export function groupHandlers(
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
       const view = groupViewOf(broker, name)
-      const maxAttempts = change.maxAttempts ?? redrivePolicyOf(name, change.labels)?.maxReceiveCount
+      const { maxAttempts = change.maxAttempts } = impliedByLabels(name, { labels: change.labels ?? {} }, undefined)
       const kept = unappliedSettings(view.settings, { ...change, maxAttempts }).filter(
         (setting) => !change.pin && isPinned(view, setting),
       )
