@@ -49,8 +49,11 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   if (view.leader === undefined) return waiting(trouble ?? withoutLeader(replica, view))
   if (replica.isWaitingForSave)
     return waiting(`${view.leader.id} leads, and ${facts.id} waits for its own disk before it follows`)
-  if (replica.isCompacting)
-    return waiting(`${view.leader.id} leads, and ${facts.id} compacts its log before it follows`)
+  if (replica.isCompacting) {
+    const present = view.inSync?.members.filter((member) => includesReplica(view.brokers, member)) ?? []
+    if (present.length >= copiesMin(view.cluster.replicas)) return undefined
+    return waiting(`${view.leader.id} leads, and needs ${facts.id}, which compacts its log before it follows`)
+  }
   if (!replica.isFollowing)
     return waiting(`${view.leader.id} leads, and ${facts.id} does not hear from it: check the network between the two`)
   return replica.toldOutage

@@ -106,7 +106,9 @@ test.each([true, false])(
     node.compacting = new Promise((resolve) => (finish = resolve))
     await clock.run(2 * BUSY_MS_MAX)
     expect(node.log.logEndOffset).toBeLessThan(end)
-    expect(node.replication.status.outage?.reason).toContain('compacts its log')
+    expect(node.replication.status.outage?.reason).toEqual(
+      hasMajority ? undefined : expect.stringContaining('compacts its log'),
+    )
     finish()
     await known()
     expect([inSync().includes(node.id), node.log.highWatermark, node.replication.status.outage]).toEqual([

@@ -41,7 +41,9 @@ export class LongAbsence {
       isCompacted: true,
       tombstoneMs: random.pick([0, 500, 2_000]),
     }
-    await this.#call((broker) => broker.command(({ policies }, nowMs) => policies.put(policy, nowMs)))
+    const compact = (isCompacted: boolean) =>
+      this.#call((broker) => broker.command(({ policies }, nowMs) => policies.put({ ...policy, isCompacted }, nowMs)))
+    await compact(random.chance(0.7))
     // This raises the feature level for scrubs, which needs all brokers.
     await this.#call((broker) => broker.scrub())
     await this.#write(10, 0.1)
@@ -53,16 +55,16 @@ export class LongAbsence {
     if (hasTombstones) away.pause(FROZEN_MS, false)
     else away.crash(AWAY_MS)
     faults.add(hasTombstones ? 'long absence with tombstones' : 'long absence')
+    // The buffers of a frozen broker must not get the policy.
+    await this.#write(1, 0)
+    await compact(true)
     if (!hasTombstones) await this.#write(4, 0.6)
     // The first scrub removes the values, and the second their tombstones.
     for (const waitMs of [2_000 + policy.tombstoneMs, 1_500]) {
       await this.#call((broker) => broker.scrub())
       await this.#run(waitMs)
     }
-    if (hasTombstones && random.chance(0.5))
-      await this.#call((broker) =>
-        broker.command(({ policies }, nowMs) => policies.put({ ...policy, isCompacted: false }, nowMs)),
-      )
+    if (hasTombstones && random.chance(0.5)) await compact(false)
     if (hasTombstones) return this.#checkReturn(away)
     if (random.chance(0.5)) this.#cluster.changeHands()
     await this.#write(1, 0.5)

@@ -143,7 +143,8 @@ export class CleaningTurns {
     const policies = this.#options.committedState()?.policies.values() ?? []
     if (![...policies].some(({ policy }) => policy.isCompacted)) return
     this.scrubs.tombstonesTo = offset
-    if (offset === this.#compactingTo || !this.scrubs.isCompactionDue) return
+    if (!this.scrubs.isCompactionDue) return
+    if (offset === this.#compactingTo) return this.#last
     this.#compactingTo = offset
     this.#options.brokerLog.info({ offset }, 'other brokers have removed tombstones, so this one compacts its log now')
     await this.run()

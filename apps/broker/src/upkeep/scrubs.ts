@@ -59,7 +59,7 @@ export class Scrubs {
   #scrubbedTo = 0
   /** Other brokers have removed tombstones below this offset, so this log must not keep the values that they hide. */
   tombstonesTo = 0
-  #failed: { readonly atMs: number; readonly requestAt: number; readonly waitMs: number } | undefined
+  #failed: { readonly atMs: number; readonly request: string; readonly waitMs: number } | undefined
 
   constructor(options: ScrubsOptions) {
     const { log, scheduler } = options
@@ -105,10 +105,11 @@ export class Scrubs {
     const compactedTo = this.isCompactionDue ? this.tombstonesTo : 0
     const isAsked = requestAt > this.#scrubbedTo || compactedTo > 0
     if (!isAsked && !hasPassed(this.#cleanAsOfMs, withinMs / 2)) return
-    const failed = this.#failed?.requestAt === requestAt ? this.#failed : undefined
+    const request = `${requestAt} ${compactedTo}`
+    const failed = this.#failed?.request === request ? this.#failed : undefined
     if (failed !== undefined && !hasPassed(failed.atMs, failed.waitMs)) return
     const waitMs = Math.min(failed === undefined ? RETRY_FIRST_MS : 2 * failed.waitMs, withinMs * RETRY_SHARE)
-    this.#failed = { atMs: nowMs, requestAt, waitMs }
+    this.#failed = { atMs: nowMs, request, waitMs }
     const isUrgent = isAsked || hasPassed(this.#cleanAsOfMs, withinMs * PUT_OFF_SHARE)
     const outcome = await this.#scrub(erasures.erasedAt, isUrgent)
     if (outcome !== 'failed') this.#failed = undefined
@@ -116,8 +117,8 @@ export class Scrubs {
     this.#cleanAsOfMs = nowMs
     this.#scrubbedTo = requestAt
     log.tombstones.handleScrubbed(compactedTo as Offset)
-    // The leader asks again if that was not enough.
-    this.tombstonesTo = 0
+    // The leader asks again if that was not enough. A request that has come meanwhile needs its own scrub.
+    if (this.tombstonesTo === compactedTo) this.tombstonesTo = 0
   }
 
   async #scrub(erasedAt: number, isUrgent: boolean): Promise<'done' | 'later' | 'failed'> {

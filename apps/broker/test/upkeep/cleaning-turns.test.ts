@@ -25,7 +25,7 @@ const SURVEY = {
 } as unknown as SurveyResult
 
 /** Creates `CleaningTurns` with a cleaner, a log and an engine that record their calls. */
-function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurnsOptions> = {}) {
+function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurnsOptions> = {}, isCompacted = false) {
   const said: unknown[] = []
   let before = 20
   const errors: unknown[] = []
@@ -57,7 +57,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
     segmentBytes: 1000,
     committedState: () =>
       ({
-        policies: { values: () => [{ policy, floor: { before, kept: [] } }], version: 3 },
+        policies: { values: () => [{ policy: { ...policy, isCompacted }, floor: { before, kept: [] } }], version: 3 },
         retained: { count: 2, offsets: () => [70, 50] },
         pins: { count: 2, offsets: () => [55, 80] },
         groups: { count: 0, openOffsets: () => [], letterOffsets: () => [] },
@@ -231,12 +231,19 @@ test('the cleaner is told of a nearly full disk, and that work leaves its budget
   ])
 })
 
-test('the first request to compact up to an applied offset begins a cleaning at once', async () => {
-  const { turns, said } = makeTurns({}, { log: { ...LOG, tombstones: { compactedTo: 50 } } as unknown as Log })
-  const cleaned: boolean[] = []
-  for (const offset of [50, 101, 60, 60]) {
-    turns.compactUpTo(offset as never)
-    cleaned.push(await turns.alone(async () => said.splice(0).length > 0))
-  }
-  expect(cleaned).toEqual([false, false, true, false])
-})
+test.for([true, false])(
+  'the first request to compact up to an applied offset cleans if a policy compacts: %s',
+  async (compacts) => {
+    const { turns, said } = makeTurns(
+      {},
+      { log: { ...LOG, tombstones: { compactedTo: 50 } } as unknown as Log },
+      compacts,
+    )
+    const cleaned: boolean[] = []
+    for (const offset of [50, 101, 60, 60]) {
+      await turns.compactUpTo(offset as never)
+      cleaned.push(said.splice(0).some((entry) => String(entry).startsWith('clean')))
+    }
+    expect(cleaned).toEqual([false, false, compacts, false])
+  },
+)

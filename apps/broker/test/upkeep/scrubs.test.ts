@@ -73,3 +73,18 @@ test('tombstones that others have removed cause one scrub, once the log has reac
   tombstones.compactedTo = 0
   expect(await scrubsAfter(10)).toBe(1)
 })
+
+test.for([true, false])(
+  'a request to compact during a scrub gets its own at once; the first fails: %s',
+  async (fails) => {
+    const { world, scrubs, tombstones } = requestedScrub()
+    const run = () => scrubs.runIfDue({ erasures: { erasedAt: 5, scrubAt: 10 } } as never)
+    world.isFailing = fails
+    const first = run()
+    scrubs.tombstonesTo = 10
+    await first
+    world.isFailing = false
+    await run()
+    expect(tombstones.compactedTo).toBe(10)
+  },
+)

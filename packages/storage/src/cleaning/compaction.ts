@@ -12,7 +12,7 @@ import type { TombstoneHolds } from './tombstone-history.js'
 export interface Removals {
   /** The lowest offset of a record that replaces a removed one. */
   replacedFrom?: Offset
-  /** The offset after the last removed tombstone. */
+  /** The offset after the last removed tombstone, or after the record of its policy if that is later. */
   tombstonesTo?: Offset
 }
 
@@ -155,7 +155,9 @@ export class CompactionPass {
       return false
     }
     if (!this.#isUnpinned(offset)) return false
-    this.#removals.tombstonesTo = (offset + 1) as Offset
+    // A copy without the policy cannot remove the value by itself, so it counts as having missed the tombstone.
+    const { compactsSince = 0 } = this.#book.rules[factsOf(batch, this.#book).rule]!
+    this.#removals.tombstonesTo = Math.max(offset + 1, compactsSince, this.#removals.tombstonesTo ?? 0) as Offset
     return true
   }
 

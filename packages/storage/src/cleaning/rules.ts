@@ -26,6 +26,8 @@ export interface RetentionRule {
    * they have a pinned message. Not above the floor; 0 by default.
    */
   readonly deletedBefore?: Offset
+  /** A copy of the log that ends below this offset may not know that the policy compacts a topic; 0 by default. */
+  readonly compactsSince?: number
 }
 
 /**

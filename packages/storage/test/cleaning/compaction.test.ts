@@ -116,6 +116,13 @@ describe('an old tombstone', () => {
     expect((await start(started.disk)).log.tombstones.removed.to).toBe(2)
   })
 
+  test('counts as missed by a copy that lacks its policy', async () => {
+    const started = await withoutValue()
+    const [rule] = started.rules({ filter: 'a', isCompacted: true, tombstoneMs: 5000 }).rules
+    expect(await scrub(started, 2, { nowMs: 106_000, rules: [{ ...rule!, compactsSince: 30 }] })).toEqual([])
+    expect(started.log.tombstones.removed.to).toBe(30)
+  })
+
   test('stays for its time after the last broker has removed its value, also over a restart', async () => {
     const first = await withoutValue()
     replicaLog(first.log).compaction!.handleClusterCompacted(offset(1))

@@ -26,6 +26,8 @@ export interface PolicyEntry {
   floor: PolicyFloor
   /** Batches that end at or below this offset were deleted by a user, even if they are pinned. Not above the floor. */
   deletedBefore: Offset
+  /** The offset after the last record that may have given it more topics to compact; missing: none is known. */
+  compactsSince?: number
   /** Whether the broker created the policy to delete a topic. */
   readonly isForDeletion: boolean
   /** Offset of the record that last changed the entry. */
@@ -140,12 +142,21 @@ export class Policies implements Feature {
     if (record.kind === 'policy') {
       const known = this.#byFilter.get(record.policy.filter)
       const floors = { floor: known?.floor ?? NO_FLOOR, deletedBefore: known?.deletedBefore ?? (0 as Offset) }
-      this.#put(record.policy, { ...floors, isForDeletion: record.isForDeletion === true, changedAt: offset })
+      const since = known?.policy.isCompacted ? known.compactsSince : offset + 1
+      this.#put(record.policy, {
+        ...floors,
+        ...(record.policy.isCompacted && since && { compactsSince: since }),
+        isForDeletion: record.isForDeletion === true,
+        changedAt: offset,
+      })
     } else if (record.kind === 'formerFloor') this.#addFormer(offset, record.floor)
     else if (record.kind === 'retentionTick') {
       for (const [filter, lowest] of record.floors)
         this.#raise(filter, lowest, record.higher?.get(filter), record.isDeletion === true, offset)
     } else if (record.kind === 'removePolicy') {
+      for (const other of this.#byFilter.values())
+        if (other.policy.isCompacted && filtersOverlap(other.filter, record.filter))
+          other.compactsSince = Math.max(other.compactsSince ?? 0, offset + 1)
       const known = this.#byFilter.get(record.filter)
       if (known === undefined || known.changedAt >= offset) return
       this.#byFilter.delete(record.filter)
@@ -161,9 +172,10 @@ export class Policies implements Feature {
    * last, so that it includes those removed meanwhile.
    */
   *entries(): Generator<unknown[]> {
-    for (const { policy, floor, changedAt, deletedBefore, isForDeletion } of this.#byFilter.values()) {
+    for (const { policy, floor, changedAt, deletedBefore, isForDeletion, compactsSince } of this.#byFilter.values()) {
       const entry = [toFields(policy, isForDeletion), lowestOf(floor), changedAt]
-      if (floor.kept.length > 0) yield [...entry, deletedBefore, toFloorFields(floor)]
+      if (compactsSince) yield [...entry, deletedBefore, toFloorFields(floor), compactsSince]
+      else if (floor.kept.length > 0) yield [...entry, deletedBefore, toFloorFields(floor)]
       else yield deletedBefore === 0 ? entry : [...entry, deletedBefore]
     }
     if (this.#removedBefore > 0) yield [null, this.#removedBefore]
@@ -175,16 +187,23 @@ export class Policies implements Feature {
   restore(entry: readonly unknown[]): void {
     if (entry[0] === null && entry.length > 2)
       return this.#addFormer(entry[2] as number, fromFormerFields(entry[3] as FormerFields))
-    const [fields, before, changedAt, deletedBefore = 0 as Offset, higher] = entry as [
+    const [fields, before, changedAt, deletedBefore = 0 as Offset, higher, compactsSince] = entry as [
       PolicyFields | null,
       Offset,
       number,
       Offset?,
       FloorFields?,
+      number?,
     ]
     const floor = higher === undefined ? { before, kept: [] } : fromFloorFields(higher)
     if (fields !== null)
-      this.#put(fromFields(fields), { floor, deletedBefore, isForDeletion: isForDeletion(fields), changedAt })
+      this.#put(fromFields(fields), {
+        floor,
+        deletedBefore,
+        isForDeletion: isForDeletion(fields),
+        changedAt,
+        ...(compactsSince && { compactsSince }),
+      })
     else {
       this.#removedBefore = Math.max(this.#removedBefore, before)
       this.#floors = undefined

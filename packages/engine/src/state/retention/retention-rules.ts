@@ -8,6 +8,8 @@ export interface RetentionRule extends PolicyFloor {
   readonly policy: RetentionPolicy
   /** Batches of its topics that end at or below this offset are removed, even if they are pinned. */
   readonly deletedBefore: Offset
+  /** A copy of the log that ends below this offset may not know that the policy compacts a topic. */
+  readonly compactsSince?: number
 }
 
 /** The rules for a survey of the log. The cleaner uses them too, together with the pinned offsets. */
@@ -21,7 +23,12 @@ export interface RetentionRules {
 
 /** The committed policies and their floors. They are the same on every broker that has applied the same log. */
 export function retentionRulesOf({ policies }: CommittedState): RetentionRules {
-  const rules = [...policies.values()].map(({ policy, floor, deletedBefore }) => ({ policy, ...floor, deletedBefore }))
+  const rules = [...policies.values()].map(({ policy, floor, deletedBefore, compactsSince }) => ({
+    policy,
+    ...floor,
+    deletedBefore,
+    ...(compactsSince && { compactsSince }),
+  }))
   const { former = [], version } = policies
   return { rules, ...(former.length > 0 && { former }), version }
 }

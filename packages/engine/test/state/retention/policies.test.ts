@@ -79,3 +79,20 @@ test('messages of a subscription may be missing below the highest floor of an ov
   expect(thinnedBounds(now, ['a/+'], known)).toEqual({ from: 50, to: 500 })
   expect(thinnedBounds(now, ['a/c'], known)).toEqual({ from: 200, to: 500 })
 })
+
+test('a policy knows since when it compacts its topics, also in a snapshot', () => {
+  const policies = withPolicies('a/#', 'a/b', 'c')
+  const since = () => {
+    const restored = new Policies()
+    for (const entry of policies.entries()) restored.restore(entry)
+    return restored.get('a/#')?.compactsSince
+  }
+  expect(since()).toBeUndefined()
+  for (const offset of [10, 11])
+    policies.apply({ kind: 'policy', policy: { ...RETENTION_DEFAULTS, filter: 'a/#', isCompacted: true } }, offset)
+  tick(policies, 12, 'a/#', 5)
+  policies.apply({ kind: 'removePolicy', filter: 'c' }, 13)
+  expect(since()).toBe(11)
+  policies.apply({ kind: 'removePolicy', filter: 'a/b' }, 14)
+  expect(since()).toBe(15)
+})
