@@ -197,14 +197,14 @@ test('a step that is saved after postpone(0) runs once, although another worker 
   expect(steps).toEqual(['charge', 'ship'])
 })
 
-test('after one save has come too late, its worker repeats no step', async () => {
-  const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
+test.for(['postpone', 'pause', 'nack'])('after one save has come too late for a %s, no step repeats', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q', { retry })
   const steps: unknown[] = []
   const [repeated, refused] = [gate(), gate()]
   const handler = async (job: QueueJob) => {
     if (steps.push(job.value) === 2) await Promise.all([repeated.open(), refused.opened])
     if (job.value === 'ship') return
-    await job.postpone(0)
+    await (how === 'nack' ? job.nack() : job.postpone(1, { wholeGroup: how === 'pause' }))
     await Promise.all([repeated.opened, delay(100)])
     await job.update({ value: 'ship' }).catch(refused.open)
   }
@@ -305,4 +305,21 @@ test('a job that pauses its queue runs first afterwards, even if its handler has
   await queue.whenEmpty()
   end.open()
   expect(runs).toEqual([0, 0, 1])
+})
+
+test('with strictCheckpoints, a pause is stored at once, and a closing client sends a postponement', async () => {
+  const { mq, broker } = await queueWorld()
+  const [other, end, postponed] = [await connect(broker.url), gate(), gate()]
+  const handler = async (job: QueueJob) => {
+    await job.postpone(3_600_000, { wholeGroup: job.value === 'pause' })
+    postponed.open()
+    await end.opened
+  }
+  other.queue('q', { strictCheckpoints: true }).work(handler, { concurrency: 2 })
+  const first = await mq.queue('q').add('postpone')
+  await postponed.opened
+  await reaches(await mq.queue('q').add('pause'), { state: 'delayed' })
+  await other.close()
+  await reaches(first, { state: 'delayed' })
+  end.open()
 })

@@ -104,6 +104,8 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
   /** Lets no worker get a job that is about to be postponed, until the returned function is called. */
   hold?(held: Held, jobId: string): () => void
+  /** Each sends an outcome that waits for the end of its handler. The client calls them before it closes. */
+  readonly deferred?: Set<() => void> | undefined
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
@@ -144,6 +146,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #endHold: (() => void) | undefined
   /** The queue's option `strictCheckpoints`. */
   #isStrict = false
+  /** Whether the program has paused the tenant or the group. */
+  #hasPaused = false
   /** Sends the outcome that waits for the end of the handler. */
   #deferred: (() => void) | undefined
   /** The program's last call of {@link extend}. */
@@ -353,9 +357,9 @@ export class GroupMessage<T = unknown> extends Message<T> {
       isSettled: () => this.#held.isSettled,
     })
     return this.#saves.save(send).catch((error) => {
-      const isLate = this.#outcome === 'returned' && this.#handler === 'running' && !this[internal.isGivenUp]
+      const isLate = comesAgain(this.#outcome) && this.#handler === 'running' && !this[internal.isGivenUp]
       if (error?.code === 'MESSAGE_REASSIGNED' && isLate && loss() === undefined)
-        lateSaves.handleOvertaken(this.#groupOwner, queueOf(this.topic)!)
+        lateSaves.handleOvertaken(this.#groupOwner, queueOf(this.topic)!, this.#hasPaused)
       throw error
     })
   }
@@ -440,8 +444,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      // It is not held, because it must run before the later jobs when the pause ends.
-      return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
+      return this.#postpone({ delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
   }
 
@@ -607,22 +610,28 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#handler === 'running' && !this.isSettled && isOfQueue(this.topic) && this.jobId !== undefined
   }
 
-  /** Whether the worker keeps the job until its handler ends, so that no next attempt can pass a checkpoint. */
+  /**
+   * Whether the worker keeps the job until its handler ends, so that no next attempt can pass a checkpoint. A pause
+   * must stop other jobs now, so it waits only as a last resort.
+   */
   get #keepsJob(): boolean {
-    const isOpen = this.#maySave && this[internal.cancelledBy] === undefined
-    return isOpen && (this.#isStrict || lateSaves.wasOvertaken(this.#groupOwner))
+    if (!this.#maySave || this[internal.cancelledBy] !== undefined) return false
+    return (this.#isStrict && !this.#hasPaused) || lateSaves.wasOvertaken(this.#groupOwner, this.#hasPaused)
   }
 
-  /** The broker holds a job with a short delay until a checkpoint that directly follows has reached it. */
+  /** Lets the broker hold a job that is given back at once, for a checkpoint that may follow. */
   #postpone(details: SettleDetails & { readonly delayMs: number }): Promise<void> {
-    if (!this.#maySave || this.#keepsJob || details.delayMs >= SAVE_TIME_MS) return this.#settle('returned', details)
+    this.#hasPaused ||= details.pauses !== undefined
+    // A hold could cost a pausing job its place before the later ones.
+    const holds = this.#hasPaused ? this.#isStrict : details.delayMs < SAVE_TIME_MS
+    if (!holds || !this.#maySave || this.#keepsJob) return this.#settle('returned', details)
     const unhold = this.#groupOwner.hold?.(this.#held, this.jobId!)
     const ended = new Promise<void>((resolve) => {
       this.#endHold = resolve
     })
     const stored = this.#settle('returned', details)
     void Promise.allSettled([stored])
-      .then(() => atMost(SAVE_START_MS, ended))
+      .then(async () => (this.#isStrict ? ended : atMost(SAVE_START_MS, ended)))
       .then(unhold)
     return stored
   }
@@ -634,18 +643,24 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
-    if ((outcome === 'returned' || outcome === 'retry') && this.#keepsJob) this.#defer(outcome, details, reason)
+    if (comesAgain(outcome) && this.#keepsJob) this.#defer(outcome, details, reason)
     return this.#deferred === undefined ? this.#report(outcome, details, reason, result) : Promise.resolve()
   }
 
   #defer(outcome: SettleOutcome, details: SettleDetails | undefined, reason: unknown): void {
     this.#outcome = outcome
     this.#failure = reason
+    const sinceMs = performance.now()
     const stored = new Promise<void>((resolve) => {
-      this.#deferred = () => {
+      const send = () => {
         this.#deferred = undefined
-        resolve(this.#groupOwner.settle(this.#held, outcome, details))
+        this.#groupOwner.deferred?.delete(send)
+        const passedMs = Math.floor(performance.now() - sinceMs)
+        const left = details?.delayMs ? { ...details, delayMs: Math.max(1, details.delayMs - passedMs) } : details
+        resolve(this.#groupOwner.settle(this.#held, outcome, left))
       }
+      this.#deferred = send
+      this.#groupOwner.deferred?.add(send)
     })
     this.#settled = silent(stored)
   }
@@ -662,6 +677,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
     }
     return this.#settled
   }
+}
+
+function comesAgain(outcome: SettleOutcome | undefined): boolean {
+  return outcome === 'returned' || outcome === 'retry'
 }
 
 /** What the broker learns of an error besides its text. */

@@ -24,7 +24,7 @@ import type { GroupMessage, GroupMessageOwner } from './group-message.js'
 import { SAVE_TIME_MS } from './late-saves.js'
 
 /** What a subscription to a group needs from its client. */
-export interface GroupSubscriptionOwner extends JobPort {
+export interface GroupSubscriptionOwner extends JobPort, Pick<GroupMessageOwner, 'deferred'> {
   /** Largest value of a message, in bytes. */
   messageBytesMax(): number
   /** Sends acknowledgements and credit soon. */
@@ -148,6 +148,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       save: async (held, id, update) =>
         void (await askAsHolder(held, { action: 'update', id, update }, Number.POSITIVE_INFINITY)),
+      deferred: owner.deferred,
       hold: (held, id) => {
         // Without a hold, as on an older broker, the job is postponed all the same.
         void silent(askAsHolder(held, { action: 'hold', id }, SAVE_TIME_MS))

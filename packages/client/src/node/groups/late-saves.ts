@@ -13,8 +13,8 @@ export const SAVE_START_MS = 50
 class LateSaves {
   /** By job id: what the handler has got. */
   readonly #calls = new Map<string, object>()
-  /** The workers for which a next attempt has started before a save. */
-  readonly #overtaken = new WeakSet<object>()
+  /** By worker: whether a next attempt has started before a save even after a pause. Missing: none ever has. */
+  readonly #overtaken = new WeakMap<object, boolean>()
 
   allows(job: Job): boolean {
     return this.#calls.size > 0 && this.#calls.get(job.jobId!) === job
@@ -32,17 +32,17 @@ class LateSaves {
     if (this.allows(job)) this.#calls.delete(job.jobId!)
   }
 
-  /** Called when a save after `postpone` was refused. No attempt counts, so the step could repeat for ever. */
-  handleOvertaken(worker: object, queue: string): void {
-    this.#overtaken.add(worker)
+  /** Called when a handler that has given its job back could not save. Its step could repeat for ever. */
+  handleOvertaken(worker: object, queue: string, isPause: boolean): void {
+    this.#overtaken.set(worker, isPause || this.wasOvertaken(worker, true))
     warnOnce(
       `late save of ${queue}`,
-      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0. From now on this worker gives jobs back when their handler ends; set strictCheckpoints to do so from the start, or call update before postpone`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0. From now on this worker gives jobs back when their handler ends; set strictCheckpoints to do so from the start, or call update first`,
     )
   }
 
-  wasOvertaken(worker: object): boolean {
-    return this.#overtaken.has(worker)
+  wasOvertaken(worker: object, isPause: boolean): boolean {
+    return isPause ? this.#overtaken.get(worker) === true : this.#overtaken.has(worker)
   }
 }
 

@@ -35,6 +35,7 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
    * Makes this program's handlers refuse every checkpoint with a change that the schema converts or strips. By default
    * some get only a warning, such as a new amount that equals the schema's input. Also, `postpone`, `nack` and
    * `release` resolve at once and are sent when the handler ends, so that no next attempt starts before a checkpoint.
+   * A pause of a tenant or the queue is still sent at once.
    */
   readonly strictCheckpoints?: boolean
 }

@@ -1,14 +1,14 @@
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import { BatchBuilder, DeliveredRecords } from '@gomq/protocol'
 import { groupOfQueue, JOB_HEADER, jobTopicOf, NO_PRODUCER } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { GroupMessage } from '../../../src/node/groups/group-message.js'
 import { SAVE_TIME_MS } from '../../../src/node/groups/late-saves.js'
 import * as internal from '../../../src/node/member-keys.js'
 
 /** A job whose handler has postponed it and still runs, and what was sent to the broker. */
-async function postponed(ms: number) {
+async function postponed(ms: number, isStrict = false) {
   const builder = new BatchBuilder(jobTopicOf(groupOfQueue('q'), {}), 1)
   builder.append({ timestampDeltaMs: 0, key: null, value: '', headers: { [JOB_HEADER]: 'a'.repeat(24) } })
   const records = DeliveredRecords.ofBatch(builder.finish({ baseTimestampMs: 1, ...NO_PRODUCER }, crc32), crc32)
@@ -16,13 +16,13 @@ async function postponed(ms: number) {
   const owner = {
     extend: () => {},
     traits: () => ({ canPostpone: true }),
-    settle: async () => sent.push('postpone'),
+    settle: vi.fn(async (_held: unknown, _outcome: string, _details: { delayMs: number }) => sent.push('postpone')),
     hold: () => sent.push('hold') && (() => sent.push('unhold')),
   }
   const job = new GroupMessage(records, 0, {} as never, owner as never, { isSettled: false } as never)
-  job[internal.keep]()
+  job[internal.keep](isStrict)
   await job.postpone(ms)
-  return { job, sent }
+  return { job, sent, owner }
 }
 
 test('the hold of a postponed job ends with its handler', async () => {
@@ -40,4 +40,12 @@ test('the hold also ends if the handler goes on', async () => {
 
 test('a delay that leaves time for a checkpoint needs no hold', async () => {
   expect((await postponed(SAVE_TIME_MS)).sent).toEqual(['postpone'])
+})
+
+test('a postponement that waits for its handler counts its delay from the call', async () => {
+  const { job, sent, owner } = await postponed(1_000, true)
+  await setTimeout(20)
+  expect([sent, job.isSettled]).toEqual([[], true])
+  job[internal.handleEnded]()
+  expect(owner.settle.mock.calls[0]![2].delayMs).toBeLessThan(1_000)
 })
