@@ -280,6 +280,20 @@ describe('a move task', () => {
     expect(task!.ApproximateNumberOfMessagesMoved).toBe((await q.node.counts()).queued)
   })
 
+  test('stays cancelled after a crash', async () => {
+    const { broker, sqs, dead, hasTask } = await sqsWorld(redrive(1))
+    await dead.node.addAll(Array.from({ length: 300 }, () => ({ value: 'x' })))
+    const { TaskHandle } = await sqs.startMessageMoveTask({
+      SourceArn,
+      DestinationArn: arnOf('q'),
+      MaxNumberOfMessagesPerSecond: 1,
+    })
+    await sqs.cancelMessageMoveTask({ TaskHandle })
+    await broker.crash()
+    await broker.start()
+    await hasTask({ Status: 'CANCELLED' })
+  })
+
   test('is listed after a restart, as failed if it was running', async () => {
     const { broker, sqs, dead, hasTask } = await sqsWorld(redrive(1))
     const task = { SourceArn, DestinationArn: arnOf('q') }

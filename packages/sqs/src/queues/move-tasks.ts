@@ -8,7 +8,7 @@ import type { MoveRoute, MoveTask, QueuePort } from '../queue-port.js'
 import { invalid, SqsError, sqsErrorOf } from '../sqs-error.js'
 import { isFifo } from './addresses.js'
 import { queueNamed, queueWith, resolveName } from './queue.js'
-import { labelsOf, storeTask, tasksOf } from './stored-move-task.js'
+import { labelsOf, storeCancellation, storeTask, tasksOf } from './stored-move-task.js'
 
 /** Milliseconds between two looks of a task that is ahead of its rate. */
 const PAUSE_MS = 200
@@ -57,9 +57,11 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
     const handle = input.required('TaskHandle')
     const arn = /"sourceArn": *"([^"]*)"/.exec(Buffer.from(handle, 'base64').toString())?.[1]
     if (arn === undefined) throw invalid('Value for parameter TaskHandle is invalid.')
-    const task = tasksOf(port, queueIn(port, 'SourceArn', arn)).find(({ TaskHandle }) => TaskHandle === handle)
+    const source = queueIn(port, 'SourceArn', arn)
+    const task = tasksOf(port, source).find(({ TaskHandle }) => TaskHandle === handle)
     if (task === undefined) throw new SqsError('ResourceNotFoundException', 'Task does not exist.', 404)
     if (task.Status === 'RUNNING') task.Status = 'CANCELLING'
+    if (task.Status === 'CANCELLING') await storeCancellation(port, source, task)
     return { ApproximateNumberOfMessagesMoved: task.ApproximateNumberOfMessagesMoved }
   },
 
@@ -73,9 +75,10 @@ export const MOVE_ACTIONS: Readonly<Record<string, Action>> = {
 /** Moves no more messages than there were at the start, so that those which fail again do not go round for ever. */
 async function run(port: QueuePort, task: MoveTask, source: string, route: MoveRoute): Promise<Partial<MoveTask>> {
   const { ApproximateNumberOfMessagesToMove: total, MaxNumberOfMessagesPerSecond: rate, StartedTimestamp } = task
+  const tasks = port.moveTasksOf(source)
   // After a cancellation, the label may belong to a newer task.
   const labelsAfter = (count: number) =>
-    task.Status === 'RUNNING'
+    tasks[0] === task
       ? labelsOf({ ...task, ApproximateNumberOfMessagesMoved: task.ApproximateNumberOfMessagesMoved + count })
       : {}
   while (task.Status === 'RUNNING' && task.ApproximateNumberOfMessagesMoved < total) {
