@@ -30,6 +30,8 @@ export interface Operation<Input, Answer, Checked = Input> extends Endpoint {
   readonly answer: { readonly description: string; readonly shape: Shape<Answer> }
   /** Status codes of problem documents that it may answer with, beside those of every route. */
   readonly problems?: readonly number[]
+  /** Whether it can destroy jobs or payloads, and has no query. Then `dryRun` in the query is refused. */
+  readonly refusesDryRun?: true
   /** Never set. */
   readonly types?: { readonly input: Input; readonly checked: Checked; readonly answer: Answer }
 }

@@ -248,6 +248,7 @@ export interface GroupChange extends SomeGroupSettings, PinChange {
 export const setGroup: Operation<GroupChange, GroupInfo> = {
   method: 'PUT',
   path: '/v1/groups',
+  refusesDryRun: true,
   right: 'manage',
   summary: 'Creates a consumer group, or changes the given settings of one. Answers when the change is committed.',
   input: {

@@ -296,6 +296,7 @@ export const runJob: JobChange = jobChange('/v1/jobs/run', 'Runs a delayed or re
 
 export const removeJob: Operation<FlowChoice, { readonly isChanged: true }> = {
   ...jobChange('/v1/jobs/remove', 'Removes a job that is not running, with its result.'),
+  refusesDryRun: true,
   input: { ...CHOICE_FIELDS, children: oneOf([true, false], WITH_CHILDREN, false) },
 }
 
@@ -310,6 +311,7 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
 
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
   ...jobChange('/v1/jobs/update', 'Changes the payload, due time or priority of a waiting or dead job of a queue.'),
+  refusesDryRun: true,
   input: {
     ...CHOICE_FIELDS,
     body: { ...CONTENT_FIELDS.body, isRequired: false },

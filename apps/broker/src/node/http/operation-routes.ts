@@ -21,9 +21,6 @@ const BODY_PROBLEMS: readonly number[] = [413, 415]
 
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
-/** The operations without a query that can destroy jobs or payloads. */
-const DESTROYING: ReadonlySet<OperationName> = new Set(['removeJob', 'updateJob', 'settleMessages', 'setGroup'])
-
 /** A route for each admin operation. */
 export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
@@ -47,7 +44,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
       dropsJobs: DROPPING_JOBS.has(name),
       handle: (request, reply, memory) => {
         if (!hasQuery && method !== 'GET' && (Object(request.query).dryRun ?? 'false') !== 'false') {
-          if (DESTROYING.has(name))
+          if (operation.refusesDryRun)
             throw new GomqError('INVALID_ARGUMENT', 'this route has no dryRun, and has changed nothing; leave it out')
           reply.header('gomq-warning', 'this route has no dryRun, and makes the change')
         }
