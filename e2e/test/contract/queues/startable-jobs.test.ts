@@ -1,4 +1,5 @@
 import type { QueueOptions } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
 import { gate } from '../../support/clients/job-world.js'
 import { queueWorld } from '../../support/clients/queue-world.js'
@@ -65,8 +66,11 @@ test('an autoscaler sees one job in a backlog of one key that is longer than the
   const { mq, broker } = await queueWorld({ http: true })
   const jobs = Array.from({ length: 17_000 }, () => ({ value: 0, key: 'a' }))
   for (let i = 0; i < 3; i++) await mq.queue('q').addAll(jobs)
-  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
-  expect(await counts.json()).toMatchObject({ queued: 1 })
+  const startable = async () =>
+    JSON.parse(await (await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)).text()).queued
+  expect(await startable()).toBe(1)
+  await mq.queue('q').addAll(Array.from({ length: 500 }, (_, value) => ({ value, key: `${value}` })))
+  expect(Math.abs((await startable()) - 501)).toBeLessThan(150)
 })
 
 test('an autoscaler counts a key once behind many jobs without keys', async () => {
@@ -76,4 +80,16 @@ test('an autoscaler counts a key once behind many jobs without keys', async () =
     .addAll(Array.from({ length: 4_000 }, (_, value) => ({ value, ...(value >= 1_500 && { key: 'a' }) })))
   const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
   expect(await counts.json()).toMatchObject({ queued: 1_501 })
+})
+
+test('an autoscaler does not count the keys of a paused tenant', async () => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const jobsOf = (value: number) => [
+    { value, tenant: 'a', key: `${value}` },
+    { value, tenant: 'b', key: 'one' },
+  ]
+  await mq.queue('q', { tenants: true }).addAll([1, 2, 3].flatMap(jobsOf))
+  await admin(mq).groups.setTenant('$queues/q', 'a', { isPaused: true })
+  const counts = await fetch(`${broker.httpUrl}/v1/jobs/counts?queue=q&startable=true`)
+  expect(await counts.json()).toMatchObject({ queued: 1 })
 })

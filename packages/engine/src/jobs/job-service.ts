@@ -96,7 +96,7 @@ export class JobService {
     this.queries = queries
     this.commands = commands
     this.queueWaits = new QueueWaits(context, groups)
-    this.freeKeys = new FreeKeys(context, records)
+    this.freeKeys = new FreeKeys(context, records, this.queueWaits)
     const starts = new ComingStarts(context, this.queueWaits, queries.scans)
     const holds = new JobHolds(context, groups, waits)
     this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, holds, groups })
