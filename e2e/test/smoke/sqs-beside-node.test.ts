@@ -113,3 +113,17 @@ test('the log warns of a change through SQS that a pin keeps out', async () => {
   await sqsClient(broker).setQueueAttributes({ QueueUrl: 'pinned', Attributes: { VisibilityTimeout: '60' } })
   await expect.poll(() => broker.stderr).toContain('keeps its ackTimeoutMs')
 })
+
+test('the log warns if a pin keeps the limit of a removed redrive policy', async () => {
+  await using mq = await connect(broker.url)
+  const sqs = sqsClient(broker)
+  await sqs.createQueue({ QueueName: 'limited-dead' })
+  const RedrivePolicy = JSON.stringify({
+    deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:limited-dead',
+    maxReceiveCount: 1,
+  })
+  await sqs.createQueue({ QueueName: 'limited', Attributes: { RedrivePolicy } })
+  await mq.queue('limited').set({ maxAttempts: 1, pin: true })
+  await sqs.setQueueAttributes({ QueueUrl: 'limited', Attributes: { RedrivePolicy: '' } })
+  await expect.poll(() => broker.stderr).toContain('limited keeps its maxAttempts')
+})

@@ -170,6 +170,7 @@ export class Engine extends DeprecatedEngineMethods {
         isRefusing: () => this.#jobs.isRefusing,
         withNewValues: (...given) => updatedReads.apply(...given),
         changing: (group, records) => events.changing(group, records),
+        awaitsEvents: (group) => events.areAwaited(group),
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         notes: jobs,
       },

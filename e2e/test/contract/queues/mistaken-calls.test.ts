@@ -1,4 +1,5 @@
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { afterEach, expect, test, vi } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
 
@@ -114,10 +115,27 @@ test.for(['producer', 'worker'])('a reader of events hears of a deleted queue th
   expect((await events[Symbol.asyncIterator]().next()).value).toMatchObject({ type: 'completed' })
 })
 
-test('a new queue gets events for a group that names it, but not for a wildcard or against its settings', async () => {
+test.for(['connected', 'named', 'group', 'wildcard', 'no'])(
+  'the deletion of a queue remembers %s reader over a restart',
+  async (reader) => {
+    const { mq, broker } = await queueWorld({ http: true })
+    const other = await connect(broker.url, reader === 'named' ? { clientId: 'reader' } : {})
+    const events = await other.queue('q').events(reader === 'named' ? { name: 'audit' } : {})
+    if (reader !== 'connected') await events.close()
+    if (reader === 'group') await other.worker('$events/q', { group: 'audit' }, () => {}).ready
+    if (reader === 'wildcard') await other.subscribe('$events/#')
+    await mq.queue('q').delete()
+    await other.close()
+    await broker.stop().then(() => broker.start())
+    await mq.queue('q').add(1)
+    expect(JSON.stringify(await admin(mq).groups.get('$queues/q')).includes('"events":true')).toBe(reader !== 'no')
+  },
+)
+
+test('a new queue gets events for a reader that names it, but not for a wildcard or against its settings', async () => {
   const { mq, broker } = await queueWorld({ http: true })
   await mq.queue('first', { events: true }).add(1)
-  await mq.worker(['$events/named', '$events/off'], { group: 'audit' }, () => {}).ready
+  await mq.subscribe(['$events/named', '$events/off'])
   await mq.subscribe('$events/#')
   const hasEvents = async (name: string, settings = {}) => {
     await mq.queue(name, settings).add(1)
@@ -131,10 +149,11 @@ test('a new queue gets events for a group that names it, but not for a wildcard 
 })
 
 test('an unknown name in the retry of a group gets a warning', async () => {
-  const { mq } = await queueWorld()
+  const { mq } = await queueWorld({ http: true })
   const warned = warnings()
   await mq.worker('t', { group: 'g', retry: { delaysMs: [1], multiplier: 2 } as never }, () => {}).ready
-  expect(warned()).toEqual([expect.stringContaining('multiplier')])
+  await admin(mq).groups.set('g', { retry: { delaysMs: [1], shuffle: 1 } as never })
+  expect(warned()).toEqual([expect.stringContaining('multiplier'), expect.stringContaining('shuffle')])
 })
 
 test('an open reader that connects again warns if the queue has lost its events', async () => {

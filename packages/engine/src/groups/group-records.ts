@@ -7,15 +7,7 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import {
-  eventsTopicOf,
-  GROUP_SETTINGS,
-  hasBurst,
-  hasQuota,
-  nounsOf,
-  QUEUE_CALLS_LEVEL,
-  QUEUES_LEVEL,
-} from '@gomq/protocol/internal'
+import { GROUP_SETTINGS, hasBurst, hasQuota, nounsOf, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -239,13 +231,15 @@ export class GroupRecords {
     onCommitted?: Reply<undefined>,
   ): void {
     const { isPaused, history } = group
-    const getsEvents = given.events == null && this.#hasEventReader(name)
+    const { queue, jobPort } = this.#context
+    const mayHaveEvents = jobPort.of(name).rules.ownsMessages && queue.featureLevel >= QUEUE_CALLS_LEVEL
+    const getsEvents = mayHaveEvents && given.events == null && jobPort.awaitsEvents(name)
     const settings = getsEvents ? { ...group.settings, events: true } : group.settings
     const records: ControlRecord[] = [
       { kind: 'group', name, settings, isPaused },
       { kind: 'seekGroup', name, position },
-      // The history comes after `seekGroup`, because a seek clears `history.passedOver`: the offset of the first message
-      // that the group does not get because it was stored before the group was created.
+      // The history comes after `seekGroup`, because a seek clears `history.passedOver`: the offset of the first
+      // message that the group does not get because it was stored before the group was created.
       { kind: 'group', name, settings, isPaused, history },
     ]
     this.change(name, records, nowMs, onCommitted)
@@ -305,16 +299,6 @@ export class GroupRecords {
     const { positions, periods } = placesAfterChange(before, changed.settings, end, from)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
-  }
-
-  /** A filter with wildcards does not count, because its reader has not asked for this queue. */
-  #hasEventReader(name: string): boolean {
-    const { state, queue, delivery, jobPort } = this.#context
-    if (!jobPort.of(name).rules.ownsMessages || queue.featureLevel < GROUP_SETTINGS.events.level!) return false
-    const topic = eventsTopicOf(name)
-    return (
-      delivery.isNamed(topic) || [...state.groups.values()].some(({ settings }) => settings.filters.includes(topic))
-    )
   }
 
   #wakeLater(): void {

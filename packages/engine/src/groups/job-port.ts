@@ -18,6 +18,8 @@ export interface JobPort {
    * @param then  called at once if it has no such job
    */
   withNewValues(from: number, read: EngineReadResult, then: (read: EngineReadResult) => void): void
+  /** Whether a reader waits for the events of a queue that does not exist. */
+  awaitsEvents(group: string): boolean
   /** Must be called just before records that create, change or delete a group are appended. The result joins them. */
   changing(group: string, records: readonly ControlRecord[]): Omit<TakenChanges, 'batches'> | undefined
   /**

@@ -12,6 +12,8 @@ export interface FormerFloor {
   readonly kept: readonly { readonly filter: string; readonly before: Offset }[]
   /** Batches that end at or below this offset are removed, even if they are pinned. */
   readonly deletedBefore: number
+  /** Whether the topic had the events of a deleted queue, and a reader was still waiting for them. */
+  readonly hadReader?: true
 }
 
 /** The offsets at or below which the batches of a topic are removed, and deleted. */

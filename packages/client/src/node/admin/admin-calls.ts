@@ -8,6 +8,8 @@ import {
   type OperationName,
   readTimesOf,
 } from '@gomq/api/internal'
+import { warnOfNames } from '../options/extra-options.js'
+import { RETRY_RULES } from '../options/option-names.js'
 import {
   abortSignal,
   checkOptions,
@@ -65,6 +67,7 @@ export class AdminCalls {
   ): Promise<AnswerOf<Name>> {
     const input = inputOf(name, given, options)
     warnOfUndefined(name, options ?? {}, REMOVING_FILTERS[name] ?? [])
+    warnOfNames(Object(input).retry, RETRY_RULES)
     // For a change, the broker's own warning is shown.
     if (OPERATIONS[name].method === 'GET') for (const time of readTimesOf(name, input)) warnOfSeconds(...time)
     return await this.#transport.call(name, input, options)

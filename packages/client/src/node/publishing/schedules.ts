@@ -190,12 +190,12 @@ export class Schedules {
     validateScheduleName(name)
     // BullMQ's name. A call warns once of each option, so this replaces the general warning below.
     warnOfIgnored(TIMES_CALL, optionsObject(when), ['limit'], 'write maxRuns to limit the number of runs')
+    refuseUnknown(optionsObject(when), SCHEDULE_RULES)
     const checked = checkOptions(when, SCHEDULE_RULES)
     const msOf = (name: 'startAt' | 'endAt') => (checked[name] == null ? null : timeOf(name, checked[name]))
     // The options may be inherited, or getters of a class.
     const said = Object.fromEntries(Object.keys(SCHEDULE_RULES).map((name) => [name, Reflect.get(checked, name)]))
     const settings: ScheduleSettingsPart = { ...said, startAt: msOf('startAt'), endAt: msOf('endAt') }
-    refuseUnknown(optionsObject(when), SCHEDULE_RULES)
     const { version } = completeScheduleSettings(settings)
     const options = checkOptions(given, MESSAGE_RULES)
     warnOfIgnored(

@@ -1,4 +1,4 @@
-import { type Crc32, RETENTION_DEFAULTS, topicOf } from '@gomq/protocol'
+import { type Crc32, RETENTION_DEFAULTS, topicMatches, topicOf } from '@gomq/protocol'
 import { EVENTS_PREFIX, eventsTopicOf } from '@gomq/protocol/internal'
 import type { CommitQueue } from '../../commit-queue.js'
 import type { Delivery } from '../../delivery/delivery.js'
@@ -95,14 +95,40 @@ export class QueueEvents {
     this.#coming.set(group, coming)
     const records: ControlRecord[] = []
     if (events && !before && !this.#hasPolicy()) records.push({ kind: 'policy', policy: DEFAULT_POLICY })
-    if (isDeleted && before !== undefined) {
-      const floor = { filter: eventsTopicOf(group), rivals: [], kept: [], before: end, deletedBefore: end }
-      records.push({ kind: 'formerFloor', floor })
+    const topic = eventsTopicOf(group)
+    if (isDeleted && (before !== undefined || this.#hadReader(topic))) {
+      const floor = { filter: topic, rivals: [], kept: [], before: end, deletedBefore: end }
+      records.push({
+        kind: 'formerFloor',
+        floor: before && this.#hasReader(topic) ? { ...floor, hadReader: true } : floor,
+      })
     }
     const handleCommitted = () => {
       if (this.#coming.get(group) === coming) this.#coming.delete(group)
     }
     return { records, handleCommitted }
+  }
+
+  /** See `JobPort.awaitsEvents`. A filter with wildcards has not asked for a queue that never had events. */
+  areAwaited(group: string): boolean {
+    const topic = eventsTopicOf(group)
+    return this.#context().delivery.isNamed(topic) || this.#hadReader(topic)
+  }
+
+  /** Groups and named readers count even while they are offline. */
+  #hasReader(topic: string): boolean {
+    const { state, delivery } = this.#context()
+    const reads = (filters: readonly string[]) => filters.some((filter) => topicMatches(filter, topic))
+    for (const { filters } of state.durables.values()) if (reads(filters)) return true
+    for (const { settings } of state.groups.values()) if (reads(settings.filters)) return true
+    return delivery.isWanted(topic)
+  }
+
+  /** Whether the events had a reader when their queue was last deleted. */
+  #hadReader(topic: string): boolean {
+    const { state, queue } = this.#context()
+    const pending = [...queue.pendingControl()].flatMap((record) => (record.kind === 'formerFloor' ? record.floor : []))
+    return [...state.policies.former, ...pending].findLast(({ filter }) => filter === topic)?.hadReader === true
   }
 
   #hasPolicy(): boolean {

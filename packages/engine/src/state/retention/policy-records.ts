@@ -109,12 +109,12 @@ export type FormerFields = readonly [
 
 /** The fields of a former floor, in the order on disk. */
 export function toFormerFields(floor: FormerFloor): FormerFields {
-  return [floor.filter, floor.rivals, toFloorFields(floor), floor.deletedBefore]
+  return [floor.filter, floor.rivals, toFloorFields(floor), floor.deletedBefore, ...(floor.hadReader ? [true] : [])]
 }
 
 /** The reverse of {@link toFormerFields}. */
-export function fromFormerFields([filter, rivals, floor, deletedBefore]: FormerFields): FormerFloor {
-  return { filter, rivals, ...fromFloorFields(floor), deletedBefore }
+export function fromFormerFields([filter, rivals, floor, deletedBefore, hadReader]: FormerFields): FormerFloor {
+  return { filter, rivals, ...fromFloorFields(floor), deletedBefore, ...(hadReader === true && { hadReader }) }
 }
 
 function higherFrom(fields: readonly (readonly [filter: string, ...floor: FloorFields])[]): Map<string, PolicyFloor> {

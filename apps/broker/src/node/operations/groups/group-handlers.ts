@@ -64,6 +64,7 @@ export function groupHandlers(
       if (change.filters !== undefined && broker.listing.filtersOf(name)?.some((had) => !filters.includes(had)))
         await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
+      const labelsBefore = broker.listing.settingsOf(name)?.labels
       await changeGroupOnce<void>(broker, name, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
@@ -71,7 +72,11 @@ export function groupHandlers(
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
       const view = groupViewOf(broker, name)
-      const { maxAttempts = change.maxAttempts } = impliedByLabels(name, { labels: change.labels ?? {} }, undefined)
+      const { maxAttempts = change.maxAttempts } = impliedByLabels(
+        name,
+        { labels: change.labels ?? {}, ...(change.maxAttempts && { maxAttempts: change.maxAttempts }) },
+        labelsBefore,
+      )
       const kept = unappliedSettings(view.settings, { ...change, maxAttempts }).filter(
         (setting) => !change.pin && isPinned(view, setting),
       )
