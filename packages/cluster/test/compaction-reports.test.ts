@@ -96,16 +96,19 @@ test.each([true, false])(
   async (hasMajority) => {
     // No policy compacts any more.
     const { leader, others, known, start, inSync, clock } = await compacted(0, 0, 0)
+    // The copy has this record, but does not store that it has committed.
+    const ownEnd = leader.node.append(21, 2)
+    await clock.run(50)
     const disk = others[1]!.crash()
     Object.assign(leader.node.log, { removedTombstones: { to: 30, version: 1 } })
     await known()
     if (!hasMajority) others[0]!.crash()
-    const end = leader.node.append(21, 2)
+    const end = leader.node.append(22, 2)
     const { node } = start(others[1]!.node.id, disk)
     let finish!: () => void
     node.compacting = new Promise((resolve) => (finish = resolve))
     await clock.run(2 * BUSY_MS_MAX)
-    expect(node.log.logEndOffset).toBeLessThan(end)
+    expect([node.log.highWatermark, node.log.logEndOffset]).toEqual([ownEnd, ownEnd])
     expect(node.replication.status.outage?.reason).toEqual(
       hasMajority ? undefined : expect.stringContaining('compacts its log'),
     )
@@ -131,4 +134,16 @@ test('a copy in sync does not compact when another broker begins to lead', async
   await known()
   expect(leading()).toBeDefined()
   expect(others.flatMap(({ node }) => node.compactionsAsked)).toEqual([])
+})
+
+test('a copy compacts first for the tombstones of another member, and then reports outages as usual', async () => {
+  const { leader, others, known, start } = await compacted(40, 40, 0)
+  const disk = others[1]!.crash()
+  Object.assign(others[0]!.node.log, { removedTombstones: { to: 30, version: 1 } })
+  await known()
+  const { node } = start(others[1]!.node.id, disk)
+  leader.node.ownOutage = { publishes: 'refused', reason: 'the disk is full' }
+  await known()
+  expect(node.compactionsAsked).toEqual([30])
+  expect(node.replication.status.outage?.reason).toContain('the disk is full')
 })

@@ -165,3 +165,14 @@ test('an open reader that connects again warns if the queue has lost its events'
   await broker.dropConnections()
   await expect.poll(warned).toEqual([expect.stringContaining('"silent" has another setting events')])
 })
+
+test('a queue that was deleted with its events off does not get them for an earlier reader', async () => {
+  const { mq } = await queueWorld({ http: true })
+  await mq.subscribe('$events/#')
+  for (const events of [true, false]) {
+    await mq.queue('q').set({ events })
+    await mq.queue('q').delete()
+  }
+  await mq.queue('q').add(1)
+  expect(JSON.stringify(await admin(mq).groups.get('$queues/q'))).not.toContain('"events":true')
+})

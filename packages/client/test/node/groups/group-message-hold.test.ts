@@ -15,6 +15,8 @@ async function postponed(ms: number, isStrict = false) {
   const sent: string[] = []
   const owner = {
     extend: () => {},
+    deferred: new Set(),
+    transacted: () => ({ reserve: () => true }),
     traits: () => ({ canPostpone: true }),
     settle: vi.fn(async (_held: unknown, _outcome: string, _details: { delayMs: number }) => sent.push('postpone')),
     hold: () => sent.push('hold') && (() => sent.push('unhold')),
@@ -48,4 +50,13 @@ test('a postponement that waits for its handler counts its delay from the call',
   expect([sent, job.isSettled]).toEqual([[], true])
   job[internal.handleEnded]()
   expect(owner.settle.mock.calls[0]![2].delayMs).toBeLessThan(1_000)
+  expect(owner.deferred.size).toBe(0)
+})
+
+test('no transaction acknowledges a job whose postponement waits for its handler', async () => {
+  expect((await postponed(0, true)).job[internal.transacted]().reserve()).toBe(false)
+})
+
+test('the parts of a failed batch stay strict', async () => {
+  expect((await postponed(0, true)).job[internal.renewed]()[internal.isStrict]).toBe(true)
 })

@@ -2,6 +2,7 @@ import { type Offset, RETENTION_DEFAULTS } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { type Floors, Policies, thinnedBounds } from '../../../src/state/retention/policies.js'
 import type { PolicyFloor } from '../../../src/state/retention/policy-floor.js'
+import { retentionRulesOf } from '../../../src/state/retention/retention-rules.js'
 
 function withPolicies(...filters: string[]): Policies {
   const policies = new Policies()
@@ -85,7 +86,7 @@ test('a policy knows since when it compacts its topics, also in a snapshot', () 
   const since = () => {
     const restored = new Policies()
     for (const entry of policies.entries()) restored.restore(entry)
-    return restored.get('a/#')?.compactsSince
+    return retentionRulesOf({ policies: restored } as never).rules[0]!.compactsSince
   }
   expect(since()).toBeUndefined()
   for (const offset of [10, 11])
