@@ -26,7 +26,7 @@ export interface PolicyEntry {
   floor: PolicyFloor
   /** Batches that end at or below this offset were deleted by a user, even if they are pinned. Not above the floor. */
   deletedBefore: Offset
-  /** The offset after the last record that may have given it more topics to compact; missing: none is known. */
+  /** The offset after the last record that may have given it more topics to compact; missing: it has none. */
   compactsSince?: number
   /** Whether the broker created the policy to delete a topic. */
   readonly isForDeletion: boolean
@@ -174,7 +174,8 @@ export class Policies implements Feature {
   *entries(): Generator<unknown[]> {
     for (const { policy, floor, changedAt, deletedBefore, isForDeletion, compactsSince } of this.#byFilter.values()) {
       const entry = [toFields(policy, isForDeletion), lowestOf(floor), changedAt]
-      if (compactsSince) yield [...entry, deletedBefore, toFloorFields(floor), compactsSince]
+      if (compactsSince && compactsSince !== changedAt + 1)
+        yield [...entry, deletedBefore, toFloorFields(floor), compactsSince]
       else if (floor.kept.length > 0) yield [...entry, deletedBefore, toFloorFields(floor)]
       else yield deletedBefore === 0 ? entry : [...entry, deletedBefore]
     }
@@ -187,7 +188,7 @@ export class Policies implements Feature {
   restore(entry: readonly unknown[]): void {
     if (entry[0] === null && entry.length > 2)
       return this.#addFormer(entry[2] as number, fromFormerFields(entry[3] as FormerFields))
-    const [fields, before, changedAt, deletedBefore = 0 as Offset, higher, compactsSince] = entry as [
+    const [fields, before, changedAt, deletedBefore = 0 as Offset, higher, compactsSince = changedAt + 1] = entry as [
       PolicyFields | null,
       Offset,
       number,
@@ -202,7 +203,7 @@ export class Policies implements Feature {
         deletedBefore,
         isForDeletion: isForDeletion(fields),
         changedAt,
-        ...(compactsSince && { compactsSince }),
+        ...(fromFields(fields).isCompacted && { compactsSince }),
       })
     else {
       this.#removedBefore = Math.max(this.#removedBefore, before)

@@ -97,3 +97,11 @@ test('a policy knows since when it compacts its topics, also in a snapshot', () 
   policies.apply({ kind: 'removePolicy', filter: 'a/b' }, 14)
   expect(since()).toBe(15)
 })
+
+test('a policy in a snapshot of an earlier release compacts since its last change', () => {
+  const [policies, restored] = [new Policies(), new Policies()]
+  policies.apply({ kind: 'policy', policy: { ...RETENTION_DEFAULTS, filter: 'a', isCompacted: true } }, 10)
+  tick(policies, 12, 'a', 5)
+  for (const entry of policies.entries()) restored.restore(entry.slice(0, 3))
+  expect(restored.get('a')?.compactsSince).toBe(13)
+})
