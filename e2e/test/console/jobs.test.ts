@@ -442,11 +442,14 @@ test('no queue of a narrow overview moves under the pointer when one gets into t
   await see(page, 'No alerts')
   await last.hover()
   const place = await last.boundingBox()
+  const tableTop = async () => (await page.getByRole('table', { name: 'Queues' }).boundingBox())!.y
+  const heldTop = await tableTop()
   queues.splice(1, 2, stuck('b'), stuck('c'))
   await see(page, '2 queues need attention.')
   expect(await last.boundingBox()).toEqual(place)
   await page.mouse.move(0, 0)
-  await expect.poll(async () => (await last.boundingBox())!.y).toBeGreaterThan(place!.y + 50)
+  await expect.poll(async () => (await rowsOf(page, 'Queues')).map((row) => row[0])).toEqual(['b', 'c', 'a'])
+  await expect.poll(tableTop).toBeGreaterThan(heldTop)
 })
 
 test('the buttons of a wait resume a tenant, raise its limit and run the retries', async () => {
