@@ -69,12 +69,11 @@ test("a cluster whose etcd and first broker lose their volumes is recovered by t
     await expect.poll(find).not.toBeNull()
     return find()![1]!
   }
-  const empty = (...pods: string[]) =>
-    release.kubectl('delete', ...pods.flatMap((pod) => [`pvc/data-${pod}`, `pod/${pod}`]))
+  const empty = (...pods: string[]) => release.recreate(...pods.flatMap((pod) => [`pvc/data-${pod}`, `pod/${pod}`]))
   const restartWith = async (recoverAt?: string) => {
     const env = JSON.stringify(recoverAt === undefined ? [] : [{ name: 'GOMQ_RECOVER_AT', value: recoverAt }])
     await release.helm('upgrade', 'mq', './ops/chart', '--no-hooks', '--set=replicas=3', `--set-json=env=${env}`)
-    await release.kubectl('delete', 'pod', `--selector=app=${NAME}`)
+    await release.recreate('pod', `--selector=app=${NAME}`)
   }
   const pods = release.kubelet.workers(release.namespace).filter(({ name }) => name.startsWith(NAME))
   await Promise.all(pods.map((pod) => pod.crash()))

@@ -54,7 +54,7 @@ test('a cluster with TLS lets Prometheus in, and gets back an etcd member that h
   await etcdctl('member', 'remove', member.split(',')[0]!)
   const url = `https://${lost}.${ETCD}.${release.namespace}.svc:2380`
   await expect.poll(() => etcdctl('member', 'add', lost, `--peer-urls=${url}`)).toContain('added')
-  await release.kubectl('delete', `pvc/data-${lost}`, `pod/${lost}`)
+  await release.recreate(`pvc/data-${lost}`, `pod/${lost}`)
   await expect.poll(() => etcdctl('member', 'list')).toContain(`, started, ${lost},`)
   expect(await release.helm('test', 'mq', TIMEOUT)).toMatch(/Phase:\s+Succeeded/)
 })

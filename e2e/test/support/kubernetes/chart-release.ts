@@ -82,6 +82,14 @@ export class ChartRelease {
     return this.plane.kubectl(args)
   }
 
+  /** Deletes objects that a StatefulSet makes again. kubectl's own wait can take the new object for the old one. */
+  async recreate(...objects: string[]): Promise<void> {
+    const uids = () => this.kubectl('get', ...objects, '--ignore-not-found', '--output=jsonpath={..metadata.uid}')
+    const old = (await uids()).split(' ')
+    await this.kubectl('delete', ...objects, '--wait=false')
+    await until(`${objects} are gone`, async () => !(await uids()).split(' ').some((uid) => old.includes(uid)))
+  }
+
   /** Runs the lines of a shell script in `directory`. @throws if one of them fails */
   async shell(script: string, directory: string): Promise<void> {
     const { code, stdout, stderr } = await finish('sh', ['-exc', script], directory, '', this.plane.env)

@@ -78,7 +78,8 @@ export class Kubelet implements AsyncDisposable {
     for (const [uid, worker] of this.#workers) {
       if (pods.some(({ metadata }) => metadata!.uid === uid)) continue
       await worker.stop(0)
-      this.#workers.delete(uid)
+      // Until it has ended, it needs the network.
+      if (worker.hasEnded) this.#workers.delete(uid)
     }
     // A conflict means that the pod was changed or replaced since the list. The next round sees that.
     for (const pod of pods)
