@@ -32,7 +32,8 @@ export class LogHealth implements WatchedLog {
   readonly #reads = new DiskWaits()
   readonly #saves = new DiskWaits()
   #saveProgress = () => ({ asked: 0, done: 0 })
-  /** When each damage was logged. */
+  readonly #logged = new WeakSet<Damage>()
+  /** The first look that has seen each damage. */
   readonly #foundMs = new WeakMap<Damage, number>()
   /** Reads that wait for the next attempt to mend the log, but no longer than `untilMs`. */
   readonly #waiting = new Set<{ readonly untilMs: number; retry(): void }>()
@@ -65,12 +66,8 @@ export class LogHealth implements WatchedLog {
   }
 
   start(): void {
-    this.#timer = this.#options.scheduler.schedule(HEALTH_LOOK_MS, () => {
-      this.start()
-      this.#nowMs += HEALTH_LOOK_MS
-      this.#lookAtWaits()
-      this.#lookAtDamage()
-    })
+    this.#parts.damage.onFound = (damage) => this.#logOnce(damage)
+    this.#lookLater()
   }
 
   stop(): void {
@@ -139,6 +136,22 @@ export class LogHealth implements WatchedLog {
     return `the log is damaged in ${segment.path}; the broker copies the damaged part from another one. If this lasts, see docs/operating/disks.md, "a damaged log"`
   }
 
+  #logOnce(damage: Damage): void {
+    if (this.#logged.has(damage)) return
+    this.#logged.add(damage)
+    const facts = { file: damage.segment.path, reason: this.#reasonOf(damage) }
+    this.#options.brokerLog.error(facts, 'a segment of the log is damaged')
+  }
+
+  #lookLater(): void {
+    this.#timer = this.#options.scheduler.schedule(HEALTH_LOOK_MS, () => {
+      this.#lookLater()
+      this.#nowMs += HEALTH_LOOK_MS
+      this.#lookAtWaits()
+      this.#lookAtDamage()
+    })
+  }
+
   #lookAtWaits(): void {
     const { log, brokerLog, scheduler, isExcused } = this.#options
     const wasStalled = this.#stalledMs > 0
@@ -160,10 +173,8 @@ export class LogHealth implements WatchedLog {
     for (const damage of all) {
       if (this.#foundMs.has(damage)) continue
       this.#foundMs.set(damage, this.#nowMs)
-      this.#options.brokerLog.error(
-        { file: damage.segment.path, reason: this.#reasonOf(damage) },
-        'a segment of the log is damaged',
-      )
+      // Damage from before the start is logged only now, when it is known whether other brokers can mend it.
+      this.#logOnce(damage)
       this.#mendAtMs = this.#nowMs
       this.#pauseMs = HEALTH_LOOK_MS
     }

@@ -61,7 +61,7 @@ test('R28: a single broker names damage and its remedy, until the segment can be
   const at = Buffer.from(disk.bytesOf(SEGMENT)).indexOf('the value')
   disk.flipBit(SEGMENT, at, 0)
   await expect(read()).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
-  await expect.poll(() => logged('a segment of the log is damaged')).toBe(1)
+  expect(logged('a segment of the log is damaged')).toBe(1)
   for (const path of ['/healthz', '/readyz', '/v1/troubles', '/v1/queues'])
     expect(await text(path), path).toContain('gomqctl log repair /data')
   expect(await text('/healthz')).toContain('"damagedSegments":1')

@@ -23,6 +23,8 @@ export function unreadableReason(path: string, error: unknown): string {
 
 /** The segments in which a read has found damage, until they are mended or leave the log. */
 export class LogDamage {
+  /** Called for each new damage, before the read that has found it fails. */
+  onFound: ((damage: Damage) => void) | undefined
   readonly #state: LogState
   #found: readonly Damage[] = []
 
@@ -45,8 +47,10 @@ export class LogDamage {
   /** Does nothing if the file is known to be damaged, or is not part of the log. */
   add(path: string, reason: string): void {
     const segment = this.#state.segments.find((each) => each.path === path)
-    if (segment !== undefined && !this.#found.some((known) => known.segment === segment))
-      this.#found = [...this.#found, { segment, reason }]
+    if (segment === undefined || this.#found.some((known) => known.segment === segment)) return
+    const damage = { segment, reason }
+    this.#found = [...this.#found, damage]
+    this.onFound?.(damage)
   }
 
   /** Notes the error of a read if it shows damage, and throws it again. */
