@@ -212,6 +212,10 @@ export class Joining {
     )
     const history = withAuthor(name, group, changed, 'workers', packet.settings)
     if (history === undefined) return false
+    // A move of jobs writes labels without making JOINs wait.
+    const coming = records.coming(name)!.settings
+    if (JSON.stringify(coming.labels) !== JSON.stringify(settings.labels))
+      return this.#adopt(connection, packet, { ...group, settings: coming }, nowMs)
     this.#checkRights(connection, wanted, settings.deadLetterTopic)
     checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)
     // Members of an earlier leader may return and still need these topics.
