@@ -197,15 +197,16 @@ export class Policies implements Feature {
       number?,
     ]
     const floor = higher === undefined ? { before, kept: [] } : fromFloorFields(higher)
-    if (fields !== null)
-      this.#put(fromFields(fields), {
+    if (fields !== null) {
+      const policy = fromFields(fields)
+      this.#put(policy, {
         floor,
         deletedBefore,
         isForDeletion: isForDeletion(fields),
         changedAt,
-        ...(fromFields(fields).isCompacted && { compactsSince }),
+        ...(policy.isCompacted && { compactsSince }),
       })
-    else {
+    } else {
       this.#removedBefore = Math.max(this.#removedBefore, before)
       this.#floors = undefined
     }
