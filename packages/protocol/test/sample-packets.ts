@@ -554,6 +554,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         pin: null,
         unpin: null,
         isProvisional: null,
+        holdMs: null,
         id: null,
         settings: null,
       },

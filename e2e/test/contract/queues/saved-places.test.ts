@@ -182,14 +182,14 @@ test.for(['function', 'thread', 'batch'])('a %s saves after postpone, nack, fail
   }
 })
 
-test('a step that is saved after postpone(0) runs once, although another worker is idle', async () => {
+test.for(['postpone', 'nack'])('a step that is saved after %s runs once, beside an idle worker', async (how) => {
   const { mq, broker } = await queueWorld()
   await using other = await connect(broker.url)
   const steps: unknown[] = []
   const handler = async (job: QueueJob) => {
     steps.push(job.value)
     if (job.value === 'ship') return
-    await job.postpone(0)
+    await (how === 'nack' ? job.nack({ delayMs: 0 }) : job.postpone(0))
     await job.update({ value: 'ship' })
   }
   for (const client of [mq, other]) await client.queue('q').work(handler, { concurrency: 4 }).ready
@@ -237,27 +237,24 @@ test.for(['function', 'thread', 'batch'])('with strictCheckpoints, no attempt pa
   }
 })
 
-test.for(['limit', 'close', 'crash'])('with strictCheckpoints, a postponement outlasts a %s', async (fault) => {
-  const { mq, broker } = await queueWorld()
-  const queue = mq.queue('q', { strictCheckpoints: true, maxAttempts: 1 })
-  const [postponed, end] = [gate(), gate()]
-  const worker = queue.work((own) =>
-    own
-      .postpone(3_600_000)
-      .then(postponed.open)
-      .then(() => end.opened),
-  )
-  worker.on('failed', () => {})
-  const job = await queue.add(0, fault === 'limit' ? { attemptTimeoutMs: 100 } : {})
-  await postponed.opened
-  if (fault === 'close') await worker.close({ timeoutMs: 1 })
-  if (fault === 'crash')
-    await broker
-      .crash()
-      .then(end.open)
-      .then(() => broker.start())
-  await reaches(job, { state: 'delayed' })
-  end.open()
+test.for(['reconnect', 'crash', 'stop'] as const)('with strictCheckpoints, a hold outlasts a %s', async (fault) => {
+  const { mq, broker } = await queueWorld({ http: true })
+  const waits: unknown[] = []
+  const queue = mq.queue('q', { strictCheckpoints: true })
+  const steps: unknown[] = []
+  const handler = async (job: QueueJob) => {
+    if (steps.push(job.value) > 1) return
+    await job.postpone(0)
+    await (fault === 'reconnect' ? broker.dropConnections() : broker[fault]().then(() => broker.start()))
+    await (await queue.add('later')).result()
+    waits.push((await admin(broker.httpUrl!).jobs.get(job.id)).wait)
+    await delay(100)
+    await job.update({ value: 'ship' })
+  }
+  queue.work(handler, { concurrency: 2 })
+  await (await queue.add('charge')).result()
+  expect(steps).toEqual(['charge', 'later', 'ship'])
+  expect(waits).toMatchObject([{ reason: 'busy', worker: expect.any(String) }])
 })
 
 test('with strictCheckpoints, a new amount that equals the stored input is refused', async () => {
@@ -307,19 +304,20 @@ test('a job that pauses its queue runs first afterwards, even if its handler has
   expect(runs).toEqual([0, 0, 1])
 })
 
-test('with strictCheckpoints, a pause is stored at once, and a closing client sends a postponement', async () => {
+test('with strictCheckpoints, a postponement is stored when it resolves, and its hold ends with the client', async () => {
   const { mq, broker } = await queueWorld()
   const [other, end, postponed] = [await connect(broker.url), gate(), gate()]
-  const handler = async (job: QueueJob) => {
-    await job.postpone(3_600_000, { wholeGroup: job.value === 'pause' })
+  const job = await mq.queue('q', { ackTimeoutMs: 3_600_000 }).add(0)
+  other.queue('q', { strictCheckpoints: true }).work(async (own) => {
+    await own.postpone(3_600_000)
     postponed.open()
     await end.opened
-  }
-  other.queue('q', { strictCheckpoints: true }).work(handler, { concurrency: 2 })
-  const first = await mq.queue('q').add('postpone')
+  })
   await postponed.opened
-  await reaches(await mq.queue('q').add('pause'), { state: 'delayed' })
+  expect((await job.get()).state).toBe('delayed')
   await other.close()
-  await reaches(first, { state: 'delayed' })
+  await job.runNow()
+  mq.queue('q').work(() => {})
+  await reaches(job, { state: 'done' })
   end.open()
 })

@@ -674,7 +674,6 @@ export class GomqClient {
     try {
       const { timeoutMs } = checkOptions(options, CLOSE_RULES)
       if (!this.#driver.isClosed) this.#adder.sendAll()
-      for (const send of this.#consumers.deferred) send()
       return this.#driver.close(timeoutMs ?? this.#options.publishTimeoutMs)
     } catch (error) {
       return Promise.reject(error)

@@ -25,8 +25,6 @@ export interface ConsumersPort extends Pick<SubscriptionOwner, 'publish'> {
 
 /** Opens the subscriptions and group memberships of a client, and passes their events to its listeners. */
 export class Consumers {
-  /** See `GroupMessageOwner.deferred`. */
-  readonly deferred: Set<() => void> = new Set()
   readonly #driver: ClientDriver
   readonly #port: ConsumersPort
 
@@ -100,7 +98,6 @@ export class Consumers {
     const subscription = new GroupSubscription<T>(
       {
         ...this.#port.groups,
-        deferred: this.deferred,
         parsesJson: Boolean(options.parseJson),
         messageBytesMax: () => this.#driver.encoder.messageBytesMax,
         flushSoon: () => this.#driver.acks.flushSoon(),

@@ -98,6 +98,8 @@ interface Asked {
 export class Inquiries {
   readonly #port: InquiriesPort
   #asked = new Map<number, Asked>()
+  /** The requests `hold` that no `unhold` has followed, by job and attempt. */
+  readonly #holds = new Map<string, Omit<QueuereqPacket, 'requestId'>>()
 
   constructor(port: InquiriesPort) {
     this.#port = port
@@ -122,6 +124,11 @@ export class Inquiries {
     nowMs: number,
     timeoutMs: number = this.#port.requestTimeoutMs,
   ): void {
+    if (inquiry.type === PacketType.QUEUEREQ && HOLD_ACTIONS.includes(inquiry.action)) {
+      const name = JSON.stringify([inquiry.id, inquiry.holder])
+      if (inquiry.action === 'hold') this.#holds.set(name, inquiry)
+      else this.#holds.delete(name)
+    }
     const call = isCall(inquiry) ? this.#port.openCall() : undefined
     const deadlineMs = nowMs + timeoutMs
     this.#send(
@@ -137,6 +144,13 @@ export class Inquiries {
       },
       nowMs,
     )
+  }
+
+  /** Must be called on a new connection before any JOIN, after which the broker would hand out the held jobs. */
+  repeatHolds(): void {
+    const { nextRequestId, send } = this.#port
+    for (const hold of this.#holds.values())
+      if (refusalOfNeeds(this.#port, () => needsOf(hold)) === undefined) send({ ...hold, requestId: nextRequestId() })
   }
 
   /**

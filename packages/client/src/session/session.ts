@@ -433,6 +433,7 @@ export class ClientSession {
       this.#subscriptions.handleLogParted(partingOffset(this.#logRuns, logRuns))
       this.#logRuns = logRuns
       this.#subscriptions.handleConnected()
+      this.#inquiries.repeatHolds()
       this.#memberships.handleConnected()
       this.#inquiries.handleConnected(this.#nowMs)
       const batchBytesMax = frameBytesMaxFor(packet.messageBytesMax) - PUBLISH_HEAD_BYTES_MAX

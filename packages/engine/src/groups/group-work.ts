@@ -441,7 +441,8 @@ export class GroupWork {
     // A member that has settled messages recently is kept, too. It may not have received the answer, and may report
     // them again.
     const isInDoubt = nowMs - member.settledMs < SETTLE_DOUBT_MS
-    const isKept = member.key !== undefined && (member.heldCount > 0 || isInDoubt)
+    const isKept =
+      member.key !== undefined && (member.heldCount > 0 || isInDoubt || this.#messages.jobs.waitsFor(member.key))
     if (end === 'lost' && isKept)
       this.holders.away.add(member, this.#watch.silentMsOf(member, nowMs), ackTimeoutMs, nowMs)
     else if (end === 'lost') this.#takeBack(member, CAUSES.disconnected, nowMs)

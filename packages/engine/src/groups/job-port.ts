@@ -95,6 +95,8 @@ export interface JobsOfGroup {
   childFailureAt(offset: number): { readonly cause: string } | undefined
   /** Whether an unfinished or dead parent needs the job. */
   isNeeded(offset: number): boolean
+  /** Whether a job that the member with this key has given back still waits for its handler. */
+  waitsFor(member: number): boolean
   /** @param handleFree  gets a parked message that may pass now */
   admission(handleFree: (offset: number) => void): Admission
   /** The records that end the jobs below `before`, for an operator's change of the group. */

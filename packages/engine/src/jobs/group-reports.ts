@@ -89,6 +89,10 @@ export class GroupReports implements JobsOfGroup {
     return { cause: child ? `its child ${stored.idOf(child.key)} is ${child.stage}` : 'one of its children had failed' }
   }
 
+  waitsFor(member: number): boolean {
+    return [...this.#table.holds.values()].some(({ holder }) => holder.member === member)
+  }
+
   isNeeded(offset: number): boolean {
     const { parents, stored } = this.#table
     return parents.isHeld(stored.keyAt(offset)) && stored.ofMessage(this.#name, offset) !== undefined

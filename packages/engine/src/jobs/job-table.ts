@@ -1,5 +1,12 @@
 import { type Crc32, invariant } from '@gomq/protocol'
-import { BLOCKED_DUE_MS, BoundedMap, isJobEnd, isOfQueue, type JobResult } from '@gomq/protocol/internal'
+import {
+  BLOCKED_DUE_MS,
+  BoundedMap,
+  isJobEnd,
+  isOfQueue,
+  type JobHolder,
+  type JobResult,
+} from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
 import { GROUPS_MAX, JOB_COPIES_MAX, NOTED_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
@@ -62,6 +69,8 @@ export class JobTable {
   readonly results: JobResults = new JobResults()
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
+  /** By id, the jobs that are withheld because a handler has given them back, and may still save. */
+  readonly holds: Map<string, { readonly holder: JobHolder; release(): void }> = new Map()
   /** By queue: when this leader has last cancelled a job because it had expired. */
   readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
   /** Set before the first input. */

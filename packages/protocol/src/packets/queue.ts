@@ -137,8 +137,9 @@ export interface LoggedLine {
  * - `update` with a `holder` changes the value of a job that this worker runs.
  * - `set` gives the queue the `settings`, `workers` lists its workers, and `delete` deletes it if it exists.
  *
- * With the feature `job-holds`, a `holder` sends `hold` before it postpones its job. No worker gets the job until
- * `unhold`, the end of the connection, or for nine seconds. So a checkpoint can follow the postponement.
+ * With the feature `job-holds`, a `holder` sends `hold` before it gives its job back, so that a checkpoint can follow.
+ * No worker gets the job until `unhold`, until the holder is lost, or for `holdMs`. On a new connection it sends `hold`
+ * again before JOIN.
  */
 export interface QueuereqPacket {
   readonly type: typeof PacketType.QUEUEREQ
@@ -164,6 +165,8 @@ export interface QueuereqPacket {
   readonly unpin?: string[] | null | undefined
   /** For `create`, with the feature `pinned-settings`: the queue still takes the settings of its first producer. */
   readonly isProvisional?: boolean | null | undefined
+  /** For `hold`. */
+  readonly holdMs?: number | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -274,6 +277,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     pin: addedLater(bool),
     unpin: addedLater(settingNamesField),
     isProvisional: addedLater(bool),
+    holdMs: addedLater(u32),
   },
 }
 

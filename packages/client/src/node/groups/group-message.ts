@@ -1,10 +1,17 @@
 import { performance } from 'node:perf_hooks'
-import { GomqError, type SettleOutcome, type TenantSettings, validateRetryDelay } from '@gomq/protocol'
+import {
+  GomqError,
+  type RetryDelays,
+  type SettleOutcome,
+  type TenantSettings,
+  validateRetryDelay,
+} from '@gomq/protocol'
 import {
   isOfQueue,
   JOB_HEADER,
   JOB_ID_PATTERN,
   type JobUpdate,
+  jobTraitsOf,
   type ListedJob,
   nounsOf,
   queueOf,
@@ -24,9 +31,10 @@ import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
-import { atMost, nextTurn } from '../timer.js'
+import { nextTurn } from '../timer.js'
+import { JobHold } from './job-hold.js'
 import { JobSaves } from './job-saves.js'
-import { lateSaves, SAVE_START_MS, SAVE_TIME_MS } from './late-saves.js'
+import { lateSaves } from './late-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */
@@ -74,6 +82,8 @@ export interface GroupTraits {
   readonly canPause: boolean
   /** Whether it keeps the logs of jobs. */
   readonly canLog?: boolean
+  readonly ackTimeoutMs?: number | undefined
+  readonly retry?: RetryDelays | undefined
   readonly maxAttempts?: number | undefined
   /** How many earlier attempts of the message do not count against that. */
   readonly interruptions?: number | undefined
@@ -102,10 +112,8 @@ export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
   log?(held: Held, line: string): void
   /** Stores the value of a running job. In a thread it resolves with what `QueueJob.saveWith` has returned. */
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
-  /** Lets no worker get a job that is about to be postponed, until the returned function is called. */
-  hold?(held: Held, jobId: string): () => void
-  /** Each sends an outcome that waits for the end of its handler. The client calls them before it closes. */
-  readonly deferred?: Set<() => void> | undefined
+  /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
+  hold?(held: Held, jobId: string, ms: number): () => void
   /** Asks for the jobs that a job has waited for, from an index on. */
   children(jobId: string, from: number): Promise<readonly (ListedJob | null)[]>
   /** Extends the deadline to at least `ms` milliseconds from now; undefined means the group's `ackTimeoutMs`. */
@@ -142,14 +150,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** Where a worker's call of its handler is; undefined in a loop or a thread. */
   #handler: 'running' | 'ended' | undefined
   #saves: JobSaves | undefined
-  /** Lets the next attempt of a postponed job start. */
-  #endHold: (() => void) | undefined
+  /** Set if a running handler has given its job back. */
+  #hold: JobHold | undefined
   /** The queue's option `strictCheckpoints`. */
   #isStrict = false
-  /** Whether the program has paused the tenant or the group. */
-  #hasPaused = false
-  /** Sends the outcome that waits for the end of the handler. */
-  #deferred: (() => void) | undefined
   /** The program's last call of {@link extend}. */
   #extension: { readonly atMs: number; readonly ms: number | undefined } | undefined
   /** The last call that was meant to settle the message, and may have failed to. */
@@ -210,7 +214,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** Whether the program has settled the message (with `ack`, `nack` and so on), or its `ackTimeoutMs` has passed. */
   get isSettled(): boolean {
-    return this.#held.isSettled || this.#deferred !== undefined
+    return this.#held.isSettled
   }
 
   /** @internal */
@@ -356,10 +360,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
       refusal: () => loss() ?? this.#whyOver(),
       isSettled: () => this.#held.isSettled,
     })
+    this.#hold?.handleSave()
     return this.#saves.save(send).catch((error) => {
-      const isLate = comesAgain(this.#outcome) && this.#handler === 'running' && !this[internal.isGivenUp]
-      if (error?.code === 'MESSAGE_REASSIGNED' && isLate && loss() === undefined)
-        lateSaves.handleOvertaken(this.#groupOwner, queueOf(this.topic)!, this.#hasPaused)
+      const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
+      if (isLate && loss() === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
       throw error
     })
   }
@@ -436,7 +440,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'UNSUPPORTED_FEATURE',
           'the broker cannot postpone messages; update it to @gomq/broker 0.3.0, or use nack({ delayMs }), which counts the attempt',
         )
-      if (!wholeTenant && !wholeGroup) return this.#postpone({ delayMs, reason: null })
+      if (!wholeTenant && !wholeGroup) return this.#settle('returned', { delayMs, reason: null })
       if (!canPause) throw unsupported('tenants')
       const noun = nounsOf(this.topic).group
       if (!wholeGroup && tenantsBy === undefined)
@@ -444,7 +448,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
           'INVALID_ARGUMENT',
           `wholeTenant needs a ${noun} with tenants; give the ${noun} that option, or use wholeGroup`,
         )
-      return this.#postpone({ delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
+      return this.#settle('returned', { delayMs, reason: null, pauses: wholeGroup ? 'group' : 'tenant' })
     })
   }
 
@@ -473,8 +477,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   [internal.handleEnded](): void {
     this.#handler = 'ended'
     lateSaves.handleEnded(this)
-    this.#deferred?.()
-    this.#endHold?.()
+    this.#hold?.end()
     if (this.#held.lostBy !== undefined) this.#groupOwner.acknowledge(this.#held)
   }
 
@@ -561,9 +564,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   override [internal.transacted](result?: unknown): TransactedMessage {
     const transacted = this.#groupOwner.transacted(this.#held, this[internal.pack](result))
     const { reserve } = transacted
-    return Object.assign(transacted, {
-      reserve: () => !this[internal.isGivenUp] && this.#deferred === undefined && reserve(),
-    })
+    return Object.assign(transacted, { reserve: () => !this[internal.isGivenUp] && reserve() })
   }
 
   /** @internal */
@@ -610,32 +611,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return this.#handler === 'running' && !this.isSettled && isOfQueue(this.topic) && this.jobId !== undefined
   }
 
-  /**
-   * Whether the worker keeps the job until its handler ends, so that no next attempt can pass a checkpoint. A pause
-   * must stop other jobs now, so it waits only as a last resort.
-   */
-  get #keepsJob(): boolean {
-    if (!this.#maySave || this[internal.cancelledBy] !== undefined) return false
-    return (this.#isStrict && !this.#hasPaused) || lateSaves.wasOvertaken(this.#groupOwner, this.#hasPaused)
-  }
-
-  /** Lets the broker hold a job that is given back at once, for a checkpoint that may follow. */
-  #postpone(details: SettleDetails & { readonly delayMs: number }): Promise<void> {
-    this.#hasPaused ||= details.pauses !== undefined
-    // A hold could cost a pausing job its place before the later ones.
-    const holds = this.#hasPaused ? this.#isStrict : details.delayMs < SAVE_TIME_MS
-    if (!holds || !this.#maySave || this.#keepsJob) return this.#settle('returned', details)
-    const unhold = this.#groupOwner.hold?.(this.#held, this.jobId!)
-    const ended = new Promise<void>((resolve) => {
-      this.#endHold = resolve
-    })
-    const stored = this.#settle('returned', details)
-    void Promise.allSettled([stored])
-      .then(async () => (this.#isStrict ? ended : atMost(SAVE_START_MS, ended)))
-      .then(unhold)
-    return stored
-  }
-
   #fail(outcome: 'retry' | 'dead', delayMs: number | null, reason: unknown): Promise<void> {
     if (reason === undefined || reason === null) return this.#settle(outcome, { delayMs, reason: null })
     return this.#settle(outcome, { delayMs, reason: messageOf(reason), ...factsOf(reason) }, reason)
@@ -643,30 +618,21 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
-    if (comesAgain(outcome) && this.#keepsJob) this.#defer(outcome, details, reason)
-    return this.#deferred === undefined ? this.#report(outcome, details, reason, result) : Promise.resolve()
-  }
-
-  #defer(outcome: SettleOutcome, details: SettleDetails | undefined, reason: unknown): void {
-    this.#outcome = outcome
-    this.#failure = reason
-    const sinceMs = performance.now()
-    const stored = new Promise<void>((resolve) => {
-      const send = () => {
-        this.#deferred = undefined
-        this.#groupOwner.deferred?.delete(send)
-        const passedMs = Math.floor(performance.now() - sinceMs)
-        const left = details?.delayMs ? { ...details, delayMs: Math.max(1, details.delayMs - passedMs) } : details
-        resolve(this.#groupOwner.settle(this.#held, outcome, left))
-      }
-      this.#deferred = send
-      this.#groupOwner.deferred?.add(send)
+    if (outcome === 'done' || outcome === 'dead' || !this.#maySave)
+      return this.#report(outcome, details, reason, result)
+    const { ackTimeoutMs = 0, retry } = this[internal.traits]
+    this.#hold = new JobHold({
+      worker: this.#groupOwner,
+      isStrict: this.#isStrict,
+      ackTimeoutMs,
+      retry: jobTraitsOf(this.topic).retry ?? retry,
+      hold: (ms) => this.#groupOwner.hold?.(this.#held, this.jobId!, ms),
+      pendingSaves: () => this.#saves?.pending,
     })
-    this.#settled = silent(stored)
+    return this.#hold.around(details, () => this.#report(outcome, details, reason))
   }
 
   #report(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
-    this.#deferred?.()
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
@@ -677,10 +643,6 @@ export class GroupMessage<T = unknown> extends Message<T> {
     }
     return this.#settled
   }
-}
-
-function comesAgain(outcome: SettleOutcome | undefined): boolean {
-  return outcome === 'returned' || outcome === 'retry'
 }
 
 /** What the broker learns of an error besides its text. */

@@ -21,10 +21,10 @@ import { MessageIterator, type MessageSource } from '../subscribing/message-iter
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
 import type { GroupMessage, GroupMessageOwner } from './group-message.js'
-import { SAVE_TIME_MS } from './late-saves.js'
+import { SAVE_TIME_MS } from './job-hold.js'
 
 /** What a subscription to a group needs from its client. */
-export interface GroupSubscriptionOwner extends JobPort, Pick<GroupMessageOwner, 'deferred'> {
+export interface GroupSubscriptionOwner extends JobPort {
   /** Largest value of a message, in bytes. */
   messageBytesMax(): number
   /** Sends acknowledgements and credit soon. */
@@ -133,8 +133,17 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       traits: ({ handout: { membership, interruptions } }) => {
         const { canPostpone, canPause, canLog, settings } = membership
-        const { maxAttempts, tenants } = settings ?? {}
-        return { canPostpone, canPause, canLog, maxAttempts, interruptions, tenantsBy: tenants?.by }
+        const { maxAttempts, ackTimeoutMs, retry, tenants } = settings ?? {}
+        return {
+          canPostpone,
+          canPause,
+          canLog,
+          maxAttempts,
+          ackTimeoutMs,
+          retry,
+          interruptions,
+          tenantsBy: tenants?.by,
+        }
       },
       transacted: (held, result) => held.handout.membership.transacted(held, result),
       resultBytesMax: () => owner.messageBytesMax(),
@@ -148,10 +157,9 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       },
       save: async (held, id, update) =>
         void (await askAsHolder(held, { action: 'update', id, update }, Number.POSITIVE_INFINITY)),
-      deferred: owner.deferred,
-      hold: (held, id) => {
-        // Without a hold, as on an older broker, the job is postponed all the same.
-        void silent(askAsHolder(held, { action: 'hold', id }, SAVE_TIME_MS))
+      hold: (held, id, holdMs) => {
+        // Without a hold, as on an older broker, the job is given back all the same.
+        void silent(askAsHolder(held, { action: 'hold', id, holdMs }, SAVE_TIME_MS))
         return () => void silent(askAsHolder(held, { action: 'unhold', id }, SAVE_TIME_MS))
       },
       children: async (id, from) =>

@@ -33,9 +33,8 @@ export interface QueueOptions extends Pick<GroupOptions, SharedSetting> {
   readonly kinds?: JobKinds
   /**
    * Makes this program's handlers refuse every checkpoint with a change that the schema converts or strips. By default
-   * some get only a warning, such as a new amount that equals the schema's input. Also, `postpone`, `nack` and
-   * `release` resolve at once and are sent when the handler ends, so that no next attempt starts before a checkpoint.
-   * A pause of a tenant or the queue is still sent at once.
+   * some get only a warning, such as a new amount that equals the schema's input. Also, after `postpone`, `nack` or
+   * `release` the next attempt waits until the handler ends, for up to `ackTimeoutMs`, so that a checkpoint can follow.
    */
   readonly strictCheckpoints?: boolean
 }

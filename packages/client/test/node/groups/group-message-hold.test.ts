@@ -1,62 +1,100 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { BatchBuilder, DeliveredRecords } from '@gomq/protocol'
-import { groupOfQueue, JOB_HEADER, jobTopicOf, NO_PRODUCER } from '@gomq/protocol/internal'
+import { BatchBuilder, DeliveredRecords, GomqError } from '@gomq/protocol'
+import { groupOfQueue, JOB_HEADER, type JobTraits, jobTopicOf, NO_PRODUCER } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { GroupMessage } from '../../../src/node/groups/group-message.js'
-import { SAVE_TIME_MS } from '../../../src/node/groups/late-saves.js'
+import { SAVE_TIME_MS } from '../../../src/node/groups/job-hold.js'
 import * as internal from '../../../src/node/member-keys.js'
 
-/** A job whose handler has postponed it and still runs, and what was sent to the broker. */
-async function postponed(ms: number, isStrict = false) {
-  const builder = new BatchBuilder(jobTopicOf(groupOfQueue('q'), {}), 1)
+/** A worker, and what it has sent to the broker. */
+function worker(isStrict = false, own: JobTraits = {}) {
+  const builder = new BatchBuilder(jobTopicOf(groupOfQueue('q'), own), 1)
   builder.append({ timestampDeltaMs: 0, key: null, value: '', headers: { [JOB_HEADER]: 'a'.repeat(24) } })
   const records = DeliveredRecords.ofBatch(builder.finish({ baseTimestampMs: 1, ...NO_PRODUCER }, crc32), crc32)
   const sent: string[] = []
   const owner = {
     extend: () => {},
-    deferred: new Set(),
-    transacted: () => ({ reserve: () => true }),
-    traits: () => ({ canPostpone: true }),
-    settle: vi.fn(async (_held: unknown, _outcome: string, _details: { delayMs: number }) => sent.push('postpone')),
-    hold: () => sent.push('hold') && (() => sent.push('unhold')),
+    group: () => groupOfQueue('q'),
+    traits: () => ({ canPostpone: true, canPause: true, ackTimeoutMs: 30_000, retry: { firstMs: SAVE_TIME_MS } }),
+    settle: vi.fn(async (held: object) => Object.assign(held, { isSettled: sent.push('outcome') > 0 })),
+    save: vi.fn(),
+    hold: (_held: unknown, _id: string, ms: number) => sent.push(`hold ${ms}`) && (() => sent.push('unhold')),
   }
-  const job = new GroupMessage(records, 0, {} as never, owner as never, { isSettled: false } as never)
-  job[internal.keep](isStrict)
-  await job.postpone(ms)
-  return { job, sent, owner }
+  const begin = () => {
+    const job = new GroupMessage(records, 0, {} as never, owner as never, { isSettled: false } as never)
+    job[internal.keep](isStrict)
+    onTestFinished(() => job[internal.handleEnded]())
+    return job
+  }
+  return { begin, sent, owner }
 }
 
-test('the hold of a postponed job ends with its handler', async () => {
-  const { job, sent } = await postponed(0)
-  expect(sent).toEqual(['hold', 'postpone'])
+const save = (job: GroupMessage) => job[internal.sendUpdate]({} as never)
+
+test.for([false, true])('the hold of a postponed job ends with its handler; strict: %s', async (isStrict) => {
+  const { begin, sent } = worker(isStrict)
+  const job = begin()
+  await job.postpone(0)
+  if (isStrict) await setTimeout(100)
+  expect(sent.splice(0)).toEqual([isStrict ? 'hold 30000' : 'hold 5000', 'outcome'])
   job[internal.handleEnded]()
   await setImmediate()
-  expect(sent).toEqual(['hold', 'postpone', 'unhold'])
+  expect(sent).toEqual(['unhold'])
 })
 
-test('the hold also ends if the handler goes on', async () => {
-  const { sent } = await postponed(0)
-  await expect.poll(() => sent).toContain('unhold')
+test('by default the hold also ends if the handler goes on, but not before its save', async () => {
+  const { begin, sent, owner } = worker()
+  const job = begin()
+  owner.save.mockImplementation(() => setTimeout(100).then(() => sent.push('saved')))
+  await job.postpone(0)
+  await save(job)
+  await expect.poll(() => sent.slice(2)).toEqual(['saved', 'unhold'])
+  await begin().release()
+  expect(sent.slice(4)).toEqual(['hold 30000', 'outcome'])
 })
 
-test('a delay that leaves time for a checkpoint needs no hold', async () => {
-  expect((await postponed(SAVE_TIME_MS)).sent).toEqual(['postpone'])
+test('by default only a delay that may be short has a hold', async () => {
+  const { begin, sent } = worker()
+  await begin().postpone(SAVE_TIME_MS)
+  await begin().release()
+  await begin().nack()
+  await begin().postpone(1, { wholeGroup: true })
+  expect(sent.splice(0)).toEqual(Array(4).fill('outcome'))
+  await begin().nack({ delayMs: 0 })
+  expect(sent).toEqual(['hold 5000', 'outcome'])
 })
 
-test('a postponement that waits for its handler counts its delay from the call', async () => {
-  const { job, sent, owner } = await postponed(1_000, true)
-  await setTimeout(20)
-  expect([sent, job.isSettled]).toEqual([[], true])
-  job[internal.handleEnded]()
-  expect(owner.settle.mock.calls[0]![2].delayMs).toBeLessThan(1_000)
-  expect(owner.deferred.size).toBe(0)
+test("a short delay among the job's own retries needs a hold", async () => {
+  const { begin, sent } = worker(false, { retry: { delaysMs: [SAVE_TIME_MS, 0] } })
+  await begin().nack()
+  expect(sent).toEqual(['hold 5000', 'outcome'])
 })
 
-test('no transaction acknowledges a job whose postponement waits for its handler', async () => {
-  expect((await postponed(0, true)).job[internal.transacted]().reserve()).toBe(false)
+test('a job that does not come again has no hold', async () => {
+  const { begin, sent } = worker(true)
+  await begin().ack()
+  await begin().fail()
+  expect(sent).toEqual(['outcome', 'outcome'])
 })
 
-test('the parts of a failed batch stay strict', async () => {
-  expect((await postponed(0, true)).job[internal.renewed]()[internal.isStrict]).toBe(true)
+test("an outcome under a hold has the broker's answer", async () => {
+  const { begin, owner } = worker(true)
+  owner.settle.mockRejectedValue(new GomqError('JOB_CANCELLED', 'cancelled'))
+  await expect(begin().postpone(0)).rejects.toThrow('cancelled')
+})
+
+test('each attempt whose save comes too late doubles the hold that it had', async () => {
+  const { begin, sent } = worker()
+  const jobs = [begin()]
+  for (let round = 0; round < 4; round++) {
+    await jobs[0]!.release()
+    jobs.unshift(begin())
+    for (const job of jobs.slice(1)) await expect(save(job)).rejects.toMatchObject({ code: 'MESSAGE_REASSIGNED' })
+  }
+  expect(sent.filter((each) => each.startsWith('hold'))).toEqual(['hold 30000', 'hold 60000', 'hold 120000'])
+})
+
+test('the parts of a failed batch stay strict', () => {
+  expect(worker(true).begin()[internal.renewed]()[internal.isStrict]).toBe(true)
 })

@@ -91,6 +91,10 @@ export class JobMessages implements MessagesOfGroup {
     return run.process !== undefined && run.process === member?.process
   }
 
+  isAway(member: number): boolean {
+    return this.#work?.holders.away.has(member) === true
+  }
+
   workers(): ListedWorker[] {
     const now = this.#at(this.#nowMs)
     const members = now ? groupView(now.group, now.work, this.#context).members : []

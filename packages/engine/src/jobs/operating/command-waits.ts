@@ -65,10 +65,10 @@ export class CommandWaits implements Timed {
     return some.filter(({ key, offset }) => held?.has(offset) && waits(this.#context.jobs.get(key)?.state))
   }
 
-  /** Calls `then` as soon as `waits` returns false, and after {@link FETCHED_WAIT_MS} at the latest. */
-  waitWhile(waits: () => boolean, then: () => void): void {
+  /** Calls `then` as soon as `waits` returns false, and after `ms` at the latest. */
+  waitWhile(waits: () => boolean, then: () => void, ms: number = FETCHED_WAIT_MS): void {
     const { delivery } = this.#context
-    const untilMs = delivery.nowMs + FETCHED_WAIT_MS
+    const untilMs = delivery.nowMs + ms
     const look = () => {
       if (waits() && delivery.nowMs < untilMs) return
       this.#looks.delete(look)

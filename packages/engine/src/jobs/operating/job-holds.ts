@@ -3,17 +3,18 @@ import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
-import type { GroupPort, Saver } from '../../groups/group-port.js'
+import type { GroupPort } from '../../groups/group-port.js'
 import type { CommandWaits } from './command-waits.js'
 import { findJob, type JobAddress } from './job-address.js'
 
-/** Keeps the next attempt of a postponed job from starting while its handler may still save a checkpoint. */
+/**
+ * Keeps the next attempt of a job from starting while the handler that gave it back may still save a checkpoint. A hold
+ * is not stored: a new leader waits for the group's members, and they repeat their holds before they join.
+ */
 export class JobHolds {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #waits: CommandWaits
-  /** By {@link nameOf}: what frees the job. A hold is not stored, so it ends with the leader. */
-  readonly #releases = new Map<string, () => void>()
 
   constructor(context: EngineContext, groups: GroupPort, waits: CommandWaits) {
     this.#context = context
@@ -21,29 +22,37 @@ export class JobHolds {
     this.#waits = waits
   }
 
-  /** Does nothing unless the worker has the job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
-  hold(connection: Connection, principal: Principal, address: JobAddress, holder: JobHolder & Saver): void {
+  /** Does nothing if another attempt has or holds the job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
+  hold(connection: Connection, principal: Principal, address: JobAddress, holder: JobHolder, ms: number): void {
     const { jobs, state, connections } = this.#context
     const { key, kind, offset } = findJob(jobs, principal, address)
-    const [group, name] = [state.groups.get(kind.group), nameOf(connection, address, holder)]
-    if (group === undefined) return
-    checkWorksIn(principal, group)
-    if (this.#releases.has(name) || !this.#groups.of(kind.group).isHeldBy(offset, holder)) return
-    this.#releases.set(name, this.#waits.withhold(kind.group, [key], false))
+    const [stored, group, id] = [state.groups.get(kind.group), this.#groups.of(kind.group), address.id!]
+    if (stored === undefined) return
+    checkWorksIn(principal, stored)
+    const earlier = jobs.holds.get(id)
+    const isTaken = group.holderOf(offset).member !== undefined || (earlier !== undefined && !isOf(earlier, holder))
+    if (isTaken && !group.isHeldBy(offset, holder)) return
+    const hold = { holder, release: this.#waits.withhold(kind.group, [key], false) }
+    earlier?.release()
+    jobs.holds.set(id, hold)
+    const lasts = () => jobs.holds.get(id) === hold
     this.#waits.waitWhile(
-      () => this.#releases.has(name) && connections.get(connection.id) !== undefined,
-      () => this.unhold(connection, address, holder),
+      () => lasts() && (connections.get(connection.id) !== undefined || group.isAway(holder.member)),
+      () => lasts() && this.unhold(id, holder),
+      ms,
     )
   }
 
-  /** Does nothing unless this connection holds the job. */
-  unhold(connection: Connection, address: JobAddress, holder: JobHolder): void {
-    const name = nameOf(connection, address, holder)
-    this.#releases.get(name)?.()
-    this.#releases.delete(name)
+  /** Does nothing unless this attempt holds the job. */
+  unhold(id: string, holder: JobHolder): void {
+    const { jobs } = this.#context
+    const hold = jobs.holds.get(id)
+    if (hold === undefined || !isOf(hold, holder)) return
+    jobs.holds.delete(id)
+    hold.release()
   }
 }
 
-function nameOf(connection: Connection, { id }: JobAddress, { member, handout }: JobHolder): string {
-  return `${connection.id} ${id} ${member} ${handout}`
+function isOf({ holder }: { readonly holder: JobHolder }, { member, handout }: JobHolder): boolean {
+  return holder.member === member && holder.handout === handout
 }

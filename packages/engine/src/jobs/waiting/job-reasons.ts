@@ -47,6 +47,8 @@ export class JobReasons {
     const kind = state.jobs.kindAt(job.key)
     const traits = kind ? state.jobs.kinds.traitsOf(kind) : {}
     const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
+    if (cause.reason !== 'pause' && jobs.holds.size > 0 && jobs.holds.has(jobs.idOf(job.key)!))
+      return { reason: 'busy', since, worker: this.#lastWorkerOf(job) }
     if (behind !== undefined) return { ...cause, heldBy: jobs.idOf(jobs.stored.keyAt(behind)), since }
     return cause.reason === 'name' ? { ...cause, heldBy: this.#namesakeOf(job), since } : { ...cause, since }
   }
@@ -54,7 +56,7 @@ export class JobReasons {
   /** @param member  undefined: the worker of an earlier leader has the job */
   #withWorker(job: JobRow, member: Worker | undefined, isBegun: boolean, lastMs: number): JobWaitFacts {
     const run = this.#context.jobs.runs.of(job.key)
-    const earlier = isBegun && run ? workerText(run.worker, partsOfProcess(run.process)) : undefined
+    const earlier = isBegun ? this.#lastWorkerOf(job) : undefined
     const worker = member ? workerNameOf(member.connection, member.process) : earlier
     const lostMs = this.#facts.lostSinceMs(job.offset)
     if (lostMs !== undefined)
@@ -63,6 +65,11 @@ export class JobReasons {
     const isKnown = isBegun ? member?.reportsStarts : run === undefined
     const since = isKnown ? lastMs : (member?.heldFrom(job.offset, 1)[0]?.sinceMs ?? lastMs)
     return { reason: isBegun ? 'running' : 'busy', since, worker }
+  }
+
+  #lastWorkerOf({ key }: JobRow): string | undefined {
+    const run = this.#context.jobs.runs.of(key)
+    return run && workerText(run.worker, partsOfProcess(run.process))
   }
 
   /** The id of the job in work that has the same `unique` name. */

@@ -1,8 +1,10 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { FETCHED_WAIT_MS } from '../../../src/limits.js'
+import { GROUP_AWAY_MS, SETTLE_DOUBT_MS } from '../../../src/limits.js'
 import { idOf } from '../../support/job-bench.js'
 import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const HOLD_MS = 2 * SETTLE_DOUBT_MS
 
 /** Worker 1 runs a job, and worker 2 is idle. */
 function running() {
@@ -15,9 +17,9 @@ function running() {
   const request = { type: PacketType.QUEUEREQ, group: QUEUE, id: idOf(1), selection: null, settings: null } as const
   return {
     bench,
-    send(member: number, action: 'hold' | 'unhold') {
-      const holder = { member, handout: handed[0]!.handout }
-      bench.packet(member, { ...request, requestId: bench.requestId(), action, holder })
+    send(member: number, action: 'hold' | 'unhold', handout = handed[0]!.handout) {
+      const holder = { member, handout }
+      bench.packet(member, { ...request, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
     giveBack: () => bench.settle(1, handed, 'returned'),
     startsWithin(ms: number) {
@@ -27,19 +29,37 @@ function running() {
   }
 }
 
-test.for(['unhold', 'connection', 'time'])('a held job starts again only after its %s has ended the hold', (end) => {
-  const { bench, send, giveBack, startsWithin } = running()
-  send(1, 'hold')
+test('only its own attempt replaces or ends a hold', () => {
+  const { send, giveBack, startsWithin } = running()
   send(1, 'hold')
   giveBack()
-  send(2, 'unhold')
+  for (const action of ['hold', 'unhold'] as const) send(2, action)
+  for (const action of ['hold', 'unhold'] as const) send(1, action, 99)
   expect(startsWithin(2_000)).toBe(false)
-  if (end === 'unhold') send(1, 'unhold')
-  if (end === 'connection') bench.lose(1)
-  expect(startsWithin(end === 'time' ? FETCHED_WAIT_MS : 100)).toBe(true)
+  send(1, 'unhold')
+  expect(startsWithin(100)).toBe(true)
 })
 
-test('only the worker that has a job can hold it', () => {
+test('a hold ends at its time, which begins again when it is repeated', () => {
+  const { send, giveBack, startsWithin } = running()
+  send(1, 'hold')
+  giveBack()
+  expect(startsWithin(2_000)).toBe(false)
+  send(1, 'hold')
+  expect([startsWithin(HOLD_MS - 500), startsWithin(1_000)]).toEqual([false, true])
+})
+
+test('a hold lasts while its worker may reconnect', () => {
+  const { bench, send, giveBack, startsWithin } = running()
+  send(1, 'hold')
+  giveBack()
+  bench.pass(SETTLE_DOUBT_MS)
+  send(1, 'hold')
+  bench.lose(1)
+  expect([startsWithin(GROUP_AWAY_MS - 500), startsWithin(1_000) || startsWithin(100)]).toEqual([false, true])
+})
+
+test('no worker holds the job that another one runs', () => {
   const { send, giveBack, startsWithin } = running()
   send(2, 'hold')
   giveBack()

@@ -1,0 +1,90 @@
+import { GROUP_ACK_TIMEOUT_MS_MAX, type RetryDelays } from '@gomq/protocol'
+import { shown } from '@gomq/protocol/internal'
+import type { SettleDetails } from '../../session/groups/settlements.js'
+import { warnOnce } from '../options/option-rules.js'
+import { atMost } from '../timer.js'
+
+/** A delay of fewer milliseconds may end before a checkpoint that directly follows it reaches the broker. */
+export const SAVE_TIME_MS = 1_000
+/** Milliseconds after the outcome is stored within which a checkpoint counts as following directly. */
+const SAVE_START_MS = 50
+/** The least milliseconds after which the broker ends a hold by itself. They include the sync of the outcome. */
+const HOLD_MS_MIN = 5_000
+
+/** By worker whose handler has saved after giving a job back: for how many milliseconds it holds its jobs. */
+const neededMs = new WeakMap<object, number>()
+
+/** What a {@link JobHold} needs to know of the attempt. */
+interface Attempt {
+  readonly worker: object
+  /** The queue's option `strictCheckpoints`. */
+  readonly isStrict: boolean
+  readonly ackTimeoutMs: number
+  readonly retry: RetryDelays | undefined
+  /** Asks the broker to hold the job for at most `ms`. Returns what ends that. */
+  hold(ms: number): (() => void) | undefined
+  pendingSaves(): Promise<unknown> | undefined
+}
+
+/** Lets the next attempt of a job wait for a checkpoint of the handler that gives the job back. */
+export class JobHold {
+  readonly #attempt: Attempt
+  /** For how long the next attempt waits for the end of the handler; 0: it does not. */
+  readonly #ms: number
+  #end: (() => void) | undefined
+
+  constructor(attempt: Attempt) {
+    this.#attempt = attempt
+    this.#ms = neededMs.get(attempt.worker) ?? (attempt.isStrict ? this.#strictMs : 0)
+  }
+
+  /** Calls `report`, under a hold if the outcome needs one. */
+  around(details: SettleDetails | undefined, report: () => Promise<void>): Promise<void> {
+    // A hold could cost a released or pausing job its place before the later ones. Only `release` has no details.
+    const isShort = details !== undefined && !details.pauses && (details.delayMs ?? this.#leastRetryMs) < SAVE_TIME_MS
+    if (this.#ms === 0 && !isShort) return report()
+    const unhold = this.#attempt.hold(this.#ms || HOLD_MS_MIN)
+    const ended = new Promise<void>((resolve) => {
+      this.#end = resolve
+    })
+    const stored = report()
+    void Promise.allSettled([stored])
+      .then(() => atMost(this.#ms || SAVE_START_MS, ended))
+      .then(this.#attempt.pendingSaves)
+      .then(unhold)
+    return stored
+  }
+
+  /** Called when the handler has ended. */
+  end(): void {
+    this.#end?.()
+  }
+
+  /** Called when the handler begins a checkpoint. Its worker's other handlers are likely to do the same. */
+  handleSave(): void {
+    this.#need(this.#strictMs)
+  }
+
+  /** Called when a checkpoint has come too late. The worker's holds grow, or the step could repeat for ever. */
+  handleOvertaken(queue: string): void {
+    this.#need(2 * this.#ms)
+    warnOnce(
+      `late save of ${queue}`,
+      `a handler of ${shown(queue)} could not save after giving its job back, so a step runs again: the next attempt had begun, or the broker is older than @gomq/broker 0.8.0. From now on next attempts wait longer for this worker's handlers; call update first${this.#attempt.isStrict ? '' : ', or set strictCheckpoints'}`,
+    )
+  }
+
+  #need(ms: number): void {
+    const { worker } = this.#attempt
+    neededMs.set(worker, Math.min(GROUP_ACK_TIMEOUT_MS_MAX, Math.max(ms, neededMs.get(worker) ?? 0)))
+  }
+
+  get #leastRetryMs(): number {
+    const { retry = { delaysMs: [0] } } = this.#attempt
+    return 'delaysMs' in retry ? Math.min(...retry.delaysMs) : retry.firstMs
+  }
+
+  get #strictMs(): number {
+    return Math.max(HOLD_MS_MIN, this.#attempt.ackTimeoutMs)
+  }
+}
