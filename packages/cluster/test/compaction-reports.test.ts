@@ -147,3 +147,26 @@ test('a copy compacts first for the tombstones of another member, and then repor
   expect(node.compactionsAsked).toEqual([30])
   expect(node.replication.status.outage?.reason).toContain('the disk is full')
 })
+
+test.each([
+  ['member', 30],
+  ['leader', 35],
+] as const)('[R21] a copy compacts for the tombstones of a %s that is gone', async (role, first) => {
+  const { leader, others, logs, known, start, inSync } = await compacted(35, 35, 20)
+  const [remover, disk] = [role === 'leader' ? leader : others[0]!, others[1]!.crash()]
+  Object.assign(remover.node.log, { removedTombstones: { to: 30, version: 1 } })
+  await known()
+  remover.crash()
+  await known()
+  const { node } = start(others[1]!.node.id, disk)
+  Object.assign(node.log, { compaction: logs[2] })
+  await known()
+  expect(inSync()).toContain(node.id)
+  expect([node.compactionsAsked[0], node.compactionsAsked.at(-1)]).toEqual([first, 35])
+  // No policy compacts any more.
+  for (const log of logs) log.compactedTo = 0
+  await known()
+  node.compactionsAsked.length = 0
+  await known()
+  expect(node.compactionsAsked).toEqual([])
+})

@@ -56,6 +56,8 @@ export class Leadership {
    * in-sync set (R24).
    */
   #isUnfit = false
+  /** Members, which may be away now, are known or assumed to have removed tombstones below this offset (R21). */
+  #tombstonesTo = 0
 
   constructor(context: LeadershipContext, key: LeaderKey, view: ClusterView, nowMs: number) {
     invariant(view.inSync !== undefined && view.cluster !== undefined, 'a leader of a cluster that has not formed')
@@ -78,7 +80,10 @@ export class Leadership {
   /** The compaction of the in-sync set, as far as its members have reported it. */
   get compaction(): Compaction | undefined {
     const own = compactionOf(this.#context.log)
-    return own && this.inSync.union().reduce((all, each) => combined(all, this.#progressOf(each)?.compaction), own)
+    if (own === undefined) return undefined
+    // Other policies lower `compactedTo`, and no copy could reach the old offset then.
+    const known = combined(own, { ...own, tombstonesTo: Math.min(own.compactedTo, this.#tombstonesTo) as Offset })
+    return this.inSync.union().reduce((all, each) => combined(all, this.#progressOf(each)?.compaction), known)
   }
   /** Whether a record of this epoch has committed, and with it everything below (R14). */
   get hasCommitted(): boolean {
@@ -190,6 +195,8 @@ export class Leadership {
     if (message.kind === 'synced') {
       member.disk = message.disk
       member.compaction = message.compaction
+      if (message.compaction?.tombstonesTo && includesReplica(this.inSync.members, member.replica))
+        this.#tombstonesTo = Math.max(this.#tombstonesTo, message.compaction.tombstonesTo)
       if (member.state === 'greeting' || !member.handleSynced(message.offset, nowMs)) return
       this.#marks.handleSynced(member.replica, member.syncedOffset)
       this.#review(nowMs)
@@ -352,7 +359,11 @@ export class Leadership {
       isLagging: (replica) => this.isLagging(replica, nowMs),
       syncedOf: (replica) => this.syncedOf(replica),
     })
-    if (members !== undefined) this.#ask(members)
+    if (members === undefined) return
+    // An absent copy may have removed any tombstone that the others have compacted. So a copy that joins compacts too.
+    if (members.length < this.#replicas && members.some((replica) => !includesReplica(this.inSync.members, replica)))
+      this.#tombstonesTo = Math.max(this.#tombstonesTo, this.compaction?.compactedTo ?? 0)
+    this.#ask(members)
   }
 
   /** Offset that a copy must have reached to join the in-sync set (R11). */
