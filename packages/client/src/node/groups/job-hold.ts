@@ -1,8 +1,8 @@
 import { GROUP_ACK_TIMEOUT_MS_MAX, type RetryDelays } from '@gomq/protocol'
 import { shown } from '@gomq/protocol/internal'
+import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import { warnOnce } from '../options/option-rules.js'
-import { atMost } from '../timer.js'
 
 /** A delay of fewer milliseconds may end before a checkpoint that directly follows it reaches the broker. */
 export const SAVE_TIME_MS = 1_000
@@ -48,14 +48,18 @@ export class JobHold {
       this.#end = resolve
     })
     const stored = report()
-    void Promise.allSettled([stored])
-      .then(() => atMost(this.#ms || SAVE_START_MS, ended))
-      .then(this.#attempt.pendingSaves)
-      .then(unhold)
+    void Promise.allSettled([stored]).then(async () => {
+      // A handler that hangs must not keep the process alive after its client has closed.
+      const timer = setTimeout(() => this.end(), this.#ms || SAVE_START_MS).unref()
+      await ended
+      clearTimeout(timer)
+      await this.#attempt.pendingSaves()
+      unhold?.()
+    })
     return stored
   }
 
-  /** Called when the handler has ended. */
+  /** Called when the handler has ended, or its time for a checkpoint is over. */
   end(): void {
     this.#end?.()
   }

@@ -95,6 +95,13 @@ test('each attempt whose save comes too late doubles the hold that it had', asyn
   expect(sent.filter((each) => each.startsWith('hold'))).toEqual(['hold 30000', 'hold 60000', 'hold 120000'])
 })
 
+test('a hold does not keep the process alive', async () => {
+  const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === 'Timeout').length
+  const [{ begin }, before] = [worker(true), timers()]
+  for (let i = 0; i < 100; i++) await begin().release()
+  expect(timers() - before).toBeLessThan(50)
+})
+
 test('the parts of a failed batch stay strict', () => {
   expect(worker(true).begin()[internal.renewed]()[internal.isStrict]).toBe(true)
 })
