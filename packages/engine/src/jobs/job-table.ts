@@ -70,7 +70,8 @@ export class JobTable {
   /** By key, the jobs that no worker gets: the number of removals and updates that wait, and what to call then. */
   readonly withheld: Map<number, { count: number; readonly waiting: (() => void)[] }> = new Map()
   /** By id, the jobs that are withheld because a handler has given them back, and may still save. */
-  readonly holds: Map<string, { readonly holder: JobHolder; release(): void }> = new Map()
+  readonly holds: Map<string, { readonly holder: JobHolder; readonly connectionId: number; release(): void }> =
+    new Map()
   /** By queue: when this leader has last cancelled a job because it had expired. */
   readonly expiredMs: Map<string, number> = new BoundedMap(GROUPS_MAX)
   /** Set before the first input. */

@@ -32,22 +32,22 @@ export class JobHolds {
     const earlier = jobs.holds.get(id)
     const isTaken = group.holderOf(offset).member !== undefined || (earlier !== undefined && !isOf(earlier, holder))
     if (isTaken && !group.isHeldBy(offset, holder)) return
-    const hold = { holder, release: this.#waits.withhold(kind.group, [key], false) }
+    const hold = { holder, connectionId: connection.id, release: this.#waits.withhold(kind.group, [key], false) }
     earlier?.release()
     jobs.holds.set(id, hold)
     const lasts = () => jobs.holds.get(id) === hold
     this.#waits.waitWhile(
       () => lasts() && (connections.get(connection.id) !== undefined || group.isAway(holder.member)),
-      () => lasts() && this.unhold(id, holder),
+      () => lasts() && this.unhold(connection, id, holder),
       ms,
     )
   }
 
-  /** Does nothing unless this attempt holds the job. */
-  unhold(id: string, holder: JobHolder): void {
+  /** Does nothing unless this attempt holds the job, over this connection. */
+  unhold(connection: Connection, id: string, holder: JobHolder): void {
     const { jobs } = this.#context
     const hold = jobs.holds.get(id)
-    if (hold === undefined || !isOf(hold, holder)) return
+    if (hold?.connectionId !== connection.id || !isOf(hold, holder)) return
     jobs.holds.delete(id)
     hold.release()
   }

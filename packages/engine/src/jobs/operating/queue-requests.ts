@@ -83,7 +83,7 @@ export class QueueRequests {
         if (holder) holds.hold(connection, principal, address, holder, packet.holdMs ?? 0)
         return answer({})
       case 'unhold':
-        if (holder) holds.unhold(address.id, holder)
+        if (holder) holds.unhold(connection, address.id, holder)
         return answer({})
       case 'update':
         if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))

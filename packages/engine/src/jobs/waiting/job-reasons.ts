@@ -47,8 +47,11 @@ export class JobReasons {
     const kind = state.jobs.kindAt(job.key)
     const traits = kind ? state.jobs.kinds.traitsOf(kind) : {}
     const { behind, ...cause } = facts.causeOf(job.offset, traits, message === undefined)
-    if (cause.reason !== 'pause' && jobs.holds.size > 0 && jobs.holds.has(jobs.idOf(job.key)!))
-      return { reason: 'busy', since, worker: this.#lastWorkerOf(job) }
+    const hold = jobs.holds.size > 0 ? jobs.holds.get(jobs.idOf(job.key)!) : undefined
+    if (hold !== undefined && cause.reason !== 'pause') {
+      const isLost = this.#context.connections.get(hold.connectionId) === undefined
+      return { reason: isLost ? 'lostWorker' : 'busy', since, worker: this.#lastWorkerOf(job) }
+    }
     if (behind !== undefined) return { ...cause, heldBy: jobs.idOf(jobs.stored.keyAt(behind)), since }
     return cause.reason === 'name' ? { ...cause, heldBy: this.#namesakeOf(job), since } : { ...cause, since }
   }

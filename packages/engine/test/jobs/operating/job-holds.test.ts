@@ -17,9 +17,9 @@ function running() {
   const request = { type: PacketType.QUEUEREQ, group: QUEUE, id: idOf(1), selection: null, settings: null } as const
   return {
     bench,
-    send(member: number, action: 'hold' | 'unhold', handout = handed[0]!.handout) {
+    send(member: number, action: 'hold' | 'unhold', handout = handed[0]!.handout, connectionId = member) {
       const holder = { member, handout }
-      bench.packet(member, { ...request, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
+      bench.packet(connectionId, { ...request, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
     giveBack: () => bench.settle(1, handed, 'returned'),
     startsWithin(ms: number) {
@@ -35,6 +35,7 @@ test('only its own attempt replaces or ends a hold', () => {
   giveBack()
   for (const action of ['hold', 'unhold'] as const) send(2, action)
   for (const action of ['hold', 'unhold'] as const) send(1, action, 99)
+  send(1, 'unhold', undefined, 2)
   expect(startsWithin(2_000)).toBe(false)
   send(1, 'unhold')
   expect(startsWithin(100)).toBe(true)
@@ -55,7 +56,9 @@ test('a hold lasts while its worker may reconnect', () => {
   giveBack()
   bench.pass(SETTLE_DOUBT_MS)
   send(1, 'hold')
+  expect(bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)).toMatchObject([{ reason: 'busy' }])
   bench.lose(1)
+  expect(bench.engine.listing.waits.ofQueue(QUEUE, bench.nowMs)).toMatchObject([{ reason: 'lostWorker' }])
   expect([startsWithin(GROUP_AWAY_MS - 500), startsWithin(1_000) || startsWithin(100)]).toEqual([false, true])
 })
 
