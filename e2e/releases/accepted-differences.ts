@@ -659,6 +659,18 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       'JSON with its content type is an object for those that ask for it, also in a thread',
     ],
   },
+  ...withoutCalls(
+    ['0.8.0'],
+    [
+      ['restored', 'An export of 0.7.0 skipped rows.', 'A saved default is stored'],
+      ['unsafe', "A payee got another's account.", "An edited object loses the fields that the worker's schema strips"],
+      ['restored', 'A handler of 0.7.0 ran on for seconds.', 'A loop of saves ends after its time limit'],
+    ],
+  ),
+  ...withoutCalls(
+    ['0.7.0', '0.8.0'],
+    [['unsafe', 'Each retry charged a card again.', 'A job is dead at once if its handler does not catch']],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

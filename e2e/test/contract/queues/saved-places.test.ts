@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -320,4 +321,68 @@ test('with strictCheckpoints, a postponement is stored when it resolves, and its
   mq.queue('q').work(() => {})
   await reaches(job, { state: 'done' })
   end.open()
+})
+
+test.for(['first', 'latest', 'older'])('computed fields refuse no save that starts from the %s value', async (from) => {
+  let clock = 0
+  const schema = z
+    .object({ step: z.number(), end: z.number().transform((ms) => ms + clock++) })
+    .transform((value) => ({ ...value, now: clock++, twice: 2 * value.step }))
+  const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+  queue.work(async (job) => {
+    const values = [job.value]
+    for (const [step, index] of { first: [0, 1, 2, 0], latest: [0, 1, 2, 3], older: [0, 1, 1, 1] }[from]!.entries()) {
+      await job.update({ value: { ...values[index]!, step } })
+      values.push(job.value)
+    }
+    return job.value.twice
+  })
+  const job = await queue.add({ step: 0, end: 500 })
+  expect([await job.result(), (await job.get()).value]).toMatchObject([6, { step: 3, end: 500 }])
+})
+
+test('a handler saves bytes under a schema', async () => {
+  const queue = (await queueWorld()).mq.queue('q', { schema: z.instanceof(Uint8Array), strictCheckpoints: true })
+  queue.work((job) => job.update({ value: Buffer.of(2) }).then(() => [...job.value]))
+  expect(await (await queue.add(Buffer.of(1))).result()).toEqual([2])
+})
+
+const REFUSED_HANDLER = `export default (work) => Promise.all([work].flat().map(async (job) => {
+  if (job.attempt > 1 || job.value === 'innocent') return
+  const value = { unencodable: Symbol(), large: 'x'.repeat(20_000_000) }[job.value] ?? 7
+  await job.update({ value }).catch((cause) => {
+    if (job.value === 'caught') throw new Error('another error')
+    throw job.value === 'wrapped' ? new Error('no checkpoint', { cause }) : cause
+  })
+}))`
+
+test.for(['function', 'thread', 'batch'])('a job is dead at once if its %s lets a refused save pass', async (how) => {
+  const queue = (await queueWorld()).mq.queue('q', { retry, schema: z.string() })
+  const path = join(temporaryDirectory(), 'handler.mjs')
+  writeFileSync(path, REFUSED_HANDLER)
+  const options: object = how === 'batch' ? { batch: { size: 2, waitMs: 20 } } : {}
+  const dead: unknown[] = []
+  const worker = queue.work(how === 'thread' ? path : (await import(path)).default, options)
+  worker.on('dead', ({ message }) => dead.push(message.value))
+  for (const value of ['invalid', 'unencodable', 'large', 'wrapped', 'caught']) {
+    const [job, other] = await queue.addAll([{ value }, { value: 'innocent' }])
+    await reaches(job!, { state: value === 'caught' ? 'done' : 'dead' })
+    await reaches(other!, { state: 'done' })
+  }
+  expect(dead).toEqual(['invalid', 'unencodable', 'large', 'wrapped'])
+})
+
+test('a loop of saves ends after its time limit, and keeps its last step', async () => {
+  const queue = (await queueWorld()).mq.queue<number>('q', { retry })
+  queue
+    .work(
+      async (job) => {
+        if (job.attempt > 1) return job.value
+        await once(job.signal, 'abort')
+        for (;;) await job.update({ value: job.value + 1 })
+      },
+      { timeoutMs: 300 },
+    )
+    .on('failed', () => {})
+  expect(await (await queue.add(0)).result()).toBe(2)
 })

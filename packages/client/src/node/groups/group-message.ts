@@ -150,6 +150,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** Where a worker's call of its handler is; undefined in a loop or a thread. */
   #handler: 'running' | 'ended' | undefined
   #saves: JobSaves | undefined
+  #hasSavedPastLimit = false
   /** Set if a running handler has given its job back. */
   #hold: JobHold | undefined
   /** The queue's option `strictCheckpoints`. */
@@ -361,11 +362,16 @@ export class GroupMessage<T = unknown> extends Message<T> {
       isSettled: () => this.#held.isSettled,
     })
     this.#hold?.handleSave()
-    return this.#saves.save(send).catch((error) => {
+    // Past its time limit a handler may save where it has stopped. One that goes on saving ignores its signal.
+    const overrun = this.#hasSavedPastLimit ? this.#givenUpBy : undefined
+    this.#hasSavedPastLimit = this[internal.isGivenUp]
+    await this.#saves.save(send).catch((error) => {
       const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
       if (isLate && loss() === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
       throw error
     })
+    if (overrun !== undefined) throw overrun
+    return undefined
   }
 
   /** Undefined before the first save. @internal */

@@ -1,24 +1,43 @@
 import { isDeepStrictEqual } from 'node:util'
-import { GomqError, pathText } from '@gomq/protocol'
+import { GomqError, packValue, pathText, unpackValue } from '@gomq/protocol'
 import { asArriving } from '../../session/value-codec.js'
 import { warnOfLoss } from '../options/option-rules.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
 import { InvalidValueError } from '../typed/typed-message.js'
-import { fieldOf, isPartOf, mergePayload, typeOf } from './payload-merge.js'
+import { contentKey, indexByContent, PayloadMerge } from './payload-merge.js'
+import {
+  columnOf,
+  fieldOf,
+  isObject,
+  keyOf,
+  type Parsed,
+  type Part,
+  type Path,
+  partOf,
+  typeOf,
+} from './payload-parts.js'
 
-const WAY_OUT = 'nothing was saved; keep the checkpoint in a field that the schema does not convert'
+const WAY_OUT = 'keep the checkpoint in a field that the schema does not convert'
 
 /** Tells a schema that rounds or limits a number from one that scales it. Both may leave 0 as it is. */
 const PROBE = 7
 
-/** A handler's call of `job.update` in a queue with a schema. Both values are as they come off the wire. */
+/** How many choices of a merge are tried one by one. Each costs a run of the schema. */
+const CHOICES_MAX = 32
+
+/** The cost of an issue is above that of all differences that a payload can have. */
+const ISSUE_COST = 2 ** 32
+
+/** A handler's call of `job.update` in a queue with a schema. All values are as they come off the wire. */
 export interface CheckpointRequest {
   readonly queue: string
-  /** The job's payload: the input of the schema. */
-  readonly stored: unknown
+  /** The job's payload, and what the handler has received for it. */
+  readonly current: Parsed
+  /** The same for earlier values of this attempt, which the handler may still use. */
+  readonly earlier?: readonly Parsed[]
   /** The handler's value: a changed output of the schema. */
   readonly wanted: unknown
-  /** Whether the handler has got a structured clone of the output. */
+  /** Whether the handler gets a structured clone of the output. */
   readonly isInThread?: boolean
   /** Whether a change is refused where it would get a warning. */
   readonly isStrict?: boolean
@@ -30,102 +49,214 @@ export interface Checkpoint {
   readonly value: unknown
 }
 
-type Path = readonly (string | number)[]
-
-/** Yields values for the schema, and gets its results. So one code serves sync and async schemas. */
+/** Yields values for the schema, and gets its results or errors. So one code serves sync and async schemas. */
 type Parsing<T> = Generator<unknown, T, SchemaResult<unknown>>
 
+/** What the schema makes of a payload. `output` is a copy of `value`. */
+interface Run extends Checkpoint {
+  readonly output?: unknown
+  readonly failure?: { readonly error: unknown; readonly issueCount: number }
+}
+
+interface Candidate extends Run {
+  /** The fields that the handler has changed, and that the schema does not give back. */
+  readonly misses: readonly Path[]
+  /** See {@link PayloadMerge.lost}. */
+  readonly lost: Iterable<string>
+}
+
 /**
- * Finds the payload from which the schema makes the handler's value. What the handler has not changed stays as it is
- * stored. Returns a promise only if the schema is async.
+ * Finds the payload from which the schema makes the handler's value. Returns a promise only if the schema is async.
  *
  * @throws GomqError INVALID_ARGUMENT  the schema would refuse a change, or convert it again
  */
 export function checkpointOf(schema: StandardSchema, request: CheckpointRequest): Checkpoint | Promise<Checkpoint> {
-  // The schema of `jobKind()` accepts everything.
-  if (schema['~standard'].vendor === 'gomq') return { payload: request.wanted, value: request.wanted }
   const steps = find(request)
-  const run = (step: IteratorResult<unknown, Checkpoint>): Checkpoint | Promise<Checkpoint> => {
+  const advance = (step: IteratorResult<unknown, Checkpoint>): Checkpoint | Promise<Checkpoint> => {
     if (step.done) return step.value
-    // A copy, because a schema may change its input.
-    const answer = schema['~standard'].validate(asArriving(step.value))
-    return answer instanceof Promise ? answer.then((result) => run(steps.next(result))) : run(steps.next(answer))
+    const onResult = (result: SchemaResult<unknown>) => advance(steps.next(result))
+    const onError = (error: unknown) => advance(steps.throw(error))
+    let answer: SchemaResult<unknown> | Promise<SchemaResult<unknown>>
+    try {
+      // A copy, because a schema may change its input.
+      answer = schema['~standard'].validate(asArriving(step.value))
+    } catch (error) {
+      return onError(error)
+    }
+    return answer instanceof Promise ? answer.then(onResult, onError) : onResult(answer)
   }
-  return run(steps.next())
+  return advance(steps.next())
+}
+
+/** Copies a value now, and decodes the copy on demand. Fields of it that cannot be published are left out. */
+export function snapshotOf(value: unknown, isField = false): () => unknown {
+  try {
+    const bytes = packValue(value)
+    return () => unpackValue(bytes)
+  } catch {
+    if (isField || !isObject(value)) return () => undefined
+    const fields = Object.entries(Object.getOwnPropertyDescriptors(value))
+    return snapshotOf(Object.fromEntries(fields.map(([name, field]) => [name, snapshotOf(field.value, true)()])), true)
+  }
 }
 
 function* find(request: CheckpointRequest): Parsing<Checkpoint> {
-  const onWire = (result: SchemaResult<unknown>) =>
-    result.issues ? undefined : asArriving(request.isInThread ? structuredClone(result.value) : result.value)
-  // The handler may have changed `job.value` in place, so it is made again.
-  const seen = onWire(yield request.stored)
-  const byItem = yield* attempt(request, seen, true, onWire)
-  const found = byItem instanceof GomqError ? yield* attempt(request, seen, false, onWire) : byItem
-  if (found instanceof GomqError) throw byItem
-  return found
-}
-
-function* attempt(
-  { queue, stored, wanted, isStrict }: CheckpointRequest,
-  seen: unknown,
-  byItem: boolean,
-  onWire: (result: SchemaResult<unknown>) => unknown,
-): Parsing<Checkpoint | GomqError> {
-  const payload = mergePayload(stored, seen, wanted, byItem)
-  const result = yield payload
-  if (result.issues !== undefined) {
-    const error = new InvalidValueError(queue, result.issues)
-    error.message += `; ${WAY_OUT}, and that it accepts`
-    return error
-  }
-  const next = onWire(result)
+  const found = yield* bestCandidate(request)
+  if (found.failure !== undefined) throw found.failure.error
   const warnings: string[] = []
-  let afterNext: unknown
-  for (const path of differences(wanted, next, stored, [])) {
-    const at = (value: unknown) => path.reduce(fieldOf, value)
-    const areSame = (one: unknown, other: unknown) => isDeepStrictEqual(at(one), at(other))
-    // The handler has left the field alone, and the schema derives it from others.
-    if (at(payload) === undefined) continue
-    const verb = at(next) === undefined ? 'strips' : 'converts'
-    const problem = `the schema of '${queue}' ${verb} ${pathText('value', path)}, so a job does not get back what job.update was given`
-    const isGiven = areSame(payload, wanted)
-    // Programs of 0.7.0 give a field in the form of the schema's input, or one that the schema only tidies up.
-    const isInput =
-      typeOf(at(wanted)) !== typeOf(at(next)) || areSame(wanted, stored) || isPartOf(at(wanted), at(stored))
-    const isIgnored = at(stored) === undefined && at(next) !== undefined && areSame(next, seen)
-    let isHarmless = isGiven && !isIgnored && isInput
-    if (isGiven && !isIgnored && !isInput) {
-      afterNext ??= onWire(yield mergePayload(stored, seen, next, byItem))
-      isHarmless = areSame(afterNext, next)
-      if (isHarmless && typeof at(wanted) === 'number')
-        isHarmless = at(onWire(yield withField(payload, path, PROBE))) === PROBE
-    }
-    if (isStrict || !isHarmless) return new GomqError('INVALID_ARGUMENT', `${problem}; ${WAY_OUT}`)
-    warnings.push(
-      `${problem}; ${verb === 'strips' ? 'add the field to the schema' : 'leave the field as job.value has it'}, or give the queue strictCheckpoints to refuse such a save`,
+  const warn = (problem: string, advice: string, wayOut: string, isRefused = request.isStrict) => {
+    const text = `the schema of '${request.queue}' ${problem}`
+    if (isRefused) throw new GomqError('INVALID_ARGUMENT', `${text}; nothing was saved; ${wayOut}`)
+    warnings.push(`${text}; ${advice}, or give the queue strictCheckpoints to refuse such a save`)
+  }
+  const harmful = yield* firstHarmful(request, found)
+  for (const path of harmful === undefined ? found.misses : [harmful]) {
+    const verb = at(found.output, path) === undefined ? 'strips' : 'converts'
+    warn(
+      `${verb} ${pathText('value', path)}, so a job does not get back what job.update was given`,
+      verb === 'strips' ? 'add the field to the schema' : 'leave the field as job.value has it',
+      WAY_OUT,
+      request.isStrict || harmful !== undefined,
     )
   }
+  for (const column of found.lost) {
+    const advice = 'add the field to the schema, or keep the checkpoint outside that object'
+    warn(`strips value${column}, and job.update drops it, because its object may be another now`, advice, advice)
+  }
   for (const warning of warnings) warnOfLoss(warning)
-  return { payload, value: result.value }
+  return { payload: found.payload, value: found.value }
 }
 
-function withField(value: unknown, [name, ...rest]: Path, field: unknown): unknown {
-  if (name === undefined) return field
-  return Object.assign(Array.isArray(value) ? [] : {}, value, { [name]: withField(fieldOf(value, name), rest, field) })
+/** Merges in the usual way. Unless the schema then returns the handler's value, tries each choice the other way. */
+function* bestCandidate(request: CheckpointRequest): Parsing<Candidate> {
+  const { current, earlier = [], wanted } = request
+  // A schema that only validates needs no merge.
+  const plain = isDeepStrictEqual(current.input, current.output) ? yield* run(request, wanted) : undefined
+  if (plain !== undefined && isDeepStrictEqual(plain.output, wanted)) return { ...plain, misses: [], lost: [] }
+  const stored = partOf(current)
+  const received = indexByContent([...earlier.map((each) => partOf(each)), stored])
+  function* merged(unusual: readonly string[]) {
+    const merge = new PayloadMerge(stored, received, wanted, new Set(unusual))
+    const result = yield* run(request, merge.payload)
+    let cost = ISSUE_COST * (result.failure?.issueCount ?? 0)
+    const differing = new Set([columnOf([])])
+    const isMiss = (path: Path) => {
+      const isComputed = merge.keeps(path) && !isOtherItem(received, wanted, result.output, path)
+      cost += isComputed ? 1 : 2
+      for (const end of path.keys()) differing.add(columnOf(path.slice(0, end + 1)))
+      return !isComputed
+    }
+    const misses = result.failure ? [] : differences(wanted, result.output, current.input, [], isMiss)
+    const suspects = [...merge.choices].filter(
+      ([, { kind, column }]) => result.failure || kind === 'doubtful' || differing.has(column),
+    )
+    return { ...result, misses, lost: merge.lost, suspects, unusual, cost }
+  }
+  let best = yield* merged([])
+  const namesOf = (kind: string) => best.suspects.filter(([, each]) => each.kind === kind).map(([name]) => name)
+  const kinds = [
+    namesOf('added'),
+    namesOf('converted'),
+    namesOf('doubtful').slice(0, CHOICES_MAX),
+    namesOf('hidden').slice(0, CHOICES_MAX),
+  ].filter((names) => names.length > 0)
+  const singles = kinds.flatMap((names) => (names.length > 1 ? names.slice(0, CHOICES_MAX) : []))
+  // A whole kind goes first, because a schema may report several fields as one issue.
+  for (const names of [...kinds, ...singles.map((name) => [name])]) {
+    const isUndone = best.unusual.includes(names[0]!)
+    if (best.cost === 0 && !isUndone) continue
+    const next = yield* merged(
+      isUndone ? best.unusual.filter((name) => name !== names[0]) : [...best.unusual, ...names],
+    )
+    if (next.cost < best.cost || (isUndone && next.cost === best.cost)) best = next
+  }
+  return best
+}
+
+function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsing<Run> {
+  try {
+    const result = yield payload
+    if (result.issues === undefined) {
+      const { value } = result
+      return { payload, value, output: snapshotOf(isInThread ? structuredClone(value) : value)() }
+    }
+    const error = new InvalidValueError(queue, result.issues)
+    error.message += `; nothing was saved; ${WAY_OUT}, and that it accepts`
+    return { payload, value: undefined, failure: { error, issueCount: Math.max(1, result.issues.length) } }
+  } catch (error) {
+    return { payload, value: undefined, failure: { error, issueCount: 1 } }
+  }
+}
+
+/**
+ * The first miss that must be refused. Programs of 0.7.0 give a field in the form of the schema's input, or one that
+ * the schema only tidies up or strips.
+ */
+function* firstHarmful(request: CheckpointRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {
+  const { current, wanted } = request
+  const untidy: Path[] = []
+  const unmoved: Path[] = []
+  for (const path of misses) {
+    const [given, got, stored] = [wanted, output, current.input].map((value) => at(value, path))
+    if (!isDeepStrictEqual(at(payload, path), given)) return path
+    const isUnmoved = got !== undefined && isDeepStrictEqual(got, at(current.output, path))
+    if (isUnmoved && isDeepStrictEqual(stored ?? got, got)) unmoved.push(path)
+    const isInput = typeOf(given) !== typeOf(got) || isDeepStrictEqual(given, stored) || isPartOf(given, stored)
+    if (!isInput) untidy.push(path)
+  }
+  function* outputWith(paths: Path[], fieldAt: (path: Path) => unknown) {
+    if (paths.length === 0) return undefined
+    const probe = { payload: asArriving(payload) }
+    for (const path of paths)
+      Object.assign(at(probe, ['payload', ...path].slice(0, -1))!, { [path.at(-1) ?? 'payload']: fieldAt(path) })
+    return (yield* run(request, probe.payload)).output
+  }
+  const numbers = untidy.filter((path) => typeof at(wanted, path) === 'number')
+  const again = yield* outputWith(untidy, (path) => at(output, path))
+  const probed = yield* outputWith(numbers, () => PROBE)
+  const disturbed = yield* outputWith(unmoved, (path) => (at(output, path) ? null : PROBE))
+  const convertedAgain = untidy.find((path) => !isDeepStrictEqual(at(again, path), at(output, path)))
+  const scaled = numbers.find((path) => at(probed, path) !== PROBE)
+  const ignored = unmoved.find((path) => isDeepStrictEqual(at(disturbed, path), at(output, path)))
+  return convertedAgain ?? scaled ?? ignored
+}
+
+/** Whether the path is in a received item for which the schema returns another one, because it sorts the list. */
+function isOtherItem(received: ReadonlyMap<string, Part>, wanted: unknown, got: unknown, path: Path): boolean {
+  const item = path.slice(0, path.findLastIndex((name) => typeof name === 'number') + 1)
+  if (item.length === 0) return false
+  const [one, other] = [wanted, got].map((value) => received.get(contentKey(columnOf(item), at(value, item))))
+  return one !== undefined && other !== undefined && !isDeepStrictEqual(one.input, other.input)
 }
 
 /**
  * The paths at which `got` lacks what `wanted` has. It may have more fields, such as defaults. A list of stored items
  * counts as one field.
  */
-function* differences(wanted: unknown, got: unknown, stored: unknown, path: Path): Generator<Path> {
-  if (isDeepStrictEqual(wanted, got)) return
-  const inside = (name: string | number) => [
-    ...differences(fieldOf(wanted, name), fieldOf(got, name), fieldOf(stored, name), [...path, name]),
-  ]
+function differences(
+  wanted: unknown,
+  got: unknown,
+  stored: unknown,
+  path: Path,
+  counts: (path: Path) => boolean,
+): Path[] {
+  if (isDeepStrictEqual(wanted, got)) return []
+  const inside = (name: string | number) =>
+    differences(fieldOf(wanted, name), fieldOf(got, name), fieldOf(stored, name), [...path, name], counts)
   if (Array.isArray(wanted) && Array.isArray(got) && wanted.length === got.length) {
     const paths = [...wanted.keys()].flatMap(inside)
-    yield* paths.length > 0 && isPartOf(wanted, stored) ? [path] : paths
-  } else if (typeOf(wanted) === 'Object' && typeOf(got) === 'Object') yield* Object.keys(wanted!).flatMap(inside)
-  else yield path
+    return paths.length > 0 && isPartOf(wanted, stored) ? [path] : paths
+  }
+  return isObject(wanted) && isObject(got) ? Object.keys(wanted).flatMap(inside) : [path].filter(counts)
+}
+
+/** Whether both are arrays, and `whole` has every item of `part`. */
+function isPartOf(part: unknown, whole: unknown): boolean {
+  if (!Array.isArray(part) || !Array.isArray(whole)) return false
+  const items = new Set(whole.map(keyOf))
+  return part.every((item) => items.has(keyOf(item)))
+}
+
+function at(value: unknown, path: Path): unknown {
+  return path.reduce(fieldOf, value)
 }

@@ -1,85 +1,159 @@
 import { isDeepStrictEqual } from 'node:util'
-import { packValue } from '@gomq/protocol'
+import { columnOf, fieldOf, hiddenFieldsOf, isObject, keyOf, type Part, type Path, partsIn } from './payload-parts.js'
 
 /**
- * Applies a handler's changes to a stored payload, as a three-way merge does. All values are as they come off the wire.
+ * The fields that can be stored in two ways. Only the schema can tell whether the usual way works.
  *
- *     stored  { euros: '12.50', trace: 7 }
- *     seen    { euros: 12.5, step: 0 }       what the schema has made of it
- *     wanted  { euros: 12.5, step: 1 }
- *     result  { euros: '12.50', trace: 7, step: 1 }
- *
- * @param byItem  whether the schema is taken to keep the order of arrays. Otherwise a changed array is replaced
+ *     kind        the field is                                      usually stored       or else
+ *     added       unchanged, and a default or computed              as the handler's     left out
+ *     converted   unchanged, and differs from its input             as its input         as the handler's
+ *     hidden      only in the input, of a part that is the same     as its input         left out
+ *     doubtful    only in the input, of a part that may be another  left out             as its input
  */
-export function mergePayload(stored: unknown, seen: unknown, wanted: unknown, byItem: boolean): unknown {
-  if (isDeepStrictEqual(seen, wanted)) return stored
-  if (byItem && Array.isArray(stored) && Array.isArray(seen) && Array.isArray(wanted) && stored.length === seen.length)
-    return originsOf(seen, wanted).map((at, i) => mergePayload(stored[at], seen[at], wanted[i], byItem))
-  if (![stored, seen, wanted].every((each) => typeOf(each) === 'Object')) return wanted
-  const fields = Object.keys({ ...(stored as object), ...(wanted as object) }).map((name) => [
-    name,
-    mergePayload(fieldOf(stored, name), fieldOf(seen, name), fieldOf(wanted, name), byItem),
-  ])
-  return Object.fromEntries(fields.filter(([, value]) => value !== undefined))
+type ChoiceKind = 'added' | 'converted' | 'hidden' | 'doubtful'
+
+/** Whether a part of the handler's value is one that it has received. `open`: its content decides. */
+type Identity = 'same' | 'open' | 'doubtful'
+
+/** Received objects that look alike to the handler. */
+interface Lookalikes {
+  readonly first: Part
+  /** Those that are no longer in their place. */
+  readonly moved: Part[]
+  haveOneInput: boolean
+  usedCount: number
 }
 
-/** Such as `Object`, `Array`, `Date` or `Number`. */
-export function typeOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice(8, -1)
-}
+/**
+ * Applies a handler's changes to a stored payload, as a three-way merge does.
+ *
+ *     stored    { euros: '12.50', trace: 7 }
+ *     received  { euros: 12.5, size: 100, step: 0 }
+ *     wanted    { euros: 12.5, size: 100, step: 1 }
+ *     payload   { euros: '12.50', trace: 7, size: 100, step: 1 }
+ *
+ * An edited object cannot be told from another record in its place. So hidden fields stay only at the top level, and in
+ * objects that are unchanged, wherever the handler has put them.
+ */
+export class PayloadMerge {
+  readonly payload: unknown
+  /** The choices that this merge has met, by name. */
+  readonly choices: Map<string, { readonly kind: ChoiceKind; readonly column: string }> = new Map()
+  /** The columns of hidden fields that are left out, although their record may still be there. */
+  readonly lost: Set<string> = new Set()
 
-/** An own field or an item; undefined if there is none. */
-export function fieldOf(value: unknown, name: string | number): unknown {
-  return typeof value === 'object' && value !== null && Object.hasOwn(value, name) ? value[name as never] : undefined
-}
+  readonly #unusual: ReadonlySet<string>
+  readonly #received: ReadonlyMap<string, Part>
+  readonly #lookalikes = new Map<string, Lookalikes>()
+  readonly #keptParts = new Set<Part>()
+  /** The paths, as JSON, of unchanged fields that are stored as they were. */
+  readonly #keptPaths = new Set<string>()
+  /** By the column of doubtful objects: the fields that they have in the payload. */
+  readonly #doubtful = new Map<string, Set<string>>()
 
-/** Whether both are arrays, and `whole` has every item of `part`. */
-export function isPartOf(part: unknown, whole: unknown): boolean {
-  if (!Array.isArray(part) || !Array.isArray(whole)) return false
-  const items = new Set(whole.map(textOf))
-  return part.every((item) => items.has(textOf(item)))
-}
-
-/** For each wanted item the index of the seen one that it comes from, or -1. Items may be added, removed or moved. */
-function originsOf(seen: readonly unknown[], wanted: readonly unknown[]): number[] {
-  const isSameLength = seen.length === wanted.length
-  const stays = wanted.map((item, i) => isSameLength && isDeepStrictEqual(item, seen[i]))
-  const unused = new Map<string, number[]>()
-  for (let at = seen.length - 1; at >= 0; at--) {
-    if (stays[at]) continue
-    const text = textOf(seen[at])
-    if (unused.get(text)?.push(at) === undefined) unused.set(text, [at])
+  /**
+   * @param received  see {@link indexByContent}
+   * @param unusual   the names of the choices that go the other way
+   */
+  constructor(stored: Part, received: ReadonlyMap<string, Part>, wanted: unknown, unusual: ReadonlySet<string>) {
+    this.#unusual = unusual
+    this.#received = received
+    this.#findLookalikes(stored, wanted)
+    this.payload = this.#merge(wanted, stored, [], 'open', true)
+    for (const part of partsIn(stored)) this.#findLosses(part)
   }
-  const found = wanted.map((item, i) => (stays[i] ? i : unused.get(textOf(item))?.pop()))
-  const used = new Set(found)
-  const likeliest = wanted.length <= seen.length ? matchByFields(seen, used, isSameLength) : undefined
-  // Any other item counts as edited. Without a better match, it comes from the item after its neighbour's origin.
-  let next = 0
-  return found.map((known, i) => {
-    const at = known ?? likeliest?.(wanted[i], next) ?? (used.has(next) ? -1 : next)
-    used.add(at)
-    if (at >= 0) next = at + 1
-    return at
-  })
-}
 
-/** Finds the unused item with which an edited one shares the most fields that no other has, such as an id. */
-function matchByFields(seen: readonly unknown[], used: ReadonlySet<number | undefined>, isSameLength: boolean) {
-  const fieldsOf = (item: unknown) => (typeOf(item) === 'Object' ? Object.entries(item!).map(textOf) : [])
-  const owners = new Map<string, number | undefined>()
-  for (const [at, item] of seen.entries())
-    if (!used.has(at)) for (const field of fieldsOf(item)) owners.set(field, owners.has(field) ? undefined : at)
-  return (item: unknown, preferred: number): number | undefined => {
-    const shared = new Map([[preferred, 0]])
-    for (const at of fieldsOf(item).map((field) => owners.get(field)))
-      if (at !== undefined && !used.has(at)) shared.set(at, (shared.get(at) ?? 0) + 1)
-    // An edit in place is the usual case, and may give an item values that another one had.
-    if (isSameLength && shared.get(preferred)! > 0) return preferred
-    const [at, count] = [...shared].reduce((best, each) => (each[1] > best[1] ? each : best))
-    return count > 0 ? at : undefined
+  /** Whether the field is unchanged, and stored as it was. If its output differs now, the schema computes it. */
+  keeps(path: Path): boolean {
+    return this.#keptPaths.has(JSON.stringify(path)) || (path.length > 0 && this.keeps(path.slice(0, -1)))
+  }
+
+  /** @param mayHaveMoved  whether a field counts as unchanged if another item or an earlier save had its value */
+  #merge(wanted: unknown, here: Part | undefined, path: Path, identity: Identity, mayHaveMoved: boolean): unknown {
+    const isInPlace = here !== undefined && (identity === 'same' || isDeepStrictEqual(here.output, wanted))
+    const part = isInPlace ? here : mayHaveMoved ? this.#received.get(contentKey(columnOf(path), wanted)) : undefined
+    if (part !== undefined && (part.children === undefined || part.input === undefined))
+      return this.#unchanged(part, path, identity)
+    if (Array.isArray(wanted)) {
+      const inner = isInPlace && identity === 'open' ? 'same' : identity
+      return wanted.map((item, i) => {
+        const merged = this.#merge(item, here?.children?.get(i), [...path, i], inner, true)
+        return merged === undefined ? item : merged
+      })
+    }
+    if (!isObject(wanted)) return wanted
+    if (path.length === 0) return this.#object(wanted, here, path, identity)
+    if (identity !== 'open') return this.#object(wanted, part ?? here, path, identity)
+    const alike = this.#lookalikes.get(keyOf(isInPlace ? here.output : wanted))
+    if (alike === undefined || alike.moved.length === 0)
+      return this.#object(wanted, part ?? here, path, isInPlace ? 'same' : 'doubtful')
+    const origin = isInPlace ? here : (alike.moved[alike.usedCount++] ?? alike.first)
+    return this.#object(wanted, origin, path, alike.haveOneInput ? 'same' : 'doubtful')
+  }
+
+  #unchanged({ input, output }: Part, path: Path, identity: Identity): unknown {
+    const isKept =
+      input === undefined
+        ? this.#isUnusual('added', path, identity)
+        : isDeepStrictEqual(input, output) || !this.#isUnusual('converted', path, identity)
+    if (isKept) this.#keptPaths.add(JSON.stringify(path))
+    return isKept ? input : output
+  }
+
+  #object(wanted: Record<string, unknown>, origin: Part | undefined, path: Path, identity: Identity): unknown {
+    const isDoubtful = identity === 'doubtful'
+    const input = isObject(origin?.input) && isObject(origin.output) ? origin.input : {}
+    const fields = new Map<string, unknown>(Object.keys(input).map((name) => [name, undefined]))
+    let hasBorrowed = false
+    for (const name of hiddenFieldsOf({ input, output: [origin?.output, wanted] })) {
+      const isKept = this.#isUnusual(isDoubtful ? 'doubtful' : 'hidden', [...path, name], identity) === isDoubtful
+      if (isKept) fields.set(name, input[name])
+      else if (!isDoubtful) this.lost.add(columnOf([...path, name]))
+      hasBorrowed ||= isKept && isDoubtful
+    }
+    // If the borrowed fields are another item's, the schema's output must show that as a difference.
+    for (const [name, field] of Object.entries(wanted))
+      fields.set(name, this.#merge(field, origin?.children?.get(name), [...path, name], identity, !hasBorrowed))
+    const merged = Object.fromEntries([...fields].filter(([, field]) => field !== undefined))
+    if (isDoubtful) this.#doubtful.set(origin?.column ?? columnOf(path), new Set(Object.keys(merged)))
+    else if (origin !== undefined) this.#keptParts.add(origin)
+    return merged
+  }
+
+  #isUnusual(kind: ChoiceKind, path: Path, identity: Identity): boolean {
+    // An edited item may belong to another branch of a union than the other items.
+    const name = `${kind} ${identity} ${columnOf(path)}`
+    this.choices.set(name, { kind, column: columnOf(path) })
+    return this.#unusual.has(name)
+  }
+
+  #findLookalikes(parent: Part, wanted: unknown): void {
+    for (const [name, part] of parent.children ?? []) {
+      const isInPlace = isDeepStrictEqual(part.output, fieldOf(wanted, name))
+      if (Array.isArray(part.output) && !isInPlace) this.#findLookalikes(part, fieldOf(wanted, name))
+      if (!isObject(part.output) || !isObject(part.input)) continue
+      const key = keyOf(part.output)
+      const alike = this.#lookalikes.get(key) ?? { first: part, moved: [], haveOneInput: true, usedCount: 0 }
+      this.#lookalikes.set(key, alike)
+      alike.haveOneInput &&= isDeepStrictEqual(part.input, alike.first.input)
+      if (!isInPlace) alike.moved.push(part)
+    }
+  }
+
+  #findLosses(part: Part): void {
+    const column = Array.isArray(part.output) && part.children === undefined ? `${part.column}[]` : part.column
+    const present = this.#doubtful.get(column)
+    if (present === undefined || this.#keptParts.has(part)) return
+    for (const name of hiddenFieldsOf(part)) if (!present.has(name)) this.lost.add(`${column}.${name}`)
   }
 }
 
-function textOf(value: unknown): string {
-  return Buffer.from(packValue([value])).toString('latin1')
+/** All parts of the values that a handler has had, by {@link contentKey}. Of equal ones the last counts. */
+export function indexByContent(values: readonly Part[]): Map<string, Part> {
+  const parts = values.flatMap((value) => [...partsIn(value)])
+  return new Map(parts.map((part) => [contentKey(part.column, part.output), part]))
+}
+
+export function contentKey(column: string, output: unknown): string {
+  return `${column} ${keyOf(output)}`
 }

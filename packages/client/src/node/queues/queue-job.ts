@@ -13,12 +13,21 @@ import {
 import { unsupported } from '../../session/broker-needs.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
+import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { printAs } from '../jobs/printing.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
 import { silent } from '../subscribing/silent.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
-import { type Checkpoint, checkpointOf } from './checkpoint.js'
+import { type Checkpoint, checkpointOf, snapshotOf } from './checkpoint.js'
+
+/** A payload, and a value that the handler has had for it. */
+interface Version {
+  readonly record: DecodedRecord
+  readonly value: unknown
+  /** The value as it was then, because the handler may change it in place. */
+  readonly snapshot: () => unknown
+}
 
 /** What the handler of a queue gets: the message of a job, with the job's id and traits. */
 export class QueueJob<T = unknown> extends GroupMessage<T> {
@@ -31,6 +40,8 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   /** The last save that waits for an async schema. */
   #checking: Promise<unknown> | undefined
   #isSaved = false
+  /** Under a schema: the handler's first value and, after a save, the value that it gave and the one that it got. */
+  #versions: readonly Version[] = []
 
   /** The id of the job, as `queue.add` has returned it. */
   get id(): string {
@@ -86,7 +97,8 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   /**
    * Saves a checkpoint: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
    * then has it too. Call it as often as you like; each value replaces the one before. It waits during an
-   * outage, and works until the handler returns or another attempt has the job.
+   * outage, and works until the handler returns or another attempt has the job. If the handler does not catch
+   * INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
    *
    *     await job.update({ value: { ...job.value, nextPage: 8 } })
    *
@@ -99,6 +111,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     const saving: Promise<void> = this.#update(change).catch((error) => {
       // The end of a job must not end a process that has not awaited the call.
       if (['MESSAGE_REASSIGNED', 'JOB_CANCELLED', 'NO_SUCH_JOB'].includes(error?.code)) void silent(saving)
+      if (isPermanent(error)) markRefused(this, error)
       throw error
     })
     return saving
@@ -112,18 +125,11 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
       const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
       const checked = (await this[internal.sendUpdate](update)) ?? (found && { value: found.value })
       this.#handleSaved(updatedRecord(before, update.value!))
+      if (this.#versions.length > 0) this.#versions = [this.#versions[0]!, this.#versionOf(wanted)]
       if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
-    const answer =
-      this.#schema &&
-      checkpointOf(this.#schema, {
-        queue: this.queue,
-        stored: this[internal.valueIn](before),
-        wanted,
-        isInThread,
-        isStrict: this[internal.isStrict],
-      })
+    const answer = this.#checkpointOf(wanted, isInThread)
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
@@ -140,11 +146,31 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   /** Names the schema for {@link update}. @internal */
   [internal.checkWith](schema: StandardSchema | undefined): void {
     this.#schema = schema
+    this.#versions = []
   }
 
   /** Gives the job the value that its queue's schema has returned. @internal */
   [internal.withValue](value: unknown): this {
+    // The schema of `jobKind()` returns its input.
+    if (this.#schema !== undefined && this.#schema['~standard'].vendor !== 'gomq')
+      this.#versions = [...this.#versions, this.#versionOf(value)]
     return Object.defineProperty(this, 'value', { value, configurable: true })
+  }
+
+  #versionOf(value: unknown): Version {
+    return { record: this[internal.record], value, snapshot: snapshotOf(value) }
+  }
+
+  #checkpointOf(wanted: unknown, isInThread: boolean): Checkpoint | Promise<Checkpoint> | undefined {
+    if (this.#schema === undefined) return undefined
+    const earlier = this.#versions.map(({ record, value, snapshot }) => ({
+      input: this[internal.valueIn](record),
+      output: (isInThread ? snapshotOf(structuredClone(value)) : snapshot)(),
+    }))
+    const current = earlier.pop()
+    if (current === undefined) return { payload: wanted, value: wanted }
+    const isStrict = this[internal.isStrict]
+    return checkpointOf(this.#schema, { queue: this.queue, current, earlier, wanted, isInThread, isStrict })
   }
 
   async #update(change: { readonly value: T }): Promise<void> {

@@ -7,6 +7,7 @@ import { reassigned } from '../../session/groups/membership.js'
 import type { SettleDetails } from '../../session/groups/settlements.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { afterOwnTime } from '../groups/job-saves.js'
+import { markRefused } from '../groups/refused-saves.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
@@ -180,8 +181,11 @@ export class HandlerThread {
     else if (work?.id !== message.id) return
     else if (message.kind === 'log') work.message[internal.logWith](message.line)
     else if (message.kind === 'promoted') work.tracked?.handlePromoted()
-    else if (message.kind === 'threw') work.reject(errorFrom(message.error))
-    else {
+    else if (message.kind === 'threw') {
+      const error = errorFrom(message.error)
+      if (message.isRefusedSave) markRefused(work.message, error)
+      work.reject(error)
+    } else {
       work.message[internal.handleReturned](message.packed)
       work.resolve(message.result)
     }

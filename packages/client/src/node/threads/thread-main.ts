@@ -3,6 +3,7 @@ import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
 import type { GroupMessage, GroupMessageOwner, HeldPlace } from '../groups/group-message.js'
+import { diesOfRefusal } from '../groups/refused-saves.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
 import { messageClassOf, QueueJob } from '../queues/queue-job.js'
@@ -135,7 +136,7 @@ async function run(handler: Handler, work: Work, { traceHeaders, checked, runnin
       send({ kind: 'returned', id, result: undefined, packed })
     }
   } catch (error) {
-    send({ kind: 'threw', id, error: plainError(error) })
+    send({ kind: 'threw', id, error: plainError(error), isRefusedSave: diesOfRefusal(message, error) })
   }
 }
 

@@ -61,7 +61,7 @@ export type FromThread =
       readonly result: unknown
       readonly packed: PackedResult | undefined
     }
-  | { readonly kind: 'threw'; readonly id: number; readonly error: PlainError }
+  | { readonly kind: 'threw'; readonly id: number; readonly error: PlainError; readonly isRefusedSave?: boolean }
 
 /** The handler calls a method of its message. */
 export interface ThreadCall {

@@ -5,6 +5,7 @@ import { onAbort } from '../abort.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
+import { diesOfRefusal } from '../groups/refused-saves.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { followUps } from '../jobs/follow-ups.js'
 import type { TrackedJob } from '../jobs/tracked-job.js'
@@ -533,8 +534,9 @@ export class Worker<T = unknown> {
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))
       if (thrown !== undefined && !message.isSettled) {
+        if (diesOfRefusal(message, thrown.error)) this.#handleFailure(message, thrown.error)
         // The signal of a late job may have caused the error, so the other jobs keep their attempts.
-        if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
+        else if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
         else open.push(message)
       } else if (message[internal.unheededCall] === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
@@ -675,7 +677,8 @@ export class Worker<T = unknown> {
     if (message[internal.lostBy] !== undefined) return
     // If the handler was told to stop, the message has not failed.
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
-    if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
+    if (!message.isSettled && diesOfRefusal(message, error)) message[internal.giveUp]('dead', error)
+    else if (!message.isSettled && waitsForRoom(message, error)) message.postpone(ROOM_WAIT_MS).catch(() => {})
     else if (!message.isSettled) message[internal.giveUp]('retry', error)
     // A transaction has the message. If that fails too, the message is with this worker again.
     else message[internal.unheededCall]?.catch(() => message[internal.giveUp]('retry', error))

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import * as v from 'valibot'
 import { afterEach, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { checkpointOf } from '../../../src/node/queues/checkpoint.js'
+import { checkpointOf, snapshotOf } from '../../../src/node/queues/checkpoint.js'
 import type { StandardSchema } from '../../../src/node/typed/standard-schema.js'
 import { asArriving } from '../../../src/session/value-codec.js'
 
@@ -10,8 +10,16 @@ afterEach(() => void vi.restoreAllMocks())
 
 const toCents = (euros: number) => euros * 100
 const cents = z.number().transform(toCents)
-const save = async (schema: StandardSchema, stored: unknown, wanted: unknown) =>
-  checkpointOf(schema, { queue: 'payouts', stored, wanted: asArriving(wanted) })
+const parse = async (schema: StandardSchema, payload: unknown) =>
+  ((await schema['~standard'].validate(asArriving(payload))) as { value: Record<string, unknown> }).value
+
+/** @param wanted  the handler's value, or a function that makes it of the received one */
+async function save(schema: StandardSchema, input: unknown, wanted: unknown, isStrict = false) {
+  const value = await parse(schema, input)
+  const current = { input, output: snapshotOf(value)() }
+  const given = asArriving(typeof wanted === 'function' ? wanted(value) : wanted)
+  return checkpointOf(schema, { queue: 'payouts', current, wanted: given, isStrict })
+}
 
 /** The same schema in both libraries, and its inputs. */
 interface Shape {
@@ -60,7 +68,8 @@ test.for(['zod', 'valibot'] as const)('under any %s schema, saves change only wh
       let [job, step] = [{ payload: sent, value: first as unknown }, 0]
       for (const isChanged of changes) {
         job = await save(schema, job.payload, isChanged ? { ...job.value!, step: ++step } : job.value)
-        expect(job).toEqual({ payload: { ...sent!, ...(step > 0 && { step }) }, value: { ...first, step } })
+        expect(job.payload).toMatchObject({ ...sent!, step })
+        expect(job.value).toEqual({ ...first, step })
       }
     }),
   )
@@ -69,29 +78,56 @@ test.for(['zod', 'valibot'] as const)('under any %s schema, saves change only wh
 const items = z.array(z.object({ amount: cents, paid: z.boolean().optional() }))
 const [a, b, c] = [1, 2, 3].map((amount) => ({ amount, ref: `r${amount}` }))
 const [seenA, seenB, seenC] = items.parse([a, b, c])
+const likeA = { ...a, ref: 'another' }
+const payouts = z.object({ next: items.element, later: items })
+const renamed = z.array(
+  z.object({ to_name: z.string(), n: z.number().optional() }).transform(({ to_name, n }) => ({ to: to_name, n })),
+)
 
 test.for<[string, z.ZodType, unknown, unknown, unknown]>([
   ['drops an item', items, [a, b, c], [seenB, seenC], [b, c]],
   ['moves items', items, [a, b, c], [seenC, seenA, seenB], [c, a, b]],
-  ['edits an item', items, [a, b], [seenA, { ...seenB, paid: true }], [a, { ...b, paid: true }]],
-  [
-    'edits one of two equal items',
-    items,
-    [a, { amount: 1 }],
-    [{ ...seenA, paid: true }, seenA],
-    [{ ...a, paid: true }, { amount: 1 }],
-  ],
-  ['drops an item and edits the next', items, [a, b, c], [{ ...seenB, paid: true }, seenC], [{ ...b, paid: true }, c]],
-  [
-    'drops an item whose input equals the output of the edited one',
-    items,
-    [{ amount: 200 }, b],
-    [{ ...seenB, paid: true }],
-    [{ ...b, paid: true }],
-  ],
-  ['moves an item and edits it', items, [a, b], [seenB, { ...seenA, paid: true }], [b, { ...a, paid: true }]],
   ['adds an item', items, [a], [{ amount: 0 }, seenA], [{ amount: 0 }, a]],
-  ['removes a field', items, [{ ...a, paid: true }], [seenA], [a]],
+  ['removes a field', items.element, { ...a, paid: true }, seenA, a],
+  ['drops one of two equal items', items, [a, a], [seenA], [a]],
+  ['adds to items that look alike', items, [a, likeA], [seenA, seenA, { amount: 0 }], [a, likeA, { amount: 0 }]],
+  ['moves an item to a field', payouts, { next: a, later: [b] }, { next: seenB, later: [] }, { next: b, later: [] }],
+  [
+    'edits an item with a renamed field',
+    renamed,
+    [{ to_name: 'a' }],
+    [{ to: 'a', n: 1 }],
+    [{ to_name: 'a', to: 'a', n: 1 }],
+  ],
+  ['keeps a field that is tidied up', z.object({ to: z.string().trim() }), { to: ' a' }, { to: 'a' }, { to: ' a' }],
+  [
+    'keeps a plain default, a converted one, and computed fields that the schema refuses as input',
+    z
+      .strictObject({ size: z.number().default(5), fee: cents.prefault(1) })
+      .transform((value) => ({ ...value, x: 1, y: 2 })),
+    {},
+    { size: 5, fee: 100, x: 1, y: 2 },
+    { size: 5 },
+  ],
+  [
+    'keeps a default on whose output the schema throws',
+    z.object({
+      list: z
+        .any()
+        .default('[]')
+        .transform((text) => JSON.parse(text)),
+    }),
+    {},
+    { list: [] },
+    {},
+  ],
+  [
+    'leaves out a computed field that cannot be published',
+    z.object({ amount: cents }).transform((value) => ({ ...value, huge: 2n ** 70n })),
+    a,
+    seenA,
+    a,
+  ],
   ['edits a sorted array', z.array(z.number()).transform((all) => all.toSorted()), [2, 1], [1, 3], [1, 3]],
   [
     'changes the source of a derived field',
@@ -101,12 +137,105 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
     { n: 2 },
   ],
 ])('a handler %s', async ([, schema, stored, wanted, payload]) => {
-  expect((await save(schema, stored, wanted)).payload).toEqual(payload)
+  expect((await save(schema, stored, wanted, true)).payload).toEqual(payload)
+})
+
+const paid = (amount: number) => ({ amount, paid: true })
+
+test.for<[string, z.ZodType, unknown, unknown, unknown]>([
+  ['edits an item', items, [a, b], [seenA, paid(200)], [a, paid(2)]],
+  ['edits one of two equal items', items, [a, a], [paid(100), seenA], [paid(1), a]],
+  ['drops an item and edits the next', items, [a, b, c], [paid(200), seenC], [paid(2), c]],
+  ['drops an item whose input equals the edited output', items, [{ amount: 200 }, b], [paid(200)], [paid(2)]],
+  ['moves an item and edits it', items, [a, b], [seenB, paid(100)], [b, paid(1)]],
+  ['drops one of two items that look alike', items, [a, likeA], [seenA], [{ amount: 1 }]],
+  [
+    'replaces a record by one that looks alike',
+    payouts,
+    { next: a, later: [likeA] },
+    { next: seenA, later: [] },
+    { next: { amount: 1 }, later: [] },
+  ],
+  [
+    'edits a renaming item',
+    renamed,
+    [{ to_name: 'a', ref: 1 }],
+    [{ to: 'a', n: 1 }],
+    [{ to_name: 'a', to: 'a', n: 1 }],
+  ],
+  [
+    'drops an item of a list that the schema reorders',
+    z.array(z.object({ amount: z.number() })).transform((all) => all.toReversed()),
+    [a, b],
+    [{ amount: 1 }],
+    [{ amount: 1 }],
+  ],
+  [
+    'goes to a step that refuses unknown fields',
+    z.union([z.object({ step: z.literal(0) }), z.strictObject({ step: z.literal(1) })]),
+    { step: 0, ref: 1 },
+    { step: 1 },
+    { step: 1 },
+  ],
+])('a stripped field is dropped with a warning if a handler %s', ([name, schema, input, wanted, payload]) => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  const request = { queue: name, current: { input, output: asArriving(schema.parse(input)) }, wanted }
+  expect(checkpointOf(schema, request)).toEqual({ payload, value: wanted })
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('.ref, and job.update drops it'), 'GomqWarning']])
+  expect(() => checkpointOf(schema, { ...request, isStrict: true })).toThrow('nothing was saved; add the field')
+})
+
+test('the next attempt gets the saved value, under defaults, unions, and computed and stripped fields', () => {
+  vi.spyOn(process, 'emitWarning').mockReturnValue()
+  let clock = 0
+  /** Each deployment has other defaults. */
+  const deployed = (size: number) => {
+    const bank = z.object({ country: z.string() })
+    const payee = z.object({ id: z.number(), amount: cents, tries: z.number().default(size), bank })
+    const shared = { next: payee, later: z.array(payee), fee: cents.prefault(3) }
+    return z
+      .discriminatedUnion('step', [
+        z.object({ ...shared, step: z.literal('charge'), size: z.number().default(size), total: cents }),
+        z.object({ ...shared, step: z.literal('receipt'), size: z.number(), total: z.number() }),
+      ])
+      .transform((value) => ({ ...value, now: clock++ }))
+  }
+  type Value = z.output<ReturnType<typeof deployed>>
+  const changes: ((value: Value) => object)[] = [
+    () => ({}),
+    () => ({ step: 'receipt' }),
+    ({ size }) => ({ size: size + 1 }),
+    ({ later }) => ({ later: later.toReversed() }),
+    ({ next, later }) => ({ next: later[0] ?? next, later: later.slice(1) }),
+    ({ next }) => ({ next: { ...next, id: next.id + 100 } }),
+    ({ later }) => ({ later: later.slice(1).map((each, i) => (i > 0 ? each : { ...each, tries: each.tries + 1 })) }),
+  ]
+  const amounts = fc.array(fc.nat(2), { minLength: 1, maxLength: 5 })
+  return fc.assert(
+    fc.asyncProperty(amounts, fc.array(fc.constantFrom(...changes)), async (all, steps) => {
+      const [next, ...later] = all.map((amount, id) => ({ id, amount, ref: id, bank: { country: 'DE', iban: id } }))
+      let payload = { step: 'charge', total: 12.5, trace: 7, next: next!, later }
+      for (const [i, change] of steps.entries()) {
+        let wanted: object | undefined
+        const saved = await save(deployed(i), payload, (value: Value) => (wanted = { ...value, ...change(value) }))
+        payload = saved.payload as typeof payload
+        expect(await parse(deployed(i + 1), payload)).toEqual({ ...wanted, now: clock - 1 })
+        expect(payload.trace).toBe(7)
+        for (const payee of [payload.next, ...payload.later]) {
+          const own = payee.id < 100 && Reflect.get(payee, 'tries') === 0 ? payee.id : undefined
+          expect([payee.ref, payee.bank.iban]).toEqual([own, own])
+        }
+      }
+    }),
+  )
 })
 
 test.for<[string, z.ZodType, unknown, unknown]>([
   ['[1].amount', items, [a, b], [seenA, { amount: 150 }]],
   ['[1]', z.array(cents), [1, 2, 3], [100, 3]],
+  ['[0]', z.array(cents).transform((all) => all.toSorted()), [2, 1], [200]],
+  ['[0].to', renamed, [{ to_name: 'a' }, { to_name: 'b' }], [{ to: 'b', n: 1 }]],
+  ['[0].to', renamed, [{ to_name: 'a', to: 'a' }], [{ to: 'b' }]],
   ['cursor', z.object({}).transform(() => ({ cursor: null })), {}, { cursor: 'a' }],
   ['left', z.object({ left: z.number().transform((n) => Math.floor(n / 100)) }), { left: 500 }, { left: 4 }],
   ['path', z.object({ path: z.string().transform((path) => `in/${path}`) }), { path: 'a' }, { path: 'in/b' }],
@@ -133,10 +262,11 @@ test.for<[string, z.ZodType, object, object]>([
     { done: [5] },
     { done: [0.3] },
   ],
+  ['converts value.part', z.object({ part: z.number().transform(Math.round).default(0) }), {}, { part: 0.3 }],
   ['strips value.extra', z.object({}), {}, { extra: 1 }],
 ])('a save that worked in 0.7.0 gets a warning if the schema %s', async ([text, schema, stored, wanted]) => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
   expect((await save(schema, stored, wanted)).payload).toEqual(wanted)
   expect(warn.mock.calls).toEqual([[expect.stringContaining(text), 'GomqWarning']])
-  expect(() => checkpointOf(schema, { queue: 'payouts', stored, wanted, isStrict: true })).toThrow(text)
+  await expect(save(schema, stored, wanted, true)).rejects.toThrow(text)
 })
