@@ -21,10 +21,13 @@ x-broker: &broker
 x-member: &member
   <<: *broker
   profiles: [cluster]
-  # Made by gomq1.
+  # Made by needs-GOMQ_CLUSTER_SECRET.
   pull_policy: never
   depends_on:
-    - etcd
+    etcd:
+      condition: service_started
+    needs-GOMQ_CLUSTER_SECRET:
+      condition: service_completed_successfully
 
 services:
   gomq:
@@ -59,9 +62,19 @@ services:
     volumes:
       - etcd-data:/etcd-data
 
+  # Fails without the secret, before a broker starts. `up --detach` prints only the name of the service.
+  # A required variable would stop the other profiles too, because Compose interpolates the whole file.
+  needs-GOMQ_CLUSTER_SECRET:
+    # It starts first, so it builds the image for the three brokers.
+    <<: *build
+    profiles: [cluster]
+    image: gomq
+    environment:
+      GOMQ_CLUSTER_SECRET: ${GOMQ_CLUSTER_SECRET:-}
+    entrypoint: [sh, -c, ': "$${GOMQ_CLUSTER_SECRET:?the cluster needs this variable; set it to a long random text}"']
+
   gomq1:
-    # Builds the image for all three.
-    <<: [*build, *member]
+    <<: *member
     environment:
       GOMQ_ETCD: http://etcd:2379
       GOMQ_CLUSTER: demo

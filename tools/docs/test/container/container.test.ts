@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { parse } from 'yaml'
@@ -19,6 +20,7 @@ interface Compose {
         readonly ports: readonly string[]
         readonly volumes: readonly string[]
         readonly stop_grace_period: string
+        readonly entrypoint?: readonly string[]
         readonly init: boolean
         readonly profiles?: readonly string[]
       }
@@ -112,8 +114,8 @@ describe('docker-compose.yml, one broker', () => {
 
 describe('docker-compose.yml, a cluster', () => {
   const members = Object.entries(compose.services).filter(([, { profiles }]) => profiles?.includes('cluster'))
-  const { etcd, ...brokers } = Object.fromEntries(members)
-  // The variable that the user's shell must set. Without it the brokers do not start, and say why.
+  const { etcd, 'needs-GOMQ_CLUSTER_SECRET': check, ...brokers } = Object.fromEntries(members)
+  // The variable that the user's shell must set.
   const given = (variables: Readonly<Record<string, string>>) =>
     Object.fromEntries(
       Object.entries(variables).map(([name, value]) => [
@@ -134,9 +136,23 @@ describe('docker-compose.yml, a cluster', () => {
     expect(Object.values(brokers).map(({ ports }) => ports)).toEqual(
       [0, 1, 2].map((i) => [`127.0.0.1:${9000 + i}:9010`, `127.0.0.1:${8000 + i}:8000`, `127.0.0.1:${1883 + i}:1883`]),
     )
-    const volumes = Object.values(compose.services).map((it) => it.volumes[0]!.split(':')[0])
+    const volumes = Object.values(compose.services)
+      .filter((it) => it !== check)
+      .map((it) => it.volumes[0]!.split(':')[0])
     expect(new Set(volumes).size).toBe(7)
     expect(Object.keys(compose.volumes)).toEqual(volumes)
+  })
+
+  test('starts no broker without its secret, and says what is missing', (context) => {
+    if (process.platform === 'win32') context.skip('needs a POSIX shell')
+    const depends_on = { 'needs-GOMQ_CLUSTER_SECRET': { condition: 'service_completed_successfully' } }
+    expect(Object.values(brokers)).toMatchObject(Array(3).fill({ depends_on }))
+    const [shell, ...args] = check!.entrypoint!.map((word) => word.replaceAll('$$', '$'))
+    const run = (env: Record<string, string>) => spawnSync(shell!, args, { env, encoding: 'utf8' })
+    expect(run(given(check!.environment)).status).toBe(0)
+    const { status, stderr } = run({ GOMQ_CLUSTER_SECRET: '' })
+    expect(status).toBeGreaterThan(0)
+    expect(stderr).toContain('GOMQ_CLUSTER_SECRET: the cluster needs this variable')
   })
 
   test('gives clients the published ports, while brokers reach each other by name', () => {
@@ -160,7 +176,7 @@ describe('docker-compose.yml, a cluster', () => {
 })
 
 test('docker-compose.yml builds the image at each start, so that it runs none of an older release', () => {
-  for (const name of ['gomq', 'gomq1', 'gomq-archived'])
+  for (const name of ['gomq', 'needs-GOMQ_CLUSTER_SECRET', 'gomq-archived'])
     expect(compose.services[name], name).toMatchObject({ pull_policy: 'build' })
 })
 
