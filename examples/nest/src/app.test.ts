@@ -33,7 +33,8 @@ test('an order is billed in one trace, and is part of the report in the evening'
 
   const billing = app.get(Billing)
   await until(() => billing.sales === 12.5)
-  app.get(TestBroker).moveClock(86_400_000)
+  // The longest day in Berlin has 25 hours.
+  app.get(TestBroker).moveClock(25 * 3_600_000)
   await until(() => billing.sales === 0)
   await app.close()
 

@@ -6,6 +6,8 @@ import { Shop } from './shop.js'
 
 test('each order gets an invoice, and a reminder after a week if it is not paid', async () => {
   const broker = await startTestBroker()
+  // In January each day in Berlin has 24 hours.
+  broker.moveClock(Date.UTC(new Date().getUTCFullYear() + 1, 0, 1, 12) - Date.now())
   const mails: string[] = []
   const sendMail = async (to: string, text: string) => void mails.push(`${to}: ${text}`)
   const shop = await Shop.start({ brokerUrl: broker.url, port: 0, sendMail })

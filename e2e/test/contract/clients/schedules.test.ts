@@ -8,6 +8,8 @@ const NIGHTLY = { cron: '0 2 * * *', timeZone: 'Europe/Berlin' }
 
 test('every process of a deployment may create the same schedule, and it runs once each night, also after a crash', async () => {
   await using broker = await startTestBroker()
+  // In January each day in Berlin has 24 hours.
+  broker.moveClock(Date.UTC(new Date().getUTCFullYear() + 1, 0, 1, 12) - Date.now())
   const processes = await Promise.all(Array.from({ length: 5 }, () => connect(broker.url)))
   const [mq] = processes as [GomqClient]
   const made = await Promise.all(
