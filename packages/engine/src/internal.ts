@@ -31,6 +31,7 @@ export {
 export type { Removal } from './requests/unfinished-tally.js'
 export { ScatteredOffsets } from './scattered-offsets.js'
 export type { AnsweredSchedule } from './schedules/schedule-warning.js'
+export { mergedLimitsOf } from './state/groups/merged-limits.js'
 export {
   coveredSettings,
   declaredSettings,

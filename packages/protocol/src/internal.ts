@@ -144,9 +144,11 @@ export { changedLabels, LABELS_LENGTH_MAX, LABELS_MAX } from './settings/labels.
 export { PINNABLE_SETTINGS, type PinChange, pinNameOf, pinNamesIn, validatePinNames } from './settings/pin-names.js'
 export { hasNextRun, ignoredChange, isBounded, RUN_OUTCOMES, type RunOutcome } from './settings/schedule-settings.js'
 export {
-  impliedByLabels,
+  attemptsMaxOf,
+  isMadeBySqs,
   nameInArn,
   parseRedrivePolicy,
+  REDRIVE_LABEL,
   RETENTION_SEC,
   type RedrivePolicy,
   redrivePolicyOf,

@@ -33,6 +33,12 @@ export interface QueuePort {
   settingsOf(queue: string): GroupSettings | undefined
   /** The settings that a queue would have if none were pinned. Only for a queue that `settingsOf` has just found. */
   settingsWithoutPins(queue: string): GroupSettings
+  /**
+   * Stores a redrive policy in place of one whose `maxReceiveCount` release 0.8.0 may have overwritten, if the user may
+   * set it.
+   * @returns false if the stored count is the one that a client gave; nothing changes then
+   */
+  restorePolicy(queue: string, policy: string): Promise<boolean>
   /** The first names above `after`, in order, of the wanted queues that the user has a right to. */
   list(
     isWanted: (queue: string, settings: GroupSettings) => boolean,

@@ -20,6 +20,7 @@ function door(jobs: TakenItem[] = [], labels: Record<string, string> = {}) {
   const port: QueuePort = {
     ...{ call: change, create: change, change, purge: change, delete: change, list: async () => [] },
     isProvisional: () => false,
+    restorePolicy: change,
     ...{ finishLate: change, move: change, sleep: change, moveTasksOf: () => [] },
     nowMs: () => 1000,
     settingsWithoutPins: (name) => port.settingsOf(name)!,
@@ -75,6 +76,20 @@ test.each<[string, string, unknown]>([
   const { __type, message } = await json(action, fields)
   expect(`${__type} ${message}`).toContain(words)
   expect(change).not.toHaveBeenCalled()
+})
+
+test('CreateQueue takes another maxReceiveCount only in place of an overwritten one, if all else agrees', async () => {
+  const { json, change } = door([], { 'sqs:RedrivePolicy': policy('dead', 5) })
+  const create = (RedrivePolicy: string, more = {}) =>
+    json('CreateQueue', { QueueName: 'q', Attributes: { RedrivePolicy, ...more } })
+  const refusal = { __type: expect.stringContaining('QueueNameExists') }
+  for (const answer of [create(''), create(policy('other', 3)), create(policy('dead', 3), { DelaySeconds: '1' })])
+    expect(await answer).toMatchObject(refusal)
+  expect(change).not.toHaveBeenCalled()
+  change.mockResolvedValueOnce(true).mockResolvedValueOnce(false)
+  expect(await create(policy('dead', 3))).toHaveProperty('QueueUrl')
+  expect(change).toHaveBeenCalledWith('q', policy('dead', 3))
+  expect(await create(policy('dead', 3))).toMatchObject(refusal)
 })
 
 test.each<[ErrorCode, number]>([

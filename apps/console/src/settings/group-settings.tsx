@@ -1,5 +1,5 @@
 import type { GroupInfo, SomeGroupSettings } from '@gomq/api/internal'
-import { isOfQueue } from '@gomq/protocol/internal'
+import { attemptsMaxOf, isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { ask, call } from '../broker.js'
@@ -22,13 +22,18 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
   // A pinned setting would ignore a change that neither pins nor unpins it.
   const pinning = pin ? { pin } : { unpin: Object.keys(form.input) as (keyof SomeGroupSettings)[] }
   const labels = Object.entries(group.labels ?? {})
+  const attemptsMax = attemptsMaxOf(name, group)
   return (
     <div class="panel settings">
       {form.rows}
       {labels.length > 0 && (
         <div class="setting">
           <p>
-            <b>Labels</b> <small>Programs set them.</small>
+            <b>Labels</b>{' '}
+            <small>
+              Programs set them.
+              {attemptsMax < group.maxAttempts && ` The redrive policy lowers the attempts to ${attemptsMax}.`}
+            </small>
           </p>
           <Facts facts={labels} />
         </div>

@@ -11,6 +11,7 @@ import {
 } from '@gomq/api/internal'
 import type { Rate, RetryDelays, TenantSettings } from '@gomq/protocol'
 import {
+  attemptsMaxOf,
   GROUP_SETTINGS,
   type GroupSetting,
   isOfQueue,
@@ -89,7 +90,8 @@ export function queueSettingText(name: keyof SomeGroupSettings, settings: SomeGr
 
 /** Describes the settings of a group in a sentence, so that the user notices a wrong unit. */
 export function groupWords(group: GroupInfo): string {
-  const { name, filters, ackTimeoutMs, maxAttempts, retry, deadLetterTopic, isPaused } = group
+  const { name, filters, ackTimeoutMs, retry, deadLetterTopic, isPaused } = group
+  const maxAttempts = attemptsMaxOf(name, group)
   const delays =
     'delaysMs' in retry
       ? `after ${retry.delaysMs.map(durationWords).join(', ')}`
@@ -102,6 +104,7 @@ export function groupWords(group: GroupInfo): string {
       ? `a worker that is silent for ${durationWords(ackTimeoutMs)} loses its jobs`
       : `a consumer has ${durationWords(ackTimeoutMs)} for each`,
     `what fails is tried ${maxAttempts === 1 ? 'once' : `${maxAttempts} times, ${delays}`}, and then ${isOfQueue(deadLetterTopic) ? 'is dead' : `goes to ${deadLetterTopic}`}`,
+    ...(maxAttempts < group.maxAttempts ? ['its redrive policy sets that limit'] : []),
     ...(group.maxInterruptions === undefined ? [] : [`interruptions that do not count: ${group.maxInterruptions}`]),
     ...(isOfQueue(name) && group.inWorkMax > 0 ? [`its in-work-max is ${group.inWorkMax}`] : []),
     ...(group.rate ? [`its rate is ${rateText(group.rate)}`] : []),

@@ -129,12 +129,12 @@ test('an SQS program leaves pins alone, and still starts', async () => {
   expect(warnings).toEqual([undefined, ...kept])
   const inForce = await sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['VisibilityTimeout'] })
   expect(inForce.Attributes).toEqual({ VisibilityTimeout: '9' })
-  const labels = { 'sqs:RedrivePolicy': expect.stringContaining('"maxReceiveCount":2') }
+  const labels = { 'sqs:RedrivePolicy': RedrivePolicy }
   expect(await get()).toMatchObject({ ackTimeoutMs: 9000, maxAttempts: 2, labels })
   await queue.unpin()
   expect(await get()).toMatchObject({
     ackTimeoutMs: 60_000,
-    maxAttempts: 5,
+    maxAttempts: 1000,
     labels: { 'sqs:RedrivePolicy': RedrivePolicy },
   })
 })

@@ -4,6 +4,7 @@ import { COPY_HEADERS, tenantLevelOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
 import { queueWorld } from '../../support/clients/queue-world.js'
 import { sqsClient } from '../../support/clients/sqs.js'
+import { collectWarnings } from '../../support/clients/warnings.js'
 
 const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000]
 const FIFO = { FifoQueue: 'true', ContentBasedDeduplication: 'true' }
@@ -172,15 +173,52 @@ describe('retention', () => {
 })
 
 describe('a redrive policy', () => {
-  test('and maxAttempts set each other', async () => {
-    const { mq, q, get } = await sqsWorld(redrive(1000))
+  test.each([2, 3, 5])('and maxAttempts %i stay as given, and the lower one applies', async (maxAttempts) => {
+    const { mq, q, dead, make, get } = await sqsWorld(redrive(3))
+    const [lower, seen] = [Math.min(3, maxAttempts), [] as number[]]
+    const warnings = collectWarnings()
+    const worker = await mq.queue('q', { maxAttempts, retry: { delaysMs: [0] } }).work((job) => {
+      seen.push(job.maxAttempts)
+      throw new Error('no luck')
+    })
+    worker.on('dead', () => {})
+    await worker.ready
+    expect(warnings).toEqual(maxAttempts > 3 ? [expect.stringContaining('the lower one applies')] : [])
+    await make('q', redrive(3))
+    await expect(make('q', redrive(5))).rejects.toMatchObject({ name: 'QueueNameExists' })
     await q.set(redrive(3))
-    expect(await get('groups?name=$queues/q')).toContain('"maxAttempts":3,')
-    await mq.queue('q', { maxAttempts: 2 }).work(() => {})
-    await q.set({ DelaySeconds: '1' })
-    expect(await q.attributes()).toMatchObject(redrive(2))
+    const { id } = await q.node.add('x')
+    await dead.has({ queued: 1 })
+    await q.node.add('own', { maxAttempts: 4 })
+    await dead.has({ queued: 2 })
+    expect(seen).toEqual([...Array(lower).fill(lower), 4, 4, 4, 4])
+    expect(await q.node.job(id).get()).toMatchObject({ maxAttempts: lower })
+    expect(await q.attributes()).toMatchObject(redrive(3))
     await q.set({ RedrivePolicy: '' })
-    expect(await get('groups?name=$queues/q')).toContain('"maxAttempts":1000,')
+    expect(await get('groups?name=$queues/q')).toContain(`"maxAttempts":${maxAttempts},`)
+  })
+
+  test.each(['q', 'from-node'])('gives a message of %s all its receives, also when it is raised', async (name) => {
+    const { open, dead } = await sqsWorld(redrive(11))
+    const queue = open(name)
+    await queue.node.add('x')
+    await queue.set(redrive(11))
+    await queue.fail()
+    await queue.set(redrive(13))
+    for (let count = 2; count <= 13; count++) expect(await queue.fail()).toMatchObject({ Body: 'x' })
+    await dead.has({ queued: 1 })
+  })
+
+  test('and maxAttempts warn an operator if the other one is lower', async () => {
+    const { broker } = await sqsWorld(redrive(3))
+    const warningOf = async (change: object) => {
+      const [headers, body] = [{ 'content-type': 'application/json' }, JSON.stringify({ name: '$queues/q', ...change })]
+      return (await fetch(`${broker.httpUrl}/v1/groups`, { method: 'PUT', headers, body })).headers.get('gomq-warning')
+    }
+    const policy = (count: number) => ({ labels: { 'sqs:RedrivePolicy': redrive(count).RedrivePolicy } })
+    expect(await warningOf({ maxAttempts: 4 })).toContain('the lower maxReceiveCount 3')
+    expect(await warningOf(policy(5))).toContain('the lower maxAttempts 4')
+    expect(await warningOf({ ...policy(6), maxAttempts: 6 })).toBeNull()
   })
 
   test('needs the consent of its target', async () => {

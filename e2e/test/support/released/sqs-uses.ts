@@ -88,12 +88,10 @@ export async function leaveSqs(
 /** Checks that a broker says the same about the queues of {@link leaveSqs}, and delivers their messages. */
 export async function expectSqs(broker: BrokerProcess, left: LeftSqs): Promise<void> {
   await using mq = await today(broker.url, LOGIN)
-  // Release 0.7.0 stored 1,000 beside a `maxReceiveCount` of 1.
+  // Release 0.7.0 reported 1,000 for a job under a `maxReceiveCount` of 1.
   const queues = JSON.parse(JSON.stringify(left.queues))
-  for (const half of HALVES) {
-    const { settings, jobs } = queues[`${half}-source`]
-    for (const each of [settings, ...jobs]) if ('maxAttempts' in each) each.maxAttempts = 1
-  }
+  for (const half of HALVES)
+    for (const job of queues[`${half}-source`].jobs) if ('maxAttempts' in job) job.maxAttempts = 1
   await expect.poll(() => describeQueues(broker, mq)).toMatchObject(queues)
   let sqs = clientSoonAfter(broker, left)
   expect(await describeSqs(sqs)).toMatchObject(left.described)

@@ -203,7 +203,7 @@ export class GroupWork {
       },
     })
     const shared = { context, name: group.name, reads: this.#reads, settings: () => this.#settings }
-    this.notices = new Notices(context, shared.settings, () => this.#mayFetchAhead)
+    this.notices = new Notices(context, group.name, shared.settings, () => this.#mayFetchAhead)
     this.recalls = new Recalls({
       notices: this.notices,
       members: this.members,

@@ -151,7 +151,7 @@ export interface JoinedPacket {
   readonly type: typeof PacketType.JOINED
   readonly requestId: number
   readonly subscriptionId: number
-  /** All settings of the group. */
+  /** All settings of the group. `maxAttempts` is the `maxReceiveCount` of a redrive policy if that is lower. */
   readonly settings: GroupSettingsPart
   /**
    * Whether the member keeps its messages when the connection ends, and may postpone them. Missing or null: the broker

@@ -29,7 +29,7 @@ import {
 } from './group-setting-table.js'
 import { fromKeepField, type KeepSettings, keepField, queueKeep, validateKeep } from './keep.js'
 import { changedLabels, fromLabelsField, type LabelChanges, labelsField } from './labels.js'
-import { impliedByLabels } from './sqs-labels.js'
+import { impliedLabels } from './sqs-labels.js'
 import {
   checkTenantsFit,
   fromRateField,
@@ -96,10 +96,10 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     ),
   ) as Partial<GroupSettings>
   if (isOfQueue(name)) Object.assign(said, queueSettings(name, part, known))
-  if (said.labels !== undefined) Object.assign(said, { labels: changedLabels(known?.labels, said.labels) })
-  if (said.labels ?? known?.labels) {
-    const { labels, ...implied } = impliedByLabels(name, { ...said, labels: part.labels ?? {} }, known?.labels)
-    Object.assign(said, implied, labels && { labels: changedLabels(known?.labels, { ...part.labels, ...labels }) })
+  if (said.labels !== undefined) {
+    const labels = changedLabels(known?.labels, said.labels)
+    const implied = impliedLabels(name, known?.labels, labels)
+    Object.assign(said, { labels: implied ? changedLabels(labels, implied) : labels })
   }
   if (said.filters === undefined && known === undefined)
     throw new GomqError('NO_SUCH_GROUP', `there is no group ${shown(name)} yet; give topic filters to make it`)

@@ -3,8 +3,8 @@ import { isOfQueue, QUEUES_PREFIX } from '../topics/queue-names.js'
 import type { GroupSettings } from './group-setting-table.js'
 import type { LabelChanges, Labels } from './labels.js'
 
-/** The labels that are rules of a queue, for all its workers (docs/decisions/0079). */
-const REDRIVE = 'sqs:RedrivePolicy'
+/** This label and the next are rules of a queue, for all its workers (docs/decisions/0079). */
+export const REDRIVE_LABEL = 'sqs:RedrivePolicy'
 const RETENTION = 'sqs:MessageRetentionPeriod'
 /** Only a queue that SQS has made has it. */
 const CREATED = 'sqs:CreatedTimestamp'
@@ -52,8 +52,21 @@ export function parseRedrivePolicy(text: string): RedrivePolicy | undefined {
 
 /** The policy in the labels of a group. SQS lets a queue be its own target, which counts as no policy. */
 export function redrivePolicyOf(group: string, labels: LabelChanges | null | undefined): RedrivePolicy | undefined {
-  const policy = labels?.[REDRIVE] && isOfQueue(group) ? parseRedrivePolicy(labels[REDRIVE]) : undefined
+  const policy = labels?.[REDRIVE_LABEL] && isOfQueue(group) ? parseRedrivePolicy(labels[REDRIVE_LABEL]) : undefined
   return policy && QUEUES_PREFIX + policy.target !== group ? policy : undefined
+}
+
+/** The attempts of a job without a limit of its own: the lower of `maxAttempts` and the policy's `maxReceiveCount`. */
+export function attemptsMaxOf(
+  group: string,
+  { maxAttempts, labels }: Pick<GroupSettings, 'maxAttempts' | 'labels'>,
+): number {
+  return Math.min(maxAttempts, redrivePolicyOf(group, labels)?.maxReceiveCount ?? maxAttempts)
+}
+
+/** Whether `CreateQueue` has made the queue with these labels. */
+export function isMadeBySqs(labels: Labels | undefined): boolean {
+  return labels?.[CREATED] !== undefined
 }
 
 /** Undefined: SQS has not made the queue, and no period is set. */
@@ -61,31 +74,22 @@ export function retentionOf(group: string, labels: Labels | undefined): QueueRet
   if (labels === undefined || !isOfQueue(group)) return undefined
   const sec = Number(labels[RETENTION])
   const isSet = Number.isInteger(sec) && sec >= RETENTION_SEC.min && sec <= RETENTION_SEC.max
-  if (!isSet && labels[CREATED] === undefined) return undefined
+  if (!isSet && !isMadeBySqs(labels)) return undefined
   const ms = 1000 * (isSet ? sec : RETENTION_SEC.byDefault)
   if (labels[RETENTION_AS_TTL] || !labels[RETENTION_FROM])
     return { ms, fromOffset: Number.POSITIVE_INFINITY, ttlMs: ms }
   return { ms, fromOffset: Number(labels[RETENTION_FROM]) }
 }
 
-/** What follows from a change of settings. `maxReceiveCount` and `maxAttempts` are one limit: each sets the other. */
-export function impliedByLabels(
+/** The labels that follow from a changed retention period; undefined: it is the same. */
+export function impliedLabels(
   group: string,
-  { labels, maxAttempts }: { readonly labels?: LabelChanges; readonly maxAttempts?: number },
-  known: Labels | undefined,
-): { labels?: LabelChanges; maxAttempts?: number } {
-  const after = Object.fromEntries(Object.entries({ ...known, ...labels }).filter(([, text]) => text)) as Labels
-  const policy = redrivePolicyOf(group, after)
-  const implied: ReturnType<typeof impliedByLabels> = {}
-  const [oldMs, newMs] = [known, after].map((each) => retentionOf(group, each)?.ms)
-  if (newMs !== oldMs) implied.labels = oldMs ? { [RETENTION_AS_TTL]: null } : { [RETENTION_FROM]: '0' }
-  if (policy && labels?.[REDRIVE]) implied.maxAttempts = policy.maxReceiveCount
-  else if (policy && typeof maxAttempts === 'number') {
-    const text = JSON.stringify({ ...JSON.parse(policy.text), maxReceiveCount: maxAttempts })
-    implied.labels = { ...implied.labels, [REDRIVE]: text }
-  } else if (!policy && after[CREATED] && redrivePolicyOf(group, known))
-    implied.maxAttempts = maxAttempts ?? GROUP_ATTEMPTS_MAX
-  return implied
+  before: Labels | undefined,
+  after: Labels | undefined,
+): LabelChanges | undefined {
+  const [oldMs, newMs] = [before, after].map((each) => retentionOf(group, each)?.ms)
+  if (newMs === oldMs) return undefined
+  return oldMs ? { [RETENTION_AS_TTL]: null } : { [RETENTION_FROM]: '0' }
 }
 
 /**
@@ -94,14 +98,9 @@ export function impliedByLabels(
  */
 export function upgradeOfLabels(
   group: string,
-  { labels, maxAttempts }: GroupSettings,
+  { labels }: GroupSettings,
   logEndOffset: number,
-): Partial<GroupSettings> | undefined {
-  const receives = redrivePolicyOf(group, labels)?.maxReceiveCount ?? maxAttempts
-  const lacksStart = retentionOf(group, labels) !== undefined && labels![RETENTION_FROM] === undefined
-  if (receives === maxAttempts && !lacksStart) return undefined
-  return {
-    maxAttempts: Math.min(receives, maxAttempts),
-    ...(lacksStart && { labels: { [RETENTION_FROM]: String(logEndOffset), [RETENTION_AS_TTL]: 'true' } }),
-  }
+): Pick<GroupSettings, 'labels'> | undefined {
+  if (retentionOf(group, labels) === undefined || labels![RETENTION_FROM] !== undefined) return undefined
+  return { labels: { [RETENTION_FROM]: String(logEndOffset), [RETENTION_AS_TTL]: 'true' } }
 }

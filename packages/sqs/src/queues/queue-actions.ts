@@ -33,11 +33,14 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     // A queue without retention keeps messages for as long as any caller wants.
     const isMet = (each: string) =>
       [attributes[each], unpinned[each]].includes(wanted[each]) || (each === 'MessageRetentionPeriod' && !retentionMs)
-    const differing = Object.keys(wanted).find((each) => !isMet(each))
-    if (differing === undefined) return { QueueUrl: urlOf(request, name) }
+    const differing = Object.keys(wanted).filter((each) => !isMet(each))
+    const policy = wanted['RedrivePolicy']
+    const isOnlyCount = differing.join() === 'RedrivePolicy' && haveSameTarget(policy!, attributes['RedrivePolicy']!)
+    if (differing.length === 0 || (isOnlyCount && (await port.restorePolicy(found, policy!))))
+      return { QueueUrl: urlOf(request, name) }
     throw new SqsError(
       'QueueNameExists',
-      `A queue already exists with the same name and a different value for attribute ${differing}`,
+      `A queue already exists with the same name and a different value for attribute ${differing[0]}`,
     )
   },
 
@@ -112,6 +115,10 @@ function withResolvedTarget(port: QueuePort, wanted: Attributes): Attributes {
   if (!wanted['RedrivePolicy']) return wanted
   const { text, target } = parseRedrivePolicy(wanted['RedrivePolicy'])!
   return { ...wanted, RedrivePolicy: text.replace(`:${target}"`, `:${resolveName(port, target)}"`) }
+}
+
+function haveSameTarget(policy: string, other: string): boolean {
+  return parseRedrivePolicy(policy)?.target === parseRedrivePolicy(other)?.target
 }
 
 function checkRedriveTarget(port: QueuePort, name: string, { RedrivePolicy: policy }: Attributes): void {

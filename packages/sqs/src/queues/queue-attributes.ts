@@ -87,7 +87,7 @@ export function attributesOf(queue: string, { labels, ackTimeoutMs }: GroupSetti
 }
 
 /**
- * The change of settings that gives a queue these attributes. The engine takes `maxAttempts` from the redrive policy.
+ * The change of settings that gives a queue these attributes.
  * A dead job that has a copy is kept for the retention period.
  * @param known  what the queue has now
  */

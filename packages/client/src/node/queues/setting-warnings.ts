@@ -1,5 +1,11 @@
 import { completeGroupSettings, differingSetting, type GroupSettings, type GroupSettingsPart } from '@gomq/protocol'
-import { GROUP_SETTING_NAMES, queueOf, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
+import {
+  GROUP_SETTING_NAMES,
+  queueOf,
+  redrivePolicyOf,
+  type UnappliedSettings,
+  unappliedSettings,
+} from '@gomq/protocol/internal'
 import { warnOnce } from '../options/option-rules.js'
 
 interface Answer {
@@ -45,16 +51,21 @@ export class SettingWarnings {
   handleJoined(group: string, own: GroupSettingsPart, inForce: GroupSettings, earlier: readonly string[]): void {
     this.#ofWorkers.delete(group)
     const shown = (name: keyof GroupSettings) => `${name}: ${JSON.stringify(inForce[name] ?? false)}`
+    // The broker tells a worker the lower of the two limits.
+    const isOfPolicy = (name: keyof GroupSettings) =>
+      name === 'maxAttempts' && redrivePolicyOf(group, inForce.labels)?.maxReceiveCount === inForce.maxAttempts
     for (const name of unappliedSettings(inForce, own))
       warn(
         group,
         name,
-        `has ${shown(name)}, and this worker says ${JSON.stringify(own[name])}; another worker or an operator has set that, and the worker that starts last decides unless the setting is pinned`,
+        isOfPolicy(name) && own.maxAttempts! > inForce.maxAttempts
+          ? `has a redrive policy with maxReceiveCount: ${inForce.maxAttempts}, and this worker says maxAttempts: ${own.maxAttempts}; the lower one applies`
+          : `has ${shown(name)}, and this worker says ${JSON.stringify(own[name])}; another worker or an operator has set that, and the worker that starts last decides unless the setting is pinned`,
       )
     if (earlier.length === 0) return
     const meant = completeGroupSettings(group, own)
     for (const name of GROUP_SETTING_NAMES)
-      if (earlier.includes(name) && differingSetting(inForce, { [name]: meant[name] ?? false }))
+      if (earlier.includes(name) && !isOfPolicy(name) && differingSetting(inForce, { [name]: meant[name] ?? false }))
         warn(
           group,
           name,

@@ -1,5 +1,5 @@
 import type { GroupSettings } from '@gomq/protocol'
-import { type AttemptLimits, nounsOf } from '@gomq/protocol/internal'
+import { type AttemptLimits, attemptsMaxOf, nounsOf } from '@gomq/protocol/internal'
 import type { Group } from '../../state/groups/groups.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { Attempts } from './attempts.js'
@@ -11,6 +11,8 @@ export class RetryPolicy {
   readonly #jobs: JobsOfGroup
   readonly #attempts: Attempts
   readonly #group: Group
+  /** Saves parsing a redrive policy for each message. */
+  #known: { readonly settings: GroupSettings; readonly attemptsMax: number } | undefined
 
   constructor(settings: () => GroupSettings, jobs: JobsOfGroup, attempts: Attempts, group: Group) {
     this.#settings = settings
@@ -21,8 +23,11 @@ export class RetryPolicy {
 
   /** Those of the group, unless the message is a job with its own. */
   limitsOf(offset: number): AttemptLimits {
-    const { maxAttempts, maxInterruptions } = this.#settings()
-    return { maxAttempts: this.#jobs.traitsAt(offset)?.maxAttempts ?? maxAttempts, maxInterruptions }
+    const settings = this.#settings()
+    if (this.#known?.settings !== settings)
+      this.#known = { settings, attemptsMax: attemptsMaxOf(this.#group.name, settings) }
+    const maxAttempts = this.#jobs.traitsAt(offset)?.maxAttempts ?? this.#known.attemptsMax
+    return { maxAttempts, maxInterruptions: settings.maxInterruptions }
   }
 
   /** One of the broker's own causes, in the words of this group or queue. */

@@ -27,12 +27,14 @@ import { historyOf } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import { GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
 import type { Group } from '../../state/groups/groups.js'
+import { withMergedLimits } from '../../state/groups/merged-limits.js'
 import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
 import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
 import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { joinedSettings, returnedSettings } from './joined-settings.js'
 import type { Member } from './member.js'
+import { settingsForMembers } from './notices.js'
 
 /** The steps that a deferred JOIN has already completed. */
 interface JoinProgress {
@@ -160,7 +162,7 @@ export class Joining {
       type: PacketType.JOINED,
       requestId,
       subscriptionId,
-      settings,
+      settings: settingsForMembers(name, settings),
       isKept: member.key !== undefined,
       expectsBegin: member.reportsStarts || null,
       lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
@@ -210,7 +212,9 @@ export class Joining {
       { settings: wanted, isPaused, pins },
       { by: clientNameOf(connection), atMs: nowMs },
     )
-    const history = withAuthor(name, group, changed, 'workers', packet.settings)
+    const signed = withAuthor(name, group, changed, 'workers', packet.settings)
+    const { maxAttempts } = packet.settings
+    const history = withMergedLimits(name, group, { settings: wanted, history: signed }, { maxAttempts })
     if (history === undefined) return false
     // A move of jobs writes labels without making JOINs wait.
     const coming = records.coming(name)!.settings

@@ -1,18 +1,21 @@
 import { ACK_RANGES_MAX, type GroupSettings, type JoinedPacket, PacketType } from '@gomq/protocol'
+import { attemptsMaxOf } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { Member } from './member.js'
 
 /** Sends members the JOINED packets that answer no request. Each has the current settings of the group. */
 export class Notices {
   readonly #context: EngineContext
+  readonly #group: string
   readonly #settings: () => GroupSettings
   readonly #mayFetchAhead: () => boolean
   /** What the members were told last. */
   #couldFetchAhead: boolean
 
   /** @param mayFetchAhead  see {@link JoinedPacket.mayFetchAhead} */
-  constructor(context: EngineContext, settings: () => GroupSettings, mayFetchAhead: () => boolean) {
+  constructor(context: EngineContext, group: string, settings: () => GroupSettings, mayFetchAhead: () => boolean) {
     this.#context = context
+    this.#group = group
     this.#settings = settings
     this.#mayFetchAhead = mayFetchAhead
     this.#couldFetchAhead = mayFetchAhead()
@@ -38,7 +41,7 @@ export class Notices {
       type: PacketType.JOINED,
       requestId: 0,
       subscriptionId: member.id,
-      settings: this.#settings(),
+      settings: settingsForMembers(this.#group, this.#settings()),
       isKept: member.key !== undefined,
       lost: null,
       mayFetchAhead: this.mayFetchAhead,
@@ -51,6 +54,11 @@ export class Notices {
     for (let at = 0; at < ranges.length; at += 2 * ACK_RANGES_MAX)
       this.send(member, { [list]: ranges.slice(at, at + 2 * ACK_RANGES_MAX) })
   }
+}
+
+/** The settings in JOINED. Clients of every release take their last attempt from its `maxAttempts`. */
+export function settingsForMembers(group: string, settings: GroupSettings): GroupSettings {
+  return { ...settings, maxAttempts: attemptsMaxOf(group, settings) }
 }
 
 type RangeList = 'lost' | 'cancelled' | 'revoked'

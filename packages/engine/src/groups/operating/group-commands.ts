@@ -26,6 +26,7 @@ import type { ControlRecord } from '../../state/control-record.js'
 import { historyOf, withTeamSettings } from '../../state/groups/group-history.js'
 import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
 import type { Group } from '../../state/groups/groups.js'
+import { withImpliedLimit, withMergedLimits } from '../../state/groups/merged-limits.js'
 import { withAuthor } from '../../state/groups/setting-authors.js'
 import { changeByOperator } from '../../state/groups/setting-pins.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
@@ -95,7 +96,7 @@ export class GroupCommands {
     const known = records.coming(name)
     const isPaused = change.isPaused ?? known?.isPaused ?? false
     const { by = 'an operator' } = change
-    const { settings, pins } = changeByOperator(name, known, change, { by, atMs: nowMs })
+    const { settings, pins } = changeByOperator(name, known, withImpliedLimit(name, known, change), { by, atMs: nowMs })
     const changed = historyOf(
       known,
       { settings, isPaused, pins },
@@ -103,7 +104,8 @@ export class GroupCommands {
       change.passedOver,
     )
     const signed = withAuthor(name, known, changed, 'operators', change.isImplicit ? {} : change)
-    const history = (change.isByTeam && withTeamSettings(signed ?? known?.history, change)) || signed
+    const noted = withMergedLimits(name, known, { settings, history: signed }, change)
+    const history = (change.isByTeam && withTeamSettings(noted ?? known?.history, change)) || noted
     const { isProvisional } = change
     const group = { settings, isPaused, history: isProvisional ? { ...history!, isProvisional } : history }
     if (change.pin) needFeatureLevel(PINNED_SETTINGS_LEVEL, 'the change would work without a pin, but a pin', nowMs)

@@ -1,6 +1,13 @@
 import { GomqError } from '@gomq/protocol'
 import type { LoggedLine } from '@gomq/protocol/internal'
-import { batchOfRanges, type DescribedJob, isJobEnd, jobTraitsOf, type ListedJob } from '@gomq/protocol/internal'
+import {
+  attemptsMaxOf,
+  batchOfRanges,
+  type DescribedJob,
+  isJobEnd,
+  jobTraitsOf,
+  type ListedJob,
+} from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
@@ -165,9 +172,10 @@ export class JobReports {
         }
       : jobs.runs.of(key)
     const seesClients = principal.isMonitor || principal.mayManage([kind.topic])
+    const settings = state.groups.get(kind.group)?.settings
     return {
       name: name ?? null,
-      maxAttempts: jobTraitsOf(kind.topic).maxAttempts ?? state.groups.get(kind.group)?.settings.maxAttempts,
+      maxAttempts: jobTraitsOf(kind.topic).maxAttempts ?? (settings && attemptsMaxOf(kind.group, settings)),
       begunMs: run === undefined ? null : Math.floor(run.begunMs),
       worker: run !== undefined && seesClients ? run.worker : null,
       process: seesClients ? run?.process : undefined,

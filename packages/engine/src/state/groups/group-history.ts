@@ -33,7 +33,12 @@ export interface GroupHistory {
   readonly pins?: readonly SettingPin[] | undefined
   /** Whether only readers of events have used the queue, so that its first producer still gives it its settings. */
   readonly isProvisional?: true
+  /** Only for a queue with a redrive policy. Read it with `mergedLimitsOf`. */
+  readonly mergedLimits?: readonly LimitName[]
 }
+
+/** The two limits on the attempts in a queue with a redrive policy. */
+export type LimitName = 'maxAttempts' | 'maxReceiveCount'
 
 /** Keeps a setting of a queue at its present value. */
 export interface SettingPin {
@@ -47,7 +52,7 @@ export interface SettingPin {
 
 type StoredPin = [setting: keyof GroupSettings, by: string, atMs: number, covered: unknown[]]
 
-/** The index of the declared settings in a stored history. The pins and `isProvisional` follow. */
+/** The index of the declared settings in a stored history. The pins, `isProvisional` and `mergedLimits` follow. */
 const DECLARED_AT = 8
 
 /** Who has given which setting of a queue last. The other settings are defaults, or came with its first job. */
@@ -81,9 +86,7 @@ export function storedGroupFields(
     ...((history.teamSettings ?? history.setBy) ? [history.teamSettings ?? null] : []),
     ...(history.setBy ? [history.setBy.workers, history.setBy.operators] : []),
     // Only a history with authors has these.
-    ...((history.declared ?? history.pins ?? history.isProvisional) ? [toGroupFields(history.declared ?? {})] : []),
-    ...((history.pins ?? history.isProvisional) ? [history.pins?.map(storedPin) ?? null] : []),
-    ...(history.isProvisional ? [true] : []),
+    ...storedQueueFacts(history),
   ]
   fields[SLOTS.history] = stored ?? null
   if (hasPlaces) {
@@ -92,6 +95,13 @@ export function storedGroupFields(
   }
   if (periods.length > 0) fields[SLOTS.periods] = storedPeriods(periods)
   return fields
+}
+
+/** The fields from {@link DECLARED_AT} on, up to the last one that is set. */
+function storedQueueFacts({ declared, pins, isProvisional, mergedLimits }: GroupHistory): unknown[] {
+  const later = [pins?.map(storedPin) ?? null, isProvisional ?? null, mergedLimits ?? null]
+  while (later.at(-1) === null) later.pop()
+  return declared || later.length > 0 ? [toGroupFields(declared ?? {}), ...later] : []
 }
 
 function storedPin({ setting, by, atMs, covered }: SettingPin): StoredPin {
@@ -124,7 +134,12 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
   if (!Array.isArray(history)) return undefined
   const [changedAtMs, changedBy, change, passedOver, addedFilters = [], teamSettings, workers, operators = []] =
     history as [...[number, string, string, number | null], string[]?, ...(keyof GroupSettings)[][]]
-  const [declared, pins, isProvisional] = history.slice(DECLARED_AT) as [unknown[]?, StoredPin[]?, true?]
+  const [declared, pins, isProvisional, mergedLimits] = history.slice(DECLARED_AT) as [
+    unknown[]?,
+    StoredPin[]?,
+    true?,
+    LimitName[]?,
+  ]
   return {
     changedAtMs,
     changedBy,
@@ -135,6 +150,7 @@ export function storedHistoryOf(fields: readonly unknown[]): GroupHistory | unde
     ...(workers && { setBy: { workers, operators } }),
     ...(declared?.some((value) => value !== null) && { declared: partIn(declared) }),
     ...(isProvisional && { isProvisional }),
+    ...(mergedLimits && { mergedLimits }),
     ...(pins && {
       pins: pins.map(([setting, by, atMs, covered]) => ({ setting, by, atMs, covered: partIn(covered) })),
     }),

@@ -1,4 +1,4 @@
-import { type GroupSettingsPart, TRANSACTION_BATCHES_MAX, toGroupFields } from '@gomq/protocol'
+import { type GroupSettings, type GroupSettingsPart, TRANSACTION_BATCHES_MAX, toGroupFields } from '@gomq/protocol'
 import { GROUP_SETTING_NAMES, type UnappliedSettings, unappliedSettings } from '@gomq/protocol/internal'
 import { jobRulesOf } from '../jobs/job-rules.js'
 import type { GroupHistory, KnownGroup, SettingAuthors } from './group-history.js'
@@ -72,6 +72,11 @@ export function unappliedIn(
   }
   const unapplied = [...byGroup.values()].filter(({ names }) => names.length > 0)
   return unapplied.length > 0 ? unapplied.slice(0, TRANSACTION_BATCHES_MAX) : undefined
+}
+
+/** Who has given this setting last; undefined: it is a default, or came with the first use of the queue. */
+export function authorOf(queue: KnownGroup, name: keyof GroupSettings): keyof SettingAuthors | undefined {
+  return (['workers', 'operators'] as const).find((who) => authorsOf(queue)[who].includes(name))
 }
 
 /** Where an older broker has not noted the authors, an operator may have given any setting. */

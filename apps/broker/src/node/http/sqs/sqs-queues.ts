@@ -1,8 +1,16 @@
 import { setTimeout } from 'node:timers/promises'
 import type { AnswerOf, CheckedInputOf, OperationName, SomeGroupSettings, TakenItem } from '@gomq/api/internal'
-import { coveredSettings, maySeeGroup, noSuchGroup, parseReceipt, pinnedSettingsOf } from '@gomq/engine/internal'
+import {
+  checkSetsGroup,
+  coveredSettings,
+  maySeeGroup,
+  mergedLimitsOf,
+  noSuchGroup,
+  parseReceipt,
+  pinnedSettingsOf,
+} from '@gomq/engine/internal'
 import { GomqError, type GroupSettings } from '@gomq/protocol'
-import { groupOfQueue, jobTopicOf, queueOf } from '@gomq/protocol/internal'
+import { groupOfQueue, jobTopicOf, queueOf, queueTopics, REDRIVE_LABEL } from '@gomq/protocol/internal'
 import type { MoveTask, QueuePort } from '@gomq/sqs/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../../operations/command-answer.js'
@@ -84,6 +92,29 @@ export class SqsQueues implements QueuePort {
   async change(queue: string, settings: SomeGroupSettings): Promise<void> {
     await this.call('setGroup', { name: groupOfQueue(queue), ...settings })
     this.#audit('change', queue)
+  }
+
+  async restorePolicy(queue: string, policy: string): Promise<boolean> {
+    const [name, { requester }] = [groupOfQueue(queue), this.#caller]
+    const isMerged = () => {
+      const view = this.#broker.listing.group(name)
+      return view !== undefined && mergedLimitsOf(name, view).includes('maxReceiveCount')
+    }
+    if (!isMerged()) return false
+    const labels = { [REDRIVE_LABEL]: policy }
+    try {
+      checkSetsGroup(requester, name, this.#broker.listing.settingsOf(name), {}, queueTopics(name).filters)
+      await checkRedriveRights(this.#broker, requester, name, { labels })
+    } catch (error) {
+      // A program that may not set the policy must start too.
+      if (error instanceof GomqError) return true
+      throw error
+    }
+    await this.#broker.command(({ groups }, nowMs) => {
+      if (isMerged()) groups.put(name, { labels, by: 'an SQS client', isImplicit: true }, undefined, nowMs)
+    })
+    this.#audit('change', queue)
+    return true
   }
 
   async take(queue: string, max: number, waitMs: number, leaseMs: number): Promise<readonly TakenItem[]> {

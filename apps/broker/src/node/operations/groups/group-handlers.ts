@@ -1,7 +1,7 @@
 import { type GroupInfo, type MissingGroup, refuse } from '@gomq/api/internal'
-import { checkSetsGroup, isPinned, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
+import { checkSetsGroup, isTeamOf, maySeeGroup } from '@gomq/engine/internal'
 import type { Offset } from '@gomq/protocol'
-import { impliedByLabels, isOfQueue, queueOf, queueTopics, unappliedSettings } from '@gomq/protocol/internal'
+import { isOfQueue, queueTopics } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { GroupHistories } from '../../../measuring/group-histories.js'
 import { chartsOf } from '../../../measuring/stored-charts.js'
@@ -20,6 +20,7 @@ import { groupJson, wholeGroupJson } from './group-json.js'
 import { checkManages, groupOf, groupViewOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
 import { checkRedriveRights } from './redrive-rights.js'
+import { unappliedWarning } from './unapplied-warning.js'
 
 /** Largest number of missing groups that a list names. */
 const MISSING_GROUPS_MAX = 100
@@ -64,7 +65,6 @@ export function groupHandlers(
       if (change.filters !== undefined && broker.listing.filtersOf(name)?.some((had) => !filters.includes(had)))
         await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
-      const labelsBefore = broker.listing.settingsOf(name)?.labels
       await changeGroupOnce<void>(broker, name, memory, ({ groups }, nowMs, reply) => {
         // The group and the rights may have changed while the position was searched for.
         checkRights()
@@ -72,18 +72,8 @@ export function groupHandlers(
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })
       const view = groupViewOf(broker, name)
-      const { maxAttempts = change.maxAttempts } = impliedByLabels(
-        name,
-        { labels: change.labels ?? {}, ...(change.maxAttempts && { maxAttempts: change.maxAttempts }) },
-        labelsBefore,
-      )
-      const kept = unappliedSettings(view.settings, { ...change, maxAttempts }).filter(
-        (setting) => !change.pin && isPinned(view, setting),
-      )
-      if (kept.length > 0)
-        warn?.(
-          `the queue ${encodeURI(queueOf(name)!)} keeps its ${kept.join(', ')}, which an operator has pinned; unpin that, or pin the new value`,
-        )
+      const warning = unappliedWarning(view, change)
+      if (warning !== undefined) warn?.(warning)
       return groupJson(view, new LagCounter(broker), requester)
     },
 

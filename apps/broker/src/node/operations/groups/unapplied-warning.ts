@@ -1,0 +1,30 @@
+import type { GroupView } from '@gomq/engine'
+import { coveredSettings, isPinned, pinnedSettingsOf } from '@gomq/engine/internal'
+import type { GroupSettingsPart } from '@gomq/protocol'
+import {
+  attemptsMaxOf,
+  type PinChange,
+  queueOf,
+  REDRIVE_LABEL,
+  redrivePolicyOf,
+  unappliedSettings,
+} from '@gomq/protocol/internal'
+
+/** Says which part of a stored change has no effect, because of a pin or a lower limit; undefined: all applies. */
+export function unappliedWarning(after: GroupView, change: GroupSettingsPart & PinChange): string | undefined {
+  const { name, settings } = after
+  if (queueOf(name) === undefined) return undefined
+  const queue = `the queue ${encodeURI(queueOf(name)!)}`
+  const attemptsMax = attemptsMaxOf(name, settings)
+  const kept = new Set(unappliedSettings(settings, change).filter((setting) => isPinned(after, setting)))
+  const hasPolicy = change.labels?.[REDRIVE_LABEL] !== undefined
+  if (hasPolicy && attemptsMaxOf(name, coveredSettings(name, pinnedSettingsOf(after))) > attemptsMax)
+    kept.add('maxAttempts')
+  if (kept.size > 0 && !change.pin)
+    return `${queue} keeps its ${[...kept].join(', ')}, which an operator has pinned; unpin that, or pin the new value`
+  if ((change.maxAttempts ?? 0) > attemptsMax)
+    return `${queue} has a redrive policy with the lower maxReceiveCount ${attemptsMax}, which applies; raise that too`
+  if ((redrivePolicyOf(name, change.labels)?.maxReceiveCount ?? 0) > attemptsMax)
+    return `${queue} has the lower maxAttempts ${attemptsMax}, which applies; raise that too`
+  return undefined
+}
