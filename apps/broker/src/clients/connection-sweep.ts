@@ -7,15 +7,16 @@ import type { PendingOutput } from './pending-output.js'
  * must read its output.
  */
 export class ConnectionSweep {
-  readonly #unestablished = new Set<ClientConnection>()
+  readonly #awaitingConnect = new Set<ClientConnection>()
   readonly #blocked = new Set<ClientConnection>()
 
   handleOpened(connection: ClientConnection): void {
-    this.#unestablished.add(connection)
+    this.#awaitingConnect.add(connection)
   }
 
-  handleEstablished(connection: ClientConnection): void {
-    this.#unestablished.delete(connection)
+  /** The CONNECT is complete. The time until its answer, such as for checking a password, is the broker's. */
+  handleConnect(connection: ClientConnection): void {
+    this.#awaitingConnect.delete(connection)
   }
 
   handleBlocked(connection: ClientConnection): void {
@@ -27,12 +28,12 @@ export class ConnectionSweep {
   }
 
   handleOver(connection: ClientConnection): void {
-    this.#unestablished.delete(connection)
+    this.#awaitingConnect.delete(connection)
     this.#blocked.delete(connection)
   }
 
   get isWatching(): boolean {
-    return this.#unestablished.size > 0 || this.#blocked.size > 0
+    return this.#awaitingConnect.size > 0 || this.#blocked.size > 0
   }
 
   /**
@@ -40,7 +41,7 @@ export class ConnectionSweep {
    * @param nowMs  on the monotonic clock, like the times of the connections
    */
   sweep(nowMs: number, output: PendingOutput): void {
-    for (const connection of [...this.#unestablished]) {
+    for (const connection of [...this.#awaitingConnect]) {
       if (nowMs < connection.startedMs + CONNECT_TIMEOUT_MS || connection.hasUnhandled) continue
       connection.refuse(
         'CONNECT_TIMEOUT',

@@ -281,6 +281,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
   handlePacket(connection: ClientConnection, packet: EngineRequest, nowMs: number): void {
     this.#identification.checkProved(connection, packet)
     if (packet.type === PacketType.CONNECT && !connection.isEstablished) {
+      this.#sweep.handleConnect(connection)
       this.#identification.handleConnect(connection, packet, nowMs)
       connection.traffic.handleRequest(packet, false)
     } else {
@@ -332,7 +333,6 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     connection.traffic.clients++
     this.tellStatus(CLIENT_CAME_TOPIC, connection.clientId)
     this.#audit.handleConnected(connection)
-    this.#sweep.handleEstablished(connection)
   }
 
   handleBlocked(connection: ClientConnection): void {

@@ -144,7 +144,12 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
     const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
     const token = sqs?.has(request) ? await sqs.tokenOf(request) : undefined
-    await admit(request, right, broker, options.authentication, clients, token)
+    pace.pause(request.raw)
+    try {
+      await admit(request, right, broker, options.authentication, clients, token)
+    } finally {
+      pace.resume(request.raw)
+    }
     if (right !== 'open' && broker.users?.admitsAnonymous === true) anonymous.handleRequest(request)
   })
   server.addHook('preParsing', inflateBodies(bodyBytesMax))

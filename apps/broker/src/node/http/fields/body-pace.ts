@@ -15,7 +15,9 @@ const BODY_BYTES_PER_SEC_MIN: number = 16 * 1024
 const LOOK_INTERVAL_MS = 5_000
 
 interface Body {
-  readonly startedMs: number
+  /** Moves ahead by the length of each pause. */
+  startedMs: number
+  pausedAtMs?: number | undefined
   /** Bytes that the socket had received when the body began. */
   readonly readBytes: number
 }
@@ -38,6 +40,20 @@ export class BodyPace {
     this.#timer ??= setInterval(() => this.look(), LOOK_INTERVAL_MS).unref()
   }
 
+  /** Stops the clock of a request while the broker does not read its body. */
+  pause(request: IncomingMessage): void {
+    const body = this.#bodies.get(request)
+    if (body !== undefined) body.pausedAtMs = this.#nowMs()
+  }
+
+  /** Ends a {@link pause}. */
+  resume(request: IncomingMessage): void {
+    const body = this.#bodies.get(request)
+    if (body?.pausedAtMs === undefined) return
+    body.startedMs += this.#nowMs() - body.pausedAtMs
+    body.pausedAtMs = undefined
+  }
+
   /** Stops watching a request. Does nothing for a request without a body. */
   end(request: IncomingMessage): void {
     this.#bodies.delete(request)
@@ -46,11 +62,11 @@ export class BodyPace {
   /** Ends the requests that are too slow. */
   look(): void {
     const nowMs = this.#nowMs()
-    for (const [request, { startedMs, readBytes }] of this.#bodies) {
+    for (const [request, { startedMs, pausedAtMs, readBytes }] of this.#bodies) {
       const bytes = request.socket.bytesRead - readBytes
       // A request that did not come over a socket (as in tests) has no byte count, and is never too slow.
       const isTooSlow = nowMs >= startedMs + REQUEST_TIMEOUT_MS + (1000 * bytes) / BODY_BYTES_PER_SEC_MIN
-      if (request.complete || !isTooSlow) continue
+      if (request.complete || pausedAtMs !== undefined || !isTooSlow) continue
       this.#bodies.delete(request)
       // Node.js gives the same answer when headers arrive too slowly.
       request.socket.end('HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n', () => request.socket.destroy())

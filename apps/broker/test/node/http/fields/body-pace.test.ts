@@ -26,7 +26,7 @@ async function slowRequest() {
     socket.write(Buffer.alloc(bytes))
     await expect.poll(() => request.socket.bytesRead).toBe(before + bytes)
   }
-  return { time, pace, send, answer: () => answer }
+  return { time, pace, request, send, answer: () => answer }
 }
 
 test('a body of which a byte arrives now and then is cut off after 30 s', async () => {
@@ -37,6 +37,20 @@ test('a body of which a byte arrives now and then is cut off after 30 s', async 
   time.nowMs = 30_100
   pace.look()
   await expect.poll(answer).toMatch(/^HTTP\/1.1 408 /)
+})
+
+test('the time in which the broker checks a password does not count against a body', async () => {
+  const { time, pace, request } = await slowRequest()
+  const isCutOffAt = (nowMs: number) => {
+    time.nowMs = nowMs
+    pace.look()
+    return request.socket.writableEnded
+  }
+  time.nowMs = 10_000
+  pace.pause(request)
+  expect(isCutOffAt(50_000)).toBe(false)
+  pace.resume(request)
+  expect([isCutOffAt(69_000), isCutOffAt(70_000)]).toEqual([false, true])
 })
 
 test('a body that takes minutes over a slow link has enough time', async () => {
