@@ -386,3 +386,26 @@ test('a loop of saves ends after its time limit, and keeps its last step', async
     .on('failed', () => {})
   expect(await (await queue.add(0)).result()).toBe(2)
 })
+
+const PAYING_HANDLER = `export default async (job) => {
+  await job.update({ value: { open: job.value.open.slice(1) } })
+  const { open } = job.value
+  while (open.length > 1) {
+    open.shift()
+    await job.update({ value: { open } })
+  }
+}`
+
+test.for(['function', 'thread'])(
+  'the records of a %s keep their stripped fields, though they look alike',
+  async (how) => {
+    const schema = z.object({ open: z.array(z.object({ cents: z.number() })) })
+    const queue = (await queueWorld()).mq.queue('q', { schema, strictCheckpoints: true })
+    const path = join(temporaryDirectory(), 'handler.mjs')
+    writeFileSync(path, PAYING_HANDLER)
+    queue.work(how === 'thread' ? path : (await import(path)).default)
+    const job = await queue.add({ open: [1, 2, 3, 4, 5].map((iban) => ({ cents: 5, iban })) })
+    await job.result()
+    expect((await job.get()).value).toEqual({ open: [{ cents: 5, iban: 5 }] })
+  },
+)

@@ -1,21 +1,13 @@
 import { isDeepStrictEqual } from 'node:util'
-import { GomqError, packValue, pathText, unpackValue } from '@gomq/protocol'
+import { GomqError, pathText } from '@gomq/protocol'
 import { asArriving } from '../../session/value-codec.js'
 import { warnOfLoss } from '../options/option-rules.js'
 import type { SchemaResult, StandardSchema } from '../typed/standard-schema.js'
 import { InvalidValueError } from '../typed/typed-message.js'
-import { contentKey, indexByContent, PayloadMerge } from './payload-merge.js'
-import {
-  columnOf,
-  fieldOf,
-  isObject,
-  keyOf,
-  type Parsed,
-  type Part,
-  type Path,
-  partOf,
-  typeOf,
-} from './payload-parts.js'
+import { familyOf, PayloadMerge } from './payload-merge.js'
+import { columnOf, fieldOf, isObject, keyOf, type Parsed, type Path, typeOf } from './payload-parts.js'
+import { ReceivedParts } from './received-parts.js'
+import { type Origin, snapshotOf } from './value-history.js'
 
 const WAY_OUT = 'keep the checkpoint in a field that the schema does not convert'
 
@@ -31,10 +23,9 @@ const ISSUE_COST = 2 ** 32
 /** A handler's call of `job.update` in a queue with a schema. All values are as they come off the wire. */
 export interface CheckpointRequest {
   readonly queue: string
-  /** The job's payload, and what the handler has received for it. */
-  readonly current: Parsed
-  /** The same for earlier values of this attempt, which the handler may still use. */
-  readonly earlier?: readonly Parsed[]
+  /** The job's payloads in this attempt, with the values that the handler has had for them. The last is stored. */
+  readonly versions: ReadonlyMap<number, Parsed>
+  readonly origins: readonly Origin[]
   /** The handler's value: a changed output of the schema. */
   readonly wanted: unknown
   /** Whether the handler gets a structured clone of the output. */
@@ -61,7 +52,9 @@ interface Run extends Checkpoint {
 interface Candidate extends Run {
   /** The fields that the handler has changed, and that the schema does not give back. */
   readonly misses: readonly Path[]
-  /** See {@link PayloadMerge.lost}. */
+  /** The unchanged fields that it does not give back. */
+  readonly computed: readonly Path[]
+  /** The columns of stripped fields that are left out. */
   readonly lost: Iterable<string>
 }
 
@@ -88,18 +81,6 @@ export function checkpointOf(schema: StandardSchema, request: CheckpointRequest)
   return advance(steps.next())
 }
 
-/** Copies a value now, and decodes the copy on demand. Fields of it that cannot be published are left out. */
-export function snapshotOf(value: unknown, isField = false): () => unknown {
-  try {
-    const bytes = packValue(value)
-    return () => unpackValue(bytes)
-  } catch {
-    if (isField || !isObject(value)) return () => undefined
-    const fields = Object.entries(Object.getOwnPropertyDescriptors(value))
-    return snapshotOf(Object.fromEntries(fields.map(([name, field]) => [name, snapshotOf(field.value, true)()])), true)
-  }
-}
-
 function* find(request: CheckpointRequest): Parsing<Checkpoint> {
   const found = yield* bestCandidate(request)
   if (found.failure !== undefined) throw found.failure.error
@@ -110,7 +91,7 @@ function* find(request: CheckpointRequest): Parsing<Checkpoint> {
     warnings.push(`${text}; ${advice}, or give the queue strictCheckpoints to refuse such a save`)
   }
   const harmful = yield* firstHarmful(request, found)
-  for (const path of harmful === undefined ? found.misses : [harmful]) {
+  for (const path of harmful === undefined ? [...found.misses, ...(yield* scaledAnew(request, found))] : [harmful]) {
     const verb = at(found.output, path) === undefined ? 'strips' : 'converts'
     warn(
       `${verb} ${pathText('value', path)}, so a job does not get back what job.update was given`,
@@ -129,31 +110,40 @@ function* find(request: CheckpointRequest): Parsing<Checkpoint> {
 
 /** Merges in the usual way. Unless the schema then returns the handler's value, tries each choice the other way. */
 function* bestCandidate(request: CheckpointRequest): Parsing<Candidate> {
-  const { current, earlier = [], wanted } = request
+  const { wanted } = request
+  const current = currentOf(request)
   // A schema that only validates needs no merge.
   const plain = isDeepStrictEqual(current.input, current.output) ? yield* run(request, wanted) : undefined
-  if (plain !== undefined && isDeepStrictEqual(plain.output, wanted)) return { ...plain, misses: [], lost: [] }
-  const stored = partOf(current)
-  const received = indexByContent([...earlier.map((each) => partOf(each)), stored])
+  if (plain && isDeepStrictEqual(plain.output, wanted)) return { ...plain, misses: [], computed: [], lost: [] }
+  const received = new ReceivedParts(request.versions, request.origins)
   function* merged(unusual: readonly string[]) {
-    const merge = new PayloadMerge(stored, received, wanted, new Set(unusual))
+    const merge = new PayloadMerge(received, wanted, new Set(unusual))
     const result = yield* run(request, merge.payload)
-    let cost = ISSUE_COST * (result.failure?.issueCount ?? 0)
-    const differing = new Set([columnOf([])])
+    const differing: Path[] = []
+    const computed: Path[] = []
     const isMiss = (path: Path) => {
       const isComputed = merge.keeps(path) && !isOtherItem(received, wanted, result.output, path)
-      cost += isComputed ? 1 : 2
-      for (const end of path.keys()) differing.add(columnOf(path.slice(0, end + 1)))
+      differing.push(path)
+      if (isComputed) computed.push(path)
       return !isComputed
     }
     const misses = result.failure ? [] : differences(wanted, result.output, current.input, [], isMiss)
-    const suspects = [...merge.choices].filter(
-      ([, { kind, column }]) => result.failure || kind === 'doubtful' || differing.has(column),
-    )
-    return { ...result, misses, lost: merge.lost, suspects, unusual, cost }
+    const cost = ISSUE_COST * (result.failure?.issueCount ?? 0) + 2 * differing.length - computed.length
+    return { ...result, merge, unusual, differing, misses, computed, cost }
   }
-  let best = yield* merged([])
-  const namesOf = (kind: string) => best.suspects.filter(([, each]) => each.kind === kind).map(([name]) => name)
+  const usual = yield* merged([])
+  const families = new Set(
+    usual.differing.flatMap((path) => [path, ...path.map((_, end) => path.slice(0, end))].map(familyOf)),
+  )
+  const suspects = [...usual.merge.choices].filter(
+    ([, { kind, path }]) =>
+      usual.failure ||
+      (usual.misses.length > 0 && kind === 'hidden') ||
+      kind === 'doubtful' ||
+      families.has(familyOf(path)),
+  )
+  let best = usual
+  const namesOf = (kind: string) => suspects.filter(([, each]) => each.kind === kind).map(([name]) => name)
   const kinds = [
     namesOf('added'),
     namesOf('converted'),
@@ -170,7 +160,11 @@ function* bestCandidate(request: CheckpointRequest): Parsing<Candidate> {
     )
     if (next.cost < best.cost || (isUndone && next.cost === best.cost)) best = next
   }
-  return best
+  // A hidden field that has overridden the handler's value was not stripped, and is no loss.
+  const refused = suspects.filter(
+    ([name, { kind }]) => usual.failure && kind === 'hidden' && best.unusual.includes(name),
+  )
+  return { ...best, lost: [...best.merge.losses(), ...refused.map(([, { path }]) => columnOf(path))] }
 }
 
 function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsing<Run> {
@@ -193,7 +187,8 @@ function* run({ queue, isInThread }: CheckpointRequest, payload: unknown): Parsi
  * the schema only tidies up or strips.
  */
 function* firstHarmful(request: CheckpointRequest, { payload, output, misses }: Candidate): Parsing<Path | undefined> {
-  const { current, wanted } = request
+  const { wanted } = request
+  const current = currentOf(request)
   const untidy: Path[] = []
   const unmoved: Path[] = []
   for (const path of misses) {
@@ -204,28 +199,49 @@ function* firstHarmful(request: CheckpointRequest, { payload, output, misses }: 
     const isInput = typeOf(given) !== typeOf(got) || isDeepStrictEqual(given, stored) || isPartOf(given, stored)
     if (!isInput) untidy.push(path)
   }
-  function* outputWith(paths: Path[], fieldAt: (path: Path) => unknown) {
-    if (paths.length === 0) return undefined
-    const probe = { payload: asArriving(payload) }
-    for (const path of paths)
-      Object.assign(at(probe, ['payload', ...path].slice(0, -1))!, { [path.at(-1) ?? 'payload']: fieldAt(path) })
-    return (yield* run(request, probe.payload)).output
-  }
   const numbers = untidy.filter((path) => typeof at(wanted, path) === 'number')
-  const again = yield* outputWith(untidy, (path) => at(output, path))
-  const probed = yield* outputWith(numbers, () => PROBE)
-  const disturbed = yield* outputWith(unmoved, (path) => (at(output, path) ? null : PROBE))
+  const again = yield* outputWith(request, payload, untidy, (path) => at(output, path))
+  const probed = yield* outputWith(request, payload, numbers, () => PROBE)
+  const disturbed = yield* outputWith(request, payload, unmoved, (path) => (at(output, path) ? null : PROBE))
   const convertedAgain = untidy.find((path) => !isDeepStrictEqual(at(again, path), at(output, path)))
   const scaled = numbers.find((path) => at(probed, path) !== PROBE)
   const ignored = unmoved.find((path) => isDeepStrictEqual(at(disturbed, path), at(output, path)))
   return convertedAgain ?? scaled ?? ignored
 }
 
+/** The unchanged numbers that the schema scales only now, as the next branch of a union may. */
+function* scaledAnew(request: CheckpointRequest, { payload, output, computed }: Candidate): Parsing<Path[]> {
+  const numbers = computed.filter(
+    (path) => typeof at(payload, path) === 'number' && at(payload, path) === at(request.wanted, path),
+  )
+  const twice = (value: unknown, path: Path) => 2 * Number(at(value, path))
+  const doubled = yield* outputWith(request, payload, numbers, (path) => twice(payload, path))
+  return numbers.filter((path) => at(output, path) !== 0 && at(doubled, path) === twice(output, path))
+}
+
+/** What the schema makes of the payload with other fields at these paths. */
+function* outputWith(
+  request: CheckpointRequest,
+  payload: unknown,
+  paths: Path[],
+  fieldAt: (path: Path) => unknown,
+): Parsing<unknown> {
+  if (paths.length === 0) return undefined
+  const probe = { payload: asArriving(payload) }
+  for (const path of paths)
+    Object.assign(at(probe, ['payload', ...path].slice(0, -1))!, { [path.at(-1) ?? 'payload']: fieldAt(path) })
+  return (yield* run(request, probe.payload)).output
+}
+
+function currentOf({ versions }: CheckpointRequest): Parsed {
+  return [...versions.values()].at(-1)!
+}
+
 /** Whether the path is in a received item for which the schema returns another one, because it sorts the list. */
-function isOtherItem(received: ReadonlyMap<string, Part>, wanted: unknown, got: unknown, path: Path): boolean {
+function isOtherItem(received: ReceivedParts, wanted: unknown, got: unknown, path: Path): boolean {
   const item = path.slice(0, path.findLastIndex((name) => typeof name === 'number') + 1)
   if (item.length === 0) return false
-  const [one, other] = [wanted, got].map((value) => received.get(contentKey(columnOf(item), at(value, item))))
+  const [one, other] = [wanted, got].map((value) => received.withOutput(item, at(value, item)))
   return one !== undefined && other !== undefined && !isDeepStrictEqual(one.input, other.input)
 }
 

@@ -10,27 +10,39 @@ export interface Parsed {
 
 export type Path = readonly (string | number)[]
 
+const NO_CHILDREN: ReadonlyMap<never, never> = new Map<never, never>()
+
 /** A payload, or a field or item of it, beside what the schema has made of it. */
-export interface Part extends Parsed {
-  /** See {@link columnOf}. */
-  readonly column: string
-  /** The fields or items of the output. Undefined if it has none, or they cannot be traced to the input. */
-  readonly children: ReadonlyMap<string | number, Part> | undefined
-}
+export class Part implements Parsed {
+  readonly input: unknown
+  readonly output: unknown
+  readonly path: Path
+  #children: ReadonlyMap<string | number, Part> | undefined
 
-/** Pairs each field and item of the output with its input. */
-export function partOf({ input, output }: Parsed, path: Path = []): Part {
-  const child = (name: string | number) =>
-    [name, partOf({ input: fieldOf(input, name), output: fieldOf(output, name) }, [...path, name])] as const
-  const isTraceable = input === undefined || (isObject(input) && isObject(output)) || keepsItems(input, output)
-  const names = isTraceable ? namesOf(output) : undefined
-  return { input, output, column: columnOf(path), children: names && new Map(names.map(child)) }
-}
+  constructor({ input, output }: Parsed, path: Path) {
+    this.input = input
+    this.output = output
+    this.path = path
+  }
 
-/** The part and all parts inside it. */
-export function* partsIn(part: Part): Generator<Part> {
-  yield part
-  for (const child of part.children?.values() ?? []) yield* partsIn(child)
+  /** Whether the schema has returned it as it was. */
+  get isPlain(): boolean {
+    return isDeepStrictEqual(this.input, this.output)
+  }
+
+  get isConverted(): boolean {
+    return this.input !== undefined && !this.isPlain
+  }
+
+  /** The fields or items of the output; none if they cannot be traced to the input. */
+  get children(): ReadonlyMap<string | number, Part> {
+    const { input, output, path } = this
+    if (typeof output !== 'object') return NO_CHILDREN
+    const child = (name: string | number) =>
+      [name, new Part({ input: fieldOf(input, name), output: fieldOf(output, name) }, [...path, name])] as const
+    this.#children ??= new Map(traceableNames(this).map(child))
+    return this.#children
+  }
 }
 
 /** A path without its indexes, so that the same field of all items of a list has one column. */
@@ -63,21 +75,21 @@ export function keyOf(value: unknown): string {
   return Buffer.from(packValue(value ?? null)).toString('latin1')
 }
 
-function namesOf(value: unknown): (string | number)[] | undefined {
-  if (Array.isArray(value)) return [...value.keys()]
-  return isObject(value) ? Object.keys(value) : undefined
+function traceableNames({ input, output }: Parsed): (string | number)[] {
+  if (Array.isArray(output)) return keepsItems(input, output) ? [...output.keys()] : []
+  return isObject(output) && (input === undefined || isObject(input)) ? Object.keys(output) : []
 }
 
 function fieldsIn(value: unknown): string[] {
   return [...new Set([value].flat().filter(isObject).flatMap(Object.keys))]
 }
 
-/** Whether both are lists, and nothing shows that the schema has filtered or sorted the items. */
-function keepsItems(input: unknown, output: unknown): boolean {
-  if (!Array.isArray(input) || !Array.isArray(output) || input.length !== output.length) return false
-  const isReordered = (read: (item: unknown) => unknown) => {
-    const sorted = (items: unknown[]) => items.map((item) => keyOf(read(item))).sort()
-    return !isDeepStrictEqual(input.map(read), output.map(read)) && isDeepStrictEqual(sorted(input), sorted(output))
-  }
-  return !isReordered((item) => item) && !fieldsIn(output[0]).some((name) => isReordered((item) => fieldOf(item, name)))
+/** Whether the input is a list too, and nothing shows that the schema has filtered or sorted the items. */
+function keepsItems(input: unknown, output: unknown[]): boolean {
+  if (!Array.isArray(input) || input.length !== output.length) return false
+  return fieldsIn(output[0]).every((name) => {
+    const [given, got] = [input, output].map((items) => items.map((item) => fieldOf(item, name)))
+    const hasMoved = !isDeepStrictEqual(given, got) && given!.some((field) => isDeepStrictEqual(field, got![0]))
+    return !hasMoved || !isDeepStrictEqual(given!.map(keyOf).sort(), got!.map(keyOf).sort())
+  })
 }

@@ -19,14 +19,12 @@ import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
 import { silent } from '../subscribing/silent.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
-import { type Checkpoint, checkpointOf, snapshotOf } from './checkpoint.js'
+import { type Checkpoint, checkpointOf } from './checkpoint.js'
+import { type Objects, type Origin, objectsIn, ValueHistory } from './value-history.js'
 
-/** A payload, and a value that the handler has had for it. */
-interface Version {
-  readonly record: DecodedRecord
-  readonly value: unknown
-  /** The value as it was then, because the handler may change it in place. */
-  readonly snapshot: () => unknown
+/** A handler's save. Only the handler's own thread can tell where its objects come from. */
+interface Save extends JobUpdate {
+  readonly origins: readonly Origin[]
 }
 
 /** What the handler of a queue gets: the message of a job, with the job's id and traits. */
@@ -40,8 +38,8 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   /** The last save that waits for an async schema. */
   #checking: Promise<unknown> | undefined
   #isSaved = false
-  /** Under a schema: the handler's first value and, after a save, the value that it gave and the one that it got. */
-  #versions: readonly Version[] = []
+  /** Undefined without a schema. */
+  #history: ValueHistory | undefined
 
   /** The id of the job, as `queue.add` has returned it. */
   get id(): string {
@@ -118,18 +116,25 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
-  async [internal.saveWith](given: JobUpdate, isInThread = false): Promise<{ readonly value: unknown } | undefined> {
+  async [internal.saveWith](
+    save: Save,
+    isInThread: boolean,
+    objects: Objects = [],
+  ): Promise<{ readonly value: unknown } | undefined> {
+    const { origins, ...given } = save
     const before = this[internal.record]
     const wanted = this[internal.valueIn](updatedRecord(before, given.value!))
     const send = async (found: Checkpoint | undefined) => {
       const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
-      const checked = (await this[internal.sendUpdate](update)) ?? (found && { value: found.value })
+      const isCheckedElsewhere = this[internal.group] === undefined
+      const checked =
+        (await this[internal.sendUpdate](isCheckedElsewhere ? save : update)) ?? (found && { value: found.value })
       this.#handleSaved(updatedRecord(before, update.value!))
-      if (this.#versions.length > 0) this.#versions = [this.#versions[0]!, this.#versionOf(wanted)]
+      this.#history?.add(this[internal.record], wanted, objects)
       if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
-    const answer = this.#checkpointOf(wanted, isInThread)
+    const answer = this.#checkpointOf(wanted, origins, isInThread)
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
@@ -146,37 +151,35 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   /** Names the schema for {@link update}. @internal */
   [internal.checkWith](schema: StandardSchema | undefined): void {
     this.#schema = schema
-    this.#versions = []
+    this.#history = undefined
   }
 
   /** Gives the job the value that its queue's schema has returned. @internal */
   [internal.withValue](value: unknown): this {
     // The schema of `jobKind()` returns its input.
-    if (this.#schema !== undefined && this.#schema['~standard'].vendor !== 'gomq')
-      this.#versions = [...this.#versions, this.#versionOf(value)]
+    if (this.#schema?.['~standard'].vendor !== 'gomq') this.#history ??= new ValueHistory()
+    this.#history?.add(this[internal.record], value)
     return Object.defineProperty(this, 'value', { value, configurable: true })
   }
 
-  #versionOf(value: unknown): Version {
-    return { record: this[internal.record], value, snapshot: snapshotOf(value) }
-  }
-
-  #checkpointOf(wanted: unknown, isInThread: boolean): Checkpoint | Promise<Checkpoint> | undefined {
+  #checkpointOf(
+    wanted: unknown,
+    origins: readonly Origin[],
+    isInThread: boolean,
+  ): Checkpoint | Promise<Checkpoint> | undefined {
     if (this.#schema === undefined) return undefined
-    const earlier = this.#versions.map(({ record, value, snapshot }) => ({
-      input: this[internal.valueIn](record),
-      output: (isInThread ? snapshotOf(structuredClone(value)) : snapshot)(),
-    }))
-    const current = earlier.pop()
-    if (current === undefined) return { payload: wanted, value: wanted }
+    if (this.#history === undefined) return { payload: wanted, value: wanted }
+    const versions = this.#history.versions((record) => this[internal.valueIn](record), isInThread)
     const isStrict = this[internal.isStrict]
-    return checkpointOf(this.#schema, { queue: this.queue, current, earlier, wanted, isInThread, isStrict })
+    return checkpointOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
   }
 
   async #update(change: { readonly value: T }): Promise<void> {
     if (!isRecord(change) || change.value === undefined || Object.keys(change).length > 1)
       refuse('the update of a running job', change, '{ value }; to let the job wait, call postpone')
-    await this[internal.saveWith](updateTo(change.value))
+    const update = updateTo(change.value)
+    const objects = this.#history === undefined ? [] : objectsIn(change.value)
+    await this[internal.saveWith]({ ...update, origins: this.#history?.originsOf(objects) ?? [] }, false, objects)
   }
 
   #handleSaved(record: DecodedRecord): void {

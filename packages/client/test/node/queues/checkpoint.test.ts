@@ -2,11 +2,16 @@ import fc from 'fast-check'
 import * as v from 'valibot'
 import { afterEach, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { checkpointOf, snapshotOf } from '../../../src/node/queues/checkpoint.js'
+import { checkpointOf } from '../../../src/node/queues/checkpoint.js'
+import { objectsIn, ValueHistory } from '../../../src/node/queues/value-history.js'
 import type { StandardSchema } from '../../../src/node/typed/standard-schema.js'
 import { asArriving } from '../../../src/session/value-codec.js'
 
-afterEach(() => void vi.restoreAllMocks())
+let testCount = 0
+afterEach(() => {
+  vi.restoreAllMocks()
+  testCount++
+})
 
 const toCents = (euros: number) => euros * 100
 const cents = z.number().transform(toCents)
@@ -16,9 +21,17 @@ const parse = async (schema: StandardSchema, payload: unknown) =>
 /** @param wanted  the handler's value, or a function that makes it of the received one */
 async function save(schema: StandardSchema, input: unknown, wanted: unknown, isStrict = false) {
   const value = await parse(schema, input)
-  const current = { input, output: snapshotOf(value)() }
-  const given = asArriving(typeof wanted === 'function' ? wanted(value) : wanted)
-  return checkpointOf(schema, { queue: 'payouts', current, wanted: given, isStrict })
+  const history = new ValueHistory()
+  history.add(undefined as never, value)
+  const given = typeof wanted === 'function' ? wanted(value) : wanted
+  return checkpointOf(schema, {
+    // Each warning is printed once for a queue.
+    queue: `payouts-${testCount}`,
+    versions: history.versions(() => input, false),
+    origins: history.originsOf(objectsIn(given)),
+    wanted: asArriving(given),
+    isStrict,
+  })
 }
 
 /** The same schema in both libraries, and its inputs. */
@@ -77,7 +90,20 @@ test.for(['zod', 'valibot'] as const)('under any %s schema, saves change only wh
 
 const items = z.array(z.object({ amount: cents, paid: z.boolean().optional() }))
 const [a, b, c] = [1, 2, 3].map((amount) => ({ amount, ref: `r${amount}` }))
-const [seenA, seenB, seenC] = items.parse([a, b, c])
+const seenA = items.element.parse(a)
+const paid = (amount: number) => ({ amount, paid: true })
+/** A handler that makes a list of new items and, by their indexes, of those that it has received. */
+const pick =
+  (...all: (number | object)[]) =>
+  (received: object[]) =>
+    all.map((each) => (typeof each === 'number' ? received[each] : each))
+const payNext = ({ later: [next, ...later] }: { later: object[] }) => ({ next, later })
+const prices = z.array(
+  z
+    .object({ yen: z.boolean(), amount: z.number(), paid: z.boolean().optional() })
+    .transform((row) => ({ ...row, amount: row.yen ? row.amount : toCents(row.amount) })),
+)
+const steps = z.union([z.object({ amount: z.number(), paid: z.literal(true) }), z.object({ amount: cents })])
 const likeA = { ...a, ref: 'another' }
 const payouts = z.object({ next: items.element, later: items })
 const renamed = z.array(
@@ -85,13 +111,65 @@ const renamed = z.array(
 )
 
 test.for<[string, z.ZodType, unknown, unknown, unknown]>([
-  ['drops an item', items, [a, b, c], [seenB, seenC], [b, c]],
-  ['moves items', items, [a, b, c], [seenC, seenA, seenB], [c, a, b]],
-  ['adds an item', items, [a], [{ amount: 0 }, seenA], [{ amount: 0 }, a]],
+  ['drops an item', items, [a, b, c], pick(1, 2), [b, c]],
+  ['moves items', items, [a, b, c], pick(2, 0, 1), [c, a, b]],
+  [
+    'drops an item, and edits one with a renamed field',
+    renamed,
+    [{ to_name: 'a' }, { to_name: 'b' }],
+    [{ to: 'b', n: 1 }],
+    [{ to_name: 'b', to: 'b', n: 1 }],
+  ],
+  [
+    'moves an item inside an edited object',
+    z.object({ all: payouts }),
+    { all: { next: a, later: [b] } },
+    ({ all }: never) => ({ all: payNext(all) }),
+    { all: { next: b, later: [] } },
+  ],
+  [
+    'saves a copy of an unchanged field',
+    payouts,
+    { next: a, later: [b] },
+    { next: seenA, later: [] },
+    { next: a, later: [] },
+  ],
+  [
+    'edits an item whose output equals the input of another',
+    prices,
+    [
+      { yen: true, amount: 500 },
+      { yen: false, amount: 5 },
+    ],
+    [{ yen: false, ...paid(500) }],
+    [{ yen: false, ...paid(5) }],
+  ],
+  [
+    'takes one item to a step that converts nothing',
+    z.array(steps),
+    [{ amount: 1 }, b],
+    pick(paid(100), 1),
+    [paid(100), b],
+  ],
+  [
+    'saves an old payload in its new form',
+    z.union([z.object({ old: z.number() }).transform(({ old }) => ({ page: old })), z.object({ page: z.number() })]),
+    { old: 1, ref: 7 },
+    { page: 2 },
+    { page: 2, ref: 7 },
+  ],
+  [
+    'keeps a default beside one that the schema refuses as input',
+    z.object({ mail: z.object({ cc: z.email().default(''), tries: z.number().default(3) }).prefault({}) }),
+    {},
+    { mail: { cc: '', tries: 3 } },
+    { mail: { tries: 3 } },
+  ],
+  ['adds an item', items, [a], pick({ amount: 0 }, 0), [{ amount: 0 }, a]],
   ['removes a field', items.element, { ...a, paid: true }, seenA, a],
-  ['drops one of two equal items', items, [a, a], [seenA], [a]],
-  ['adds to items that look alike', items, [a, likeA], [seenA, seenA, { amount: 0 }], [a, likeA, { amount: 0 }]],
-  ['moves an item to a field', payouts, { next: a, later: [b] }, { next: seenB, later: [] }, { next: b, later: [] }],
+  ['drops one of two items that look alike', items, [a, likeA], pick(1), [likeA]],
+  ['adds to items that look alike', items, [a, likeA], pick(0, 1, { amount: 0 }), [a, likeA, { amount: 0 }]],
+  ['moves an item to a field', payouts, { next: a, later: [likeA] }, payNext, { next: likeA, later: [] }],
   [
     'edits an item with a renamed field',
     renamed,
@@ -140,21 +218,19 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
   expect((await save(schema, stored, wanted, true)).payload).toEqual(payload)
 })
 
-const paid = (amount: number) => ({ amount, paid: true })
-
 test.for<[string, z.ZodType, unknown, unknown, unknown]>([
-  ['edits an item', items, [a, b], [seenA, paid(200)], [a, paid(2)]],
-  ['edits one of two equal items', items, [a, a], [paid(100), seenA], [paid(1), a]],
-  ['drops an item and edits the next', items, [a, b, c], [paid(200), seenC], [paid(2), c]],
+  ['edits an item', items, [a, b], pick(0, paid(200)), [a, paid(2)]],
+  ['edits one of two equal items', items, [a, a], pick(paid(100), 1), [paid(1), a]],
+  ['drops an item and edits the next', items, [a, b, c], pick(paid(200), 2), [paid(2), c]],
   ['drops an item whose input equals the edited output', items, [{ amount: 200 }, b], [paid(200)], [paid(2)]],
-  ['moves an item and edits it', items, [a, b], [seenB, paid(100)], [b, paid(1)]],
-  ['drops one of two items that look alike', items, [a, likeA], [seenA], [{ amount: 1 }]],
+  ['moves an item and edits it', items, [a, b], pick(1, paid(100)), [b, paid(1)]],
+  ['keeps a copy of one of two items that look alike', items, [a, likeA], [seenA], [{ amount: 1 }]],
   [
-    'replaces a record by one that looks alike',
+    'edits a record in place',
     payouts,
-    { next: a, later: [likeA] },
-    { next: seenA, later: [] },
-    { next: { amount: 1 }, later: [] },
+    { next: { amount: 0, ref: 0 }, later: [] },
+    (value: { next: object }) => Object.assign(value.next, { paid: true }) && value,
+    { next: paid(0), later: [] },
   ],
   [
     'edits a renaming item',
@@ -177,12 +253,11 @@ test.for<[string, z.ZodType, unknown, unknown, unknown]>([
     { step: 1 },
     { step: 1 },
   ],
-])('a stripped field is dropped with a warning if a handler %s', ([name, schema, input, wanted, payload]) => {
+])('a stripped field is dropped with a warning if a handler %s', async ([, schema, stored, wanted, payload]) => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
-  const request = { queue: name, current: { input, output: asArriving(schema.parse(input)) }, wanted }
-  expect(checkpointOf(schema, request)).toEqual({ payload, value: wanted })
+  expect((await save(schema, stored, wanted)).payload).toEqual(payload)
   expect(warn.mock.calls).toEqual([[expect.stringContaining('.ref, and job.update drops it'), 'GomqWarning']])
-  expect(() => checkpointOf(schema, { ...request, isStrict: true })).toThrow('nothing was saved; add the field')
+  await expect(save(schema, stored, wanted, true)).rejects.toThrow('nothing was saved; add the field')
 })
 
 test('the next attempt gets the saved value, under defaults, unions, and computed and stripped fields', () => {
@@ -207,7 +282,7 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
     ({ size }) => ({ size: size + 1 }),
     ({ later }) => ({ later: later.toReversed() }),
     ({ next, later }) => ({ next: later[0] ?? next, later: later.slice(1) }),
-    ({ next }) => ({ next: { ...next, id: next.id + 100 } }),
+    ({ next }) => ({ next: { ...next, id: next.id + 100, bank: { country: 'DE' } } }),
     ({ later }) => ({ later: later.slice(1).map((each, i) => (i > 0 ? each : { ...each, tries: each.tries + 1 })) }),
   ]
   const amounts = fc.array(fc.nat(2), { minLength: 1, maxLength: 5 })
@@ -223,7 +298,7 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
         expect(payload.trace).toBe(7)
         for (const payee of [payload.next, ...payload.later]) {
           const own = payee.id < 100 && Reflect.get(payee, 'tries') === 0 ? payee.id : undefined
-          expect([payee.ref, payee.bank.iban]).toEqual([own, own])
+          expect([payee.ref, payee.bank.iban]).toEqual([own, payee.id < 100 ? payee.id : undefined])
         }
       }
     }),
@@ -234,8 +309,13 @@ test.for<[string, z.ZodType, unknown, unknown]>([
   ['[1].amount', items, [a, b], [seenA, { amount: 150 }]],
   ['[1]', z.array(cents), [1, 2, 3], [100, 3]],
   ['[0]', z.array(cents).transform((all) => all.toSorted()), [2, 1], [200]],
-  ['[0].to', renamed, [{ to_name: 'a' }, { to_name: 'b' }], [{ to: 'b', n: 1 }]],
-  ['[0].to', renamed, [{ to_name: 'a', to: 'a' }], [{ to: 'b' }]],
+  [
+    '[0].cents',
+    z.array(z.object({ euros: cents }).transform(({ euros }) => ({ cents: euros }))),
+    [{ euros: 1 }, { euros: 2 }],
+    [{ cents: 200, n: 1 }],
+  ],
+  ['value.to', renamed.element, { to_name: 'a', to: 'a' }, { to: 'b' }],
   ['cursor', z.object({}).transform(() => ({ cursor: null })), {}, { cursor: 'a' }],
   ['left', z.object({ left: z.number().transform((n) => Math.floor(n / 100)) }), { left: 500 }, { left: 4 }],
   ['path', z.object({ path: z.string().transform((path) => `in/${path}`) }), { path: 'a' }, { path: 'in/b' }],
@@ -263,6 +343,7 @@ test.for<[string, z.ZodType, object, object]>([
     { done: [0.3] },
   ],
   ['converts value.part', z.object({ part: z.number().transform(Math.round).default(0) }), {}, { part: 0.3 }],
+  ['converts value.amount', steps, paid(3), { amount: 3 }],
   ['strips value.extra', z.object({}), {}, { extra: 1 }],
 ])('a save that worked in 0.7.0 gets a warning if the schema %s', async ([text, schema, stored, wanted]) => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
