@@ -10,6 +10,9 @@ import {
   type UnionOrIntersectionType,
 } from 'typescript/unstable/sync'
 
+/** The problem of a lost member that a release declared, but marked as internal. */
+export const INTERNAL_IS_GONE = 'was published as internal, and is gone'
+
 /** Who makes a value: the library, so that a program reads it, or the program, which passes or implements it. */
 type Maker = 'library' | 'program'
 
@@ -38,7 +41,7 @@ export interface Break {
  * methods narrow their parameters.
  *
  * A union that the library returns may gain alternatives of a kind that it had, such as a new error code. Members
- * that the release marked as internal are left out.
+ * that the release marked as internal may change their types.
  */
 export class Comparison {
   readonly breaks: Break[] = []
@@ -141,8 +144,9 @@ export class Comparison {
     for (const [name, member] of olds) {
       if (name.endsWith('#private') || name === 'prototype') continue
       const today = news.get(name)
-      if (today?.type.id !== member.type.id && this.#isInternal(member)) continue
-      if (today === undefined) this.#report(`${owner}.${name}`, 'is gone')
+      if (today?.type.id !== member.type.id && this.#isInternal(member)) {
+        if (today === undefined) this.#report(`${owner}.${name}`, INTERNAL_IS_GONE)
+      } else if (today === undefined) this.#report(`${owner}.${name}`, 'is gone')
       else if (maker === 'program' && member.isOptional && !today.isOptional)
         this.#report(`${owner}.${name}`, 'is required now')
       else this.#compare(`${owner}.${name}`, member.type, today.type, maker)

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { ACCEPTED_TYPE_CHANGES } from '../../../../e2e/releases/accepted-type-changes.js'
+import { INTERNAL_IS_GONE } from '../../src/comparison.js'
 import { DeclaredTypes, RELEASES } from '../../src/declared-types.js'
 
 let types: DeclaredTypes
@@ -12,8 +13,11 @@ function breaksOf(declared: DeclaredTypes, release: string, entry?: string): str
   const changes = ACCEPTED_TYPE_CHANGES.filter(({ releases }) => releases.includes(release))
   const accepted = new Set(changes.flatMap(({ declarations }) => declarations))
   const isAccepted = (name: string) => accepted.has(name) || accepted.has(name.replace(/\..*/, '.*'))
+  // Internal members of earlier releases were removed on purpose.
+  const keepsInternals = RELEASES.indexOf(release) >= RELEASES.indexOf('0.7.0')
   return declared
     .breaksSince(release, isAccepted, entry)
+    .filter(({ problem }) => keepsInternals || problem !== INTERNAL_IS_GONE)
     .map(({ name, problem, via }) => `${name} ${problem}${via.length > 0 ? ` (through ${via.join(' > ')})` : ''}`)
 }
 
@@ -50,4 +54,14 @@ test('the comparison finds planted faults', () => {
   onTestFinished(() => planted.close())
   const breaks = breaksOf(planted, '0.2.0', '@gomq/engine').join('\n')
   for (const [, , , found] of faults) expect(breaks).toContain(found)
+})
+
+test('the comparison finds a lost member that was published as internal', () => {
+  const planted = new DeclaredTypes((path, text) =>
+    path.includes('packages/engine/dist/') ? text.replace(/restoreKeyOrders\(.*/, '') : text,
+  )
+  onTestFinished(() => planted.close())
+  expect(breaksOf(planted, '0.7.0', '@gomq/engine')).toEqual([
+    expect.stringContaining('GroupCommands.restoreKeyOrders'),
+  ])
 })

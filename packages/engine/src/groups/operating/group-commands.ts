@@ -167,6 +167,11 @@ export class GroupCommands {
     }
   }
 
+  /** @deprecated  each new leader gives the queues their order of keys back */
+  restoreKeyOrders(nowMs: number): void {
+    this.upgradeQueues(nowMs)
+  }
+
   /** Pauses or resumes a group. Its consumers stay members. @throws GomqError NO_SUCH_GROUP */
   pause(name: string, isPaused: boolean, nowMs: number, onCommitted?: Reply<undefined>): void {
     const { settings } = this.#consumerGroups.records.coming(name) ?? this.#of(name)

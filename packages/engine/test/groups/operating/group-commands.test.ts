@@ -285,3 +285,11 @@ test('a queue cannot lose its order of keys, and gets it back if an earlier rele
   bench.work(1, { settings: {} }, QUEUE)
   expect(bench.takeHanded(1)).toHaveLength(1)
 })
+
+test('`restoreKeyOrders` gives a queue its order of keys back without a new leader', () => {
+  const bench = new QueueBench()
+  bench.add(queueJob(1))
+  Object.assign(bench.state.groups.get(QUEUE)!.settings, { orderBy: 'none' })
+  bench.command(({ groups }, nowMs) => groups.restoreKeyOrders(nowMs))
+  expect(bench.state.groups.get(QUEUE)!.settings.orderBy).toBe('key')
+})
