@@ -23,6 +23,7 @@ const bundle = await rolldown({
     'cleaning-thread': 'packages/storage/dist/node/cleaning-thread.js',
     gomqctl: 'apps/gomqctl/dist/main.js',
     client: 'packages/client/dist/node/index.js',
+    embedded: 'apps/broker/dist/node/embedded-broker.js',
     postgres: 'packages/postgres/dist/index.js',
   },
   // Reads files beside its own: the tests link it.
@@ -51,7 +52,8 @@ const folders = ['packages', 'apps'].flatMap((parent) =>
 )
 // The examples of its pages, and its end-to-end tests.
 const pages = folders.map((folder) => `${folder}/README.md`)
-pack('usage.tgz', checkout, ['README.md', 'docs', 'e2e/test', 'package.json', ...pages])
+const withoutPictures = ['--exclude=docs/*.png', '--exclude=docs/*.svg']
+pack('usage.tgz', checkout, [...withoutPictures, 'README.md', 'docs', 'e2e/test', 'package.json', ...pages])
 // The packages as they are installed, with only the declarations that their entry points import.
 for (const folder of ['.', ...folders]) {
   const { name, type, exports = {} } = manifestOf(folder)

@@ -46,6 +46,14 @@ const SCRIPTS: Readonly<Record<number, string>> = {
     tokens add plain --user ann; tokens add sdk --user ann --sqs; tokens list; tokens revoke sdk --user ann
     users remove ann; roles remove reader
     context add local --topic a; context use local; context list; context show local; context remove local`,
+  8: `
+    users set root --publish # --subscribe #
+    queues set post --in-work-max 2 --max-attempts 1 --events on --pin; queues set post --in-work-max 3
+    queues show post; queues unpin post in-work-max; queues unpin post; queues set post --max-attempts 1
+    jobs add --queue post parcel; work --queue post -n 1 -- false; jobs add --queue post card
+    jobs list; jobs list --payload parcel; jobs counts; jobs retry --all-queues --state dead --payload parcel
+    jobs cancel --all-queues --state queued --dry-run; jobs cancel --queue post --state queued --payload card --yes
+    jobs remove --all-queues --state cancelled --yes; queues purge post --yes; queues delete post --yes`,
 }
 
 const FILES = {

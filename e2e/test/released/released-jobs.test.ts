@@ -12,10 +12,14 @@ import { BrokerProcess } from '../support/processes/broker-process.js'
 import { expectJobRows, leaveJobRows } from '../support/released/job-row-uses.js'
 import { expectJobs, leaveJobs } from '../support/released/job-uses.js'
 import { EVERYTHING_ARGS, soonAfter } from '../support/released/one-of-everything.js'
+import { expectPins, leavePins } from '../support/released/pin-uses.js'
 import { expectQueueCalls, leaveQueueCalls } from '../support/released/queue-call-uses.js'
 import { expectQueues, leaveQueues, QUEUES_ARGS } from '../support/released/queue-uses.js'
 import { hasArchive, levelOf, pack, RELEASED, Release, unpack, WRITTEN } from '../support/released/release.js'
+import { expectSignOn, leaveSignOn } from '../support/released/sign-on-uses.js'
+import { expectSqsRules, leaveSqsRules } from '../support/released/sqs-rule-uses.js'
 import { expectSqs, leaveSqs } from '../support/released/sqs-uses.js'
+import { expectTombstones, leaveTombstones } from '../support/released/tombstone-uses.js'
 import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const FACTS = 'everything.json'
@@ -32,7 +36,7 @@ interface Uses {
   /** The arguments of the broker that opens the data. */
   readonly checkArgs?: readonly string[]
   leave(broker: BrokerProcess, from: typeof connect, beforeKill: () => Promise<void>): Promise<Left>
-  check(broker: BrokerProcess, left: Left): Promise<void>
+  check(broker: BrokerProcess, left: Left, isRestored: boolean): Promise<void>
 }
 
 const USES: readonly Uses[] = [
@@ -69,6 +73,33 @@ const USES: readonly Uses[] = [
     checkArgs: SQS_ARGS,
     leave: leaveSqs,
     check: expectSqs,
+  },
+  { level: 8, directory: 'pins', archive: 'pins-archive', args: QUEUES_ARGS, leave: leavePins, check: expectPins },
+  {
+    level: 8,
+    directory: 'sqs-rules',
+    archive: 'sqs-rules-archive',
+    args: [...QUEUES_ARGS, ...SQS_ARGS],
+    checkArgs: SQS_ARGS,
+    leave: leaveSqsRules,
+    check: expectSqsRules,
+  },
+  {
+    level: 8,
+    directory: 'sign-on',
+    archive: 'sign-on-archive',
+    args: QUEUES_ARGS,
+    leave: leaveSignOn,
+    check: expectSignOn,
+  },
+  {
+    level: 8,
+    directory: 'tombstones',
+    archive: 'tombstones-archive',
+    args: EVERYTHING_ARGS,
+    checkArgs: EVERYTHING_ARGS,
+    leave: leaveTombstones,
+    check: expectTombstones,
   },
 ]
 
@@ -113,7 +144,7 @@ describe.each(
   test('go on from every state under this version', async () => {
     const { folder, left } = unpacked(version, directory)
     await using broker = await BrokerProcess.start({ dataDirectory: folder, args, nodeArgs: soonAfter(left) })
-    await uses.check(broker, left)
+    await uses.check(broker, left, false)
     expect(broker.stderr).not.toMatch(/"level":[56]0/)
   })
 
@@ -123,6 +154,6 @@ describe.each(
     const nodeArgs = soonAfter(left)
     await promisify(execFile)(process.execPath, [...nodeArgs, GOMQCTL, 'log', 'restore', folder, dataDirectory])
     await using broker = await BrokerProcess.start({ dataDirectory, args, nodeArgs })
-    await uses.check(broker, left)
+    await uses.check(broker, left, true)
   })
 })

@@ -52,6 +52,11 @@ async function write(version: string, { pool, commit, drained }: Database): Prom
   const relay = outbox.relay(pool, mq, { onRefused: () => {} })
   await drained(outbox)
   await relay.close()
+  if (levelOf(version) >= 8) {
+    const addForeign = () => mq.queue('foreign').add('foreign', { unique: 'one' })
+    await addForeign()
+    await add('borrowing', 'parent', { after: [(await add('borrowing', 'own')).id, await addForeign()] })
+  }
   await mq.close()
   await broker.stop()
   for (const [i, value] of VALUES.entries()) {
@@ -118,7 +123,8 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
     await drained(outbox)
     await relay.close()
     expect(await states()).toEqual(['queued', 'queued', 'queued', 'delayed', 'blocked', 'cancelled'])
-    expect((await statusOf(broker))?.featureLevel).toBe(levelOf(version))
+    // Only a pin needs level 8, and an outbox cannot set one.
+    expect((await statusOf(broker))?.featureLevel).toBe(Math.min(levelOf(version), 7))
 
     await broker.restart({ nodeArgs: soonAfter({ writtenAtMs: left.writtenAtMs + 3 * HOUR_MS }) })
     for (const queue of queues) mq.queue(queue).work(echo)
@@ -142,5 +148,10 @@ test.for(RELEASED.filter((version) => levelOf(version) >= 5))(
     const [waiting, failing] = jobsIn('strict')
     await expect(failing!.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
     expect(await waiting!.status()).toMatchObject({ state: 'blocked' })
+    if (levelOf(version) < 8) return
+    const [own, parent] = left.ids['borrowing']!.map((id) => mq.queue('borrowing').job(id))
+    await parent!.cancel({ children: true })
+    await expect.poll(() => own!.status()).toMatchObject({ state: 'cancelled' })
+    expect(await mq.queue('foreign').counts()).toMatchObject({ queued: 1 })
   },
 )

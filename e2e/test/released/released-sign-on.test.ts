@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { AS_ROOT, addRootAndRole, ask, authorize, bearer, finish, person, start } from '../support/clients/sign-on.js'
 import { authorizationOf } from '../support/clients/users.js'
-import { BROKER_MAIN, type BrokerProcess } from '../support/processes/broker-process.js'
+import { BROKER_MAIN, BrokerProcess } from '../support/processes/broker-process.js'
 import type { ClusterAnswer } from '../support/processes/cluster-processes.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 import { TestProvider } from '../support/processes/test-provider.js'
-import { Release } from '../support/released/release.js'
+import { levelOf, RELEASED, Release } from '../support/released/release.js'
 import { until } from '../support/until.js'
 
 skipWithoutEtcd()
@@ -71,3 +71,19 @@ test('a rolling upgrade from 0.7.0 to single sign-on, and the way back, let in n
   )
   expect(await status(first)).toMatchObject({ featureLevel })
 })
+
+test.each(RELEASED.filter((version) => levelOf(version) >= 8))(
+  'a user that a sign-in at release %s has added still belongs to the same person',
+  async (version) => {
+    using release = new Release(version)
+    using provider = await TestProvider.start()
+    await using broker = await BrokerProcess.start({ main: release.broker, args: ['--mqtt', 'off'], env: provider.env })
+    provider.register([broker.httpUrl])
+    await addRootAndRole(broker)
+    const signIn = async (subject: string) =>
+      (await finish(broker, await authorize(broker, provider, person(subject, { email: 'ann@example.com' })))).status
+    expect(await signIn('ann')).toBe(200)
+    await broker.restart({ main: BROKER_MAIN })
+    expect([await signIn('namesake'), await signIn('ann')]).toEqual([401, 200])
+  },
+)

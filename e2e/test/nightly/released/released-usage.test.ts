@@ -27,6 +27,10 @@ const OLD_TESTS: Readonly<Record<string, readonly string[]>> = {
   '0.5.0': ['queues', 'queue-settings', 'queue-doors'],
   '0.6.0': ['queue-attempts', 'queue-commands', 'queue-kinds', 'queue-objects', 'queue-schedules'],
   '0.7.0': ['payloads', 'queue-calls', 'queue-events', 'queue-flows', 'saved-places', 'sqs.test'],
+  '0.8.0': [
+    ...['mistaken-calls', 'pinned-settings', 'property-names', 'queue-errors', 'saved-places'],
+    ...['sqs-beside-node', 'sqs-rules', 'startable-jobs'],
+  ],
 }
 
 /** Matches the examples of old pages that are not about publishing and consuming. The others always run. */

@@ -57,6 +57,11 @@ export class Release {
     return pathToFileURL(this.#program('client')).href
   }
 
+  /** The URL of the module with its `startBroker`; from 0.8.0 on. */
+  get embeddedUrl(): string {
+    return pathToFileURL(this.#program('embedded')).href
+  }
+
   /** Imports its client, as a program written for that release does. */
   client(): Promise<typeof import('@gomq/client')> {
     return import(/* @vite-ignore */ this.clientUrl)

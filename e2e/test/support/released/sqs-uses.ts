@@ -161,7 +161,7 @@ async function describeSqs(sqs: SQS): Promise<object> {
 }
 
 /** The calls of the SDK for one queue. */
-async function queueOf(sqs: SQS, name: string) {
+export async function queueOf(sqs: SQS, name: string) {
   const { QueueUrl } = await sqs.getQueueUrl({ QueueName: name })
   const all = { MessageAttributeNames: ['All'], MessageSystemAttributeNames: ['All' as const] }
   const queue = {
