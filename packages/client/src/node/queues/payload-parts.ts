@@ -87,9 +87,12 @@ function fieldsIn(value: unknown): string[] {
 /** Whether the input is a list too, and nothing shows that the schema has filtered or sorted the items. */
 function keepsItems(input: unknown, output: unknown[]): boolean {
   if (!Array.isArray(input) || input.length !== output.length) return false
-  return fieldsIn(output[0]).every((name) => {
-    const [given, got] = [input, output].map((items) => items.map((item) => fieldOf(item, name)))
-    const hasMoved = !isDeepStrictEqual(given, got) && given!.some((field) => isDeepStrictEqual(field, got![0]))
-    return !hasMoved || !isDeepStrictEqual(given!.map(keyOf).sort(), got!.map(keyOf).sort())
-  })
+  const column = (items: unknown[], name: string) => items.map((item) => fieldOf(item, name))
+  if (!isObject(output[0])) return !isReordered(input, output)
+  return !Object.keys(output[0]).some((name) => isReordered(column(input, name), column(output, name)))
+}
+
+function isReordered(given: unknown[], got: unknown[]): boolean {
+  if (isDeepStrictEqual(given, got) || !given.some((item) => isDeepStrictEqual(item, got[0]))) return false
+  return isDeepStrictEqual(given.map(keyOf).sort(), got.map(keyOf).sort())
 }

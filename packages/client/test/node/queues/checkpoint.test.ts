@@ -344,6 +344,7 @@ test.for<[string, z.ZodType, object, object]>([
   ],
   ['converts value.part', z.object({ part: z.number().transform(Math.round).default(0) }), {}, { part: 0.3 }],
   ['converts value.amount', steps, paid(3), { amount: 3 }],
+  ['converts value,', z.array(z.number()).transform((all) => all.toReversed()), [1, 2, 3], [2, 1]],
   ['strips value.extra', z.object({}), {}, { extra: 1 }],
 ])('a save that worked in 0.7.0 gets a warning if the schema %s', async ([text, schema, stored, wanted]) => {
   const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
