@@ -95,6 +95,8 @@ describe.each(RELEASED)('release %s', (version) => {
   test.each(Object.keys(STARTS))('gomq %s has the same result as with the broker of that release', async (name) => {
     const start = STARTS[name]!
     if (!today.has(name)) today.set(name, outcomeOf(BROKER_MAIN, start))
+    // Two brokers cannot listen on the given port at once.
+    if (start.args?.includes('--tcp ')) await today.get(name)
     expectAsReleased(version, `gomq ${name}`, await outcomeOf(release.broker, start), await today.get(name))
   })
 })
