@@ -8,6 +8,7 @@ export interface Parsed {
   readonly output: unknown
 }
 
+/** The names and indexes that lead to a part, from the top. */
 export type Path = readonly (string | number)[]
 
 const NO_CHILDREN: ReadonlyMap<never, never> = new Map<never, never>()
@@ -61,6 +62,7 @@ export function typeOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice(8, -1)
 }
 
+/** False for arrays, dates and bytes. */
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeOf(value) === 'Object'
 }
