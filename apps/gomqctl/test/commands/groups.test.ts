@@ -55,6 +55,12 @@ test('the settings of a group are described in a sentence', async () => {
   )
 })
 
+test('the sentence about a queue has the lower limit of its redrive policy', async () => {
+  const labels = { 'sqs:RedrivePolicy': '{"deadLetterTargetArn":"arn:aws:sqs:::dead","maxReceiveCount":3}' }
+  const { stderr } = await against('groups set $queues/q', [{ ...GROUP, name: '$queues/q', keep: {}, labels }])
+  expect(stderr).toMatch(/is tried 3 times, .*; its redrive policy sets that limit/)
+})
+
 test.each([
   ['set g', 'PUT /v1/groups', {}],
   [

@@ -21,12 +21,12 @@ function queueWith(first: GroupChange) {
     bench,
     set,
     work: (maxAttempts: number) => bench.work(1, { settings: { maxAttempts } }, QUEUE),
-    /** Leaves the queue as release 0.8.0 does, with one value for both limits. */
-    merge(limit: number) {
+    /** Leaves the queue as release 0.8.0 does, with one value for both limits, or as 0.7.0 does, with two. */
+    merge(limit: number, maxAttempts = limit) {
       const { settings, history } = group()
       const { mergedLimits: _, ...older } = history!
       const labels = { ...settings.labels, ...policy(limit).labels }
-      Object.assign(group(), { settings: { ...settings, labels, maxAttempts: limit }, history: older })
+      Object.assign(group(), { settings: { ...settings, labels, maxAttempts }, history: older })
       bench.takeSnapshot()
       bench.crash()
     },
@@ -76,6 +76,13 @@ test.each([
   expect(stored()).toEqual([maxAttempts, count, []])
 })
 
+test('the different limits of a queue of release 0.7.0 are not merged', () => {
+  const { work, merge, stored } = queueWith(BY_SQS)
+  work(5)
+  merge(3, 5)
+  expect(stored()).toEqual([5, 3, []])
+})
+
 describe('a queue of release 0.8.0', () => {
   test.each([
     ['raised', policy(20), [1000, 20, []]],
@@ -104,6 +111,31 @@ describe('a queue of release 0.8.0', () => {
     merge(3)
     set(policy(20))
     expect(stored()).toEqual([5, 20, []])
+  })
+
+  test('does not get back a maxAttempts of its workers that an operator has replaced', () => {
+    const { set, work, merge, stored } = queueWith(BY_SQS)
+    work(5)
+    set({ maxAttempts: 30 })
+    merge(30)
+    set(policy(20))
+    expect(stored()).toEqual([1000, 20, []])
+  })
+
+  test('gets no pin that the operator has not named', () => {
+    const { bench, set, merge } = queueWith(BY_SQS)
+    merge(3)
+    set({ ...policy(20), inWorkMax: 1, pin: true })
+    expect(bench.state.groups.get(QUEUE)!.history!.pins).toMatchObject([{ setting: 'inWorkMax' }])
+  })
+
+  test('keeps its policy when a later pin is removed', () => {
+    const { set, work, merge, stored } = queueWith({})
+    merge(3)
+    work(7)
+    set({ maxAttempts: 2, pin: true })
+    set({ unpin: ['maxAttempts'] })
+    expect(stored()).toEqual([7, 3, ['maxReceiveCount']])
   })
 
   test.each([5, 7])('still waits for its maxReceiveCount after a worker has given maxAttempts %i', (maxAttempts) => {
