@@ -33,6 +33,13 @@ const OTHER_WORDS = 'Error and log texts are reworded'
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
     ground: 'restored',
+    reason: 'An SQS application of 0.7.0 no longer started beside a worker.',
+    line: '`maxReceiveCount` and `maxAttempts` no longer overwrite each other',
+    releases: ['0.8.0'],
+    shownBy: ['a redrive policy and maxAttempts set each other', 'an SQS program leaves pins alone, and still starts'],
+  },
+  {
+    ground: 'restored',
     reason: 'A worker of 0.6.0 no longer started.',
     line: 'A Unix time in seconds gets a warning',
     releases: ['0.7.0'],
