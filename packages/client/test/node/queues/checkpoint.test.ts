@@ -311,7 +311,7 @@ test.for<[string, z.ZodType, unknown, unknown]>([
   ['[0]', z.array(cents).transform((all) => all.toSorted()), [2, 1], [200]],
   [
     '[0].cents',
-    z.array(z.object({ euros: cents }).transform(({ euros }) => ({ cents: euros }))),
+    z.array(z.object({ euros: cents, n: z.number().optional() }).transform(({ euros, n }) => ({ cents: euros, n }))),
     [{ euros: 1 }, { euros: 2 }],
     [{ cents: 200, n: 1 }],
   ],
