@@ -7,22 +7,22 @@ export interface Area {
 }
 
 /** The value as it was when the mouse came into the area; undefined while the mouse is elsewhere. */
-export function useHeld<Value>(value: Value): readonly [Value | undefined, Area] {
-  const [held, setHeld] = useState<Value>()
+export function useFrozen<Value>(value: Value): readonly [Value | undefined, Area] {
+  const [frozen, setFrozen] = useState<Value>()
   return [
-    held,
+    frozen,
     {
-      onPointerMove: ({ pointerType }) => pointerType === 'mouse' && setHeld((before) => before ?? value),
-      onPointerLeave: () => setHeld(undefined),
+      onPointerMove: ({ pointerType }) => pointerType === 'mouse' && setFrozen((before) => before ?? value),
+      onPointerLeave: () => setFrozen(undefined),
     },
   ]
 }
 
-/** The held rows in their places, with their newest contents, and new rows after them. */
+/** The frozen rows in their places, with their newest contents, and new rows after them. */
 export function inPlace<Row>(
-  held: readonly Row[] | undefined,
+  frozen: readonly Row[] | undefined,
   newest: readonly Row[],
   keyOf: (row: Row) => string,
 ): Row[] {
-  return [...new Map([...(held ?? []), ...newest].map((row) => [keyOf(row), row])).values()]
+  return [...new Map([...(frozen ?? []), ...newest].map((row) => [keyOf(row), row])).values()]
 }

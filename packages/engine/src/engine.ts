@@ -30,8 +30,8 @@ import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
 import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
+import { DeferredPackets } from './groups/deferred-packets.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
-import { HeldPackets } from './groups/held-packets.js'
 import { Joining } from './groups/members/joining.js'
 import { mayRecall } from './groups/members/recalls.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
@@ -138,7 +138,7 @@ export class Engine extends DeprecatedEngineMethods {
     const events = new QueueEvents(() => this.#context)
     const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox, events)
     const updatedReads = new UpdatedReads(state, options, this.#reads)
-    const held = new HeldPackets((connectionId, packet) => {
+    const held = new DeferredPackets((connectionId, packet) => {
       if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
     })
     this.#context = {

@@ -59,13 +59,13 @@ export const SHORT_CREDIT_SHARE: number = 3 / 8
  * Longest time in milliseconds that a publisher is paused. Garbage collection or other processes delay a healthy
  * subscriber for less than this. Limits how much a stopped subscriber slows down publishers.
  */
-export const HOLD_MS_MAX = 100
+export const BACKPRESSURE_MS_MAX = 100
 
 /**
  * Largest share of the time for which a subscription may pause publishers, over all pauses. So a subscriber with a
  * quarter of the publisher's speed loses nothing, and no publisher is slowed down to less than a quarter.
  */
-export const HOLD_SHARE_MAX: number = 3 / 4
+export const BACKPRESSURE_SHARE_MAX: number = 3 / 4
 
 /** Milliseconds in which no publisher waits for a subscription that was too slow. */
 export const SLOW_SUBSCRIBER_MS = 2_000

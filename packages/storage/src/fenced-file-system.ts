@@ -115,7 +115,7 @@ class Staging {
       const file = await this.#inner.open(path, mode)
       // The lock is checked after opening. If it is still held, any later owner will replace the file by a copy, so
       // writes through this handle cannot damage that owner's log.
-      await this.#checkHeld().catch(async (error) => {
+      await this.#checkLocked().catch(async (error) => {
         await file.close()
         throw error
       })
@@ -182,7 +182,7 @@ class Staging {
    */
   async end(): Promise<boolean> {
     try {
-      await this.#checkHeld()
+      await this.#checkLocked()
       await this.#inner.removeDirectory(this.fence.staging)
       return true
     } catch {
@@ -199,12 +199,12 @@ class Staging {
     try {
       return await call
     } catch (error) {
-      if (isSystemError(error, 'ENOENT')) await this.#checkHeld()
+      if (isSystemError(error, 'ENOENT')) await this.#checkLocked()
       throw error
     }
   }
 
-  async #checkHeld(): Promise<void> {
+  async #checkLocked(): Promise<void> {
     const { directory, staging } = this.fence
     try {
       await (await this.#inner.open(`${staging}/${HELD}`, 'read')).close()
@@ -228,7 +228,7 @@ class Staging {
       known.catch(() => this.#elsewhere.delete(folder))
     }
     const isElsewhere = await known
-    if (isElsewhere) await this.#checkHeld()
+    if (isElsewhere) await this.#checkLocked()
     return isElsewhere
   }
 

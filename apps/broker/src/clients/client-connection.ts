@@ -74,7 +74,7 @@ export class ClientConnection implements Peer, WireHandler {
   /** Whether the wire has closed. */
   #isGone = false
   /** Whether the translator may still contain requests that must wait. */
-  #isHeld = false
+  #isPaused = false
   /** A large packet that is checked over several turns. Later packets wait behind it. */
   #checking: { readonly packet: EngineRequest; readonly checks: Iterator<void> } | undefined
   /** When output was last sent, or when the unsent output last exceeded the limit. */
@@ -255,7 +255,7 @@ export class ClientConnection implements Peer, WireHandler {
   resume(reason: number): void {
     if (this.#pauseReasons === 0) return
     this.#pauseReasons &= ~reason
-    if (this.#isHeld && !this.#mustWait) this.#host.step(() => this.#takeRequests(false))
+    if (this.#isPaused && !this.#mustWait) this.#host.step(() => this.#takeRequests(false))
     if (this.#pauseReasons !== 0) return
     this.#heardMs = this.#host.monotonicMs()
     this.#wire.resume()
@@ -294,8 +294,8 @@ export class ClientConnection implements Peer, WireHandler {
       let isNews = isHeard
       let commands = 0
       for (;;) {
-        this.#isHeld = this.#mustWait
-        if (this.#isHeld) return
+        this.#isPaused = this.#mustWait
+        if (this.#isPaused) return
         const packet = this.#checking?.packet ?? translator.next()
         if (packet === undefined) break
         if (isNews) this.#heardMs = this.#host.monotonicMs()

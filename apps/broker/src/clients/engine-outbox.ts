@@ -44,7 +44,7 @@ export class EngineOutbox implements Outbox {
   readonly #parts: EngineOutboxParts
   readonly #readTurns: ShortTurns
   /** Publishers that wait for subscribers, each with the timer that ends the wait. */
-  readonly #held = new Map<number, Timer>()
+  readonly #paused = new Map<number, Timer>()
 
   constructor(parts: EngineOutboxParts) {
     this.#parts = parts
@@ -139,12 +139,12 @@ export class EngineOutbox implements Outbox {
       this.release(connectionId)
       host.step(() => host.engine.handleHoldOver(connectionId, host.nowMs()))
     }
-    this.#held.set(connectionId, scheduler.schedule(msMax, over))
+    this.#paused.set(connectionId, scheduler.schedule(msMax, over))
   }
 
   release(connectionId: number): void {
-    this.#held.get(connectionId)?.cancel()
-    this.#held.delete(connectionId)
+    this.#paused.get(connectionId)?.cancel()
+    this.#paused.delete(connectionId)
     this.#parts.peers.get(connectionId)?.resume(PauseReason.SUBSCRIBER)
   }
 
@@ -251,7 +251,7 @@ export class EngineOutbox implements Outbox {
   stop(): void {
     this.#readTurns.stop()
     this.#parts.output.stop()
-    for (const timer of this.#held.values()) timer.cancel()
+    for (const timer of this.#paused.values()) timer.cancel()
   }
 }
 

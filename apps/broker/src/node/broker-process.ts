@@ -209,7 +209,7 @@ export class BrokerProcess {
       loadBalancers,
       webSocketIntake: mqtt && new ClientIntake({ protocol: mqttClients, isPlain: true, connections, accept }),
       webSocketBytesMax: memory.webSocketBytesMax,
-      heldBytesMax: memory.httpBytesMax,
+      requestBytesMax: memory.httpBytesMax,
       webSocketOrigins: configuration.websocketOrigins,
       messageBytesMax,
       // Other brokers of the cluster forward requests to the advertised host name, so it must be allowed.

@@ -2,7 +2,7 @@ import type { JobCounts, JobInfo } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Paged } from '../parts.js'
-import { inPlace, useHeld } from '../steady.js'
+import { inPlace, useFrozen } from '../steady.js'
 import { FilterBar } from './filter-bar.js'
 import { JobActions } from './job-actions.js'
 import { isFiltered, type JobFilter, listUrl, orderOf, queryOf, sortOf } from './job-filter.js'
@@ -66,10 +66,10 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
   const { group, counts, filter, newest, refresh, onDone } = props
   const { state } = filter
   const [choice, setChoice] = useState<Choice>()
-  const [heldJobs, table] = useHeld(choice?.jobs ?? newest)
-  const [heldCounts, bar] = useHeld(counts)
+  const [frozenJobs, table] = useFrozen(choice?.jobs ?? newest)
+  const [frozenCounts, bar] = useFrozen(counts)
   // Rows must not move away while the user points at them, or chooses among them.
-  const { jobs, ids } = choice ?? { jobs: inPlace(heldJobs, newest, ({ id }) => id).slice(0, ROWS_MAX), ids: [] }
+  const { jobs, ids } = choice ?? { jobs: inPlace(frozenJobs, newest, ({ id }) => id).slice(0, ROWS_MAX), ids: [] }
   const choose = (next: readonly string[]) => setChoice(next.length === 0 ? undefined : { jobs, ids: next })
   const changeable = jobs.filter((job) => job.mayChange).map(({ id }) => id)
   const mayChange = changeable.length > 0
@@ -96,7 +96,7 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
           </label>
           <JobActions
             group={group}
-            counts={heldCounts ?? counts}
+            counts={frozenCounts ?? counts}
             filter={filter}
             shown={jobs}
             chosen={jobs.filter(({ id }) => ids.includes(id))}
@@ -107,7 +107,7 @@ function Rows(props: ListProps & { readonly newest: readonly JobInfo[]; readonly
               onDone()
             }}
           />
-          {(choice || heldJobs) && (
+          {(choice || frozenJobs) && (
             <small class="end">Rows stay in place {choice ? 'while jobs are selected' : 'under the pointer'}.</small>
           )}
         </div>

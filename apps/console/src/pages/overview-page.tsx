@@ -34,7 +34,7 @@ export function OverviewPage(): JSX.Element {
   const others = worstFirst(groups.answer?.items.filter(({ name }) => !isOfQueue(name)) ?? [])
   // Alerts that come and go, and lines that wrap, must not move the queues while the mouse points at one.
   const cards = useRef<HTMLDivElement>(null)
-  const [heldPx, setHeldPx] = useState<number>()
+  const [frozenPx, setFrozenPx] = useState<number>()
   return (
     <>
       <Heading title="Overview">{headlineOf(health, { ...known, answer: needs }, rows)}</Heading>
@@ -42,7 +42,7 @@ export function OverviewPage(): JSX.Element {
       <div
         ref={cards}
         class="held"
-        style={{ height: heldPx === undefined || queues.length === 0 ? 'auto' : `${heldPx}px` }}
+        style={{ height: frozenPx === undefined || queues.length === 0 ? 'auto' : `${frozenPx}px` }}
       >
         {health.answer !== undefined && !health.isOld && publishes === undefined && (
           <p class="sub">
@@ -69,8 +69,8 @@ export function OverviewPage(): JSX.Element {
               {queues.length > LISTED_MAX && <a href={pageUrl('queues')}>All {countText(queues.length)} queues</a>}
             </div>
             <div
-              onPointerEnter={() => setHeldPx(cards.current?.getBoundingClientRect().height)}
-              onPointerLeave={() => setHeldPx(undefined)}
+              onPointerEnter={() => setFrozenPx(cards.current?.getBoundingClientRect().height)}
+              onPointerLeave={() => setFrozenPx(undefined)}
             >
               <QueueTable queues={queues} rowsMax={LISTED_MAX} />
             </div>

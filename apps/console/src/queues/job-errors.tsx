@@ -3,7 +3,7 @@ import { call } from '../broker.js'
 import type { JobFilter } from '../jobs/job-filter.js'
 import { jobsText } from '../jobs/job-words.js'
 import { usePolled } from '../poll.js'
-import { inPlace, useHeld } from '../steady.js'
+import { inPlace, useFrozen } from '../steady.js'
 import { commonCauseText, groupUrl } from '../words.js'
 
 /** Number of errors that are shown. */
@@ -14,7 +14,7 @@ export function JobErrors({ group, filter }: { readonly group: string; readonly 
   const { answer } = usePolled(call('getDeadCauses', { name: group }), 5000)
   const causes = answer?.causes.slice(0, CAUSES_MAX) ?? []
   const others = causes.reduce((rest, { count }) => rest - count, answer?.count ?? 0)
-  const [held, area] = useHeld(causes)
+  const [held, area] = useFrozen(causes)
   return (
     <section class="panel status errors" aria-label="Errors" {...area}>
       <h2>Why jobs died</h2>

@@ -5,7 +5,7 @@ import { ageText, WaitRemedy } from '../jobs/job-waits.js'
 import { jobsText } from '../jobs/job-words.js'
 import { byLevel, type Level } from '../level.js'
 import { Mark } from '../mark.js'
-import { inPlace, useHeld } from '../steady.js'
+import { inPlace, useFrozen } from '../steady.js'
 import { groupUrl, pageUrl } from '../words.js'
 import { levelOf, waitText } from './health.js'
 
@@ -66,7 +66,7 @@ export function QueueStatus(props: {
       ),
     })
   lines.sort(byLevel)
-  const [held, area] = useHeld(lines)
+  const [held, area] = useFrozen(lines)
   const shown = inPlace(held, lines, ({ key }) => key)
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, and the keyboard must reach it for that

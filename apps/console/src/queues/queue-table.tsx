@@ -4,7 +4,7 @@ import { meanOf, Sparkline } from '../charts/sparkline.js'
 import { type JobState, jobsText, STATE_LABELS } from '../jobs/job-words.js'
 import { Mark } from '../mark.js'
 import { type Column, Table } from '../parts.js'
-import { inPlace, useHeld } from '../steady.js'
+import { inPlace, useFrozen } from '../steady.js'
 import { groupUrl, shortCountText, spanText } from '../words.js'
 import type { QueueRow } from './queue-rows.js'
 
@@ -69,7 +69,7 @@ export function QueueTable(props: {
   const { compare = () => 0 } = COLUMNS.find(({ head }) => head === by)!
   const sorted = isReversed ? queues.toSorted(compare).reverse() : queues.toSorted(compare)
   const view = JSON.stringify([by, isReversed, filter])
-  const [held, area] = useHeld({ view, rows: sorted.slice(0, rowsMax) })
+  const [held, area] = useFrozen({ view, rows: sorted.slice(0, rowsMax) })
   const sortable = (column: QueueColumn): QueueColumn => ({
     ...column,
     ...(column.head === by && { order: (by === 'Queue') === isReversed ? 'descending' : 'ascending' }),

@@ -56,7 +56,7 @@ export class BenchProducer {
   readonly #stamp = new Stamp()
   #published = 0
   #ackedCount = 0
-  #isHeld = false
+  #isPaused = false
   #isStopped = false
   #isWaitingForRoom = false
   #onReleased = () => {}
@@ -152,12 +152,12 @@ export class BenchProducer {
   /** Whether the window and the client's buffer have room for another message. */
   #hasRoom(): boolean {
     if (this.unacked >= this.#task.window) {
-      this.#isHeld = true
+      this.#isPaused = true
       return false
     }
     const room = this.#mq.writable()
     if (room === undefined) return true
-    this.#isHeld = true
+    this.#isPaused = true
     if (!this.#isWaitingForRoom) {
       this.#isWaitingForRoom = true
       const release = () => {
@@ -191,8 +191,8 @@ export class BenchProducer {
   }
 
   #release(): void {
-    if (!this.#isHeld && !(this.isDone && this.unacked === 0)) return
-    this.#isHeld = false
+    if (!this.#isPaused && !(this.isDone && this.unacked === 0)) return
+    this.#isPaused = false
     this.#onReleased()
   }
 }

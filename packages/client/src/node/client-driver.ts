@@ -37,7 +37,7 @@ export class ClientDriver {
   readonly link: Link
   readonly encoder: PublishEncoder
   /** One promise for each question that waits for adds. `close` waits for their answers, too. */
-  readonly #heldQuestions = new Set<Promise<unknown>>()
+  readonly #deferredRequests = new Set<Promise<unknown>>()
   #ticker: NodeJS.Timeout | undefined
   #tickMs = 0
   #gathering: NodeJS.Timeout | undefined
@@ -211,7 +211,7 @@ export class ClientDriver {
   /** Calls wait for this connection as for any later one. Their timeouts would not tell what is wrong. */
   #connectLazily(isForCall: boolean): void {
     this.#isUnused = !isForCall
-    this.link.holdProcess(isForCall)
+    this.link.keepProcessAlive(isForCall)
     if (this.#isLazy) return this.link.wake()
     this.#isLazy = true
     // The broker checks its own limit, which the client does not know yet.
@@ -224,9 +224,9 @@ export class ClientDriver {
   async #waitForAdds(adding: Promise<unknown>, timeoutMs: number): Promise<number> {
     const sinceMs = this.clock.nowMs()
     const held = atMost(timeoutMs / 2, adding)
-    this.#heldQuestions.add(held)
+    this.#deferredRequests.add(held)
     await held
-    this.#heldQuestions.delete(held)
+    this.#deferredRequests.delete(held)
     return Math.ceil(timeoutMs - Math.min(this.clock.nowMs() - sinceMs, timeoutMs / 2))
   }
 
@@ -276,7 +276,7 @@ export class ClientDriver {
         await Promise.race([timeUp, new Promise<void>((resolve) => (this.#whenIdle = resolve))])
     }
     await idle()
-    if (this.#heldQuestions.size > 0) await Promise.race([timeUp, Promise.all(this.#heldQuestions)])
+    if (this.#deferredRequests.size > 0) await Promise.race([timeUp, Promise.all(this.#deferredRequests)])
     const lastWord = new Promise<void>((resolve) => this.session.askLastWord(resolve, this.clock.nowMs()))
     await Promise.race([timeUp, lastWord])
     // A handler that was still running may have acknowledged a message.

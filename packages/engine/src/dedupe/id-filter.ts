@@ -26,7 +26,7 @@ import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Job, JobKind } from '../state/jobs/job.js'
-import { holderRecords } from '../state/message-holders.js'
+import { publisherRecords } from '../state/message-publishers.js'
 import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
 import { encodeIdBatch } from './id-batch.js'
 import type { IdLimit } from './id-limit.js'
@@ -62,8 +62,8 @@ export interface Filtered {
 }
 
 /**
- * Decides which messages with an id are stored. An id holds during its window, and as long as its message is delayed.
- * The id of a message that replaces others holds only while the message is delayed.
+ * Decides which messages with an id are stored. An id is reserved during its window, and as long as its message is
+ * delayed. The id of a message that replaces others is reserved only while the message is delayed.
  *
  * The ids of messages without a delay go into the state at once, so that each is hashed once and never decoded. Those
  * of delayed messages wait here until they commit, because they may replace an id that a snapshot still needs.
@@ -85,7 +85,7 @@ export class IdFilter {
     this.#limit = limit
   }
 
-  /** The last message with this id, committed or not. Its id may no longer hold. */
+  /** The last message with this id, committed or not. Its id may no longer be reserved. */
   get(topic: string, id: string): KnownId | undefined {
     const coming = this.#coming.size === 0 ? undefined : this.#coming.get(keyOf(topic, id))
     return coming ?? this.#context.state.dedupeIds.get(topic, id)
@@ -94,7 +94,7 @@ export class IdFilter {
   /** The offset of the message of which one with this id would be a duplicate. @param sentMs  its first sending */
   holderOf(topic: string, id: string, sentMs: number): number | undefined {
     const known = this.get(topic, id)
-    return known !== undefined && this.#holds(known, sentMs) ? known.offset : undefined
+    return known !== undefined && this.#isReserved(known, sentMs) ? known.offset : undefined
   }
 
   /**
@@ -162,7 +162,7 @@ export class IdFilter {
     const { runs, records, debounced, replaced } = unit
     const due = [...debounced].flatMap(([offset, dueMs]) => [offset, offset + 1, dueMs])
     const isHeld = user !== null && given.some(({ batch, ids }) => ids !== null || isDelayed(batch))
-    const holders = isHeld ? holderRecords(user, queue.logEndOffset, unit.nextOffset) : []
+    const holders = isHeld ? publisherRecords(user, queue.logEndOffset, unit.nextOffset) : []
     // The table has the ids of the runs already.
     for (const holder of holders) state.dedupeIds.holders.apply(holder)
     if (runs.length > 0)
@@ -235,7 +235,7 @@ export class IdFilter {
       }
       const id = isReplacing ? this.#idToReplace(topic, ids[i]!, unit, nowMs) : ids[i]!
       const known = this.get(topic, id)
-      if (known !== undefined && !isReplacing && this.#holds(known, sentMs)) {
+      if (known !== undefined && !isReplacing && this.#isReserved(known, sentMs)) {
         addDuplicate(duplicates, i, known.offset)
         run = undefined
         continue
@@ -283,7 +283,7 @@ export class IdFilter {
     return isApart ? this.#idToReplace(topic, own, unit, nowMs) : id
   }
 
-  #holds({ offset, untilMs, isReplacing }: KnownId, sentMs: number): boolean {
+  #isReserved({ offset, untilMs, isReplacing }: KnownId, sentMs: number): boolean {
     return (!isReplacing && sentMs < untilMs) || this.#isWaiting(offset, sentMs)
   }
 

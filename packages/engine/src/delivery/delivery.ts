@@ -27,7 +27,7 @@ import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
 import type { Turns } from '../turns.js'
-import { Holds } from './holds.js'
+import { Backpressure } from './backpressure.js'
 import { LastingTombstones } from './lasting-tombstones.js'
 import { OffsetSkipper } from './offset-skipper.js'
 import type { ReadableBatches } from './readable-batches.js'
@@ -53,7 +53,7 @@ export class Delivery {
   /** Time of the current input. Messages that have expired by then are not delivered. */
   nowMs: number = 0
   readonly searches: RetainedSearches
-  readonly holds: Holds
+  readonly holds: Backpressure
   readonly #outbox: Outbox
   readonly #authorizer: Authorizer
   readonly #turns: Turns
@@ -92,7 +92,7 @@ export class Delivery {
     this.#state = init.state
     this.lasting = new LastingTombstones(init.state, init.readable)
     this.searches = new RetainedSearches(init.turns, init.state.retained)
-    this.holds = new Holds(init.outbox)
+    this.holds = new Backpressure(init.outbox)
     this.#readable = init.readable
     this.#offsetSkipper = new OffsetSkipper(init.outbox, init.state.policies, init.skipped)
     this.#skipped = init.skipped

@@ -2,7 +2,7 @@ import { baseOffsetOf, type Offset, OffsetRanges, recordCountOf, topicMatches } 
 import type { Readable } from '../authorizer.js'
 import { SHORT_CREDIT_SHARE } from '../limits.js'
 import type { Floors, ThinnedBounds } from '../state/retention/policies.js'
-import { HoldBudget } from './hold-budget.js'
+import { BackpressureBudget } from './backpressure-budget.js'
 import type { Subscriber } from './subscriber.js'
 
 /**
@@ -92,7 +92,7 @@ export class Subscription {
   isStalled: boolean = false
   /** Whether the driver was told that the subscription waits for acknowledgements. */
   isStallTold: boolean = false
-  readonly holdBudget: HoldBudget = new HoldBudget()
+  readonly holdBudget: BackpressureBudget = new BackpressureBudget()
   /** Until this time, no publisher is paused for this subscription. */
   slowUntilMs: number = 0
   /** The largest credit that the subscription has ever had. */

@@ -46,7 +46,7 @@ import { WaitingTakes } from './taking/waiting-takes.js'
 import { Pauses } from './tenants/pauses.js'
 import type { RecordBuffers } from './tenants/record-buffer.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
-import type { Hold } from './tenants/tenants.js'
+import type { TenantBlock } from './tenants/tenants.js'
 import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
@@ -655,7 +655,7 @@ export class GroupWork {
   }
 
   /** The limit or rate of the whole group that lets no message out now. */
-  get hold(): Hold | undefined {
+  get hold(): TenantBlock | undefined {
     const { nowMs } = this.#port.context.delivery
     if (this.#placesLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
     const untilMs = Math.max(

@@ -5,8 +5,8 @@ import type { GroupPort } from '../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import { reserveDepthOf } from '../memory/table-reserve.js'
-import { type Holding, NOTHING, restOf, sumOf, times } from '../state/holdings.js'
-import { backlogOf } from '../state/jobs/job-holdings.js'
+import { backlogOf } from '../state/jobs/job-usage.js'
+import { NOTHING, restOf, sumOf, type TableUsage, times } from '../state/usage-by-user.js'
 import { StoredSizes } from './stored-sizes.js'
 
 /** How deep into the reserve these may go. Each new leader measures the growth anew, so that is no limit. */
@@ -46,7 +46,7 @@ type UserSender = JobSender & { readonly user: string | null }
 /** A backlog that needs room for follow-up jobs. */
 interface Mark {
   /** Its least size since `atMs`. */
-  readonly size: Holding
+  readonly size: TableUsage
   readonly atMs: number
   /** The most handlers that have run at once. Fewer workers must still finish the trees that these have begun. */
   runningMax: number
@@ -57,13 +57,13 @@ export class FollowUpRoom {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #room: Room
-  readonly #coming: Holding
+  readonly #coming: TableUsage
   readonly #marks = new Map<string, Mark>()
   readonly #full: StoredSizes
   readonly #overfull: StoredSizes
 
   /** @param coming  always the new jobs that have not committed */
-  constructor(context: EngineContext, groups: GroupPort, coming: Holding) {
+  constructor(context: EngineContext, groups: GroupPort, coming: TableUsage) {
     this.#context = context
     this.#groups = groups
     this.#room = context.budget.rooms.jobs
@@ -73,7 +73,7 @@ export class FollowUpRoom {
   }
 
   /** The urgent jobs beyond the reserve. They push out no results of other queues. */
-  get lent(): Holding {
+  get lent(): TableUsage {
     const { backlogs } = this.#context.state.jobs.lasting
     let lent = NOTHING
     for (const [backlog, size] of this.#full.all)
@@ -82,7 +82,7 @@ export class FollowUpRoom {
   }
 
   /** Must be called when a backlog has room for this size. May append a record. */
-  handleRoom(backlog: string, size: Holding): void {
+  handleRoom(backlog: string, size: TableUsage): void {
     this.#marks.delete(backlog)
     const full = this.#full.all.get(backlog)
     if (full !== undefined && Math.abs(this.#growthOf(full, size)) > FULL_SIZE_SLACK) this.#full.delete(backlog)
@@ -100,7 +100,7 @@ export class FollowUpRoom {
   }
 
   /** Whether a full backlog of this size takes more jobs. May append records. */
-  admits(group: string, from: UserSender, size: Holding, added: Holding, depth: number): boolean {
+  admits(group: string, from: UserSender, size: TableUsage, added: TableUsage, depth: number): boolean {
     const backlog = backlogOf({ group, user: from.user })
     const full = this.#full.all.get(backlog)
     // Beside the results of other queues, a backlog is full long before the table's reserve begins.
@@ -111,7 +111,7 @@ export class FollowUpRoom {
   }
 
   /** Not every client says that a handler sends a job, so any connection gets some room, and a worker's gets more. */
-  #fits(group: string, from: UserSender, size: Holding, added: Holding, depth: number): boolean {
+  #fits(group: string, from: UserSender, size: TableUsage, added: TableUsage, depth: number): boolean {
     const backlog = backlogOf({ group, user: from.user })
     const mark = this.#markOf(backlog, size, depth)
     const grown = sumOf(size, added)
@@ -133,17 +133,17 @@ export class FollowUpRoom {
     return this.#growthOf(this.#overfull.all.get(backlog)!, grown) <= OVERFULL_GROWTH_MAX
   }
 
-  #growthOf(before: Holding, after: Holding): number {
+  #growthOf(before: TableUsage, after: TableUsage): number {
     return reserveDepthOf(this.#room.fillOf(after) / this.#room.fillOf(before))
   }
 
   /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
-  #hasMemoryForUrgent(added: Holding): boolean {
+  #hasMemoryForUrgent(added: TableUsage): boolean {
     const { keptJobs } = this.#context.budget
     return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
   }
 
-  #markOf(backlog: string, size: Holding, depth: number): Mark {
+  #markOf(backlog: string, size: TableUsage, depth: number): Mark {
     const { nowMs } = this.#context.delivery
     const known = this.#marks.get(backlog)
     const isOver = known === undefined || (nowMs >= known.atMs + MARK_MS && depth < DEPTH_MAX.newMarks)

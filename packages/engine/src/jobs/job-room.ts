@@ -6,10 +6,10 @@ import type { GroupPort } from '../groups/group-port.js'
 import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
 import type { Room } from '../memory/room.js'
 import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
-import { type Holding, Holdings, NOTHING, restOf, sumOf, times } from '../state/holdings.js'
 import type { JobKind } from '../state/jobs/job.js'
-import { backlogOf } from '../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
+import { backlogOf } from '../state/jobs/job-usage.js'
+import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../state/usage-by-user.js'
 import type { JobParents } from './flows/job-parents.js'
 import { FollowUpRoom, type JobSender } from './follow-up-room.js'
 import { SparedJobs } from './upkeep/spared-jobs.js'
@@ -26,7 +26,7 @@ const REFUSING_MS = 5_000
 /** The new jobs of one request. */
 export interface JobsToBook extends JobSender {
   readonly user: string | null
-  readonly byGroup: ReadonlyMap<string, Holding>
+  readonly byGroup: ReadonlyMap<string, TableUsage>
 }
 
 /**
@@ -43,7 +43,7 @@ export class JobRoom {
   readonly #reserve: TableReserve
   /** The requests that have not committed, and their sum by backlog. */
   readonly #booked: { readonly offset: number; readonly jobs: JobsToBook }[] = []
-  readonly #coming = new Holdings()
+  readonly #coming = new UsageByUser()
   readonly #followUps: FollowUpRoom
   #refusedMs = Number.NEGATIVE_INFINITY
 
@@ -130,7 +130,7 @@ export class JobRoom {
     return false
   }
 
-  #check(jobs: JobsToBook, group: string, all: Holding, total: Holding): void {
+  #check(jobs: JobsToBook, group: string, all: TableUsage, total: TableUsage): void {
     const { user, byGroup } = jobs
     const [room, backlog, added] = [this.#room, backlogOf({ group, user }), byGroup.get(group)!]
     const withEnded = sumOf(total, this.#protectedOf(this.#endedBeside(backlog), total))
@@ -157,26 +157,26 @@ export class JobRoom {
   }
 
   /** Whether the largest backlog is refused if the table has these lasting jobs. */
-  #exceeds(lasting: Holding): boolean {
+  #exceeds(lasting: TableUsage): boolean {
     return (
       this.#room.depthOf(sumOf(lasting, lasting)) > 0 &&
       this.#room.depthOf(sumOf(lasting, this.#protectedOf(this.#endedBeside(this.#reserve.largest), lasting))) > 0
     )
   }
 
-  #isInOwnReserve(group: string, { count, extraBytes }: Holding): boolean {
+  #isInOwnReserve(group: string, { count, extraBytes }: TableUsage): boolean {
     const countMax = Math.min(QUEUE_RESERVE.count, TABLE_RESERVE_SHARE * this.#room.countMax)
     return jobRulesOf(group).ownsMessages && count <= countMax && extraBytes <= QUEUE_RESERVE.extraBytes
   }
 
   /** The ended jobs of all other backlogs. */
-  #endedBeside(backlog: string | null): Holding {
+  #endedBeside(backlog: string | null): TableUsage {
     const { kept, lasting } = this.#context.state.jobs
     return restOf(restOf(kept, lasting), restOf(kept.backlogs.of(backlog), lasting.backlogs.of(backlog)))
   }
 
   /** Ended jobs keep as much room as the lasting ones have. Otherwise old results could leave none for new work. */
-  #protectedOf(ended: Holding, lasting: Holding): Holding {
+  #protectedOf(ended: TableUsage, lasting: TableUsage): TableUsage {
     return this.#room.fillOf(ended) < this.#room.fillOf(lasting) ? ended : lasting
   }
 

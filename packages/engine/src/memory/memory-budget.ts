@@ -1,8 +1,8 @@
 import type { EngineOptions } from '../engine-options.js'
 import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
-import { type HeldByUsers, type Holding, Holdings, sumOf } from '../state/holdings.js'
 import { SharedMemory } from '../state/shared-memory.js'
+import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
 import { Room, type RoomPort } from './room.js'
 import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from './tables.js'
 
@@ -14,9 +14,9 @@ export class MemoryBudget {
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
   readonly keptJobs: Room
   /** The open connections and subscriptions, and the callers that wait for jobs. The log does not have them. */
-  readonly connections: Holdings = new Holdings()
-  readonly subscriptions: Holdings = new Holdings()
-  readonly waits: Holdings = new Holdings()
+  readonly connections: UsageByUser = new UsageByUser()
+  readonly subscriptions: UsageByUser = new UsageByUser()
+  readonly waits: UsageByUser = new UsageByUser()
   /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
   readonly #state: CommittedState
@@ -36,7 +36,7 @@ export class MemoryBudget {
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
     const port: RoomPort = { ...log, budgetBytes, depthWith }
-    const room = (name: TableName, held: Holding | HeldByUsers, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
+    const room = (name: TableName, held: TableUsage | SharedUsage, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
       new Room(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
     const { sessions, durables } = state
     const withDurables = {
@@ -47,7 +47,7 @@ export class MemoryBudget {
         return sessions.extraBytes + durables.bytes
       },
     }
-    const withIndex = (held: HeldByUsers): HeldByUsers => ({
+    const withIndex = (held: SharedUsage): SharedUsage => ({
       get count() {
         return held.count
       },
@@ -89,7 +89,7 @@ export class MemoryBudget {
   /** The tables that hold more than their limit, with their inherited entries. */
   *overLimit(): Generator<TableOverLimit> {
     const { jobs, producers } = this.#state
-    const stored: Partial<Record<string, Holding>> = {
+    const stored: Partial<Record<string, TableUsage>> = {
       jobs: { count: jobs.count, extraBytes: jobs.lasting.extraBytes },
       producers: sumOf(producers.held.producers, producers.inherited.producers),
       keys: sumOf(producers.held.keys, producers.inherited.keys),

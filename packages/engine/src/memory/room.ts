@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { tableFull } from '../fenced-request.js'
 import { TABLE_FLOOR_SHARE, TABLE_RESERVE_SHARE } from '../limits.js'
-import { type HeldByUsers, type Holding, Holdings, sumOf } from '../state/holdings.js'
+import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, defaultCountMax, type Table } from './tables.js'
 
@@ -16,7 +16,7 @@ export interface RoomPort {
 }
 
 /** Entries that a request has appended from `offset` on. */
-interface Coming extends Holding {
+interface Coming extends TableUsage {
   readonly user: string | null
   readonly offset: number
 }
@@ -30,20 +30,20 @@ export class Room {
   readonly countMax: number
   /** Infinity if an option allows more entries than fit into the table's share. The operator has then decided. */
   readonly bytesMax: number
-  readonly #held: Holding | HeldByUsers
+  readonly #used: TableUsage | SharedUsage
   readonly #ownBytes: number
   readonly #port: RoomPort
-  readonly #coming = new Holdings()
+  readonly #coming = new UsageByUser()
   #requests: Coming[] = []
   /** Undefined: the table does not know its users. */
   readonly #reserve: TableReserve | undefined
 
-  constructor(table: Table, countMax: number, held: Holding | HeldByUsers, port: RoomPort) {
+  constructor(table: Table, countMax: number, used: TableUsage | SharedUsage, port: RoomPort) {
     this.table = table
     this.countMax = countMax
-    this.#held = held
+    this.#used = used
     this.#port = port
-    this.#reserve = 'of' in held ? new TableReserve(held, (holding) => this.fillOf(holding)) : undefined
+    this.#reserve = 'of' in used ? new TableReserve(used, (usage) => this.fillOf(usage)) : undefined
     const { budgetBytes } = port
     const isRaised = countMax > this.#fittingCount && countMax !== defaultCountMax(table, budgetBytes)
     this.bytesMax = isRaised ? Number.POSITIVE_INFINITY : table.share * budgetBytes
@@ -56,36 +56,36 @@ export class Room {
   }
 
   /** The entries that count towards the limit. */
-  get held(): Holding {
-    return this.#held
+  get held(): TableUsage {
+    return this.#used
   }
 
   /** The memory that counts towards the budget. A table far above its limit must leave room for its consumers. */
   get bytes(): number {
     const share = this.table.share * (Number.isFinite(this.bytesMax) ? 1 + TABLE_RESERVE_SHARE : 1)
-    return Math.min(this.#sharedOf(this.#held), share * this.#port.budgetBytes - this.#ownBytes)
+    return Math.min(this.#sharedOf(this.#used), share * this.#port.budgetBytes - this.#ownBytes)
   }
 
   /** The share of the table's memory that its entries take. */
   get memoryFill(): number {
-    return this.#memoryFillOf(this.#held)
+    return this.#memoryFillOf(this.#used)
   }
 
   /** How full the table is: 1 at its own limit. */
   get fill(): number {
-    return this.fillOf(this.#held)
+    return this.fillOf(this.#used)
   }
 
   /** The share of the table that these entries take. */
-  fillOf(holding: Holding): number {
-    return Math.max(holding.count / this.countMax || 0, this.#memoryFillOf(holding))
+  fillOf(usage: TableUsage): number {
+    return Math.max(usage.count / this.countMax || 0, this.#memoryFillOf(usage))
   }
 
   /**
    * Why the table does not take more entries of a user; undefined: it does.
    * @param unseen  number of entries that the table does not show yet
    */
-  refusalOf(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
+  refusalOf(user: string | null, added: TableUsage, unseen = 0): GomqError | undefined {
     const total = this.totalWith({ count: added.count + unseen, extraBytes: added.extraBytes })
     const depth = this.depthOf(total)
     if (this.admits(user, added, depth)) return undefined
@@ -94,12 +94,12 @@ export class Room {
   }
 
   /** Whether the user holds so little that it may add these entries at this depth of the reserve. */
-  admits(user: string | null, added: Holding, depth: number): boolean {
+  admits(user: string | null, added: TableUsage, depth: number): boolean {
     return depth <= 0 || this.#reserve?.admits(user, sumOf(this.#coming.of(user), added), depth) === true
   }
 
   /** Whether these entries fit without the reserve, so that no user would be refused. */
-  fits(added: Holding): boolean {
+  fits(added: TableUsage): boolean {
     return this.depthOf(this.totalWith(added)) <= 0
   }
 
@@ -107,7 +107,7 @@ export class Room {
    * Like {@link refusalOf}, for entries that the table shows only when they have committed. They count until then, if
    * the caller appends them at once. A second call before the append replaces the first.
    */
-  book(user: string | null, added: Holding, unseen = 0): GomqError | undefined {
+  book(user: string | null, added: TableUsage, unseen = 0): GomqError | undefined {
     const refusal = this.refusalOf(user, added, unseen)
     if (refusal !== undefined) return refusal
     this.#requests.push({ user, count: added.count, extraBytes: added.extraBytes, offset: this.#port.logEndOffset() })
@@ -122,35 +122,35 @@ export class Room {
 
   /** Whether the table is beyond its limit. */
   get isFull(): boolean {
-    return this.depthOf(sumOf(this.#held, this.#coming)) > 0
+    return this.depthOf(sumOf(this.#used, this.#coming)) > 0
   }
 
   /** The entries with those that are expected, and with these. */
-  totalWith(added: Holding): Holding {
+  totalWith(added: TableUsage): TableUsage {
     this.#forgetCommitted()
-    return sumOf(sumOf(this.#held, this.#coming), added)
+    return sumOf(sumOf(this.#used, this.#coming), added)
   }
 
   /** How far these entries reach into the reserve; up to 0: not at all. A nearly empty table ignores the others. */
-  depthOf(total: Holding): number {
+  depthOf(total: TableUsage): number {
     return this.#depthOf(total, this.fillOf(total))
   }
 
   /** Like {@link depthOf}, but ignores a limit of entries that is lower than the memory allows. */
-  memoryDepthOf(total: Holding): number {
+  memoryDepthOf(total: TableUsage): number {
     return this.#depthOf(total, this.memoryShareOf(total))
   }
 
   /** Like {@link fillOf}, but ignores a limit of entries that is lower than the memory allows. */
-  memoryShareOf(holding: Holding): number {
-    return Number.isFinite(this.bytesMax) ? this.#memoryFillOf(holding) : this.fillOf(holding)
+  memoryShareOf(usage: TableUsage): number {
+    return Number.isFinite(this.bytesMax) ? this.#memoryFillOf(usage) : this.fillOf(usage)
   }
 
-  #depthOf(total: Holding, fill: number): number {
+  #depthOf(total: TableUsage, fill: number): number {
     const own = reserveDepthOf(fill)
     const bytes = this.#sharedOf(total)
     if (bytes <= TABLE_FLOOR_SHARE * (this.bytesMax - this.#ownBytes)) return own
-    return Math.max(own, this.#port.depthWith(bytes - this.#sharedOf(this.#held)))
+    return Math.max(own, this.#port.depthWith(bytes - this.#sharedOf(this.#used)))
   }
 
   #forgetCommitted(): void {
@@ -164,16 +164,16 @@ export class Room {
     if (committed > 0) this.#requests = requests.slice(committed)
   }
 
-  #bytesOf({ count, extraBytes }: Holding): number {
+  #bytesOf({ count, extraBytes }: TableUsage): number {
     return count * this.table.entryBytes + extraBytes
   }
 
-  #memoryFillOf(holding: Holding): number {
-    return Math.max(this.#bytesOf(holding) / this.bytesMax, holding.extraBytes / (this.bytesMax - this.#ownBytes))
+  #memoryFillOf(usage: TableUsage): number {
+    return Math.max(this.#bytesOf(usage) / this.bytesMax, usage.extraBytes / (this.bytesMax - this.#ownBytes))
   }
 
   /** The table's own part takes no names and the like, because these are on the heap. */
-  #sharedOf({ count, extraBytes }: Holding): number {
+  #sharedOf({ count, extraBytes }: TableUsage): number {
     return Math.max(0, count * this.table.entryBytes - this.#ownBytes) + extraBytes
   }
 
@@ -184,7 +184,7 @@ export class Room {
   }
 
   /** Says which limit these entries exceed, and what to do. */
-  messageOf(user: string | null, total: Holding, what: string = this.table.what): string {
+  messageOf(user: string | null, total: TableUsage, what: string = this.table.what): string {
     const { advice, option } = this.table
     const [bytes, bytesMax] = [this.#sharedOf(total), this.bytesMax - this.#ownBytes]
     const limit =
@@ -193,8 +193,8 @@ export class Room {
         : bytes > bytesMax
           ? `in ${bytes} bytes of memory, and ${Math.floor(bytesMax)} is the limit`
           : `and its tables have used up the memory for them`
-    const held = this.#held
-    const own = user !== null && 'of' in held ? `; ${held.of(user).count} are of this user` : ''
+    const used = this.#used
+    const own = user !== null && 'of' in used ? `; ${used.of(user).count} are of this user` : ''
     const fitting = countWithin(this.table, this.#port.budgetBytes)
     const raise =
       total.count > this.countMax ? `a higher ${option}` : `${option} above ${fitting} or more memory (--memory-bytes)`

@@ -1,5 +1,5 @@
 import { TABLE_RESERVE_SHARE } from '../limits.js'
-import { type HeldByUsers, type Holding, sumOf } from '../state/holdings.js'
+import { type SharedUsage, sumOf, type TableUsage } from '../state/usage-by-user.js'
 
 /** How far a table reaches into its reserve; up to 0: not at all, 1: to its end. @param fill  1 at the limit */
 export function reserveDepthOf(fill: number): number {
@@ -12,22 +12,22 @@ export function reserveDepthOf(fill: number): number {
  * and some room is always left.
  */
 export class TableReserve {
-  readonly #held: HeldByUsers
-  readonly #sizeOf: (holding: Holding) => number
+  readonly #used: SharedUsage
+  readonly #sizeOf: (usage: TableUsage) => number
   #largest: string | null = null
   /** The size of the largest user when it was found. */
   #foundSize = 0
   /** The largest user is searched for again after as many questions as there are users, or when it has shrunk. */
   #questionsLeft = 0
 
-  constructor(held: HeldByUsers, sizeOf: (holding: Holding) => number) {
-    this.#held = held
+  constructor(used: SharedUsage, sizeOf: (usage: TableUsage) => number) {
+    this.#used = used
     this.#sizeOf = sizeOf
   }
 
   /** Whether the user may add these entries. @param depth  see {@link reserveDepthOf} */
-  admits(user: string | null, added: Holding, depth: number): boolean {
-    return depth <= 0 || this.#sizeOf(sumOf(this.#held.of(user), added)) <= this.largestSize() * (1 - depth)
+  admits(user: string | null, added: TableUsage, depth: number): boolean {
+    return depth <= 0 || this.#sizeOf(sumOf(this.#used.of(user), added)) <= this.largestSize() * (1 - depth)
   }
 
   get largest(): string | null {
@@ -36,12 +36,12 @@ export class TableReserve {
   }
 
   largestSize(): number {
-    const held = this.#held
-    const known = this.#sizeOf(held.of(this.#largest))
+    const used = this.#used
+    const known = this.#sizeOf(used.of(this.#largest))
     if (this.#questionsLeft-- > 0 && known > this.#foundSize / 2) return known
     this.#foundSize = this.#questionsLeft = 0
-    for (const user of held.users()) {
-      const size = this.#sizeOf(held.of(user))
+    for (const user of used.users()) {
+      const size = this.#sizeOf(used.of(user))
       if (size > this.#foundSize) [this.#largest, this.#foundSize] = [user, size]
       this.#questionsLeft++
     }

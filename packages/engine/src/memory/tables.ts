@@ -10,7 +10,7 @@ import {
   SCHEDULES_MAX,
   SESSIONS_MAX,
 } from '../limits.js'
-import { ENDED_JOB_BYTES } from '../state/jobs/job-holdings.js'
+import { ENDED_JOB_BYTES } from '../state/jobs/job-usage.js'
 
 /** A kind of entries that clients can make the broker hold in memory. */
 export interface Table {

@@ -42,7 +42,7 @@ import {
 import { isClearing } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { DELAYS_LEVEL } from '../state/delays/delays.js'
-import { holderRecords } from '../state/message-holders.js'
+import { publisherRecords } from '../state/message-publishers.js'
 import {
   hasReservedEpoch,
   isOfKey,
@@ -199,7 +199,7 @@ export class Publishing {
     else {
       const acknowledge = () => this.acknowledge(connection.id, requestId, baseOffsetOf(batch))
       const from = queue.logEndOffset
-      const holder = isDelayed(batch) ? holderRecords(user, from, from + recordCountOf(batch)) : []
+      const holder = isDelayed(batch) ? publisherRecords(user, from, from + recordCountOf(batch)) : []
       queue.appendAtomic([{ batch, topic }], [...records, ...holder], nowMs, acknowledge)
     }
     // A client without a producer sends single messages, and subscribers must get them in the order sent.

@@ -20,10 +20,10 @@ import {
   SUBSCRIPTIONS_PER_CLIENT_MAX,
 } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
-import { bytesOfFilters } from '../state/holdings.js'
 import type { DurableSubscription } from '../state/sessions/durable-subscriptions.js'
 import { bytesOfDurable } from '../state/sessions/durable-subscriptions.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
+import { bytesOfFilters } from '../state/usage-by-user.js'
 import type { Acknowledging } from './acknowledging.js'
 import { countDropped, type Dropped } from './dropped-messages.js'
 import type { SessionKeeper } from './session-keeper.js'

@@ -13,7 +13,7 @@ const REMEMBERED_BYTES_MAX = 4 * 1024 * 1024
 const PUBLISHED = new TopicCaches<boolean>(REMEMBERED_MAX, REMEMBERED_BYTES_MAX)
 
 /** The values for the placeholders in permissions. */
-export interface PermissionHolder {
+export interface Grantee {
   readonly user: string
   /** Null: there is no client id, and filters with `%c` allow nothing. */
   readonly clientId: string | null
@@ -35,7 +35,7 @@ export class Rights {
   /** @param isTaken  whether the topics with this first level belong to others */
   constructor(
     { publish, subscribe, administer, deny = [] }: Permissions,
-    holder: PermissionHolder,
+    holder: Grantee,
     isTaken: (level: string) => boolean = () => false,
   ) {
     this.#readable = this.#filledIn(subscribe, holder, isTaken)
@@ -138,7 +138,7 @@ export class Rights {
    * So `%c/#` gives the client `hr` no permission if others may publish to `hr/#`. `%u` needs no such check, because a
    * client cannot choose its user name.
    */
-  #filledIn(filters: readonly string[], holder: PermissionHolder, isTaken: (level: string) => boolean): string[] {
+  #filledIn(filters: readonly string[], holder: Grantee, isTaken: (level: string) => boolean): string[] {
     const filledIn: string[] = []
     for (const filter of filters) {
       const filled = fillIn(filter, holder)
@@ -170,7 +170,7 @@ function trieOf(filters: readonly string[]): TopicTrie<true> {
  * Replaces `%u` and `%c` in the filter. Returns undefined if `%c` would become a client id with a wildcard, a `/` or a
  * leading `$`. So the id `#` or `$SYS` gives a client no permissions (CVE-2017-7650).
  */
-function fillIn(filter: string, { user, clientId }: PermissionHolder): string | undefined {
+function fillIn(filter: string, { user, clientId }: Grantee): string | undefined {
   if (!filter.includes('%')) return filter
   if (filter.includes('%c') && (clientId === null || /[+#/]|^\$/.test(clientId))) return undefined
   return filter.replace(/%[uc]/g, (placeholder) => (placeholder === '%u' ? user : clientId!))

@@ -8,7 +8,7 @@ const worker = (member: number, settings: GroupSettingsPart = {}) =>
   ({ member, consumer: 'worker', settings: { filters: ['jobs/#'], ...settings } }) as const
 
 /** A worker on connection 1 holds the messages a to e. */
-function holding(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
+function usage(settings: GroupSettingsPart = {}): { bench: GroupBench; held: Handed[] } {
   const bench = new GroupBench({ groupReturnMs: 2000 })
   bench.join(1, 'g', worker(1, settings))
   bench.publishFrom('jobs/a', ['a', 'b', 'c', 'd', 'e'])
@@ -26,7 +26,7 @@ const attempts = (handed: readonly Handed[]) => handed.map(({ text, attempt }) =
 
 describe('when a consumer is lost', () => {
   test('exactly the messages that it had begun count as attempts', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.sendBegin(1, [held[1]!, held[3]!])
     bench.sendBegin(1, [held[0]!], 'answered')
     takeOver(bench, 'loop')
@@ -36,7 +36,7 @@ describe('when a consumer is lost', () => {
   })
 
   test('two workers of one client share one suspect on its last attempt, because they end together', () => {
-    const { bench, held } = holding({ maxAttempts: 2 })
+    const { bench, held } = usage({ maxAttempts: 2 })
     bench.sendBegin(1, held)
     takeOver(bench)
     bench.sendJoin(2, 'g', { ...worker(3), subscriptionId: 2 })
@@ -45,7 +45,7 @@ describe('when a consumer is lost', () => {
   })
 
   test.each(['worker', 'loop'] as const)('a %s gets nothing beside a suspect on its last attempt', (consumer) => {
-    const { bench, held } = holding({ maxAttempts: 2 })
+    const { bench, held } = usage({ maxAttempts: 2 })
     bench.sendBegin(1, held.slice(0, 2))
     takeOver(bench, consumer)
     const first = bench.takeHanded(2)
@@ -55,14 +55,14 @@ describe('when a consumer is lost', () => {
   })
 
   test('a message on its last attempt becomes a dead letter, though nothing else happens in the group', () => {
-    const { bench, held } = holding({ maxAttempts: 1 })
+    const { bench, held } = usage({ maxAttempts: 1 })
     bench.sendBegin(1, held, 'stored')
     takeOver(bench)
     expect(bench.stored('dead/g')).toHaveLength(5)
   })
 
   test('together with the broker, the messages that it had begun are suspects, and the others cost no attempt', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.sendBegin(1, held.slice(0, 2))
     bench.pass(LEASE_AFTER_MS_MAX)
     bench.crash()
@@ -83,7 +83,7 @@ describe('when a consumer is lost', () => {
 
 describe('with one attempt', () => {
   test('the answer to BEGIN waits for the log, and a crash does not repeat the message', () => {
-    const { bench, held } = holding({ maxAttempts: 1, ackTimeoutMs: 200 })
+    const { bench, held } = usage({ maxAttempts: 1, ackTimeoutMs: 200 })
     bench.sendBegin(1, held.slice(0, 1), 'stored')
     expect(bench.takeSettled(1)).toEqual([])
     bench.commitAll()
@@ -98,7 +98,7 @@ describe('with one attempt', () => {
   })
 
   test('a consumer that leaves gives back only what it has not begun', () => {
-    const { bench, held } = holding({ maxAttempts: 1 })
+    const { bench, held } = usage({ maxAttempts: 1 })
     bench.sendBegin(1, held.slice(0, 2), 'stored')
     bench.settle(1, [held[1]!], 'returned')
     bench.leave(1)
@@ -109,7 +109,7 @@ describe('with one attempt', () => {
 })
 
 test('the answer to BEGIN names the messages that the consumer has lost', () => {
-  const { bench, held } = holding()
+  const { bench, held } = usage()
   bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
   bench.sendBegin(1, held.slice(0, 1), 'answered')
   expect(bench.takeSettled(1)).toMatchObject([{ late: [held[0]!.offset, held[0]!.offset + 1] }])
@@ -121,7 +121,7 @@ test.each([
 ] as const)(
   'a delay (%s, %i ms) holds when an earlier consumer gives the message back again after a crash',
   (outcome, delayMs) => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.join(2, 'g', worker(2))
     bench.settle(1, held.slice(0, 1), 'returned')
     bench.settle(2, bench.takeHanded(2), outcome, { delayMs })
@@ -135,7 +135,7 @@ test.each([
 )
 
 test('a postponement is refused if the consumer has lost the message, and confirmed again if its answer was lost', () => {
-  const { bench, held } = holding()
+  const { bench, held } = usage()
   const postpone = (connectionId: number, message: Handed) => {
     bench.settle(connectionId, [message], 'returned', { delayMs: 3_600_000 })
     return bench.takeSettled(connectionId).at(-1)!.late
@@ -157,7 +157,7 @@ describe('a repeated transaction', () => {
   }
 
   test('is not confirmed by what the consumer said about an earlier handout of the message', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.settle(1, [held[0]!], 'returned')
     const again = bench.takeHanded(1)
     bench.lose(1)
@@ -167,7 +167,7 @@ describe('a repeated transaction', () => {
   })
 
   test('is not confirmed if the news that the message is lost was lost too', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.command(({ groups }, nowMs) => groups.seek('g', bench.engine.highWatermark, nowMs))
     bench.publishFrom('jobs/a', ['f'])
     const claims = bench.takeHanded(1)
@@ -184,13 +184,13 @@ describe('the cause of a dead letter', () => {
   const headers = { 'dead-cause': 'Error: SMTP', 'dead-code': 'E421', 'dead-causes': 'Error: refused' }
 
   test('has the details of the error in headers of their own', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.settle(1, [held[0]!], 'dead', { reason: 'Error: SMTP', details })
     expect(bench.stored('dead/g')).toMatchObject([{ headers: { ...headers, 'dead-stack': details.stack } }])
   })
 
   test('is the last error if maxAttempts was lowered, also after a crash', () => {
-    const { bench, held } = holding()
+    const { bench, held } = usage()
     bench.settle(1, [held[0]!], 'retry', { reason: 'Error: SMTP', details, delayMs: 5000 })
     bench.crash()
     bench.join(2, 'g', { ...worker(2, { maxAttempts: 1 }), messages: 0 })
@@ -201,7 +201,7 @@ describe('the cause of a dead letter', () => {
 
 describe('after a restart of the broker', () => {
   test('a failure from before a redrive is not taken for the current attempt', () => {
-    const { bench, held } = holding({ maxAttempts: 1 })
+    const { bench, held } = usage({ maxAttempts: 1 })
     bench.settle(1, held.slice(1))
     bench.settle(1, [held[0]!], 'retry', { reason: 'the old error' })
     bench.pass(100)
@@ -219,7 +219,7 @@ describe('after a restart of the broker', () => {
   })
 
   test("an operator's retry does not give a message an attempt beyond maxAttempts", () => {
-    const { bench, held } = holding({ maxAttempts: 1 })
+    const { bench, held } = usage({ maxAttempts: 1 })
     bench.settle(1, held.slice(1))
     bench.sendBegin(1, [held[0]!], 'stored')
     bench.commitAll()
@@ -234,7 +234,7 @@ describe('after a restart of the broker', () => {
   })
 
   test.each([false, true])('a suspect stays one when another member claims it (start stored: %s)', (isStored) => {
-    const { bench, held } = holding({ maxAttempts: 2 })
+    const { bench, held } = usage({ maxAttempts: 2 })
     bench.settle(1, held.slice(1))
     bench.sendBegin(1, [held[0]!])
     takeOver(bench)
@@ -250,7 +250,7 @@ describe('after a restart of the broker', () => {
   })
 
   test('a member that claims a suspect on its last attempt gets nothing beside it', () => {
-    const { bench, held } = holding({ maxAttempts: 2 })
+    const { bench, held } = usage({ maxAttempts: 2 })
     bench.sendBegin(1, [held[0]!])
     takeOver(bench)
     const again = bench.takeHanded(2)

@@ -5,20 +5,20 @@ import { type Block, childrenOf, jobOf, repeatableFlowsOf } from './flow-rows.js
 import type { Store } from './store.js'
 
 /** The time in which a message holds its `dedupeId`, by the clock of the database. */
-interface Hold {
+interface IdWindow {
   readonly fromMs: number
   readonly untilMs: number
 }
 
-/** The hold of a row of this round. */
-interface NewHold extends Hold {
+/** The window of a row of this round. */
+interface NewWindow extends IdWindow {
   /** The id that the broker gets. */
   readonly dedupeId: string
   readonly isDelayed: boolean
 }
 
-/** The hold of a row that was sent earlier. */
-interface SentHold extends Hold {
+/** The window of a row that was sent earlier. */
+interface SentWindow extends IdWindow {
   readonly jobId: string
 }
 
@@ -37,8 +37,8 @@ export async function withWindows(store: Store, blocks: readonly Block[], rowIdM
       ({ entry, repeats }) => repeats === undefined && (entry as Partial<Sending>).options?.dedupeId !== undefined,
     )
   if (rows.length === 0) return [...blocks]
-  const sent = await sentHolds(store, rows)
-  const last = new Map<string | undefined, NewHold>()
+  const sent = await sentWindows(store, rows)
+  const last = new Map<string | undefined, NewWindow>()
   const changed = new Map<Row, Row>()
   for (const row of rows) {
     const entry = row.entry as Sending
@@ -48,8 +48,8 @@ export async function withWindows(store: Store, blocks: readonly Block[], rowIdM
     const windowEndMs = row.committedMs + (replace ? 0 : dedupeMs)
     const own = { fromMs: row.committedMs, untilMs: isDelayed ? Math.max(windowEndMs, dueMs) : windowEndMs }
     const [before, earlier] = [last.get(row.name), sent.get(row.name)]
-    const isOver = ({ untilMs }: Hold) => untilMs <= row.readMs
-    const repeats = (other: Hold | undefined) =>
+    const isOver = ({ untilMs }: IdWindow) => untilMs <= row.readMs
+    const repeats = (other: IdWindow | undefined) =>
       other && !replace && own.fromMs < other.untilMs && other.fromMs < own.untilMs
     if (repeats(earlier) && (isOver(earlier!) || isOver(own))) {
       changed.set(row, { ...row, repeats: earlier!.jobId })
@@ -88,10 +88,10 @@ function withRepeatedChildren(block: Block, changed: ReadonlyMap<Row, Row>): Blo
 }
 
 /** By name, the newest sent row that has held it. */
-async function sentHolds(
+async function sentWindows(
   { run, tables, isUpgraded }: Store,
   rows: readonly Row[],
-): Promise<Map<string | undefined, SentHold>> {
+): Promise<Map<string | undefined, SentWindow>> {
   if (!isUpgraded) return new Map()
   const found = await run<Record<'asked' | 'first' | 'until' | 'job', string>>(sql`
     select asked, ${msOf(sql`committed_at`)} as first, ${msOf(sql`holds_until`)} as until, coalesce(job_id, '') as job

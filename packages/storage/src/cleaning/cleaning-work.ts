@@ -12,7 +12,7 @@ import { examineSegment, type Living, rewriteSegments } from './rewriting.js'
 import { type CleaningRules, RuleBook, type SurveyRules } from './rules.js'
 import { SegmentDigest } from './segment-digest.js'
 import { SegmentLedger } from './segment-ledger.js'
-import type { Compacted, TombstoneHolds } from './tombstone-history.js'
+import type { Compacted, TombstoneRetention } from './tombstone-history.js'
 
 /**
  * The batches after the last sealed and committed segment. {@link CleaningWork} cannot read them from files, so the log
@@ -87,7 +87,7 @@ export interface CleaningWork {
    */
   beginCompaction(request: {
     readonly segments: readonly SegmentView[]
-    readonly holds: TombstoneHolds
+    readonly holds: TombstoneRetention
     /** If set, a pass is due exactly if the log is not compacted up to this offset. */
     readonly neededTo?: Offset | undefined
   }): Promise<boolean>

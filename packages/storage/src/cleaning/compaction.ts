@@ -6,7 +6,7 @@ import { decompressed, isCompressed, isTombstone, visitRecords } from './batch-r
 import { LatestKeys } from './latest-keys.js'
 import { type BatchFacts, factsOf, isDeadBatch, livesForPins, readFacts } from './liveness.js'
 import type { RuleBook } from './rules.js'
-import type { TombstoneHolds } from './tombstone-history.js'
+import type { TombstoneRetention } from './tombstone-history.js'
 
 /** What a pass removes. The log's `TombstoneHistory` must have it before the files change. */
 export interface Removals {
@@ -33,7 +33,7 @@ export interface Removals {
  */
 export class CompactionPass {
   readonly #context: WalkContext
-  readonly #holds: TombstoneHolds
+  readonly #tombstones: TombstoneRetention
   readonly #book: RuleBook
   readonly #keys: LatestKeys
   #to: Offset
@@ -49,10 +49,10 @@ export class CompactionPass {
   /** Whether a record stays only because it is pinned, or there is no room to decompress its batch. */
   hasLeftovers: boolean = false
 
-  private constructor(context: WalkContext, book: RuleBook, holds: TombstoneHolds, keys: LatestKeys, to: Offset) {
+  private constructor(context: WalkContext, book: RuleBook, holds: TombstoneRetention, keys: LatestKeys, to: Offset) {
     this.#context = context
     this.#book = book
-    this.#holds = holds
+    this.#tombstones = holds
     this.#keys = keys
     this.#to = to
   }
@@ -68,7 +68,7 @@ export class CompactionPass {
     context: WalkContext,
     segments: readonly SegmentView[],
     book: RuleBook,
-    holds: TombstoneHolds,
+    holds: TombstoneRetention,
     from: Offset,
     keyBytesMax: number,
   ): Promise<CompactionPass> {
@@ -194,12 +194,14 @@ export class CompactionPass {
 
   /** Whether the record is a tombstone that readers and other brokers have had the time to get. */
   #isRipe({ value }: DecodedRecord, batch: Uint8Array, offset: Offset): boolean {
-    return value.byteLength === 0 && offset < this.#holds.keptFrom && this.#ripeAtMs(batch, offset) <= this.#book.nowMs
+    return (
+      value.byteLength === 0 && offset < this.#tombstones.keptFrom && this.#ripeAtMs(batch, offset) <= this.#book.nowMs
+    )
   }
 
   #ripeAtMs(batch: Uint8Array, offset: Offset): number {
     const book = this.#book
-    const [, removedAtMs] = this.#holds.valueRemovals.findLast(([from]) => from <= offset) ?? [0, 0]
+    const [, removedAtMs] = this.#tombstones.valueRemovals.findLast(([from]) => from <= offset) ?? [0, 0]
     const sinceMs = Math.max(appendTimeMsOf(batch), removedAtMs ?? book.nowMs)
     return sinceMs + book.rules[factsOf(batch, book).rule]!.policy.tombstoneMs
   }

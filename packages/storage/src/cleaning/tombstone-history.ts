@@ -18,7 +18,7 @@ export type StoredTombstones = readonly [
 ]
 
 /** What keeps tombstones in a compaction pass, besides their age. */
-export interface TombstoneHolds {
+export interface TombstoneRetention {
   /** By ascending offset. A tombstone's time counts from the last entry at or below its offset. */
   readonly valueRemovals: readonly ValueRemoval[]
   /** Tombstones from this offset on stay, because the log is being copied. */
@@ -62,7 +62,7 @@ export class TombstoneHistory {
   get removed(): RemovedTombstones {
     return this.#removed
   }
-  get holds(): TombstoneHolds {
+  get holds(): TombstoneRetention {
     const from = Math.min(this.#copiedFrom, this.#copiedBeforeTurnFrom)
     // Any new version would make a copy that is still below `to` begin again.
     return { valueRemovals: this.#valueRemovals, keptFrom: from < this.#removed.to ? 0 : from }

@@ -22,8 +22,8 @@ import { beginAudit } from './change-audit.js'
 import { consoleRoute } from './console-route.js'
 import { inflateBodies } from './fields/body-encoding.js'
 import { BodyPace } from './fields/body-pace.js'
-import { HeldBytes } from './fields/held-bytes.js'
 import { takeJsonBodies, takeTextBodies } from './fields/json-body.js'
+import { RequestMemory } from './fields/request-memory.js'
 import { leaderProxy } from './leader-proxy.js'
 import { publishBatchRoute, publishCopyRoute, publishRoute } from './messages/publish-route.js'
 import { subscribeRoute } from './messages/subscribe-route.js'
@@ -70,7 +70,7 @@ export interface HttpServerOptions extends AdminParts {
   /** Largest number of connections; further ones are closed. {@link HTTP_CONNECTIONS_MAX} by default. */
   readonly connectionsMax?: number
   /** Largest number of bytes that the bodies and answers of all requests may use together; 256 MiB by default. */
-  readonly heldBytesMax?: number
+  readonly requestBytesMax?: number
   /** Longest time that a request waits for a leader; 5 s by default. */
   readonly leaderWaitMs?: number
   /** Counts the requests that wait for jobs or events. */
@@ -79,7 +79,7 @@ export interface HttpServerOptions extends AdminParts {
 
 /** The HTTP server. It refuses web pages of other origins, and limits the size of every answer. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
-  const { broker, messageBytesMax, httpHosts, log, heldBytesMax } = options
+  const { broker, messageBytesMax, httpHosts, log, requestBytesMax } = options
   const uncertified = options.uncertified ?? new UncertifiedClients()
   const nativePort = options.nativePort ?? new NativePortClients()
   const bodyBytesMax = Math.floor(messageBytesMax * BODY_FACTOR) + BODY_OVERHEAD_BYTES
@@ -107,7 +107,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   // If a connection is refused because of the limit, idle connections are closed to make room.
   server.server.on('drop', () => server.server.closeIdleConnections())
   answerTunnels(server.server)
-  const held = new HeldBytes(heldBytesMax)
+  const held = new RequestMemory(requestBytesMax)
   const pace = new BodyPace()
   takeJsonBodies(server, bodyBytesMax, held)
   const waiting = options.waiting ?? new WaitingRequests(server.server.maxConnections)
@@ -228,7 +228,7 @@ function noSchemas(): never {
 /** All HTTP routes. */
 export function httpRoutes(
   options: HttpServerOptions,
-  held: HeldBytes = new HeldBytes(),
+  held: RequestMemory = new RequestMemory(),
   uncertified: UncertifiedClients = new UncertifiedClients(),
   waiting: WaitingRequests = new WaitingRequests(HTTP_CONNECTIONS_MAX),
   handlers: Handlers = adminHandlers(options),

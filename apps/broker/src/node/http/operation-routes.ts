@@ -10,8 +10,8 @@ import { parseBody } from '../operations/request-body.js'
 import { STORED_CHANGES } from '../operations/stored-change.js'
 import { clientAddressOf, clientRemoteOf, isOnThisMachine } from './access/request-clients.js'
 import { requesterOf } from './access/requester.js'
-import type { HeldBytes } from './fields/held-bytes.js'
 import { parseQuery } from './fields/query.js'
+import type { RequestMemory } from './fields/request-memory.js'
 import { withTrace } from './messages/trace-context.js'
 import type { Route } from './route.js'
 import type { WaitingRequests } from './waiting-requests.js'
@@ -22,7 +22,7 @@ const BODY_PROBLEMS: readonly number[] = [413, 415]
 type Handler = (input: Readonly<Record<string, unknown>>, caller: Caller) => unknown
 
 /** A route for each admin operation. */
-export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: WaitingRequests): Route[] {
+export function operationRoutes(handlers: Handlers, held: RequestMemory, waiting: WaitingRequests): Route[] {
   return (Object.keys(OPERATIONS) as OperationName[]).map((name) => {
     const operation = OPERATIONS[name]
     const { method, path, formerPath, right, summary, input, example = '{...}', answer, problems = [] } = operation
@@ -71,7 +71,7 @@ export function operationRoutes(handlers: Handlers, held: HeldBytes, waiting: Wa
 export function callerOf(
   request: FastifyRequest,
   reply: FastifyReply,
-  held: HeldBytes,
+  held: RequestMemory,
   waiting: WaitingRequests,
   memory?: Caller['memory'],
 ): Caller {

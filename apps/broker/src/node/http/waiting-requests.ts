@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events'
-import { Holdings, reserveDepthOf, TableReserve } from '@gomq/engine/internal'
+import { reserveDepthOf, TableReserve, UsageByUser } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
 
 /** Shares of the HTTP connections for all requests that wait, and for those among them that are no worker's. */
@@ -54,7 +54,7 @@ export class WaitingRequests {
 
 /** A table of waits, which keeps room for other users like the tables of the engine. */
 class CountedWaits {
-  readonly held = new Holdings()
+  readonly held = new UsageByUser()
   readonly #reserve = new TableReserve(this.held, ({ count }) => count)
   readonly #what: string
   readonly #countMax: number

@@ -175,7 +175,7 @@ describe('HTTP', () => {
     const started = await startBroker()
     const { broker } = started
     const log = pino({ level: 'silent' })
-    const options = { broker, messageBytesMax: 8192, httpHosts: [], log, heldBytesMax: 6000 }
+    const options = { broker, messageBytesMax: 8192, httpHosts: [], log, requestBytesMax: 6000 }
     const server = createHttpServer(options)
     onTestFinished(() => server.close())
     await server.listen({ host: '127.0.0.1', port: 0 })

@@ -123,7 +123,7 @@ export class Connection {
   }
 
   /** Sets whether the socket keeps the process alive. */
-  holdProcess(holds: boolean): void {
+  keepProcessAlive(holds: boolean): void {
     this.#socket[holds ? 'ref' : 'unref']()
   }
 

@@ -81,7 +81,7 @@ export class Link {
   #isClosed = false
   /** See {@link rest}. `soon`: the last attempt has not ended yet. */
   #rests: 'no' | 'soon' | 'yes' = 'no'
-  #holdsProcess = true
+  #keepsProcessAlive = true
   #isEstablished = false
   #establishedMs = 0
   #closing: Promise<void> | undefined
@@ -166,10 +166,10 @@ export class Link {
   }
 
   /** Sets whether the link keeps the process alive, as it does by default. */
-  holdProcess(holds: boolean): void {
-    this.#holdsProcess = holds
+  keepProcessAlive(holds: boolean): void {
+    this.#keepsProcessAlive = holds
     this.#timer?.[holds ? 'ref' : 'unref']()
-    this.#connection?.holdProcess(holds)
+    this.#connection?.keepProcessAlive(holds)
   }
 
   handleEstablished(frameBytesMax: number): void {
@@ -213,7 +213,7 @@ export class Link {
 
   #close(error: GomqError): Promise<void> {
     this.#isClosed = true
-    if (!this.#holdsProcess) this.holdProcess(true)
+    if (!this.#keepsProcessAlive) this.keepProcessAlive(true)
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#timer = null
     const connection = this.#connection
@@ -248,7 +248,7 @@ export class Link {
         const message = `${address.text} did not answer within ${timeoutMs} ms`
         connection.destroy(new GomqError('UNAVAILABLE', message))
       }, timeoutMs)
-      if (!this.#holdsProcess) this.holdProcess(false)
+      if (!this.#keepsProcessAlive) this.keepProcessAlive(false)
     })
   }
 
@@ -306,7 +306,7 @@ export class Link {
     this.#timer = setTimeout(() => {
       this.#tryNext().catch((error) => this.#scheduleReconnect(GomqError.from(error)))
     }, delayMs)
-    if (!this.#holdsProcess) this.holdProcess(false)
+    if (!this.#keepsProcessAlive) this.keepProcessAlive(false)
   }
 
   #settleAttempt(): Waiter<void> | null {

@@ -41,7 +41,7 @@ export class Places {
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
   /** For each pending record and for the next one, the functions that free the keys which wait for it. */
-  readonly #keyHolds: (() => void)[][] = [[]]
+  readonly #keyReleases: (() => void)[][] = [[]]
 
   constructor(port: PlacesPort) {
     this.#port = port
@@ -141,7 +141,7 @@ export class Places {
 
   /** Whether keys wait for the next record. */
   get holdsKeys(): boolean {
-    return this.#keyHolds.at(-1)!.length > 0
+    return this.#keyReleases.at(-1)!.length > 0
   }
 
   /** The earlier message with the same key for which a message waits; undefined: there is none, or it is not known. */
@@ -228,17 +228,17 @@ export class Places {
    * began earlier, a crash could repeat this one after it.
    */
   holdKeysUntilStored(ranges: readonly number[]): void {
-    if (this.#keys?.order.isEmpty === false) this.#keyHolds.at(-1)!.push(this.holdKeys(ranges))
+    if (this.#keys?.order.isEmpty === false) this.#keyReleases.at(-1)!.push(this.holdKeys(ranges))
   }
 
   /** Must be called for each progress record that is taken. */
   handleRecordTaken(): void {
-    this.#keyHolds.push([])
+    this.#keyReleases.push([])
   }
 
   /** Must be called when a progress record has committed. */
   handleWritten(): void {
-    for (const release of this.#keyHolds.shift()!) {
+    for (const release of this.#keyReleases.shift()!) {
       release()
       this.#port.wake()
     }

@@ -4,8 +4,8 @@ import type { WaitCause, WaitFacts } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
 import type { JobPort } from '../job-port.js'
 import type { Member } from '../members/member.js'
-import { type Hold, limitsOf } from '../tenants/tenants.js'
-import { MessageHolds } from './message-holds.js'
+import { limitsOf, type TenantBlock } from '../tenants/tenants.js'
+import { MessageBlockers } from './message-blockers.js'
 import { currentWaitOf, type GroupNow, type MessageState, messageState } from './message-state.js'
 
 /** The state of the workers that have a kind. */
@@ -15,7 +15,7 @@ type KindWorkers = 'missing' | 'busy' | 'isolating' | 'free'
 export class MessageWaits implements WaitFacts {
   readonly #jobs: JobPort
   readonly #now: GroupNow
-  readonly #holds: MessageHolds
+  readonly #blockers: MessageBlockers
   readonly #away: ReadonlySet<Member>
   readonly #missingWorkers: WaitCause | undefined
   readonly #workersByKind = new Map<string, KindWorkers>()
@@ -24,13 +24,13 @@ export class MessageWaits implements WaitFacts {
   constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
     this.#jobs = jobs
     this.#now = now
-    this.#holds = new MessageHolds(now.work, offsets)
+    this.#blockers = new MessageBlockers(now.work, offsets)
     this.#away = new Set(now.work?.holders.away.members)
     this.#missingWorkers = missingWorkers(now)
   }
 
   stateOf(offset: number): MessageState | undefined {
-    return messageState(this.#now, offset, this.#holds.members.get(offset) ?? null)
+    return messageState(this.#now, offset, this.#blockers.members.get(offset) ?? null)
   }
 
   isPostponed(offset: number): boolean {
@@ -43,7 +43,7 @@ export class MessageWaits implements WaitFacts {
 
   lostSinceMs(offset: number): number | undefined {
     const { state, group, work, nowMs } = this.#now
-    const member = this.#holds.members.get(offset)
+    const member = this.#blockers.members.get(offset)
     if (member !== undefined)
       return this.#away.has(member) || work!.isFrozen(member, nowMs) ? member.connection.lastHeardMs : undefined
     // A worker over HTTP has no connection that it could lose.
@@ -74,7 +74,7 @@ export class MessageWaits implements WaitFacts {
     if (isNew && work.isWindowFull) return { reason: 'window' }
     const known = work.messages.ready.tenantQueues?.tenants
     const own = known?.get(tenant ?? '')
-    const hold = causeOfHold(own && known!.holdOf(own), tenant) ?? causeOfHold(work.hold)
+    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(work.hold)
     if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
     if (workers === 'isolating' || work.waitsForSuspects(offset, kind)) return { reason: 'busy', isIsolating: true }
     if (isNew && own === undefined && work.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
@@ -96,7 +96,7 @@ export class MessageWaits implements WaitFacts {
   }
 
   #otherJobOf(offset: number, work: GroupWork): WaitCause | undefined {
-    const holder = this.#holds.keyHolders.get(offset) ?? offset
+    const holder = this.#blockers.keyHolders.get(offset) ?? offset
     if (holder !== offset && this.lacksRoom(holder)) return { reason: 'memory' }
     if (holder !== offset) return { reason: 'key', behind: holder }
     const other = work.messages.places.otherJobOf(offset)
@@ -126,6 +126,6 @@ function missingWorkers({ work, nowMs }: GroupNow): WaitCause | undefined {
   return { reason: 'lostWorker', worker: workerNameOf(lost, lost.process) }
 }
 
-function causeOfHold(hold: Hold | undefined, tenant?: string): WaitCause | undefined {
+function causeOfBlock(hold: TenantBlock | undefined, tenant?: string): WaitCause | undefined {
   return hold && { reason: hold.reason, tenant, until: Number.isFinite(hold.untilMs) ? hold.untilMs : undefined }
 }

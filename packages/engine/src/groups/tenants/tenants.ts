@@ -62,14 +62,14 @@ export interface TenantLimits {
 }
 
 /** Why a tenant gets no message now. */
-export interface Hold {
+export interface TenantBlock {
   readonly reason: 'pause' | 'limit' | 'rate' | 'memory'
   /** Infinity: until a message ends, memory is free, or an operator changes something. */
   readonly untilMs: number
 }
 
-const AT_LIMIT: Hold = { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
-const NO_MEMORY: Hold = { reason: 'memory', untilMs: Number.POSITIVE_INFINITY }
+const AT_LIMIT: TenantBlock = { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
+const NO_MEMORY: TenantBlock = { reason: 'memory', untilMs: Number.POSITIVE_INFINITY }
 
 /** Any group may free the memory for rates. It is checked at this interval, for so many waiting tenants at a time. */
 const [MEMORY_LOOK_MS, ADMITTED_AT_ONCE] = [100, 100]
@@ -183,7 +183,10 @@ export class Tenants {
   }
 
   /** Why the tenant gets no message now; undefined: it gets one in its turn. */
-  holdOf(tenant: Tenant, { inWorkMax, rate, isPaused }: TenantLimits = this.#limitsOf(tenant)): Hold | undefined {
+  holdOf(
+    tenant: Tenant,
+    { inWorkMax, rate, isPaused }: TenantLimits = this.#limitsOf(tenant),
+  ): TenantBlock | undefined {
     const nowMs = this.#port.nowMs()
     const pausedUntilMs = isPaused ? Number.POSITIVE_INFINITY : this.#port.pausedUntilMsOf(tenant.name)
     if (pausedUntilMs > nowMs) return { reason: 'pause', untilMs: pausedUntilMs }

@@ -35,13 +35,13 @@ import type { EngineContext } from '../../engine-context.js'
 import { filterRanges } from '../../flat-ranges.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { type Holding, NOTHING, sumOf } from '../../state/holdings.js'
 import type { Job } from '../../state/jobs/job.js'
-import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-holdings.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { allows } from '../../state/jobs/transition.js'
+import { NOTHING, sumOf, type TableUsage } from '../../state/usage-by-user.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
 import type { JobSender } from '../follow-up-room.js'
@@ -140,7 +140,7 @@ export class JobAdding {
       stored++
       for (const id of job.after) this.#checkNewChild(jobs.get(id))
     }
-    const byGroup = holdingsOf(given, stored === jobs.size ? undefined : jobs)
+    const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
       this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
     if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
@@ -452,8 +452,8 @@ export class JobAdding {
  * The new jobs by group. Names, children and kinds count as if no job were a duplicate or shared its kind.
  * @param checked  undefined: all jobs are new
  */
-function holdingsOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): Map<string, Holding> {
-  const byGroup = new Map<string, Holding>()
+function usageOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): Map<string, TableUsage> {
+  const byGroup = new Map<string, TableUsage>()
   for (const each of given) {
     const { jobs } = each
     if (jobs === null) continue

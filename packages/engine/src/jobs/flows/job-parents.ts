@@ -3,7 +3,7 @@ import { DOOMED, hasFailed, type Job, type JobWait, NO_DETAIL } from '../../stat
 
 const NO_JOBS: readonly number[] = []
 
-/** A job that holds its children. */
+/** A job that keeps its children. */
 interface Parent {
   readonly wait: JobWait
   /** Its committed dead and cancelled children; undefined: they do not stop it. */
@@ -15,7 +15,7 @@ interface Parent {
 }
 
 /**
- * Which jobs wait for which, in the leader's memory. A parent holds its children, so that their results stay. It goes
+ * Which jobs wait for which, in the leader's memory. A parent keeps its children, so that their results stay. It goes
  * on from the child that was last open, so the work grows with the number of children and no faster.
  */
 export class JobParents {
@@ -24,8 +24,8 @@ export class JobParents {
   readonly #state: CommittedState
   readonly #hasEnded: (key: number) => boolean
   readonly #parents = new Map<number, Parent>()
-  /** By child, the parents that hold it. Most have one, which needs no set. */
-  readonly #holds = new Map<number, number | Set<number>>()
+  /** By child, the parents that keep it. Most have one, which needs no set. */
+  readonly #parentsByChild = new Map<number, number | Set<number>>()
 
   /** @param hasEnded  whether the end of a job has committed, and it is not being retried */
   constructor(state: CommittedState, hasEnded: (key: number) => boolean) {
@@ -33,15 +33,15 @@ export class JobParents {
     this.#hasEnded = hasEnded
   }
 
-  /** Number of jobs that a parent holds. */
+  /** Number of jobs that a parent keeps. */
   get heldCount(): number {
-    return this.#holds.size
+    return this.#parentsByChild.size
   }
 
-  /** @param ending  holds that do not count, see {@link planRelease} */
+  /** @param ending  references that do not count, see {@link planRelease} */
   isHeld(child: number, ending?: ReadonlyMap<number, number>): boolean {
-    const holds = this.#holds.get(child)
-    return holds !== undefined && (typeof holds === 'number' ? 1 : holds.size) > (ending?.get(child) ?? 0)
+    const parents = this.#parentsByChild.get(child)
+    return parents !== undefined && (typeof parents === 'number' ? 1 : parents.size) > (ending?.get(child) ?? 0)
   }
 
   /** Whether the failure of this job stops a parent. */
@@ -49,33 +49,36 @@ export class JobParents {
     return [...this.parentsOf(child)].some((key) => this.#parents.get(key)!.failed)
   }
 
-  /** Counts in `ending`, by child, the holds that {@link release} would end. */
+  /** Counts in `ending`, by child, the references that {@link release} would end. */
   planRelease(parent: number, ending: Map<number, number>): void {
     const children = this.#parents.get(parent)?.wait.after
     for (const child of children ? new Set(children) : NO_JOBS) ending.set(child, (ending.get(child) ?? 0) + 1)
   }
 
-  /** Does nothing if the parent holds its children already. */
+  /** Does nothing if the parent keeps its children already. */
   hold(parent: number, wait: JobWait): void {
     if (this.#parents.has(parent)) return
     const failed = wait.onChildFailure && new Set(wait.after.filter((child) => hasFailed(this.#state.jobs.get(child))))
     this.#parents.set(parent, { wait, failed, place: 0, free: undefined })
     for (const child of wait.after) {
-      const holds = this.#holds.get(child)
-      this.#holds.set(child, typeof holds === 'number' ? new Set([holds, parent]) : (holds?.add(parent) ?? parent))
+      const parents = this.#parentsByChild.get(child)
+      this.#parentsByChild.set(
+        child,
+        typeof parents === 'number' ? new Set([parents, parent]) : (parents?.add(parent) ?? parent),
+      )
     }
   }
 
-  /** Ends the parent's hold, if it has one. @returns the children that no parent holds now */
+  /** Ends the parent's references, if it has any. @returns the children that no parent keeps now */
   release(parent: number): readonly number[] {
     if (this.#parents.size === 0) return NO_JOBS
     const { wait, free } = this.#parents.get(parent) ?? {}
     this.#parents.delete(parent)
     free?.()
     return (wait?.after ?? NO_JOBS).filter((child) => {
-      const holds = this.#holds.get(child)
-      const isLast = typeof holds !== 'object' || (holds.delete(parent) && holds.size === 0)
-      return isLast && this.#holds.delete(child)
+      const parents = this.#parentsByChild.get(child)
+      const isLast = typeof parents !== 'object' || (parents.delete(parent) && parents.size === 0)
+      return isLast && this.#parentsByChild.delete(child)
     })
   }
 
@@ -153,9 +156,9 @@ export class JobParents {
     return keys
   }
 
-  /** The parents that hold a job. */
+  /** The parents that keep a job. */
   parentsOf(child: number): Iterable<number> {
-    const holds = this.#holds.get(child) ?? NO_JOBS
-    return typeof holds === 'number' ? [holds] : holds
+    const parents = this.#parentsByChild.get(child) ?? NO_JOBS
+    return typeof parents === 'number' ? [parents] : parents
   }
 }

@@ -3,10 +3,10 @@ import { Deadlines } from '../../deadlines.js'
 import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
 import type { Room } from '../../memory/room.js'
 import type { CommittedState } from '../../state/committed-state.js'
-import { type Holding, NOTHING } from '../../state/holdings.js'
 import type { Job, JobKind } from '../../state/jobs/job.js'
-import { ENDED_JOB_BYTES } from '../../state/jobs/job-holdings.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
+import { NOTHING, type TableUsage } from '../../state/usage-by-user.js'
 import type { JobRoom } from '../job-room.js'
 import { DueRows } from './due-rows.js'
 
@@ -43,7 +43,7 @@ export class KeptJobs {
   /** For each backlog, at or before the time of its first job. */
   readonly #deadlines = new Deadlines<KeptOfBacklog>()
   /** By key: the jobs whose forgetting has not committed. */
-  readonly #leaving = new Map<number, Holding>()
+  readonly #leaving = new Map<number, TableUsage>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
   readonly #counted = new Map<string, DueRows>()
   readonly #shares: JobRoom

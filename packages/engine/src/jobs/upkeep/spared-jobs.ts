@@ -3,18 +3,18 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../../limits.js'
 import { DueOffsets } from '../../state/delays/due-offsets.js'
-import { type Holding, Holdings, NOTHING, sumOf } from '../../state/holdings.js'
 import type { Job } from '../../state/jobs/job.js'
-import { ENDED_JOB_BYTES } from '../../state/jobs/job-holdings.js'
+import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
-import { HandlerHolds } from '../flows/handler-holds.js'
+import { NOTHING, sumOf, type TableUsage, UsageByUser } from '../../state/usage-by-user.js'
+import { JobsByHandler } from '../flows/jobs-by-handler.js'
 
 /** Milliseconds between two looks at which handlers still run. */
 const REVIEW_MS = 500
 
 /** Ended jobs, with the memory that each took when it came. */
 class SizedJobs {
-  readonly byGroup = new Holdings()
+  readonly byGroup = new UsageByUser()
   readonly #bytes = new OffsetNumbers()
 
   add({ key, kind }: Job, extraBytes: number): void {
@@ -36,13 +36,13 @@ class SizedJobs {
  * The ended jobs that a full table would drop, although their callers may still name them in `after` or read their
  * results (docs/decisions/0062). A job is _held_ while the handler that added it runs. If its caller is unknown, it
  * _lingers_ beside the table as far as a reserve goes: for a second, and while an attempt from before its end runs.
- * At the edge of memory the largest holds end. A refusal would stop a handler that adds more jobs than fit, for ever.
+ * At the edge of memory the largest sets end. A refusal would stop a handler that adds more jobs than fit, for ever.
  */
 export class SparedJobs {
   readonly #context: EngineContext
   readonly #groups: GroupPort
-  readonly #holds = new HandlerHolds()
-  readonly #held = new SizedJobs()
+  readonly #followUps = new JobsByHandler()
+  readonly #kept = new SizedJobs()
   readonly #lingering = new SizedJobs()
   /** By key: the ends of the jobs that linger for an earlier attempt. */
   readonly #ends = new DueOffsets()
@@ -56,18 +56,18 @@ export class SparedJobs {
     this.#groups = groups
   }
 
-  /** The held jobs. They take room in the table. */
-  get held(): Holding {
-    return this.#held.byGroup
+  /** The kept jobs. They take room in the table. */
+  get held(): TableUsage {
+    return this.#kept.byGroup
   }
 
   /** When {@link review} may free a job. */
   get nextMs(): number | undefined {
-    return this.#holds.isEmpty && this.#ends.count === 0 ? undefined : this.#reviewMs
+    return this.#followUps.isEmpty && this.#ends.count === 0 ? undefined : this.#reviewMs
   }
 
   handleAdded(by: RunningMessages, keys: readonly number[]): void {
-    this.#holds.add(by, keys)
+    this.#followUps.add(by, keys)
   }
 
   /**
@@ -78,8 +78,8 @@ export class SparedJobs {
     const { keptJobs } = this.#context.budget
     const extraBytes = ENDED_JOB_BYTES + this.#context.state.jobs.extraBytesOf(job.key)
     this.release(job)
-    if (this.#holds.has(job.key)) {
-      this.#held.add(job, extraBytes)
+    if (this.#followUps.has(job.key)) {
+      this.#kept.add(job, extraBytes)
       return Number.POSITIVE_INFINITY
     }
     const reserves =
@@ -95,7 +95,7 @@ export class SparedJobs {
 
   /** Makes the job an ordinary one again. Does nothing if it is not spared. */
   release(job: Job): void {
-    this.#held.delete(job)
+    this.#kept.delete(job)
     const extraBytes = this.#lingering.delete(job)
     if (extraBytes === undefined) return
     this.#context.budget.keptJobs.expect(null, 1, extraBytes)
@@ -104,19 +104,19 @@ export class SparedJobs {
 
   forget(job: Job): void {
     this.release(job)
-    this.#holds.delete(job.key)
+    this.#followUps.delete(job.key)
   }
 
   /** The keys of the jobs that are spared no longer, if it is time to find out. Each needs a look before the next. */
   review(nowMs: number): Iterator<number> | undefined {
-    if (this.#isReviewing || (nowMs < this.#reviewMs && (this.#holds.isEmpty || !this.#isCrowded))) return undefined
+    if (this.#isReviewing || (nowMs < this.#reviewMs && (this.#followUps.isEmpty || !this.#isCrowded))) return undefined
     this.#reviewMs = nowMs + REVIEW_MS
     this.#startMs = undefined
     this.#isReviewing = this.nextMs !== undefined
     return this.#isReviewing ? this.#freed() : undefined
   }
 
-  /** Whether the held jobs take more memory than a reserve, and the table has used its own up. */
+  /** Whether the kept jobs take more memory than a reserve, and the table has used its own up. */
   get #isCrowded(): boolean {
     const { keptJobs } = this.#context.budget
     // A low limit of entries is no reason to drop them, also in a broker without a budget.
@@ -127,8 +127,8 @@ export class SparedJobs {
   }
 
   *#freed(): Generator<number> {
-    yield* this.#holds.review((group, offset) => this.#groups.of(group).holderOf(offset).mayBeInWork)
-    for (const keys of this.#isCrowded ? this.#holds.largestFirst() : []) {
+    yield* this.#followUps.review((group, offset) => this.#groups.of(group).holderOf(offset).mayBeInWork)
+    for (const keys of this.#isCrowded ? this.#followUps.largestFirst() : []) {
       if (!this.#isCrowded) break
       yield* keys
     }

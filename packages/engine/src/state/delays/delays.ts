@@ -1,6 +1,6 @@
 import type { Offset } from '@gomq/protocol'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { type HolderRecord, MessageHolders } from '../message-holders.js'
+import { MessagePublishers, type PublisherRecord } from '../message-publishers.js'
 import type { StateRows } from '../state-rows.js'
 import { DueOffsets } from './due-offsets.js'
 
@@ -31,7 +31,7 @@ export interface DeletedDelaysRecord {
   readonly isDone: boolean
 }
 
-type Records = DelayRecord | DeletedDelaysRecord | HolderRecord
+type Records = DelayRecord | DeletedDelaysRecord | PublisherRecord
 
 const RECORDS: RecordFormats<Records> = {
   holder: {
@@ -55,7 +55,7 @@ const RECORDS: RecordFormats<Records> = {
 /** The delayed messages. They stay in the log until they are published, regardless of retention policies. */
 export class Delays implements Feature {
   readonly records: RecordFormats<Records> = RECORDS
-  readonly holders: MessageHolders = new MessageHolders(this, 180)
+  readonly holders: MessagePublishers = new MessagePublishers(this, 180)
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 38, rowsPerBlock: 1, entries: () => this.#rows(), restore: (rows) => this.#restore(rows) },
     this.holders.snapshot,

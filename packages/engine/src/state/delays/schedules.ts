@@ -9,9 +9,9 @@ import {
 import { isOfQueue } from '@gomq/protocol/internal'
 import { WATCHED_RUNS_MAX } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { bytesOfTexts } from '../holdings.js'
 import type { JobRecord } from '../jobs/job-records.js'
 import type { StateRows } from '../state-rows.js'
+import { bytesOfTexts } from '../usage-by-user.js'
 import { SCHEDULE_RECORDS, type ScheduleProgress, type ScheduleRecord } from './schedule-records.js'
 import { ScheduleRuns } from './schedule-runs.js'
 

@@ -2,9 +2,9 @@ import type { FailureDetails } from '@gomq/protocol'
 import { BoundedMap } from '@gomq/protocol/internal'
 import { GROUP_ERRORS_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
-import { bytesOfTexts } from '../holdings.js'
 import { Inheritance } from '../inheritance.js'
 import { MemoryPart, SharedMemory } from '../shared-memory.js'
+import { bytesOfTexts } from '../usage-by-user.js'
 
 /** Number of attempts that are remembered for each message. These are the newest ones. */
 export const ATTEMPTS_MAX = 20

@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import type { Holding } from '../holdings.js'
 import type { Row } from '../state-rows.js'
+import type { TableUsage } from '../usage-by-user.js'
 
 /** The number of the record, and of the part of a snapshot. */
 const BACKLOG_SIZE_TYPE = 239
@@ -12,7 +12,7 @@ const BACKLOG_SIZE_TYPE = 239
 export type SizeName = 'full' | 'overfull'
 
 /** A count of 0 removes the size. Earlier versions skip this record. */
-export interface BacklogSizeRecord extends Holding {
+export interface BacklogSizeRecord extends TableUsage {
   readonly kind: 'backlogSize'
   readonly name: SizeName
   readonly backlog: string
@@ -42,7 +42,7 @@ export class BacklogSizes implements Feature {
         void this.byName[rows.text() as SizeName].set(rows.text(), { count: rows.number(), extraBytes: rows.number() }),
     },
   ]
-  readonly byName: Readonly<Record<SizeName, Map<string, Holding>>> = { full: new Map(), overfull: new Map() }
+  readonly byName: Readonly<Record<SizeName, Map<string, TableUsage>>> = { full: new Map(), overfull: new Map() }
 
   apply(record: BacklogSizeRecord): void {
     if (record.kind !== 'backlogSize') return

@@ -14,7 +14,6 @@ import { NO_ROW } from '../producers/row-index.js'
 import { type Row, type StateRows, sparseRows } from '../state-rows.js'
 import { EndingJobs } from './ending-jobs.js'
 import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
-import { ENDED_JOB_BYTES, extraBytesOfJob, JobHoldings } from './job-holdings.js'
 import { JobKinds } from './job-kinds.js'
 import { JobNames } from './job-names.js'
 import {
@@ -31,6 +30,7 @@ import { isLasting, type JobRules, jobRulesOf } from './job-rules.js'
 import { JobRuns } from './job-runs.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE, JobUpdates, readUpdated } from './job-updates.js'
+import { ENDED_JOB_BYTES, extraBytesOfJob, JobUsage } from './job-usage.js'
 import { KEYLESS_HASH, MessageKeys } from './message-keys.js'
 import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
 
@@ -82,9 +82,9 @@ export class Jobs implements Feature {
   /** @internal */
   readonly ending: EndingJobs = new EndingJobs((key) => this.rows.rowOfKey(key) !== NO_ROW)
   /** The jobs that are not inherited, open or ended. */
-  readonly kept: JobHoldings = new JobHoldings()
+  readonly kept: JobUsage = new JobUsage()
   /** The jobs that are never forgotten to make room: the open ones, and the dead ones of queues. */
-  readonly lasting: JobHoldings = new JobHoldings()
+  readonly lasting: JobUsage = new JobUsage()
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: JOB_ROWS_KIND,

@@ -1,7 +1,7 @@
 import { jobTraitsOf } from '@gomq/protocol/internal'
 import { isOpen, type Job, resultOffsetOf } from './job.js'
-import { ENDED_JOB_BYTES, JobHoldings } from './job-holdings.js'
 import { isLasting, jobRulesOf } from './job-rules.js'
+import { ENDED_JOB_BYTES, JobUsage } from './job-usage.js'
 import type { Jobs } from './jobs.js'
 
 /**
@@ -37,7 +37,7 @@ function* countsOf(jobs: Jobs, all: readonly Job[]): Generator<[what: string, co
   yield ['pins', new Set(jobs.pinnedOffsets()).size, needed.size]
   const lasting = new Set(all.filter(({ stage, kind }) => isLasting(stage, jobRulesOf(kind.group))))
   for (const what of ['kept', 'lasting'] as const) {
-    const found = new JobHoldings()
+    const found = new JobUsage()
     for (const job of what === 'kept' ? all.filter(({ key }) => !jobs.isInherited(key)) : lasting)
       found.change(job.kind, jobs.extraBytesOf(job.key) + (lasting.has(job) ? 0 : ENDED_JOB_BYTES), 1)
     yield [`${what} jobs`, jobs[what].count, found.count]

@@ -2,7 +2,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { DelayRecord } from '../delays/delays.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { GroupRecord } from '../groups/group-records.js'
-import { type HolderRecord, MessageHolders } from '../message-holders.js'
+import { MessagePublishers, type PublisherRecord } from '../message-publishers.js'
 import type { PolicyRecord } from '../retention/policy-records.js'
 import type { Row, StateRows } from '../state-rows.js'
 import { IdTable, type KnownId } from './id-table.js'
@@ -97,7 +97,7 @@ const RECORDS: RecordFormats<IdRecord> = {
  */
 export class DedupeIds implements Feature {
   readonly records: RecordFormats<IdRecord> = RECORDS
-  readonly holders: MessageHolders = new MessageHolders(this, 181)
+  readonly holders: MessagePublishers = new MessagePublishers(this, 181)
   // Only one of the first two parts has rows. In this order that also holds if the level rises during a snapshot.
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 50, rowsPerBlock: 1, entries: (end) => this.#hashRows(end), restore: (rows) => this.#restoreHashes(rows) },
@@ -186,7 +186,7 @@ export class DedupeIds implements Feature {
   }
 
   /** Applies a control record. Ignores the records of other features, except holders, delays and deletions. */
-  apply(record: IdRecord | DelayRecord | HolderRecord | PolicyRecord | GroupRecord, offset = 0): void {
+  apply(record: IdRecord | DelayRecord | PublisherRecord | PolicyRecord | GroupRecord, offset = 0): void {
     if (record.kind === 'dedupe') this.put(record.topic, record.id, record, record.atMs)
     else if (record.kind === 'idRun') this.#putRun(record)
     else if (record.kind === 'holder') this.holders.apply(record)

@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import type { Holdings } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
+import type { UsageByUser } from '../usage-by-user.js'
 import type { ForgetProducers, Producers } from './producers.js'
 
 /** Records that the producer belongs to the user, and that nobody else may publish as it. */
@@ -40,7 +40,7 @@ export class ProducerOwners implements Feature {
   }
 
   /** The producers of clients that count for each user. */
-  get holdings(): Holdings {
+  get holdings(): UsageByUser {
     return this.#producers.held.producers
   }
 

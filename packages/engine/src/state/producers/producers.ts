@@ -12,10 +12,10 @@ import {
 } from '@gomq/protocol'
 import { PRODUCER_IDLE_MS } from '../../limits.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { Holdings } from '../holdings.js'
 import { Inheritance } from '../inheritance.js'
 import { PublishedWills } from '../sessions/published-wills.js'
 import type { StateRows } from '../state-rows.js'
+import { UsageByUser } from '../usage-by-user.js'
 import { ProducerWindow } from './producer-window.js'
 
 /**
@@ -113,10 +113,16 @@ export class Producers implements Feature {
    */
   readonly #wills = new PublishedWills()
   /** @internal The entries that count towards the limit of each table. */
-  readonly held: Readonly<Record<ProducerTable, Holdings>> = { producers: new Holdings(), keys: new Holdings() }
+  readonly held: Readonly<Record<ProducerTable, UsageByUser>> = {
+    producers: new UsageByUser(),
+    keys: new UsageByUser(),
+  }
   /** @internal The others, which have not published since an earlier release stored them. */
-  readonly inherited: Readonly<Record<ProducerTable, Holdings>> = { producers: new Holdings(), keys: new Holdings() }
-  readonly #holdings = [...Object.values(this.held), ...Object.values(this.inherited)]
+  readonly inherited: Readonly<Record<ProducerTable, UsageByUser>> = {
+    producers: new UsageByUser(),
+    keys: new UsageByUser(),
+  }
+  readonly #usage = [...Object.values(this.held), ...Object.values(this.inherited)]
   readonly #inheritance: Inheritance
   readonly #ownerOf: (id: number) => string | undefined
 
@@ -130,7 +136,7 @@ export class Producers implements Feature {
 
   /** The memory for the windows, beyond the first batch of each. */
   get extraBytes(): number {
-    return this.#holdings.reduce((sum, { extraBytes }) => sum + extraBytes, 0)
+    return this.#usage.reduce((sum, { extraBytes }) => sum + extraBytes, 0)
   }
 
   get count(): number {
@@ -225,7 +231,7 @@ export class Producers implements Feature {
       this.#add(id, producer)
     }
     if (baseOffset <= producer.lastOffset) return
-    const [before, bytesBefore] = [this.#holdingsOf(producer), extraBytesOf(producer)]
+    const [before, bytesBefore] = [this.#usageOf(producer), extraBytesOf(producer)]
     if (epoch !== producer.epoch) {
       producer.epoch = epoch
       producer.window = new ProducerWindow()
@@ -236,7 +242,7 @@ export class Producers implements Feature {
     producer.lastSeenMs = appendTimeMsOf(batch)
     producer.lastOffset = baseOffset
     producer.table = table ?? tableOf(id, producer)
-    if (before === this.#holdingsOf(producer) && bytesBefore === extraBytesOf(producer)) return
+    if (before === this.#usageOf(producer) && bytesBefore === extraBytesOf(producer)) return
     before.add(producer.user, -1, -bytesBefore)
     this.#count(producer, 1)
   }
@@ -262,7 +268,7 @@ export class Producers implements Feature {
 
   /** @internal */
   handleInheritance(): void {
-    for (const holdings of this.#holdings) holdings.clear()
+    for (const holdings of this.#usage) holdings.clear()
     for (const producer of this.#producers.values()) this.#count(producer, 1)
   }
 
@@ -300,13 +306,13 @@ export class Producers implements Feature {
     count: number,
     seenMs: number,
     highWatermark: number,
-    among: readonly Holdings[] = this.#holdings,
+    among: readonly UsageByUser[] = this.#usage,
   ): number[] {
     const idle: number[] = []
     const offsets: number[] = []
     for (const [id, producer] of this.#producers) {
       if (producer.lastSeenMs > seenMs || producer.window.endOffset(-1) > highWatermark) continue
-      if (!among.includes(this.#holdingsOf(producer))) continue
+      if (!among.includes(this.#usageOf(producer))) continue
       idle.push(id)
       offsets.push(producer.lastOffset)
     }
@@ -389,10 +395,10 @@ export class Producers implements Feature {
   }
 
   #count(producer: Producer, by: 1 | -1): void {
-    this.#holdingsOf(producer).add(producer.user, by, by * extraBytesOf(producer))
+    this.#usageOf(producer).add(producer.user, by, by * extraBytesOf(producer))
   }
 
-  #holdingsOf({ table, lastSeenMs }: Producer): Holdings {
+  #usageOf({ table, lastSeenMs }: Producer): UsageByUser {
     return (this.#inheritance.hasTime(lastSeenMs) ? this.inherited : this.held)[table]
   }
 }

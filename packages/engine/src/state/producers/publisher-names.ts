@@ -3,8 +3,8 @@ import { BoundedMap } from '@gomq/protocol/internal'
 import { PUBLISHER_NAMES_MAX } from '../../limits.js'
 import { Evictable } from '../evictable.js'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { bytesOfTexts } from '../holdings.js'
 import { Inheritance } from '../inheritance.js'
+import { bytesOfTexts } from '../usage-by-user.js'
 
 /** Memory for an entry besides its name. */
 const ENTRY_BYTES = 60

@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { bytesOfTexts } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
+import { bytesOfTexts } from '../usage-by-user.js'
 import type { ForgetSession } from './sessions.js'
 
 /** Control records of durable subscriptions. */

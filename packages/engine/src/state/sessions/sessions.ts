@@ -1,6 +1,6 @@
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import { bytesOfTexts } from '../holdings.js'
 import type { StateRows } from '../state-rows.js'
+import { bytesOfTexts } from '../usage-by-user.js'
 
 /** Control record that removes the session and the durable subscriptions of a client. */
 export interface ForgetSession {

@@ -79,11 +79,11 @@ test.each([
   }
   for (const records of meanwhile) apply(restored, records)
 
-  const holding = (known: KnownId | undefined) => (known !== undefined && known.untilMs > nowMs ? known : undefined)
+  const usage = (known: KnownId | undefined) => (known !== undefined && known.untilMs > nowMs ? known : undefined)
   const names = Array.from({ length: 30_000 }, (_, i) => [`t${i % 5}`, `${Math.floor(i / 5)}`] as const)
-  const expected = JSON.stringify(names.map((name) => holding(twin.get(name.join(' ')))))
+  const expected = JSON.stringify(names.map((name) => usage(twin.get(name.join(' ')))))
   for (const { dedupeIds } of [state, restored]) {
-    const found = names.map((name) => holding(dedupeIds.get(...name)))
+    const found = names.map((name) => usage(dedupeIds.get(...name)))
     expect(JSON.stringify(found) === expected).toBe(true)
     expect(found.filter((known) => known && dedupeIds.ofMessage(known.offset)?.callId !== known.callId)).toEqual([])
     for (let round = 0; round < 2; round++) dedupeIds.forget(nowMs + 3 * HOUR_MS, Number.POSITIVE_INFINITY)

@@ -3,7 +3,7 @@ import { OPERATIONS, type RequiredRight } from '@gomq/api/internal'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { OPEN_BODY_BYTES_MAX } from '../../../limits.js'
-import type { HeldBytes } from './held-bytes.js'
+import type { RequestMemory } from './request-memory.js'
 
 /**
  * Accepts only JSON bodies. There is a size limit for each body, and one for all bodies together. A body must be valid
@@ -12,7 +12,7 @@ import type { HeldBytes } from './held-bytes.js'
  *
  * @param bytesMax  largest body
  */
-export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: HeldBytes): void {
+export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: RequestMemory): void {
   server.removeAllContentTypeParsers()
   const parse = server.getDefaultJsonParser('error', 'error')
   server.addContentTypeParser('application/json', (request, payload, done) => {
@@ -41,7 +41,7 @@ export function takeJsonBodies(server: FastifyInstance, bytesMax: number, held: 
 }
 
 /** Accepts bodies of any type as text, within the same limits. */
-export function takeTextBodies(server: FastifyInstance, bytesMax: number, held: HeldBytes): void {
+export function takeTextBodies(server: FastifyInstance, bytesMax: number, held: RequestMemory): void {
   server.removeAllContentTypeParsers()
   server.addContentTypeParser('*', (request, payload, done) => readText(request, payload, bytesMax, held, done))
 }
@@ -51,7 +51,7 @@ function readText(
   request: FastifyRequest,
   payload: IncomingMessage,
   userBytesMax: number,
-  held: HeldBytes,
+  held: RequestMemory,
   done: (error: GomqError | null, text: string) => void,
 ): void {
   const isOpen = (request.routeOptions.config as { readonly right?: RequiredRight }).right === 'open'

@@ -5,7 +5,7 @@ import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 import type { Broker } from '../../../broker.js'
 import type { LocalSubscriber, SubscriptionReader } from '../../../clients/local-subscriber.js'
 import { messageJson } from '../../operations/messages/message-json.js'
-import type { HeldBytes } from '../fields/held-bytes.js'
+import type { RequestMemory } from '../fields/request-memory.js'
 import { problemJson } from '../problem.js'
 
 /** Interval between heartbeats. They show proxies that the stream is alive, and let the broker detect lost clients. */
@@ -27,7 +27,7 @@ const RETAINED_MARK = ':retained'
 export interface EventStreamOptions {
   readonly broker: Broker
   readonly response: ServerResponse
-  readonly held: HeldBytes
+  readonly held: RequestMemory
   /** Whether the retained messages are sent first. */
   readonly withRetained: boolean
   /** Called once: when the subscription has started, or with the error if it was refused. */

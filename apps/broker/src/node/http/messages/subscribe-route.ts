@@ -12,8 +12,8 @@ import {
 import { FILTERS_PER_SUBSCRIBE_MAX, type Offset, type StartPosition } from '@gomq/protocol'
 import type { Broker } from '../../../broker.js'
 import { requesterOf } from '../access/requester.js'
-import type { HeldBytes } from '../fields/held-bytes.js'
 import { parseQuery } from '../fields/query.js'
+import type { RequestMemory } from '../fields/request-memory.js'
 import type { Route } from '../route.js'
 import type { WaitingRequests } from '../waiting-requests.js'
 import { EventStream, placeAfter, STREAM_CREDIT } from './event-stream.js'
@@ -65,7 +65,7 @@ export const EVENT_DATA_SCHEMA: JsonSchema = {
 }
 
 /** `GET /v1/subscribe?topic=a&topic=b/%23`: messages as server-sent events. */
-export function subscribeRoute(broker: Broker, held: HeldBytes, waiting: WaitingRequests): Route {
+export function subscribeRoute(broker: Broker, held: RequestMemory, waiting: WaitingRequests): Route {
   return {
     method: 'GET',
     paths: [SUBSCRIBE_ENDPOINT.path],

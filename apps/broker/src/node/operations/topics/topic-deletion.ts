@@ -25,7 +25,7 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
     requester.manages(topic)
     if (isOfQueue(topic))
       throw new GomqError('INVALID_ARGUMENT', 'this topic belongs to a queue; remove its jobs, or delete the queue')
-    if (!(await holdsMessages(broker, topic)))
+    if (!(await hasMessages(broker, topic)))
       throw new StatusError(
         404,
         'INVALID_ARGUMENT',
@@ -49,7 +49,7 @@ export function topicDeletion(broker: Broker, dryRun: PolicyDryRun | undefined):
  * Whether the topic has a stored message that can still be delivered, now or after its delay. This includes messages
  * that only a consumer group still holds.
  */
-async function holdsMessages(broker: Broker, topic: string): Promise<boolean> {
+async function hasMessages(broker: Broker, topic: string): Promise<boolean> {
   if (broker.listing.retainedOffsetOf(topic) !== undefined) return true
   const end = broker.highWatermark
   const filters = [topic, delayedTopicOf(topic)]

@@ -121,9 +121,9 @@ describe('GET /v1/subscribe', () => {
   test('needs only a position for a client that does not read, and sends everything when it reads', async () => {
     const started = await startBroker()
     const options = { broker: started.broker, messageBytesMax: 1e6, httpHosts: [], log: pino({ level: 'silent' }) }
-    // `heldBytesMax` limits the bytes that the server has written and the client has not read. It is only a little
+    // `requestBytesMax` limits the bytes that the server has written and the client has not read. It is only a little
     // above the credit of two streams, so one of them would be ended if they ignored their credit.
-    const server = createHttpServer({ ...options, heldBytesMax: 2 * (STREAM_CREDIT.bytes + 500_000) })
+    const server = createHttpServer({ ...options, requestBytesMax: 2 * (STREAM_CREDIT.bytes + 500_000) })
     onTestFinished(() => server.close())
     await server.listen({ host: '127.0.0.1', port: 0 })
     const { port } = server.server.address() as { port: number }

@@ -1,6 +1,6 @@
 import { PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { HOLD_MS_MAX, HOLD_SHARE_MAX, SLOW_SUBSCRIBER_MS } from '../../src/limits.js'
+import { BACKPRESSURE_MS_MAX, BACKPRESSURE_SHARE_MAX, SLOW_SUBSCRIBER_MS } from '../../src/limits.js'
 import { EngineBench } from '../support/engine-bench.js'
 
 const PUBLISHER = 1
@@ -29,7 +29,7 @@ function isHeld(bench: EngineBench, connectionId = PUBLISHER): boolean {
 }
 
 /** Simulates that the driver has held the publisher for the longest allowed time. */
-function over(bench: EngineBench, connectionId = PUBLISHER, ms = HOLD_MS_MAX): void {
+function over(bench: EngineBench, connectionId = PUBLISHER, ms = BACKPRESSURE_MS_MAX): void {
   bench.nowMs += ms
   bench.held.delete(connectionId)
   bench.engine.handleHoldOver(connectionId, bench.nowMs)
@@ -122,7 +122,7 @@ describe('a subscriber that has stopped reading', () => {
     credit(bench, 5)
     publish(bench, 1)
     expect(isHeld(bench), 'for the other one').toBe(true)
-    bench.nowMs += HOLD_MS_MAX - 10
+    bench.nowMs += BACKPRESSURE_MS_MAX - 10
     publish(bench, 5)
     over(bench, PUBLISHER, 10)
     credit(bench, 6)
@@ -155,7 +155,7 @@ describe('a subscriber that is slower than the publisher', () => {
     for (let i = 0; i < ms; i++) {
       bench.nowMs++
       heldForMs = isHeld(bench) ? heldForMs + 1 : 0
-      if (heldForMs === HOLD_MS_MAX) over(bench, PUBLISHER, 0)
+      if (heldForMs === BACKPRESSURE_MS_MAX) over(bench, PUBLISHER, 0)
       if (!isHeld(bench)) {
         publish(bench, 1)
         published++
@@ -172,10 +172,10 @@ describe('a subscriber that is slower than the publisher', () => {
   test('gets everything if it is a quarter as fast, and never holds the publisher for more than three quarters of the time', () => {
     const quarter = flow(250)
     expect(quarter.lost).toBe(0)
-    expect(quarter.heldShare).toBeLessThan(HOLD_SHARE_MAX + 0.01)
+    expect(quarter.heldShare).toBeLessThan(BACKPRESSURE_SHARE_MAX + 0.01)
     for (const perSec of [200, 150, 100, 20, 5]) {
       const { heldShare, lost } = flow(perSec)
-      expect([perSec, heldShare > 0, heldShare < HOLD_SHARE_MAX, lost > 0]).toEqual([perSec, true, true, true])
+      expect([perSec, heldShare > 0, heldShare < BACKPRESSURE_SHARE_MAX, lost > 0]).toEqual([perSec, true, true, true])
     }
     expect(flow(100).heldShare, 'much slower: it costs less').toBeLessThan(0.3)
     expect(flow(2).heldShare).toBeLessThan(0.06)

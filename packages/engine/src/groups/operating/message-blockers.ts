@@ -3,7 +3,7 @@ import type { GroupWork } from '../group-work.js'
 import type { Member } from '../members/member.js'
 
 /** Which members have some messages, and which keys hold them up. One pass over the group serves all of them. */
-export class MessageHolds {
+export class MessageBlockers {
   readonly members: Map<number, Member> = new Map()
   /** The message that has the turn in the key of each. Only for messages that the group has read. */
   readonly keyHolders: Map<number, number> = new Map()

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { HeldBytes } from '../../../../src/node/http/fields/held-bytes.js'
+import { RequestMemory } from '../../../../src/node/http/fields/request-memory.js'
 
 test('bytes above the limit are refused and not counted, and a release returns everything once', () => {
-  const held = new HeldBytes(100)
+  const held = new RequestMemory(100)
   const [first, second] = [{}, {}]
   held.hold(first, 60)
   held.hold(first, 10)

@@ -1,5 +1,5 @@
 import { invariant } from '@gomq/protocol'
-import { bytesOfTexts, Holdings } from '../holdings.js'
+import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
 import type { JobKind } from './job.js'
 
 /** Memory for the entries of a name in the indexes, for a kind, and for the lists and counters of a group. */
@@ -28,9 +28,9 @@ export function bytesOfKind({ group, topic }: Pick<JobKind, 'group' | 'topic'>):
 }
 
 /** How many of some jobs each user has added, and their memory. What jobs share counts once. */
-export class JobHoldings extends Holdings {
+export class JobUsage extends UsageByUser {
   /** @internal The same jobs by {@link backlogOf}. */
-  readonly backlogs: Holdings = new Holdings()
+  readonly backlogs: UsageByUser = new UsageByUser()
   readonly #kinds = new Map<JobKind, { count: number; readonly backlog: string }>()
 
   /** @internal */

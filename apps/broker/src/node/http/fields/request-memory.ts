@@ -6,7 +6,7 @@ import { takesTooMuch } from '../../../shared-buffer.js'
  * Counts the bytes that HTTP requests use: bodies that are being read or stored, and answers that the client has not
  * read yet. Limits the memory that all clients together can use.
  */
-export class HeldBytes {
+export class RequestMemory {
   readonly #bytesMax: number
   #bytes = 0
   readonly #byRequest = new Map<object, number>()

@@ -1,11 +1,11 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
 import { Charge } from '../../src/groups/charge.js'
-import { HeldPackets } from '../../src/groups/held-packets.js'
+import { DeferredPackets } from '../../src/groups/deferred-packets.js'
 
 test("the packets of a connection's groups keep their order behind a handout that waits for its charge", () => {
   const sent: unknown[] = []
-  const held = new HeldPackets((_, packet) => sent.push('requestId' in packet && packet.requestId))
+  const held = new DeferredPackets((_, packet) => sent.push('requestId' in packet && packet.requestId))
   let requestId = 0
   const send = (to: number, type: keyof typeof PacketType, charge?: Charge) =>
     held.send(to, { type: PacketType[type], requestId: ++requestId } as never, charge)

@@ -1,4 +1,4 @@
-import { HOLD_MS_MAX, SLOW_SUBSCRIBER_MS } from '../limits.js'
+import { BACKPRESSURE_MS_MAX, SLOW_SUBSCRIBER_MS } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { Subscription } from './subscription.js'
 
@@ -7,7 +7,7 @@ import type { Subscription } from './subscription.js'
  * would lose such messages.
  *
  *     credit runs short -> pause the publisher -> credit comes     -> resume it; if the budget of the subscription is used up, it is slow
- *                                              -> HOLD_MS_MAX over -> resume it; the subscription is slow, and stalled
+ *                                              -> BACKPRESSURE_MS_MAX over -> resume it; the subscription is slow, and stalled
  *
  * A slow subscription pauses no publisher until SLOW_SUBSCRIBER_MS have passed. A stalled subscription must also get
  * new credit before it may pause publishers again.
@@ -15,10 +15,10 @@ import type { Subscription } from './subscription.js'
  * A paused publisher's packets, of any QoS, stay in its socket. A queue for each subscriber would cost memory, and only
  * put off the loss.
  */
-export class Holds {
+export class Backpressure {
   readonly #outbox: Outbox
   /** For each paused publisher, the subscriptions that it waits for. `#waitedFor` is the reverse map. */
-  readonly #held = new Map<number, Set<Subscription>>()
+  readonly #paused = new Map<number, Set<Subscription>>()
   readonly #waitedFor = new Map<Subscription, Set<number>>()
 
   constructor(outbox: Outbox) {
@@ -34,10 +34,10 @@ export class Holds {
     if (publisherId === 0 || publisherId === subscription.connection.id) return
     if (subscription.isStalled || nowMs < subscription.slowUntilMs) return
     subscription.holdBudget.begin(nowMs)
-    const subscriptions = this.#held.get(publisherId)
+    const subscriptions = this.#paused.get(publisherId)
     if (subscriptions === undefined) {
-      this.#held.set(publisherId, new Set([subscription]))
-      this.#outbox.hold(publisherId, HOLD_MS_MAX)
+      this.#paused.set(publisherId, new Set([subscription]))
+      this.#outbox.hold(publisherId, BACKPRESSURE_MS_MAX)
     } else subscriptions.add(subscription)
     const publishers = this.#waitedFor.get(subscription)
     if (publishers === undefined) this.#waitedFor.set(subscription, new Set([publisherId]))
@@ -54,10 +54,10 @@ export class Holds {
   /** Stops waiting for the subscription, and resumes the publishers that wait for no other one. */
   forget(subscription: Subscription): void {
     for (const publisherId of this.#waitedFor.get(subscription) ?? []) {
-      const subscriptions = this.#held.get(publisherId)!
+      const subscriptions = this.#paused.get(publisherId)!
       subscriptions.delete(subscription)
       if (subscriptions.size > 0) continue
-      this.#held.delete(publisherId)
+      this.#paused.delete(publisherId)
       this.#outbox.release(publisherId)
     }
     this.#waitedFor.delete(subscription)
@@ -65,7 +65,7 @@ export class Holds {
 
   /** Called when a publisher has been paused for the longest allowed time. Does nothing if it is not paused. */
   handleOver(publisherId: number, nowMs: number): void {
-    for (const subscription of this.#held.get(publisherId)?.values() ?? []) this.#end(subscription, nowMs)
+    for (const subscription of this.#paused.get(publisherId)?.values() ?? []) this.#end(subscription, nowMs)
   }
 
   #end(subscription: Subscription, nowMs: number): void {
@@ -73,7 +73,7 @@ export class Holds {
     this.forget(subscription)
     const { heldMs, isUsedUp } = subscription.holdBudget.end(nowMs)
     // A timer may fire a millisecond early.
-    const isOver = heldMs >= HOLD_MS_MAX - 1
+    const isOver = heldMs >= BACKPRESSURE_MS_MAX - 1
     if (isOver) subscription.isStalled = subscription.isShort
     if (isOver || isUsedUp) subscription.slowUntilMs = nowMs + SLOW_SUBSCRIBER_MS
   }

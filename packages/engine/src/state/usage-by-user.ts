@@ -1,27 +1,27 @@
 /** Some entries of a table. */
-export interface Holding {
+export interface TableUsage {
   readonly count: number
   /** Memory that they take beyond the least size of an entry, for example for long names. */
   readonly extraBytes: number
 }
 
 /** The entries of a table that knows who has added each of them. The user null stands for all without a name. */
-export interface HeldByUsers extends Holding {
-  of(user: string | null): Holding
+export interface SharedUsage extends TableUsage {
+  of(user: string | null): TableUsage
   /** At least the users that have entries. */
   users(): Iterable<string | null>
 }
 
 /** No entries. */
-export const NOTHING: Holding = { count: 0, extraBytes: 0 }
+export const NOTHING: TableUsage = { count: 0, extraBytes: 0 }
 
 /** Counts how much of a table each user holds. */
-export class Holdings implements HeldByUsers {
+export class UsageByUser implements SharedUsage {
   count = 0
   extraBytes = 0
   readonly #byUser = new Map<string | null, { count: number; extraBytes: number }>()
 
-  of(user: string | null): Holding {
+  of(user: string | null): TableUsage {
     return this.#byUser.get(user) ?? NOTHING
   }
 
@@ -48,17 +48,17 @@ export class Holdings implements HeldByUsers {
 }
 
 /** The entries of both together. */
-export function sumOf(one: Holding, other: Holding): Holding {
+export function sumOf(one: TableUsage, other: TableUsage): TableUsage {
   return { count: one.count + other.count, extraBytes: one.extraBytes + other.extraBytes }
 }
 
 /** So many times these entries. */
-export function times({ count, extraBytes }: Holding, factor: number): Holding {
+export function times({ count, extraBytes }: TableUsage, factor: number): TableUsage {
   return { count: factor * count, extraBytes: factor * extraBytes }
 }
 
 /** The entries of `all` that are not in `part`. */
-export function restOf(all: Holding, part: Holding): Holding {
+export function restOf(all: TableUsage, part: TableUsage): TableUsage {
   return { count: Math.max(0, all.count - part.count), extraBytes: Math.max(0, all.extraBytes - part.extraBytes) }
 }
 

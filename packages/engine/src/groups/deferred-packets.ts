@@ -11,10 +11,10 @@ const ORDERED: ReadonlySet<unknown> = new Set([
 ])
 
 /**
- * Holds handouts until their {@link Charge} is stored, and the packets of groups behind them. To a member that is
- * the same as a slow network. Its credit limits what is held.
+ * Defers handouts until their {@link Charge} is stored, and the packets of groups behind them. To a member that is
+ * the same as a slow network. Its credit limits what is deferred.
  */
-export class HeldPackets {
+export class DeferredPackets {
   readonly #send: (connectionId: number, packet: EngineAnswer) => void
   readonly #byConnection = new Map<number, { readonly charge: Charge; readonly packets: EngineAnswer[] }[]>()
 
@@ -24,20 +24,20 @@ export class HeldPackets {
 
   /** @param charge  one that is not stored yet */
   send(connectionId: number, packet: EngineAnswer, charge?: Charge): void {
-    const held = this.#byConnection.get(connectionId)
-    const last = held?.at(-1)
+    const deferred = this.#byConnection.get(connectionId)
+    const last = deferred?.at(-1)
     if (charge !== undefined && charge !== last?.charge) {
-      if (held === undefined) this.#byConnection.set(connectionId, [{ charge, packets: [packet] }])
-      else held.push({ charge, packets: [packet] })
+      if (deferred === undefined) this.#byConnection.set(connectionId, [{ charge, packets: [packet] }])
+      else deferred.push({ charge, packets: [packet] })
       charge.onStored(() => this.#release(connectionId))
     } else if (last !== undefined && ORDERED.has(packet.type)) last.packets.push(packet)
     else this.#send(connectionId, packet)
   }
 
   #release(connectionId: number): void {
-    const held = this.#byConnection.get(connectionId) ?? []
-    while (held[0]?.charge.storedMs !== undefined)
-      for (const packet of held.shift()!.packets) this.#send(connectionId, packet)
-    if (held.length === 0) this.#byConnection.delete(connectionId)
+    const deferred = this.#byConnection.get(connectionId) ?? []
+    while (deferred[0]?.charge.storedMs !== undefined)
+      for (const packet of deferred.shift()!.packets) this.#send(connectionId, packet)
+    if (deferred.length === 0) this.#byConnection.delete(connectionId)
   }
 }

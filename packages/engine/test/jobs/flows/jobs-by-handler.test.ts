@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { HandlerHolds } from '../../../src/jobs/flows/handler-holds.js'
+import { JobsByHandler } from '../../../src/jobs/flows/jobs-by-handler.js'
 
 test('the handler with the most jobs loses them first, and the others keep theirs', () => {
-  const holds = new HandlerHolds()
+  const holds = new JobsByHandler()
   for (const [offset, keys] of [[10], [20, 21, 22], [30, 31]].entries())
     holds.add({ group: 'g', offsets: [offset] }, keys)
   expect([...holds.largestFirst()[0]!]).toEqual([20, 21, 22])

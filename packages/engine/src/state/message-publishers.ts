@@ -1,7 +1,7 @@
 import type { SnapshotPart } from './feature.js'
-import type { HeldByUsers, Holding } from './holdings.js'
 import { OffsetNumbers } from './offset-numbers.js'
 import type { Row, StateRows } from './state-rows.js'
+import type { SharedUsage, TableUsage } from './usage-by-user.js'
 
 /** Number of offsets in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const OFFSETS_PER_ROW = 1024
@@ -10,44 +10,44 @@ const OFFSETS_PER_ROW = 1024
  * Names the user who has published the messages in [from, to), if some of them are delayed or have an id. It is in one
  * atomic unit with them, after their other records. Earlier releases skip it.
  */
-export interface HolderRecord {
+export interface PublisherRecord {
   readonly kind: 'holder'
   readonly user: string
   readonly from: number
   readonly to: number
 }
 
-/** The {@link HolderRecord} for these messages; none for a publisher without a name. */
-export function holderRecords(user: string | null, from: number, to: number): HolderRecord[] {
+/** The {@link PublisherRecord} for these messages; none for a publisher without a name. */
+export function publisherRecords(user: string | null, from: number, to: number): PublisherRecord[] {
   return user === null || from === to ? [] : [{ kind: 'holder', user, from, to }]
 }
 
-/** The table whose entries {@link MessageHolders} assigns to users. Each entry belongs to one message. */
-export interface HeldMessages {
+/** The table whose entries {@link MessagePublishers} assigns to users. Each entry belongs to one message. */
+export interface TableMessages {
   readonly count: number
   readonly extraBytes?: number
   has(offset: number): boolean
 }
 
-interface Holder {
+interface Publisher {
   readonly user: string
   readonly number: number
   count: number
 }
 
 /** Who has published the messages that have an entry in a table. Only named users take memory. Committed state. */
-export class MessageHolders implements HeldByUsers {
+export class MessagePublishers implements SharedUsage {
   /** Must come after the parts of the table. */
   readonly snapshot: SnapshotPart
-  readonly #table: HeldMessages
-  /** The number of the holder of each message. */
+  readonly #table: TableMessages
+  /** The number of the publisher of each message. */
   readonly #numbers = new OffsetNumbers()
-  readonly #byUser = new Map<string, Holder>()
-  readonly #byNumber = new Map<number, Holder>()
+  readonly #byUser = new Map<string, Publisher>()
+  readonly #byNumber = new Map<number, Publisher>()
   #nextNumber = 0
 
   /** @param kind  of its part of a snapshot */
-  constructor(table: HeldMessages, kind: number) {
+  constructor(table: TableMessages, kind: number) {
     this.#table = table
     const restore = (rows: StateRows) => this.#restore(rows)
     this.snapshot = { kind, isSkippable: true, rowsPerBlock: 1, entries: (end) => this.#rows(end), restore }
@@ -62,7 +62,7 @@ export class MessageHolders implements HeldByUsers {
   }
 
   /** The extra bytes are shared out evenly. */
-  of(user: string | null): Holding {
+  of(user: string | null): TableUsage {
     const count = user === null ? this.count - this.#numbers.size : (this.#byUser.get(user)?.count ?? 0)
     return { count, extraBytes: count && (this.extraBytes * count) / this.count }
   }
@@ -71,30 +71,30 @@ export class MessageHolders implements HeldByUsers {
     return [null, ...this.#byUser.keys()]
   }
 
-  apply({ user, from, to }: Omit<HolderRecord, 'kind'>): void {
+  apply({ user, from, to }: Omit<PublisherRecord, 'kind'>): void {
     if (this.count > 0) for (let offset = from; offset < to; offset++) this.#add(offset, user)
   }
 
   /** Must be called when the entry of a message leaves the table. */
   delete(offset: number): void {
-    const holder = this.#numbers.size === 0 ? undefined : this.#byNumber.get(this.#numbers.get(offset) ?? -1)
-    if (holder === undefined) return
+    const publisher = this.#numbers.size === 0 ? undefined : this.#byNumber.get(this.#numbers.get(offset) ?? -1)
+    if (publisher === undefined) return
     this.#numbers.delete(offset)
-    if (--holder.count > 0) return
-    this.#byUser.delete(holder.user)
-    this.#byNumber.delete(holder.number)
+    if (--publisher.count > 0) return
+    this.#byUser.delete(publisher.user)
+    this.#byNumber.delete(publisher.number)
   }
 
   #add(offset: number, user: string): void {
     if (this.#numbers.has(offset) || !this.#table.has(offset)) return
-    let holder = this.#byUser.get(user)
-    if (holder === undefined) {
-      holder = { user, number: this.#nextNumber++, count: 0 }
-      this.#byUser.set(user, holder)
-      this.#byNumber.set(holder.number, holder)
+    let publisher = this.#byUser.get(user)
+    if (publisher === undefined) {
+      publisher = { user, number: this.#nextNumber++, count: 0 }
+      this.#byUser.set(user, publisher)
+      this.#byNumber.set(publisher.number, publisher)
     }
-    holder.count++
-    this.#numbers.set(offset, holder.number)
+    publisher.count++
+    this.#numbers.set(offset, publisher.number)
   }
 
   /** Each row has some users, and for each range of messages its first offset, its end and the index of its user. */
