@@ -111,10 +111,10 @@ export const CURSOR_PERSIST_OFFSETS = 1_000_000
 export const SESSION_EXPIRY_SEC_MAX: number = 7 * 24 * 60 * 60
 
 /** Milliseconds after its start at which a leader first checks whether it must note in the log that it runs. */
-export const UPTIME_NOTE_MS_MIN = 1_000
+export const UPTIME_RECORD_MS_MIN = 1_000
 
 /** Longest time in ms between two such checks. After a crash, the time since the last note counts towards no expiry. */
-export const UPTIME_NOTE_MS_MAX: number = 60 * 60 * 1000
+export const UPTIME_RECORD_MS_MAX: number = 60 * 60 * 1000
 
 /** Number of expired subscriptions that are remembered for clients that return. The oldest are forgotten first. */
 export const EXPIRED_SUBSCRIPTIONS_MAX = 10_000
@@ -615,7 +615,7 @@ export const JOB_COPIES_MAX = 100
 export const WAITING_UPDATES_MAX = 100
 
 /** Bytes of results from which they are appended at once. So they fit into one atomic unit with other batches. */
-export const NOTED_RESULTS_BYTES_MAX: number = 1024 * 1024
+export const PENDING_RESULTS_BYTES_MAX: number = 1024 * 1024
 
 /**
  * Number of leases of HTTP workers for which a group remembers how they ended, unless they ended as `done`. A repeated

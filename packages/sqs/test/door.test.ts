@@ -123,8 +123,8 @@ test('XML keeps markup and carriage returns as text', async () => {
   expect(xml).toContain('<Attribute><Name>SentTimestamp</Name><Value>5</Value></Attribute></Message>')
 })
 
-test.each(['{', 'null', '{"type:a":1}'])('a job with bytes, odd headers and the note %s arrives', async (note) => {
-  const { json } = door([{ ...JOB, value: '\0', headers: { 'gomq-sqs': note, a: 'b', 'no name': 'c' } }])
+test.each(['{', 'null', '{"type:a":1}'])('a job with bytes, odd headers and the note %s arrives', async (metadata) => {
+  const { json } = door([{ ...JOB, value: '\0', headers: { 'gomq-sqs': metadata, a: 'b', 'no name': 'c' } }])
   const [{ Body, MessageAttributes }] = (await json('ReceiveMessage', { MessageAttributeNames: ['.*'] })).Messages
   expect([Body, MessageAttributes]).toEqual(['AA==', { a: { DataType: 'String', StringValue: 'b' } }])
 })

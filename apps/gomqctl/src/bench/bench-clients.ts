@@ -1,7 +1,7 @@
 import { type ConnectOptions, connect, type GomqClient } from '@gomq/client'
 import { explainConnectFailure } from '../connecting/connection.js'
 import { connectOptionsOf } from '../connecting/connection-options.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import type { ConnectionFlags, GlobalOptions } from '../program/options.js'
 
 /** Timeout for closing a connection. Messages that are not acknowledged by then stay unacknowledged. */
@@ -12,17 +12,17 @@ export class BenchClients implements AsyncDisposable {
   reconnects = 0
   readonly #addresses: readonly string[]
   readonly #options: ConnectOptions
-  readonly #notes: Notes
+  readonly #reporter: Reporter
   readonly #opened: Promise<GomqClient>[] = []
   readonly #lost = new Set<GomqClient>()
   /** Clients that are being closed. The end of their connection is expected. */
   readonly #leaving = new Set<GomqClient>()
 
   /** @throws GomqError INVALID_ARGUMENT  the options contradict each other */
-  constructor(globals: GlobalOptions, notes: Notes) {
+  constructor(globals: GlobalOptions, reporter: Reporter) {
     this.#addresses = globals.connect
     this.#options = connectOptionsOf(withoutSessionAndWill(globals))
-    this.#notes = notes
+    this.#reporter = reporter
   }
 
   /**
@@ -63,15 +63,15 @@ export class BenchClients implements AsyncDisposable {
     mq.on('disconnected', ({ message }) => {
       if (this.#leaving.has(mq)) return
       if (this.#lost.size === 0)
-        this.#notes.warn(`the connection is lost (${message.replaceAll('gomq://', '')}); trying to connect again`)
+        this.#reporter.warn(`the connection is lost (${message.replaceAll('gomq://', '')}); trying to connect again`)
       this.#lost.add(mq)
     })
     mq.on('connected', () => {
       this.reconnects++
-      if (this.#lost.delete(mq) && this.#lost.size === 0) this.#notes.warn('connected again')
+      if (this.#lost.delete(mq) && this.#lost.size === 0) this.#reporter.warn('connected again')
     })
     // The broker's refusal arrives after publishes with QoS 0 have already succeeded.
-    mq.on('refused', ({ message }) => this.#notes.warn(`the broker refuses messages: ${message}`))
+    mq.on('refused', ({ message }) => this.#reporter.warn(`the broker refuses messages: ${message}`))
     return mq
   }
 }

@@ -22,9 +22,9 @@ import { globalsOf } from '../connecting/globals.js'
 import { checkSameBroker } from '../connecting/same-broker.js'
 import { Exit, ExitCode } from '../output/exit.js'
 import { Interruption } from '../output/interruption.js'
-import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { Progress } from '../output/progress.js'
+import { Reporter } from '../output/reporter.js'
 import { ownVersion } from '../own-version.js'
 import { type About, addCommand } from '../program/command.js'
 import type { GlobalOptions } from '../program/options.js'
@@ -124,12 +124,12 @@ millisecond, the resolution of a timer. --precise is more exact if a core is idl
  */
 async function bench(kind: BenchKind, flags: BenchFlags, globals: GlobalOptions): Promise<void> {
   const plan = planOf(kind, flags, globals)
-  const notes = new Notes(process.stderr, globals.quiet)
-  await checkSameBroker(globals, notes)
+  const reporter = new Reporter(process.stderr, globals.quiet)
+  await checkSameBroker(globals, reporter)
   const now = () => performance.now()
   using interruption = new Interruption(process)
   using _ = new RefusedOutOfTurn(process)
-  await using clients = new BenchClients(globals, notes)
+  await using clients = new BenchClients(globals, reporter)
   const context: BenchContext = {
     clients,
     interruption,
@@ -152,9 +152,9 @@ async function bench(kind: BenchKind, flags: BenchFlags, globals: GlobalOptions)
     const outcome = await runLoad(plan, context)
     const report = loadReport(plan, outcome, reportContext(await brokersInSync(outcome, globals)))
     await printReport(report, globals)
-    remarks(plan, outcome, globals, notes)
+    remarks(plan, outcome, globals, reporter)
     if (outcome.failure !== undefined) throw outcome.failure
-    if (!outcome.isInterrupted) checkDeliveries(plan, report, notes)
+    if (!outcome.isInterrupted) checkDeliveries(plan, report, reporter)
   }
   if (interruption.exitCode !== undefined) throw new Exit(interruption.exitCode)
 }
@@ -178,13 +178,13 @@ async function brokersInSync(outcome: LoadOutcome, globals: GlobalOptions): Prom
   }
 }
 
-function remarks(plan: LoadPlan, outcome: LoadOutcome, { topic }: GlobalOptions, notes: Notes): void {
+function remarks(plan: LoadPlan, outcome: LoadOutcome, { topic }: GlobalOptions, reporter: Reporter): void {
   for (const clientId of outcome.leftSubscriptions)
-    notes.warn(
+    reporter.warn(
       `the durable subscription '${SUBSCRIPTION_NAME}' of client '${clientId}' could not be removed; it expires within an hour`,
     )
   if (topic.length === 0 && plan.qos > 0)
-    notes.hint(
+    reporter.hint(
       "the published messages stay in the broker's log; remove them with gomqctl policy set 'bench/#' --max-age 1h",
     )
 }
@@ -193,11 +193,11 @@ function remarks(plan: LoadPlan, outcome: LoadOutcome, { topic }: GlobalOptions,
  * @throws Exit  65: not every message has arrived exactly once. With QoS 0 only repeated messages count, because
  *   messages may be lost
  */
-function checkDeliveries({ qos }: LoadPlan, report: BenchReport, notes: Notes): void {
+function checkDeliveries({ qos }: LoadPlan, report: BenchReport, reporter: Reporter): void {
   const consumers = (report.received?.consumers ?? []) as readonly ConsumerReport[]
   const missing = consumers.reduce((sum, each) => sum + (each.missing ?? 0), 0)
   const doubled = consumers.reduce((sum, each) => sum + each.doubled, 0)
   if ((qos === 0 || missing === 0) && doubled === 0) return
-  notes.warn(`not every message arrived exactly once: ${missing} missing, ${doubled} doubled`)
+  reporter.warn(`not every message arrived exactly once: ${missing} missing, ${doubled} doubled`)
   throw new Exit(ExitCode.DATA)
 }

@@ -76,7 +76,7 @@ the log, stop the extra brokers afterwards.
  * @throws Exit  75: the time is over
  */
 async function resizeWithin(
-  { call, notes }: AdminRun<'resizeCluster'>,
+  { call, reporter }: AdminRun<'resizeCluster'>,
   replicas: number,
   waitMs: number,
 ): Promise<ClusterInfo> {
@@ -90,7 +90,7 @@ async function resizeWithin(
       // A valid number is refused only while brokers are missing, or have not joined the cluster.
       const isEarly = error.code === 'INVALID_ARGUMENT' && replicas >= 1 && replicas <= REPLICAS_MAX
       if (!isEarly && !error.retriable) throw error
-      if (error.message !== told) notes.warn(printable(error.message))
+      if (error.message !== told) reporter.warn(printable(error.message))
       told = error.message
       if (performance.now() >= untilMs) throw new Exit(ExitCode.TEMPORARY)
     }
@@ -106,24 +106,24 @@ export function isCluster(answer: ClusterInfo | null): boolean {
 /** @throws Exit  75: the cluster stores no publishes now, for example because it has no leader */
 async function printCluster(
   cluster: ClusterInfo,
-  { globals, notes }: Pick<AdminRun<'getCluster'>, 'globals' | 'notes'>,
+  { globals, reporter }: Pick<AdminRun<'getCluster'>, 'globals' | 'reporter'>,
   change?: string,
 ): Promise<void> {
   if (!isCluster(cluster)) throw noBroker(globals, 'it shows no cluster')
   await print(`${globals.json ? JSON.stringify(cluster) : pageText(columnsOf(cluster), cluster.brokers, false)}\n`)
-  if (change !== undefined) notes.report(change)
+  if (change !== undefined) reporter.report(change)
   // Brokers of the first release do not send `publishes`.
   const { trouble, leaderId, publishes = 'taken' } = cluster
-  if (trouble !== null) notes.warn(printable(trouble))
+  if (trouble !== null) reporter.warn(printable(trouble))
   if (leaderId !== null && publishes === 'taken') return
-  if (trouble === null) notes.warn('nobody leads')
+  if (trouble === null) reporter.warn('nobody leads')
   throw new Exit(ExitCode.TEMPORARY)
 }
 
 /** @returns whether it is known that no trouble is about the cluster */
 async function warnOfTroubles(
   { trouble }: ClusterInfo,
-  { globals, notes }: AdminRun<'getCluster'>,
+  { globals, reporter }: AdminRun<'getCluster'>,
   isStrict = false,
 ): Promise<boolean> {
   try {
@@ -133,15 +133,15 @@ async function warnOfTroubles(
       answer = await ask(globals, 'getTroubles', {})
     }
     const { troubles, count, isLimited, isEtcdUnknown } = answer
-    if (isStrict && isEtcdUnknown) notes.warn('no member of etcd has told the broker its state; check etcd')
+    if (isStrict && isEtcdUnknown) reporter.warn('no member of etcd has told the broker its state; check etcd')
     for (const { kind, text } of troubles.slice(0, TROUBLES_MAX))
-      if (kind !== 'cluster' || trouble === null) notes.warn(printable(text))
-    if (count > TROUBLES_MAX) notes.warn(`and ${count - TROUBLES_MAX} more; the console lists them`)
+      if (kind !== 'cluster' || trouble === null) reporter.warn(printable(text))
+    if (count > TROUBLES_MAX) reporter.warn(`and ${count - TROUBLES_MAX} more; the console lists them`)
     return !isLimited && !isEtcdUnknown && !troubles.some(({ subject }) => subject === 'cluster')
   } catch (error) {
     if (!(error instanceof GomqError)) throw error
     // Brokers before 0.5.0 have no such route.
-    if (error.code !== 'INVALID_ARGUMENT') notes.warn(`the alerts are not known: ${printable(error.message)}`)
+    if (error.code !== 'INVALID_ARGUMENT') reporter.warn(`the alerts are not known: ${printable(error.message)}`)
     return false
   }
 }

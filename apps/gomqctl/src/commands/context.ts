@@ -11,8 +11,8 @@ import { noContext, settingsFrom } from '../connecting/context-options.js'
 import { outputOptionsOf } from '../connecting/globals.js'
 import { usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
-import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { Reporter } from '../output/reporter.js'
 import { orDash, tableOf } from '../output/table.js'
 import { addCommand } from '../program/command.js'
 
@@ -32,11 +32,11 @@ An option overrides a context. The environment overrides a context too, unless y
 context with --context. gomqctl sends the user and password of a context only to its own broker.
 `,
   })
-  const notes = () => new Notes(process.stderr, outputOptionsOf(program).quiet)
+  const reporter = () => new Reporter(process.stderr, outputOptionsOf(program).quiet)
   const stored = () => readContexts(contextFile())
   const store = (contexts: Contexts, text: string) => {
     writeContexts(contextFile(), contexts)
-    notes().report(text)
+    reporter().report(text)
   }
   addCommand(context, 'add', {
     topicOption: 'used',
@@ -80,7 +80,7 @@ Example:
 `,
   }).action(() => {
     const contexts = stored()
-    if (contexts.byName.size === 0) notes().hint('there are no contexts; add one with gomqctl context add')
+    if (contexts.byName.size === 0) reporter().hint('there are no contexts; add one with gomqctl context add')
     return print(listText(contexts, process.stdout.isTTY, outputOptionsOf(program).json))
   })
   addCommand(context, 'show', {

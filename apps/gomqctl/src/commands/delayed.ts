@@ -8,7 +8,7 @@ import { globalsOf } from '../connecting/globals.js'
 import { timeText } from '../output/format.js'
 import { type JobIdsOptions, jobIdColumn, jobIdsOption } from '../output/job-columns.js'
 import { type Columns, printPages } from '../output/lists.js'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import { addCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
 import { parseEach, parseTopicName } from '../program/options.js'
@@ -40,7 +40,7 @@ export function addDelayed(program: Command): void {
     .action((topic: string, options: JobIdsOptions) => {
       const columns = [...COLUMNS, jobIdColumn(options, topic)]
       const globals = globalsOf(program)
-      return withBroker(globals, new Notes(process.stderr, globals.quiet), (mq) =>
+      return withBroker(globals, new Reporter(process.stderr, globals.quiet), (mq) =>
         printPages(pagesOf(mq, topic), { columns, emptyHint: `no message waits for ${topic}` }, globals),
       )
     })
@@ -56,11 +56,11 @@ export function addDelayed(program: Command): void {
       )
       .action(async (topic: string, offsets: readonly number[]) => {
         const globals = globalsOf(program)
-        const notes = new Notes(process.stderr, globals.quiet)
-        const count = await withBroker(globals, notes, (mq) => mq.delayed(topic)[method](offsets))
+        const reporter = new Reporter(process.stderr, globals.quiet)
+        const count = await withBroker(globals, reporter, (mq) => mq.delayed(topic)[method](offsets))
         const others = offsets.length - count
         const rest = others === 0 ? '' : `; ${others} did not wait: delivered or cancelled before, or of another topic`
-        notes.report(`${count} ${done}${rest}`)
+        reporter.report(`${count} ${done}${rest}`)
       })
 }
 

@@ -55,7 +55,7 @@ Examples:
 A topic has one line for each reason why its messages are kept. The commands that it names
 only show what would be removed, where they can; 'jobs remove' removes at once.
 `,
-    action: async ({ call, globals, notes }, { top, sum }: { top?: number; sum?: boolean }) => {
+    action: async ({ call, globals, reporter }, { top, sum }: { top?: number; sum?: boolean }) => {
       const usage = await call({ top })
       if (globals.json) return print(`${JSON.stringify(usage)}\n`)
       const shares = sum ? usage.keepers : usage.topics
@@ -69,10 +69,11 @@ only show what would be removed, where they can; 'jobs remove' removes at once.
       const totals = parts.flatMap(([bytes, what]) =>
         bytes === null ? [] : `${bytesCell(bytes, true)}${bytes < 1024 ? ' bytes' : ''} ${what}`,
       )
-      notes.hint(printable(totals.join(', ')))
+      reporter.hint(printable(totals.join(', ')))
       if (usage.lastsSec !== null)
-        notes.hint(`at the present rate the disk lasts ${roundDurationText(1000 * usage.lastsSec)}`)
-      if (!usage.isComplete) notes.report('a part of the log is not counted yet; if it is large, run the command again')
+        reporter.hint(`at the present rate the disk lasts ${roundDurationText(1000 * usage.lastsSec)}`)
+      if (!usage.isComplete)
+        reporter.report('a part of the log is not counted yet; if it is large, run the command again')
     },
   })
     .option('--top <count>', 'number of lines, up to 1000 (default: 20)', parseCount)

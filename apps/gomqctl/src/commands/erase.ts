@@ -47,7 +47,7 @@ Backups keep them.
 A terminal shows its progress. If interrupted, the erasure continues: see 'gomqctl topics erasures'.
 `,
     action: async (
-      { call, report, globals, notes },
+      { call, report, globals, reporter },
       topics: string | undefined,
       given: number[] | undefined,
       { queue, key, dryRun }: { queue?: string; key?: string; dryRun?: boolean },
@@ -63,7 +63,7 @@ A terminal shows its progress. If interrupted, the erasure continues: see 'gomqc
         throw new GomqError('INVALID_ARGUMENT', 'name the messages either by their offsets or by --key')
       const erasing = call({ filter, offsets, key, dryRun })
       const stop =
-        dryRun || !process.stderr.isTTY ? undefined : followErasure(globals, filter, (text) => notes.report(text))
+        dryRun || !process.stderr.isTTY ? undefined : followErasure(globals, filter, (text) => reporter.report(text))
       const answer = await erasing.finally(stop)
       const { messages, copies, missing } = answer
       const what = `${messages} ${messages === 1 ? 'message' : 'messages'} and ${copies} ${copies === 1 ? 'copy' : 'copies'}`
@@ -140,9 +140,9 @@ Examples:
 
 Readable messages are not affected. A broker that is down scrubs its files when it returns.
 `,
-    action: async ({ call, report, globals, notes }, { wait, status }: { wait?: boolean; status?: boolean }) => {
+    action: async ({ call, report, globals, reporter }, { wait, status }: { wait?: boolean; status?: boolean }) => {
       let answer = status ? await ask(globals, 'getScrub', {}) : await call({})
-      if (wait) answer = await whenDone(globals, answer, (text) => notes.report(text))
+      if (wait) answer = await whenDone(globals, answer, (text) => reporter.report(text))
       await report(statusText(answer), answer)
     },
   })

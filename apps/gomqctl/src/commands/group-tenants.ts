@@ -41,7 +41,7 @@ Examples:
 
 QUEUED counts ${message}s that wait for their turn, excluding retries that are not due yet.
 `,
-    action: async ({ call, globals, notes }, name: string, tenant: string | undefined, options: ListOptions) => {
+    action: async ({ call, globals, reporter }, name: string, tenant: string | undefined, options: ListOptions) => {
       const { items, total } = await call({ name, tenant, ...options })
       const pages = async function* () {
         yield items
@@ -63,7 +63,7 @@ QUEUED counts ${message}s that wait for their turn, excluding retries that are n
         globals,
       )
       if (total > items.length)
-        notes.report(`these are ${items.length} of ${total} tenants; --paused and --contains find others`)
+        reporter.report(`these are ${items.length} of ${total} tenants; --paused and --contains find others`)
     },
   })
     .argument('<name>', `name of the ${noun}`, parseName)

@@ -13,7 +13,7 @@ import { type JobIdsOptions, jobIdColumn, jobIdsOption, showsJobIds } from '../o
 import { type Columns, lagCell, placeCell, printPages, timeCell } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { messagesText } from '../output/units.js'
-import { noteWildcards } from '../output/wildcards.js'
+import { hintAtWildcards } from '../output/wildcards.js'
 import { type AdminCommand, type AdminRun, addAdminCommand, addListedNoun } from '../program/command.js'
 import { FROM_OR_JOB_HELP, parseFromOrJob, parseOffsetOrJob } from '../program/job-ids.js'
 import { parseEach, parseFilter, parseGroupName } from '../program/options.js'
@@ -97,7 +97,7 @@ Exits with 75 if it has consumers, and with 65 if there is no such group.
 
 /** Prints a group, which may be that of a queue. */
 export async function showGroup(
-  { call, globals, notes }: AdminRun<'listGroups'>,
+  { call, globals, reporter }: AdminRun<'listGroups'>,
   name: string,
   options: JobIdsOptions,
 ): Promise<void> {
@@ -110,7 +110,7 @@ export async function showGroup(
   if (about.waits && process.stdout.isTTY && !globals.json) await print(`${queueWaitsText(about.waits)}\n\n`)
   await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY, hasJobIds)}\n`)
   const hint = skippedHint(group)
-  if (hint !== undefined) notes.hint(printable(hint))
+  if (hint !== undefined) reporter.hint(printable(hint))
 }
 
 /** Purges a group, which may be that of a queue. */
@@ -158,10 +158,10 @@ Examples:
 Other settings do not change. --from applies only to a new group. A worker that starts
 with different settings changes the group again.
 `,
-    action: async ({ call, report, notes }, name: string, filters: string[], options: { from?: LogPosition }) => {
+    action: async ({ call, report, reporter }, name: string, filters: string[], options: { from?: LogPosition }) => {
       const group = await call({ name, ...settingsIn(options, filters), from: options.from })
       await report(groupWords(group), group)
-      noteWildcards(filters, notes)
+      hintAtWildcards(filters, reporter)
     },
   })
     .argument('[filters...]', 'topic filters: the messages that the group shares', parseEach(parseFilter))
@@ -289,11 +289,11 @@ Examples:
 For the group they are done: they are not delivered again, and do not become dead letters.
 --dry-run counts only those that wait for a retry.
 `,
-    action: async ({ call, report, notes }, selection: MessageSelection) => {
+    action: async ({ call, report, reporter }, selection: MessageSelection) => {
       const answer = await call(selection)
       await report(countText(selection, answer.cancelled, 'cancelled'), answer)
       if (answer.unsupported !== undefined)
-        notes.warn(`some messages are not cancelled: ${printable(answer.unsupported)}`)
+        reporter.warn(`some messages are not cancelled: ${printable(answer.unsupported)}`)
     },
   })
   addMessageVerb(groups, 'redrive', {

@@ -8,7 +8,7 @@ import type { AdminRun } from '../program/command.js'
 
 /** Adds the users in a Mosquitto password file, with their passwords. All of them get the same permissions. */
 export async function importUsers(
-  { call, notes }: AdminRun<'addUser'>,
+  { call, reporter }: AdminRun<'addUser'>,
   file: string,
   grants: Omit<UserSettings, 'name'>,
 ): Promise<void> {
@@ -23,10 +23,10 @@ export async function importUsers(
         throw new GomqError(code, `${message} (the user ${JSON.stringify(name)}; ${added} were added before)`, {
           cause,
         })
-      notes.warn(`the user ${printable(name)} already exists, and is not changed`)
+      reporter.warn(`the user ${printable(name)} already exists, and is not changed`)
     }
   }
-  notes.report(added === 1 ? '1 user is added' : `${added} users are added`)
+  reporter.report(added === 1 ? '1 user is added' : `${added} users are added`)
 }
 
 /**

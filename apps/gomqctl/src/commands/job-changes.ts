@@ -2,8 +2,8 @@ import type { DryRunInput } from '@gomq/api/internal'
 import { type Command, Option } from 'commander'
 import { ask } from '../connecting/admin.js'
 import { usageError } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import type { Reporter } from '../output/reporter.js'
 import { addAdminCommand } from '../program/command.js'
 import type { GlobalOptions } from '../program/options.js'
 import { addQueryOptions, CHILDREN_HELP, forJob, JOB_HELP, type QueryOptions, queryOf } from './job-choice.js'
@@ -72,8 +72,8 @@ ${examples.map((words) => `  gomqctl jobs ${verb} --queue emails ${words}`).join
 
 Name jobs, or select them with the options. 'gomqctl jobs list' has the same options.
 `,
-      action: async ({ notes, globals }, named: string[], options: ChangeOptions) => {
-        if (named.length === 0) return changeMatching(change, options, globals, notes)
+      action: async ({ reporter, globals }, named: string[], options: ChangeOptions) => {
+        if (named.length === 0) return changeMatching(change, options, globals, reporter)
         refuseSelection(options)
         const { children } = options
         const unique = [...new Set(named)]
@@ -81,14 +81,14 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
           await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...(children && { children }) })).catch(
             (error) => {
               if (unique.length > 1)
-                notes.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
+                reporter.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
               // The broker's advice names the client's method.
               if (error.code === 'WRONG_JOB_STATE')
                 error.message = error.message.replace('runNow', "'gomqctl jobs run'")
               throw error
             },
           )
-        notes.report(changedText(change, unique.length))
+        reporter.report(changedText(change, unique.length))
         if (globals.json) await print(`${JSON.stringify({ [field]: unique.length })}\n`)
       },
     })
@@ -107,10 +107,10 @@ Examples:
   gomqctl jobs cancel --queue emails welcome-ann
   gomqctl jobs cancel --all-queues --state queued,running --payload acme.example --dry-run
 `,
-    action: async ({ call, report, globals, notes }, job: string | undefined, options: ChangeOptions) => {
+    action: async ({ call, report, globals, reporter }, job: string | undefined, options: ChangeOptions) => {
       if (job === undefined && command.getOptionValueSourceWithGlobals('topic') === 'cli')
         throw usageError('--topic does not select jobs; leave it out')
-      if (job === undefined) return changeMatching(CANCEL, options, globals, notes)
+      if (job === undefined) return changeMatching(CANCEL, options, globals, reporter)
       refuseSelection(options)
       const { children } = options
       const answer = await forJob(job, options, (choice) => call({ ...choice, children }))
@@ -141,7 +141,7 @@ async function changeMatching(
   change: Change,
   options: ChangeOptions,
   globals: GlobalOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const { verb, all, field, done } = change
   const { queue, group, allQueues, state, dryRun, children } = options
@@ -152,7 +152,7 @@ async function changeMatching(
   const answer = await ask(globals, all, { ...queryOf(options), allQueues, dryRun }, TIMEOUT_MS)
   const count = (answer as Partial<Record<typeof field, number>>)[field]!
   const noun = count === 1 ? 'job' : 'jobs'
-  notes.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : changedText(change, count))
+  reporter.report(dryRun ? `nothing is changed; ${count} ${noun} would be ${done}` : changedText(change, count))
   if (globals.json) await print(`${JSON.stringify(answer)}\n`)
 }
 

@@ -16,8 +16,8 @@ import type { Payload } from '../messages/publisher.js'
 import { usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
 import { printPages } from '../output/lists.js'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import type { Reporter } from '../output/reporter.js'
 import { addAdminCommand, addCommand } from '../program/command.js'
 import {
   type GlobalOptions,
@@ -102,7 +102,7 @@ Without --queue the first two words are the group that works on the job, and the
 --lines first reads and checks all lines, up to 64 MiB, and skips blank ones.
 Then it enqueues up to 1,000 in each call.
 `,
-    action: async ({ call, globals, notes }, given: string[], options: AddOptions) => {
+    action: async ({ call, globals, reporter }, given: string[], options: AddOptions) => {
       const { queue, kind, priority, tenant, maxAttempts, retry, uniqueWhile } = options
       const words = queue === undefined ? given.slice(2) : given
       if (options.lines && (queue === undefined || given.length > 0))
@@ -135,13 +135,13 @@ Then it enqueues up to 1,000 in each call.
       }
       const portions = options.lines
         ? addLines(
-            await readJobLines(options, notes),
+            await readJobLines(options, reporter),
             (jobs) => ask(globals, 'addJobs', { queue: queue!, jobs }),
             shared,
           )
-        : [[await call({ ...target, ...(await contentOf(words, options, notes)), ...shared })]]
+        : [[await call({ ...target, ...(await contentOf(words, options, reporter)), ...shared })]]
       for await (const added of portions) {
-        for (const { warning } of added) if (warning !== undefined) notes.warn(printable(warning))
+        for (const { warning } of added) if (warning !== undefined) reporter.warn(printable(warning))
         await print(added.map((job) => `${globals.json ? JSON.stringify(job) : job.id}\n`).join(''))
       }
     },
@@ -226,9 +226,9 @@ Examples:
   gomqctl jobs update --queue emails welcome-ann --json-value '{"to": "ann@example.org"}'
   gomqctl jobs update --queue emails welcome-ann --delay 1h --priority 9
 `,
-    action: async ({ call, report, notes }, job: string, words: string[], options: AddOptions & JobOwner) => {
+    action: async ({ call, report, reporter }, job: string, words: string[], options: AddOptions & JobOwner) => {
       const { priority, delay: delayMs, at: deliverAt } = options
-      const content = words.length === 0 ? {} : await contentOf(words, options, notes)
+      const content = words.length === 0 ? {} : await contentOf(words, options, reporter)
       const change = { ...content, priority, delayMs, deliverAt }
       await report('the job is updated', await forJob(job, options, (choice) => call({ ...choice, ...change })))
     },
@@ -251,9 +251,9 @@ Examples:
   gomqctl jobs counts --queue emails --kind welcome --since 12h
   gomqctl jobs counts --queue emails --wait
 `,
-    action: async ({ call, globals, notes }, { wait, ...options }: QueryOptions & { readonly wait?: boolean }) => {
+    action: async ({ call, globals, reporter }, { wait, ...options }: QueryOptions & { readonly wait?: boolean }) => {
       let found = await call(queryOf(options))
-      await warnOfUnknownQueue(globals, options, notes)
+      await warnOfUnknownQueue(globals, options, reporter)
       while (wait && JOB_STATES.some((state) => !isJobEnd(state) && found[state] > 0))
         found = await call({ ...queryOf(options), waitMs: WAIT_MS })
       await print(
@@ -277,7 +277,7 @@ Examples:
   gomqctl jobs list --payload order-1007                  its jobs in all queues
   gomqctl jobs list --group reports --error timeout --newest --json
 `,
-    action: async ({ globals, notes }, { parent, newest, sortBy, skip, count, ...options }: ListOptions) => {
+    action: async ({ globals, reporter }, { parent, newest, sortBy, skip, count, ...options }: ListOptions) => {
       // A cell of a table shows no more, and a value may have megabytes.
       const valueLength = process.stdout.isTTY && !globals.json ? VALUE_LENGTH_MAX : undefined
       const query = {
@@ -287,12 +287,12 @@ Examples:
         skip,
         valueLength,
       } as const
-      const pages = firstOf(pagesOf(globals, 'listJobs', query, searchProgress(notes)), count)
+      const pages = firstOf(pagesOf(globals, 'listJobs', query, searchProgress(reporter)), count)
       const lineColumns =
         (options.queue ?? options.group ?? parent) === undefined ? ALL_QUEUES_COLUMNS : JOB_LINE_COLUMNS
       const layout = { columns: JOB_COLUMNS, lineColumns, emptyHint: 'there are no such jobs' }
       await printPages(pages, layout, globals)
-      await warnOfUnknownQueue(globals, options, notes)
+      await warnOfUnknownQueue(globals, options, reporter)
     },
   })
   addQueryOptions(list)
@@ -315,21 +315,21 @@ Examples:
 }
 
 /** Returns a function that gets each page, and tells a person how far a long search has come. */
-function searchProgress(notes: Notes): (page: JobsPage) => void {
+function searchProgress(reporter: Reporter): (page: JobsPage) => void {
   let [count, toldMs] = [0, Date.now()]
   return ({ searched, next }) => {
     count += searched ?? 0
     if (count === 0 || next === undefined || Date.now() - toldMs < PROGRESS_MS) return
     toldMs = Date.now()
-    notes.hint(`searched ${count} jobs so far; Ctrl-C stops the search`)
+    reporter.hint(`searched ${count} jobs so far; Ctrl-C stops the search`)
   }
 }
 
 /** A queue that does not exist yet has no jobs, which is no error. But its name is probably misspelt. */
-async function warnOfUnknownQueue(globals: GlobalOptions, { queue }: JobOwner, notes: Notes): Promise<void> {
+async function warnOfUnknownQueue(globals: GlobalOptions, { queue }: JobOwner, reporter: Reporter): Promise<void> {
   if (queue === undefined) return
   await ask(globals, 'listGroups', { name: groupOfQueue(queue) }).catch((error: GomqError) => {
-    if (error.code === 'NO_SUCH_GROUP') notes.warn(printable(error.message))
+    if (error.code === 'NO_SUCH_GROUP') reporter.warn(printable(error.message))
   })
 }
 
@@ -351,13 +351,13 @@ async function aboutChildren(globals: GlobalOptions, { id: parent, children, may
 }
 
 /** The value of a job, read as `pub` reads one message. */
-async function contentOf(words: readonly string[], options: AddOptions, notes: Notes): Promise<MessageContent> {
+async function contentOf(words: readonly string[], options: AddOptions, reporter: Reporter): Promise<MessageContent> {
   const { header: headers, jsonValue = false } = options
   checkWords(words, {})
   const never = new Promise<void>(() => {})
   let payload!: Payload
-  for await (const [one] of groupsOf({ words: messagesOf(words, {}), jsonValue }, notes, never)) payload = one!
+  for await (const [one] of groupsOf({ words: messagesOf(words, {}), jsonValue }, reporter, never)) payload = one!
   if (!jsonValue && /^\s*(\{.*\}|\[.*\])\s*$/s.test(words.join(' ')))
-    notes.hint('the payload is stored as text; for an object or a list, add --json-value')
+    reporter.hint('the payload is stored as text; for an object or a list, add --json-value')
   return bodyOf(payload, headers)
 }

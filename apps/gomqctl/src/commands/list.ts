@@ -6,10 +6,10 @@ import { withoutSession } from '../connecting/connection-options.js'
 import { readable } from '../messages/messages.js'
 import { formatMessage, toRow } from '../output/format.js'
 import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
-import { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
+import { Reporter } from '../output/reporter.js'
 import { orDash, tableOf } from '../output/table.js'
-import { noteWildcards } from '../output/wildcards.js'
+import { hintAtWildcards } from '../output/wildcards.js'
 import { addCommand } from '../program/command.js'
 import type { GlobalOptions } from '../program/options.js'
 import { filtersArgument, globalsWithFilters } from './topic-arguments.js'
@@ -51,17 +51,17 @@ A terminal gets a table with the ids of jobs, a pipe gets five tab-separated fie
 
 /** Prints the stored messages: a table on a terminal, tab-separated fields in a pipe, or JSON. */
 async function list(options: GlobalOptions, hasJobIds: boolean): Promise<void> {
-  const notes = new Notes(process.stderr, options.quiet)
+  const reporter = new Reporter(process.stderr, options.quiet)
   const filters = options.topic.length > 0 ? options.topic : ['#']
-  noteWildcards(filters, notes)
-  await withBroker(withoutSession(options), notes, async (mq) => {
+  hintAtWildcards(filters, reporter)
+  await withBroker(withoutSession(options), reporter, async (mq) => {
     const subscription = await mq.subscribe(filters, { qos: 0, from: 'earliest', untilEnd: true })
     const output = new Output(process.stdout, () => void subscription.close().catch(() => {}))
-    const messages = readable(subscription, notes)
+    const messages = readable(subscription, reporter)
     const isTable = process.stdout.isTTY && !options.json
     const printing = isTable ? printTables(messages, output) : printLines(messages, output, options.json, hasJobIds)
     const count = await printing.finally(() => output.flush())
-    if (count === 0) notes.hint(`nothing is stored in ${filters.join(', ')}`)
+    if (count === 0) reporter.hint(`nothing is stored in ${filters.join(', ')}`)
   })
 }
 

@@ -20,9 +20,9 @@ import { storedRecordsOf } from '../messages/stored-records.js'
 import { loadState } from '../messages/stored-state.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { withProgress } from '../output/progress.js'
+import type { Reporter } from '../output/reporter.js'
 import type { LogPlace, OutputOptions } from '../program/options.js'
 import { unixTimeAmong } from '../program/unix-times.js'
 import { findingsTable } from './log-verify.js'
@@ -109,7 +109,7 @@ export async function reportIfRestored(
   address: string,
   { directory, to = {}, log = 'latest' }: { readonly directory: string; readonly to?: LogPlace } & ArchiveFlags,
   { json }: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<boolean> {
   const receipt = await readReceipt({ fs: nodeFileSystem(), directory, crc32 })
   if (receipt === undefined) return false
@@ -120,7 +120,7 @@ export async function reportIfRestored(
   const { logId, timeMs, logStartOffset, logEndOffset, nextOffset } = receipt
   const answer = { log: logId, time: timeText(timeMs), logStartOffset, logEndOffset, nextOffset, wasRestored: true }
   if (json) await print(`${JSON.stringify(answer)}\n`)
-  notes.warn(`${directory} was restored from this archive before, as of ${answer.time}; nothing was changed`)
+  reporter.warn(`${directory} was restored from this archive before, as of ${answer.time}; nothing was changed`)
   return true
 }
 
@@ -129,7 +129,7 @@ export async function restoreFromArchive(
   logs: Logs,
   { directory, to = {} }: { readonly directory: string; readonly to?: LogPlace },
   { json }: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const log = await onlyLog(logs)
   await refuseUnixTime(log, { to })
@@ -148,19 +148,19 @@ export async function restoreFromArchive(
       redact: redactedBatch,
       recordErasures: async (ranges) =>
         lateErasureBatches((await loadState(directory, () => true)).state, ranges, nowMs, crc32),
-      onWarning: (text) => notes.warn(text),
+      onWarning: (text) => reporter.warn(text),
       onProgress(done, total) {
         showBar(done, total)
         if (process.stderr.isTTY || Date.now() - lineMs < PROGRESS_LINE_MS) return
         lineMs = Date.now()
-        notes.report(`${Math.floor((100 * done) / total)}% of ${total} bytes restored`)
+        reporter.report(`${Math.floor((100 * done) / total)}% of ${total} bytes restored`)
       },
     }),
   )
   const { logStartOffset, logEndOffset, nextOffset, resumedAt } = restored
   if (json) await print(`${JSON.stringify({ log: log.logId, time: timeText(timeMs), ...restored })}\n`)
-  if (resumedAt !== undefined) notes.report(`an earlier restore was continued at offset ${resumedAt}`)
-  notes.report(
+  if (resumedAt !== undefined) reporter.report(`an earlier restore was continued at offset ${resumedAt}`)
+  reporter.report(
     `offsets ${logStartOffset} to ${logEndOffset} restored to ${directory}, as of ${timeText(timeMs)}; the next message gets offset ${nextOffset}, above all offsets that were used since`,
   )
 }
@@ -169,11 +169,11 @@ export async function restoreFromArchive(
 export async function exportFromArchive(
   logs: Logs,
   { topics, from = {}, to = {} }: { readonly topics: readonly string[]; from?: LogPlace; to?: LogPlace },
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const log = await onlyLog(logs)
   await refuseUnixTime(log, { from, to })
-  const writer = new ExportWriter(notes, topics)
+  const writer = new ExportWriter(reporter, topics)
   let thinned = 0
   let hasMetQueue = false
   // A delayed message is in the log again when it is due.
@@ -195,16 +195,17 @@ export async function exportFromArchive(
     if (!writer.hasReader) return
   }
   await writer.flush()
-  if (thinned > 0) notes.warn(`below offset ${thinned}, the archive may lack messages that retention had removed first`)
+  if (thinned > 0)
+    reporter.warn(`below offset ${thinned}, the archive may lack messages that retention had removed first`)
   if (hasMetQueue)
-    notes.warn(
+    reporter.warn(
       "the jobs of queues are left out, because their states are not known; use 'gomqctl log restore', and export that directory",
     )
   writer.report()
 }
 
 /** Checks the logs of an archive and prints the findings. Exits with code 65 if something is missing or damaged. */
-export async function verifyLogs(logs: Logs, { json }: OutputOptions, notes: Notes): Promise<void> {
+export async function verifyLogs(logs: Logs, { json }: OutputOptions, reporter: Reporter): Promise<void> {
   let isAnyDamaged = false
   for (const log of logs) {
     const { findings, firstTimeMs, lastTimeMs, ...rest } = await withProgress((show) =>
@@ -214,7 +215,7 @@ export async function verifyLogs(logs: Logs, { json }: OutputOptions, notes: Not
     const [from, to] = [timeText(firstTimeMs), timeText(lastTimeMs)]
     const lines = [...findings, { log: log.logId, from, to, ...rest }].map((each) => `${JSON.stringify(each)}\n`)
     await print(json ? lines.join('') : findingsTable(findings, process.stdout.isTTY))
-    notes.report(
+    reporter.report(
       `log ${log.logId}, ${from} to ${to}: objects ${objects}, bases ${bases}, bytes ${bytes}; ${isDamaged ? 'damaged' : 'clean'}`,
     )
     isAnyDamaged ||= isDamaged

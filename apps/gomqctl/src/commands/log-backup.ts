@@ -1,9 +1,9 @@
 import { crc32, systemRandom } from '@gomq/protocol/node'
 import { type BackupManifest, backUp, backUpNext, restore, verifyBackup } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { withProgress } from '../output/progress.js'
+import type { Reporter } from '../output/reporter.js'
 import type { OutputOptions } from '../program/options.js'
 
 /** Options of `log backup`. */
@@ -17,7 +17,7 @@ export interface BackupFlags {
 export async function backup(
   { directory, target, verify = false, keep }: { readonly directory: string; readonly target: string } & BackupFlags,
   options: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const fs = nodeFileSystem()
   if (keep !== undefined) {
@@ -37,12 +37,12 @@ export async function backup(
     const { manifest, sharedBytes, previous, damaged, removed } = next
     await report(manifest, options, { directory: next.directory, sharedBytes, removed })
     for (const name of damaged)
-      notes.warn(
+      reporter.warn(
         `the backup ${previous} is damaged: ${name} has changed since it was written; the new backup has a fresh copy`,
       )
     const shared = previous === undefined ? '' : `, ${sharedBytes} of them shared with ${previous}`
-    notes.report(`${text(manifest)}${shared}, in ${next.directory}${verify ? ' and read again' : ''}`)
-    if (removed.length > 0) notes.report(`removed: ${removed.join(', ')}`)
+    reporter.report(`${text(manifest)}${shared}, in ${next.directory}${verify ? ' and read again' : ''}`)
+    if (removed.length > 0) reporter.report(`removed: ${removed.join(', ')}`)
     return
   }
   const manifest = await withProgress((onProgress) =>
@@ -50,21 +50,21 @@ export async function backup(
   )
   if (verify) await withProgress((onProgress) => verifyBackup({ fs, backup: target, crc32, onProgress }))
   await report(manifest, options)
-  notes.report(`${text(manifest)} copied to ${target}${verify ? ' and read again' : ''}`)
+  reporter.report(`${text(manifest)} copied to ${target}${verify ? ' and read again' : ''}`)
 }
 
 /** Creates a data directory from a backup. */
 export async function restoreBackup(
   { backup, directory }: { readonly backup: string; readonly directory: string },
   options: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const fs = nodeFileSystem()
   const { manifest, nextOffset } = await withProgress((onProgress) =>
     restore({ fs, backup, directory, crc32, random: systemRandom, nowMs: Date.now(), onProgress }),
   )
   await report(manifest, options, { nextOffset })
-  notes.report(
+  reporter.report(
     `${text(manifest)} restored to ${directory}, from a backup of ${timeText(manifest)}; the next message gets offset ${nextOffset}, above all offsets that were used since`,
   )
 }

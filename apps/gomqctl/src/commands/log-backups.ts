@@ -3,8 +3,8 @@ import { crc32 } from '@gomq/protocol/node'
 import { type ListedBackup, listBackups, removeOldBackups } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
 import { Exit, ExitCode } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import type { Reporter } from '../output/reporter.js'
 import { tableOf } from '../output/table.js'
 import type { OutputOptions } from '../program/options.js'
 
@@ -14,16 +14,16 @@ const HEAD = ['NAME', 'TIME', 'FROM', 'END', 'SIZE', 'PROBLEM']
 export async function backups(
   { directory, keep }: { readonly directory: string; readonly keep?: number },
   { json }: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const fs = nodeFileSystem()
   if (keep !== undefined) {
     const removed = await removeOldBackups(fs, directory, keep, crc32)
-    notes.report(removed.length === 0 ? 'no backup is too old' : `removed: ${removed.join(', ')}`)
+    reporter.report(removed.length === 0 ? 'no backup is too old' : `removed: ${removed.join(', ')}`)
   }
   const found = await listBackups(fs, directory, crc32)
   await print(backupsText(found, process.stdout.isTTY, json))
-  if (found.length === 0) notes.report(`${directory} holds no backup`)
+  if (found.length === 0) reporter.report(`${directory} holds no backup`)
   if (found.some(({ problem }) => problem !== undefined)) throw new Exit(ExitCode.DATA)
 }
 

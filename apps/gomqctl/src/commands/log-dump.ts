@@ -18,8 +18,8 @@ import { nodeFileSystem } from '@gomq/storage/node'
 import { controlRecordsOf, messagesOf, type StoredControlRecord } from '../messages/stored-records.js'
 import { Exit, ExitCode } from '../output/exit.js'
 import { type PrintableMessage, printable, timeText, toJson, toRow } from '../output/format.js'
-import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
+import type { Reporter } from '../output/reporter.js'
 import type { OutputOptions } from '../program/options.js'
 
 /** Options of `log dump`. */
@@ -41,14 +41,14 @@ type DumpedBatch = Extract<DumpedPiece, { kind: 'batch' }>
 export async function dump(
   { directory, topics, ...flags }: { readonly directory: string; readonly topics: readonly string[] } & DumpFlags,
   { json }: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   let hasReader = true
   const output = new Output(process.stdout, () => (hasReader = false))
   let unreadable = 0
   const warn = (text: string) => {
     unreadable++
-    notes.warn(text)
+    reporter.warn(text)
   }
   for await (const piece of dumpLog(optionsOf(directory, flags))) {
     if (piece.kind === 'damage') {

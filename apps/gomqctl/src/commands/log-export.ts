@@ -8,7 +8,7 @@ import { ExportWriter } from '../messages/export-writer.js'
 import { SavedValues } from '../messages/saved-values.js'
 import { storedRecordsOf } from '../messages/stored-records.js'
 import { WaitingMessages } from '../messages/waiting-messages.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import type { LogPlace } from '../program/options.js'
 import { unixTimeAmong } from '../program/unix-times.js'
 
@@ -37,12 +37,12 @@ export async function exportMessages(
     to,
     live = false,
   }: { readonly directory: string; readonly topics: readonly string[] } & ExportFlags,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
-  const writer = new ExportWriter(notes, topics, await readLogOrigin(nodeFileSystem(), directory, crc32))
+  const writer = new ExportWriter(reporter, topics, await readLogOrigin(nodeFileSystem(), directory, crc32))
   const mistake = await unixTimeAmong({ from, to }, (offset) => hasRecordNear(directory, live, offset))
   // A script may write 2147483647 for "no end", so it is not refused.
-  if (mistake !== undefined) notes.warn(mistake)
+  if (mistake !== undefined) reporter.warn(mistake)
   const range = {
     ...(from?.offset !== undefined && { from: from.offset as Offset }),
     ...(to?.offset !== undefined && { to: to.offset as Offset }),

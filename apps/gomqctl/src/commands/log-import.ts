@@ -12,7 +12,7 @@ import { splitLines } from '../messages/lines.js'
 import { TargetLog } from '../messages/target-log.js'
 import { utf8Of } from '../messages/text-stream.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import { messagesText } from '../output/units.js'
 import type { GlobalOptions } from '../program/options.js'
 
@@ -40,11 +40,11 @@ export async function importMessages(
   globals: GlobalOptions,
 ): Promise<void> {
   const { topic: topics } = globals
-  const notes = new Notes(process.stderr, globals.quiet)
+  const reporter = new Reporter(process.stderr, globals.quiet)
   const input: AsyncIterable<Uint8Array> = file === undefined ? process.stdin : createReadStream(file)
   if (file === undefined && process.stdin.isTTY)
-    notes.hint("lines of 'gomqctl log export' are read from standard input")
-  await withBroker(globals, notes, async (mq) => {
+    reporter.hint("lines of 'gomqctl log export' are read from standard input")
+  await withBroker(globals, reporter, async (mq) => {
     const underWay: { readonly line: number; readonly bytes: number; readonly stored: Promise<unknown> }[] = []
     let [line, count, expired, bytes] = [0, 0, 0, 0]
     // Asked before the import makes the log longer.
@@ -56,7 +56,7 @@ export async function importMessages(
         history: (topic, offset) => ask({ ...globals, namedBy: 'connect' }, 'getMessageHistory', { topic, offset }),
         createQueue: (queue) => mq.queue(queue).set({}),
       })
-    const jobs = new JobImporter(mq, notes, log, (queue) => allJobs || topics.includes(queue))
+    const jobs = new JobImporter(mq, reporter, log, (queue) => allJobs || topics.includes(queue))
     const settleOldest = async () => {
       const oldest = underWay.shift()!
       const outcome = await oldest.stored.catch((error: unknown) => {
@@ -95,7 +95,7 @@ export async function importMessages(
         while (bytes > UNDER_WAY_BYTES_MAX || underWay.length > UNDER_WAY_MAX) await settleOldest()
       }
     while (underWay.length > 0) await settleOldest()
-    notes.report(`${messagesText(count)} stored${expired > 0 ? `, ${expired} had expired` : ''}`)
+    reporter.report(`${messagesText(count)} stored${expired > 0 ? `, ${expired} had expired` : ''}`)
     jobs.report()
     if (!jobs.isComplete) throw new Exit(ExitCode.DATA)
   })

@@ -1,9 +1,9 @@
 import { crc32, systemRandom } from '@gomq/protocol/node'
 import { planRepair, type RepairPlan, repairDirectory } from '@gomq/storage'
 import { nodeFileSystem } from '@gomq/storage/node'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { Progress } from '../output/progress.js'
+import type { Reporter } from '../output/reporter.js'
 import type { OutputOptions } from '../program/options.js'
 import { findingText } from './log-verify.js'
 
@@ -11,7 +11,7 @@ import { findingText } from './log-verify.js'
 export async function repair(
   { directory, apply }: { readonly directory: string; readonly apply: boolean },
   { json }: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const progress = new Progress(process.stderr)
   const options = {
@@ -28,9 +28,9 @@ export async function repair(
     progress.stop()
   }
   await print(planText(plan, apply, json))
-  if (plan.steps.length === 0) notes.report('there is nothing to repair')
-  else if (apply) notes.report(`repaired: offsets ${plan.logStartOffset} to ${plan.logEndOffset}`)
-  else notes.report('nothing is changed; repair it with --apply')
+  if (plan.steps.length === 0) reporter.report('there is nothing to repair')
+  else if (apply) reporter.report(`repaired: offsets ${plan.logStartOffset} to ${plan.logEndOffset}`)
+  else reporter.report('nothing is changed; repair it with --apply')
 }
 
 /** Formats a plan for output: steps, losses and consequences, one per line, or as JSON. */

@@ -3,9 +3,9 @@ import { type Finding, isUnusedBackup, type Verification, verifyBackup, verifyDi
 import { nodeFileSystem } from '@gomq/storage/node'
 import { Exit, ExitCode } from '../output/exit.js'
 import { printable } from '../output/format.js'
-import type { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { Progress } from '../output/progress.js'
+import type { Reporter } from '../output/reporter.js'
 import { tableOf } from '../output/table.js'
 import type { OutputOptions } from '../program/options.js'
 
@@ -17,7 +17,7 @@ const HEAD = ['SEVERITY', 'FILE', 'BYTES', 'OFFSETS', 'BATCHES', 'TOPICS', 'WHAT
 export async function verify(
   { directory, live }: { readonly directory: string; readonly live: boolean },
   options: OutputOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const progress = new Progress(process.stderr)
   const fs = nodeFileSystem()
@@ -38,9 +38,9 @@ export async function verify(
   }
   const text = findingsText(verification, process.stdout.isTTY, options.json)
   await print(text)
-  notes.report(summaryText(verification))
+  reporter.report(summaryText(verification))
   if (verification.isDamaged) {
-    notes.hint(`see what can be saved with gomqctl log repair ${directory}`)
+    reporter.hint(`see what can be saved with gomqctl log repair ${directory}`)
     throw new Exit(ExitCode.DATA)
   }
 }

@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/client'
 import { type Command, Option } from 'commander'
 import { globalsOf, outputOptionsOf } from '../connecting/globals.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import { addCommand } from '../program/command.js'
 import { type LogPlace, type OutputOptions, parseCount, parseOffset, parsePlace } from '../program/options.js'
 import { userPath } from '../program/user-path.js'
@@ -66,12 +66,12 @@ description.
     .option('--live', 'check while a broker uses the directory; skips what the broker may be writing now')
     .option(...WHICH_LOG)
     .action((directory: string, { live = false, ...flags }: { live?: boolean } & ArchiveFlags) =>
-      run(READ_BESIDE, (options, notes) =>
+      run(READ_BESIDE, (options, reporter) =>
         onArchiveOr(
           directory,
           flags,
-          (logs) => verifyLogs(logs, options, notes),
-          () => verify({ directory, live }, options, notes),
+          (logs) => verifyLogs(logs, options, reporter),
+          () => verify({ directory, live }, options, reporter),
         ),
       ),
     )
@@ -101,7 +101,7 @@ attributes, producer, file, position, topic.
     )
     .option('--live', 'read while a broker uses the directory; its newest messages may be missing')
     .action((directory: string, flags: DumpFlags) =>
-      run(READ_BESIDE, (options, notes) => dump({ directory, topics: topics(), ...flags }, options, notes)),
+      run(READ_BESIDE, (options, reporter) => dump({ directory, topics: topics(), ...flags }, options, reporter)),
     )
   addCommand(log, 'export', {
     topicOption: 'used',
@@ -126,12 +126,12 @@ An archive also has what cleaning has removed, but gives delayed messages only o
     .option('--live', 'read while a broker uses the directory; its newest messages may be missing')
     .option(...WHICH_LOG)
     .action((directory: string, flags: ExportFlags & ArchiveFlags) =>
-      run(READ_BESIDE, (_, notes) =>
+      run(READ_BESIDE, (_, reporter) =>
         onArchiveOr(
           directory,
           flags,
-          (logs) => exportFromArchive(logs, { topics: topics(), ...flags }, notes),
-          () => exportMessages({ directory, topics: topics(), ...flags }, notes),
+          (logs) => exportFromArchive(logs, { topics: topics(), ...flags }, reporter),
+          () => exportMessages({ directory, topics: topics(), ...flags }, reporter),
         ),
       ),
     )
@@ -169,7 +169,7 @@ refuses and says what to do.
     .argument('<directory>', '', userPath)
     .option('--apply', 'repair it; damaged files are kept in a folder of the data directory')
     .action((directory: string, { apply = false }: { apply?: boolean }) =>
-      run(STOP_FIRST, (options, notes) => repair({ directory, apply }, options, notes)),
+      run(STOP_FIRST, (options, reporter) => repair({ directory, apply }, options, reporter)),
     )
   addCommand(log, 'backup', {
     description: 'copy a data directory with all messages acknowledged so far; its broker may keep running',
@@ -189,7 +189,7 @@ the command exits with 65.
     .option('--verify', 'read the whole backup again at the end')
     .option('--keep <count>', 'add an incremental backup to the target, and keep only this many backups', parseCount)
     .action((directory: string, target: string, flags: BackupFlags) =>
-      run(undefined, (options, notes) => backup({ directory, target, ...flags }, options, notes)),
+      run(undefined, (options, reporter) => backup({ directory, target, ...flags }, options, reporter)),
     )
   addCommand(log, 'backups', {
     description: 'print the backups in a directory, and any problems',
@@ -206,7 +206,7 @@ be restored. Fields in a pipe: name, time, first offset, end, bytes, problem.
     .argument('<directory>', 'the target of log backup --keep', userPath)
     .option('--keep <count>', 'first remove the oldest backups beyond this number', parseCount)
     .action((directory: string, flags: { keep?: number }) =>
-      run(undefined, (options, notes) => backups({ directory, ...flags }, options, notes)),
+      run(undefined, (options, reporter) => backups({ directory, ...flags }, options, reporter)),
     )
   addCommand(log, 'restore', {
     description: 'create a data directory from a backup or an archive, under a new identity',
@@ -226,14 +226,14 @@ same command changes nothing and exits with 0.
     .option('--to <end>', 'offset or time to stop before; only for an archive', parsePlace)
     .option(...WHICH_LOG)
     .action((backup: string, directory: string, flags: { to?: LogPlace } & ArchiveFlags) =>
-      run(STOP_FIRST, async (options, notes) => {
-        if (await reportIfRestored(backup, { directory, ...flags }, options, notes)) return
+      run(STOP_FIRST, async (options, reporter) => {
+        if (await reportIfRestored(backup, { directory, ...flags }, options, reporter)) return
         await onArchiveOr(
           backup,
           flags,
-          (logs) => restoreFromArchive(logs, { directory, ...flags }, options, notes),
+          (logs) => restoreFromArchive(logs, { directory, ...flags }, options, reporter),
           () => {
-            if (flags.to === undefined) return restoreBackup({ backup, directory }, options, notes)
+            if (flags.to === undefined) return restoreBackup({ backup, directory }, options, reporter)
             throw usageError(`--to needs an archive, and ${backup} is none; a backup is restored whole`)
           },
         )
@@ -241,23 +241,23 @@ same command changes nothing and exits with 0.
     )
 }
 
-type Work = (options: OutputOptions, notes: Notes) => Promise<void>
+type Work = (options: OutputOptions, reporter: Reporter) => Promise<void>
 
 /**
  * Runs a command on the files of a log. Exit code 65 means damage, 74 a failure of the file system.
  * @param ifLocked  replaces the broker's advice for a directory in use, which is another `--data-dir`
  */
 async function onFiles(work: Work, options: OutputOptions, ifLocked: string | undefined): Promise<void> {
-  const notes = new Notes(process.stderr, options.quiet)
+  const reporter = new Reporter(process.stderr, options.quiet)
   try {
-    await work(options, notes)
+    await work(options, reporter)
   } catch (error) {
     if (error instanceof GomqError && (error.code === 'CORRUPT_LOG' || error.code === 'CORRUPT_BATCH')) {
-      notes.warn(error.message)
+      reporter.warn(error.message)
       throw new Exit(ExitCode.DATA)
     }
     if (error instanceof Error && 'syscall' in error) {
-      notes.warn(error.message)
+      reporter.warn(error.message)
       throw new Exit(ExitCode.IO)
     }
     if (!(error instanceof GomqError) || error.code !== 'DATA_DIR_LOCKED' || ifLocked === undefined) throw error

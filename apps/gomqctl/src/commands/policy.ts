@@ -12,7 +12,7 @@ import { type Columns, cellOf, pageText } from '../output/lists.js'
 import { print } from '../output/output.js'
 import { yesOrNo } from '../output/table.js'
 import { durationWords } from '../output/units.js'
-import { noteWildcards } from '../output/wildcards.js'
+import { hintAtWildcards } from '../output/wildcards.js'
 import { addAdminCommand, addCommand, addListCommand } from '../program/command.js'
 import { parseCount, parseFilter, parseMaxAgeMs, parseSizeBytes, parseTombstoneMs } from '../program/options.js'
 import { reportsUnits, unitWarningsOf } from '../program/unit-warnings.js'
@@ -133,7 +133,7 @@ Examples:
 A dry run prints how many bytes the policy would remove, how many would stay, and the offset.
 It warns of the unfinished messages that groups would lose.
 `,
-    action: async ({ call, report, notes, globals }, filter: string, options: PolicyOptions) => {
+    action: async ({ call, report, reporter, globals }, filter: string, options: PolicyOptions) => {
       const settings: PolicySettings = {
         maxAgeMs: options.maxAge,
         maxBytes: options.maxBytes,
@@ -144,18 +144,18 @@ It warns of the unfinished messages that groups would lose.
         tombstoneMs: options.tombstone,
       }
       const answer = await call({ filter, ...settings, dryRun: options.dryRun })
-      noteWildcards([filter], notes)
+      hintAtWildcards([filter], reporter)
       const isDry = 'dryRun' in answer
       const text = isDry
         ? `nothing is changed; the policy would be: ${policyWords(filter, settings)}`
         : policyWords(filter, answer)
       // What a policy removes never comes back. So its effect is a part of the warning, which --quiet does not hide.
       const warnings = unitWarningsOf(set)
-      if (warnings.length > 0) notes.warn(printable([...warnings, text].join('; ')))
-      else if (isDry) notes.report(printable(text))
+      if (warnings.length > 0) reporter.warn(printable([...warnings, text].join('; ')))
+      else if (isDry) reporter.report(printable(text))
       else return report(text, answer)
       const lost = isDry ? lostWorkText(answer) : undefined
-      if (lost !== undefined) notes.warn(printable(lost))
+      if (lost !== undefined) reporter.warn(printable(lost))
       if (isDry) await print(`${pageText(PREVIEW_COLUMNS, [answer], globals.json)}\n`)
       else if (globals.json) await print(`${JSON.stringify(answer)}\n`)
     },

@@ -8,9 +8,9 @@ import { type Payload, Publisher, type PublishOutcome } from '../messages/publis
 import { checkTemplate } from '../messages/template.js'
 import { Exit, usageError } from '../output/exit.js'
 import { Interruption } from '../output/interruption.js'
-import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
 import { Progress } from '../output/progress.js'
+import { Reporter } from '../output/reporter.js'
 import { messagesText } from '../output/units.js'
 import { addCommand } from '../program/command.js'
 import {
@@ -94,7 +94,7 @@ acknowledged all messages; otherwise gomqctl prints how many it has acknowledged
       // One word alone may be a message whose topic was forgotten.
       if (words.length === 1 && !options.lines) {
         const advice = 'the topic may come first: pub orders/eu hello, or pub orders/eu --lines for standard input'
-        new Notes(process.stderr, globals.quiet).hint(advice)
+        new Reporter(process.stderr, globals.quiet).hint(advice)
         return pub(words, options, globals)
       }
       return pub(words.slice(1), options, { ...globals, topic: words.slice(0, 1) })
@@ -112,7 +112,7 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
   const globals = { ...given, qos: isDelayed ? given.qos || 1 : given.qos }
   const topic = oneTopic(globals)
   checkWords(words, options)
-  const notes = new Notes(process.stderr, globals.quiet)
+  const reporter = new Reporter(process.stderr, globals.quiet)
   const publishOptions: PublishOptions = {
     qos: globals.qos,
     retain: globals.retain,
@@ -122,10 +122,10 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
     ...(options.delay !== undefined && { delayMs: options.delay }),
     ...(options.at !== undefined && { deliverAt: options.at }),
   }
-  await withBroker(globals, notes, async (mq) => {
+  await withBroker(globals, reporter, async (mq) => {
     using interruption = new Interruption(process)
     if (globals.qos === 0 && !globals.retain)
-      notes.hint(
+      reporter.hint(
         'QoS 0: the broker does not store the message, and only connected subscribers get it; --qos 1 stores it',
       )
     const progress = new Progress(process.stderr)
@@ -135,7 +135,7 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
       publisher,
       groupsOf(
         { ...options, words: messagesOf(words, options), retain: globals.retain },
-        notes,
+        reporter,
         Promise.race([interruption.signalled, publisher.failed]),
       ),
     )
@@ -147,7 +147,7 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
     }
     stopListening()
     progress.stop()
-    await report(outcome, readFailure, topic, globals, notes)
+    await report(outcome, readFailure, topic, globals, reporter)
     if (interruption.exitCode !== undefined) throw new Exit(interruption.exitCode)
   })
 }
@@ -204,7 +204,7 @@ async function report(
   readFailure: GomqError | undefined,
   topic: string,
   globals: GlobalOptions,
-  notes: Notes,
+  reporter: Reporter,
 ): Promise<void> {
   const { succeeded, lastOffset } = outcome
   const isStored = globals.qos > 0
@@ -216,7 +216,7 @@ async function report(
     await print(`${JSON.stringify(result)}\n`)
   }
   const where = isStored && succeeded > 0 ? `, the last at offset ${lastOffset}` : ''
-  notes.report(`${messagesText(succeeded)} ${verb}${where}`)
+  reporter.report(`${messagesText(succeeded)} ${verb}${where}`)
 }
 
 /** Extends the failure with the number of the failed message, the count of successful messages, and advice. */

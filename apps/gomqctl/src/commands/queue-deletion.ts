@@ -7,7 +7,7 @@ import { confirmRemoval, mayAsk, type RemovalOptions } from '../program/confirma
 
 /** The action of `queues delete`. @param name  of the queue's group */
 export async function deleteQueue(
-  { call, report, globals, notes }: AdminRun<'deleteGroup'>,
+  { call, report, globals, reporter }: AdminRun<'deleteGroup'>,
   name: string,
   options: RemovalOptions,
 ): Promise<void> {
@@ -20,7 +20,7 @@ export async function deleteQueue(
     const open = JOB_STATES.reduce((sum, state) => sum + (isJobEnd(state) ? 0 : counts[state]), 0)
     const what = `the queue ${printable(queue)} with ${open} unfinished ${open === 1 ? 'job' : 'jobs'} and ${counts.dead} dead`
     if (dryRun) {
-      notes.report(
+      reporter.report(
         `nothing is changed; ${what} would be removed${members > 0 ? ', once its workers have stopped' : ''}`,
       )
       if (globals.json) await print(`${JSON.stringify({ queue, open, counts, workers: members, dryRun })}\n`)

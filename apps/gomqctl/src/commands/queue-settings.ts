@@ -16,7 +16,7 @@ export async function setQueue(
   name: string,
   options: { readonly pin?: true },
 ): Promise<void> {
-  const { call, report, globals, notes } = run
+  const { call, report, globals, reporter } = run
   const given = settingsIn(options, [])
   const before = await ask(globals, 'listGroups', { name }).then(
     ({ items }) => items[0],
@@ -27,21 +27,22 @@ export async function setQueue(
   )
   const after = await call({ name, ...given, pin: options.pin })
   if (before === undefined) await reportCreation(run, queueOf(name)!)
-  else for (const line of changeLines(before, after)) notes.report(printable(line))
-  if (options.pin) notes.report(`pinned until 'gomqctl queues unpin': ${pinNamesIn(given).map(flagOf).join(', ')}`)
+  else for (const line of changeLines(before, after)) reporter.report(printable(line))
+  if (options.pin) reporter.report(`pinned until 'gomqctl queues unpin': ${pinNamesIn(given).map(flagOf).join(', ')}`)
   await report(groupWords(after), after)
-  for (const text of [...droppedLimits(before, after), ...ineffectiveChanges(given, after)]) notes.warn(printable(text))
+  for (const text of [...droppedLimits(before, after), ...ineffectiveChanges(given, after)])
+    reporter.warn(printable(text))
 }
 
 /** The action of `queues unpin`. @param settings  empty: all */
 export async function unpinQueue(
-  { call, report, globals, notes }: AdminRun<'setGroup'>,
+  { call, report, globals, reporter }: AdminRun<'setGroup'>,
   name: string,
   settings: readonly Name[],
 ): Promise<void> {
   const before = (await ask(globals, 'listGroups', { name })).items[0]!
   const after = await call({ name, unpin: settings.length > 0 ? settings : PINNABLE_SETTINGS })
-  for (const line of changeLines(before, after)) notes.report(printable(line))
+  for (const line of changeLines(before, after)) reporter.report(printable(line))
   const [had, left] = [pinnedFlags(before), pinnedFlags(after)]
   const removed = had.filter((flag) => !left.includes(flag)).join(', ') || 'nothing'
   await report(`unpinned: ${removed}${left.length > 0 ? `; still pinned: ${left.join(', ')}` : ''}`, after)
@@ -54,11 +55,11 @@ export function parseSettingName(text: string): Name {
   throw new InvalidArgumentError("Use an option of 'queues set' without its first dashes, such as in-work-max.")
 }
 
-async function reportCreation({ globals, notes }: AdminRun<'setGroup'>, queue: string): Promise<void> {
+async function reportCreation({ globals, reporter }: AdminRun<'setGroup'>, queue: string): Promise<void> {
   // The change is stored, so the command must not fail for a hint.
   const page = await ask(globals, 'listQueues', { limit: PAGE_ENTRIES_MAX }).catch(() => undefined)
   const meant = closestTo(queue, page?.items.flatMap(({ name }) => (name === queue ? [] : name)) ?? [])
-  notes.report(printable(`created the new queue ${queue}${meant ? `; did you mean ${meant}?` : ''}`))
+  reporter.report(printable(`created the new queue ${queue}${meant ? `; did you mean ${meant}?` : ''}`))
 }
 
 function changeLines(before: GroupInfo, after: GroupInfo): string[] {

@@ -252,8 +252,8 @@ function reportNext(run: Reporter, schedule: ScheduleDetails, start = `${schedul
     : run.report(text, schedule)
 }
 
-async function warn({ notes, globals }: Reporter, text: string, schedule: ScheduleDetails): Promise<void> {
-  notes.warn(printable(text))
+async function warn({ reporter, globals }: Reporter, text: string, schedule: ScheduleDetails): Promise<void> {
+  reporter.warn(printable(text))
   if (globals.json) await print(`${JSON.stringify(schedule)}\n`)
 }
 

@@ -6,7 +6,7 @@ import { usageError } from '../output/exit.js'
 import { timeText } from '../output/format.js'
 import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
 import { type Columns, placeCell, printPages, timeCell } from '../output/lists.js'
-import { noteWildcards } from '../output/wildcards.js'
+import { hintAtWildcards } from '../output/wildcards.js'
 import { type AdminRun, addAdminCommand } from '../program/command.js'
 import { parseOffsetOrJob } from '../program/job-ids.js'
 import { type GlobalOptions, parseCount, parseDurationMs } from '../program/options.js'
@@ -98,13 +98,13 @@ got. 'gomqctl why' tells what has happened to a message.
 
 /** Prints the messages that are found, and says how far it has searched. */
 async function search(
-  { call, globals, notes }: AdminRun<'searchMessages'>,
+  { call, globals, reporter }: AdminRun<'searchMessages'>,
   text: string | undefined,
   options: SearchOptions,
 ): Promise<void> {
   const { count = COUNT_DEFAULT, timeout = TIMEOUT_MS_DEFAULT, key, header, offset } = options
   if (globals.topic.length > 1) throw usageError('search takes one topic or topic filter; run it once for each')
-  noteWildcards(globals.topic, notes)
+  hintAtWildcards(globals.topic, reporter)
   const [topic] = globals.topic
   const endMs = Date.now() + timeout
   const namesAllJobs = globals.json || showsJobIds(options)
@@ -137,7 +137,7 @@ async function search(
     globals,
   )
   if (last?.next !== undefined)
-    notes.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
+    reporter.report(`searched back to ${timeText(last.since!)}; add --before ${last.next} to continue the search`)
 }
 
 /** Selects the jobs of queues and their dead letters, which may be in any topic. */

@@ -6,9 +6,9 @@ import { onReaderGone } from '../messages/pipe-reader.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { type Format, formatMessage } from '../output/format.js'
 import { Interruption } from '../output/interruption.js'
-import { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
-import { noteWildcards } from '../output/wildcards.js'
+import { Reporter } from '../output/reporter.js'
+import { hintAtWildcards } from '../output/wildcards.js'
 import { addCommand } from '../program/command.js'
 import { FROM_OR_JOB_HELP, parseFromOrJob } from '../program/job-ids.js'
 import { type GlobalOptions, parseCount, parseDurationMs, parseGroupName, withoutScheme } from '../program/options.js'
@@ -81,19 +81,19 @@ message of a durable subscription or of a group after it has printed it.
 /** Prints messages as they arrive, and acknowledges each after it was printed. */
 async function sub(options: SubOptions, globals: GlobalOptions): Promise<void> {
   check(options, globals)
-  const notes = new Notes(process.stderr, globals.quiet)
-  noteWildcards(globals.topic, notes)
+  const reporter = new Reporter(process.stderr, globals.quiet)
+  hintAtWildcards(globals.topic, reporter)
   const format = globals.json ? 'json' : (options.format ?? (process.stdout.isTTY ? 'screen' : 'text'))
-  await withBroker(globals, notes, async (mq) => {
+  await withBroker(globals, reporter, async (mq) => {
     const subscription = await subscribe(mq, options, globals)
     const filters = 'settings' in subscription ? subscription.settings!.filters : globals.topic
     using interruption = new Interruption(process)
     if (options.exitAtEnd !== true)
-      notes.hint(
+      reporter.hint(
         `listening to ${filters.join(', ')} at ${globals.connect.map(withoutScheme).join(', ')}; Ctrl-C ends it`,
       )
     mq.on('missed', ({ from, to }) =>
-      notes.warn(`messages were removed before they arrived here: offsets ${from} to ${to - 1} are missing`),
+      reporter.warn(`messages were removed before they arrived here: offsets ${from} to ${to - 1} are missing`),
     )
     let isTimedOut = false
     const printer = new Printer(subscription, format, filters)
@@ -107,15 +107,15 @@ async function sub(options: SubOptions, globals: GlobalOptions): Promise<void> {
           }, options.timeout)
     try {
       // If the broker does not answer, the iteration never ends, so also stop waiting when `left` resolves.
-      await Promise.race([printer.print(options.count ?? Number.POSITIVE_INFINITY, notes), printer.left])
+      await Promise.race([printer.print(options.count ?? Number.POSITIVE_INFINITY, reporter), printer.left])
     } finally {
       clearTimeout(timer)
       await printer.end()
     }
     if (printer.isUnacked)
-      notes.warn('the broker did not get the last acknowledgements; it will deliver those messages again')
+      reporter.warn('the broker did not get the last acknowledgements; it will deliver those messages again')
     if (isTimedOut && options.count !== undefined && printer.printed < options.count) {
-      notes.warn(`${printer.printed} of ${options.count} messages arrived in time`)
+      reporter.warn(`${printer.printed} of ${options.count} messages arrived in time`)
       throw new Exit(ExitCode.TEMPORARY)
     }
     if (interruption.exitCode !== undefined) throw new Exit(interruption.exitCode)
@@ -174,8 +174,8 @@ class Printer {
     this.left = new Promise((resolve) => (this.#resolveLeft = resolve))
   }
 
-  async print(countMax: number, notes: Notes): Promise<void> {
-    for await (const message of readable(this.#subscription, notes, countMax)) {
+  async print(countMax: number, reporter: Reporter): Promise<void> {
+    for await (const message of readable(this.#subscription, reporter, countMax)) {
       if (this.#ending !== undefined) return
       this.printed++
       const room = this.#output.write(formatMessage(message, this.#format, this.#withTopic), () =>

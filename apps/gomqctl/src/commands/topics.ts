@@ -85,12 +85,12 @@ Examples:
 The broker removes all stored messages of the topic permanently, the retained one too. From then on
 the topic has a policy of its own, with the limits that applied to it before.
 `,
-    action: async ({ call, report, notes }, topic: string, { dryRun }: { dryRun?: boolean }) => {
+    action: async ({ call, report, reporter }, topic: string, { dryRun }: { dryRun?: boolean }) => {
       const answer = await call({ topic, dryRun })
       const would = `nothing is changed; ${sizeText(answer.deadBytes ?? 0)} of ${topic} would be removed`
       await report(dryRun ? would : `all messages of ${topic} are removed`, answer)
       const lost = lostWorkText(answer)
-      if (lost !== undefined) notes.warn(printable(lost))
+      if (lost !== undefined) reporter.warn(printable(lost))
     },
   })
     .argument('<topic>', 'the topic, no wildcards', parseTopicName)

@@ -110,7 +110,7 @@ The password is asked for, or read from standard input.
       const user = await run.call({ name, ...grantsOf(options), ...(await loginOf(name, options)), keepAnonymous })
       await run.report(`the user ${name} is added`, user)
       if (run.globals.username === undefined)
-        run.notes.hint(
+        run.reporter.hint(
           keepAnonymous
             ? "clients without a user can connect until you remove the user anonymous; 'gomqctl users anonymous' lists them"
             : `from now on every client must log in: gomqctl --username ${printable(name)} ...`,

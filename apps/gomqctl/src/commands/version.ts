@@ -4,8 +4,8 @@ import { ask } from '../connecting/admin.js'
 import { withBroker } from '../connecting/connection.js'
 import { withoutSession } from '../connecting/connection-options.js'
 import { globalsOf } from '../connecting/globals.js'
-import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { Reporter } from '../output/reporter.js'
 import { ownVersion } from '../own-version.js'
 import { addCommand } from '../program/command.js'
 import { type GlobalOptions, withoutScheme } from '../program/options.js'
@@ -35,8 +35,8 @@ Exits with 0 even if no broker answers.
 async function brokerVersion(options: GlobalOptions): Promise<string | undefined> {
   try {
     if (options.namedBy === 'http') return (await ask(options, 'getVersion', {})).gomq
-    const notes = new Notes(process.stderr, options.quiet)
-    return await withBroker(withoutSession(options), notes, async (mq) => mq.broker?.version)
+    const reporter = new Reporter(process.stderr, options.quiet)
+    return await withBroker(withoutSession(options), reporter, async (mq) => mq.broker?.version)
   } catch (error) {
     if (error instanceof GomqError && error.code === 'UNAVAILABLE') return undefined
     throw error

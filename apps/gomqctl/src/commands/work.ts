@@ -5,7 +5,7 @@ import { withBroker } from '../connecting/connection.js'
 import { globalsOf } from '../connecting/globals.js'
 import { Exit, usageError } from '../output/exit.js'
 import { printable } from '../output/format.js'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import { addCommand } from '../program/command.js'
 import { FROM_OR_JOB_HELP, parseFromOrJob } from '../program/job-ids.js'
 import { type GlobalOptions, parseCount, parseDurationMs, parseGroupName, parseQueueName } from '../program/options.js'
@@ -65,15 +65,15 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
   const { queue, group, from, concurrency, count } = options
   if ((queue ?? group) === undefined) throw usageError('name what to work on, with --queue <name> or --group <name>')
   if (queue !== undefined && globals.topic.length > 0) throw usageError('a queue needs no topic; leave --topic out')
-  const notes = new Notes(process.stderr, globals.quiet)
+  const reporter = new Reporter(process.stderr, globals.quiet)
   const unusable = checkProgram(words[0]!)
   if (unusable !== undefined) {
-    notes.warn(unusable.text)
+    reporter.warn(unusable.text)
     throw new Exit(unusable.exitCode)
   }
-  await withBroker(globals, notes, async (mq) => {
+  await withBroker(globals, reporter, async (mq) => {
     if (globals.topic.length > 0) await checkKeepsTopics(mq, group!, globals.topic)
-    using handler = new ProgramHandler(words, options, notes)
+    using handler = new ProgramHandler(words, options, reporter)
     let runs = 0
     const handle = (message: GroupMessage) => {
       if (++runs === count) close()
@@ -87,7 +87,7 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     const close = () => void worker.close().catch(() => {})
     handler.closing.addEventListener('abort', close)
     const tell = ({ topic, offset, jobId }: GroupMessage, what: string) =>
-      notes.warn(printable(`${queue === undefined ? `${topic} ${offset}` : `job ${jobId}`} ${what}`))
+      reporter.warn(printable(`${queue === undefined ? `${topic} ${offset}` : `job ${jobId}`} ${what}`))
     worker.on('failed', ({ message, error }) =>
       tell(message, `has failed in attempt ${message.attempt}: ${error.name}`),
     )
@@ -99,7 +99,7 @@ async function work(words: readonly string[], options: WorkOptions, globals: Glo
     worker.on('lost', ({ message, error }) => tell(message, `is lost to this worker: ${error.message}`))
     worker.on('cancelled', ({ message }) => tell(message, 'is cancelled'))
     await worker.ready
-    notes.hint(`working for the ${queue === undefined ? `group ${group}` : `queue ${queue}`}; Ctrl-C ends it`)
+    reporter.hint(`working for the ${queue === undefined ? `group ${group}` : `queue ${queue}`}; Ctrl-C ends it`)
     await worker.done
     if (handler.exitCode !== undefined) throw new Exit(handler.exitCode)
   })

@@ -1,6 +1,6 @@
 import { splitAddresses } from '@gomq/client/internal'
 import type { Command } from 'commander'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import type { GlobalOptions } from '../program/options.js'
 import { isSameAddress, sharesHost } from './broker-address.js'
 
@@ -14,7 +14,7 @@ export function warnOfApplicationAddress(program: Command, { connect, http, name
   const isUsed = (url: string) =>
     namedBy === 'http' ? sharesHost(url, http) : connect.some((used) => isSameAddress(url, used))
   if (named.some(isUsed)) return
-  new Notes(process.stderr, false).warn(
+  new Reporter(process.stderr, false).warn(
     `GOMQ_URL names ${named}, but this command goes to ${namedBy === 'http' ? http : connect}; gomqctl takes its broker from --connect, GOMQ_CONNECT or a context`,
   )
 }

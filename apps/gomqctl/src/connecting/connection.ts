@@ -1,5 +1,5 @@
 import { connect, type GomqClient, GomqError } from '@gomq/client'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import { type GlobalOptions, withoutScheme } from '../program/options.js'
 import { connectOptionsOf, withLoginAdvice } from './connection-options.js'
 import { checkSameBroker } from './same-broker.js'
@@ -14,10 +14,10 @@ const CLOSE_TIMEOUT_MS = 2000
  */
 export async function withBroker<T>(
   options: GlobalOptions,
-  notes: Notes,
+  reporter: Reporter,
   work: (mq: GomqClient) => Promise<T>,
 ): Promise<T> {
-  await checkSameBroker(options, notes)
+  await checkSameBroker(options, reporter)
   const mq = await connect(options.connect, connectOptionsOf(options)).catch((error: unknown) => {
     throw withLoginAdvice(explainConnectFailure(error, options.connect), options)
   })
@@ -25,9 +25,9 @@ export async function withBroker<T>(
     mq.on('disconnected', ({ code, message }) => {
       // This program closed the connection itself, after the work was done.
       if (code === 'CLOSED') return
-      notes.warn(`the connection is lost (${message.replaceAll('gomq://', '')}); trying to connect again`)
+      reporter.warn(`the connection is lost (${message.replaceAll('gomq://', '')}); trying to connect again`)
     }),
-    mq.on('connected', () => notes.warn('connected again')),
+    mq.on('connected', () => reporter.warn('connected again')),
   ]
   try {
     return await work(mq)

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/client'
 import { usageError } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import { type GlobalOptions, withoutScheme } from '../program/options.js'
 import { ask, isObjectList } from './admin.js'
 import { type AddressKind, sharesHost } from './broker-address.js'
@@ -13,7 +13,7 @@ const ANSWER_TIMEOUT_MS = 5000
  * broker does not tell, and no broker tells a user without the role `monitor`; then the host must be the same.
  * @throws GomqError INVALID_ARGUMENT
  */
-export async function checkSameBroker(globals: GlobalOptions, notes: Notes): Promise<void> {
+export async function checkSameBroker(globals: GlobalOptions, reporter: Reporter): Promise<void> {
   if (globals.namedBy !== 'http') return
   const named = await storeIdsAt('http', globals)
   const other = named && (await storeIdsAt('connect', globals))
@@ -22,7 +22,7 @@ export async function checkSameBroker(globals: GlobalOptions, notes: Notes): Pro
   const connect = globals.connect.map(withoutScheme).join(', ')
   const advice = 'give its address with --connect host:port'
   if (other === undefined && sharesHost(globals.http, globals.connect))
-    return notes.hint(`this command uses ${connect}; if the broker with HTTP at ${http} is another, ${advice}`)
+    return reporter.hint(`this command uses ${connect}; if the broker with HTTP at ${http} is another, ${advice}`)
   throw usageError(
     `this command does not use HTTP, and ${connect} ${other ? 'is not' : 'may not be'} the broker with HTTP at ${http}; ${advice}`,
   )

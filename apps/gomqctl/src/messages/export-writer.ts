@@ -1,7 +1,7 @@
 import { EVENTS_PREFIX, isJobEnd, selectsStored, shown } from '@gomq/protocol/internal'
 import { Exit, ExitCode } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
 import { Output } from '../output/output.js'
+import type { Reporter } from '../output/reporter.js'
 import { messagesText } from '../output/units.js'
 import type { ExportedJob } from './exported-job.js'
 import { exportedMessage } from './exported-message.js'
@@ -11,7 +11,7 @@ import type { StoredRecord, UnreadableRecord } from './stored-records.js'
 export class ExportWriter {
   /** False when the reader has closed standard output. */
   hasReader = true
-  readonly #notes: Notes
+  readonly #reporter: Reporter
   readonly #output = new Output(process.stdout, () => (this.hasReader = false))
   /** The lines of blocked jobs. They come last, because a child that was delayed follows its parent in the log. */
   readonly #parents: string[] = []
@@ -30,9 +30,9 @@ export class ExportWriter {
    * @param filters  none: all topics and queues
    * @param origin  the ids of the log
    */
-  constructor(notes: Notes, filters: readonly string[], origin: readonly string[] = []) {
+  constructor(reporter: Reporter, filters: readonly string[], origin: readonly string[] = []) {
     this.#origin = origin.length > 0 ? origin : undefined
-    this.#notes = notes
+    this.#reporter = reporter
     this.#filters = filters
     this.#unmatched = new Set(filters)
   }
@@ -48,7 +48,7 @@ export class ExportWriter {
   /** Tells of messages that the export lacks. */
   warn(text: string): void {
     this.#isComplete = false
-    this.#notes.warn(text)
+    this.#reporter.warn(text)
   }
 
   /**
@@ -89,12 +89,12 @@ export class ExportWriter {
   report(): void {
     // An empty topic leaves no trace in a log, so it cannot be told from a wrong name, and its export must succeed.
     for (const filter of this.#unmatched)
-      this.#notes.warn(
+      this.#reporter.warn(
         `no queue or topic that matches ${shown(filter)} has messages here; check the name and the range`,
       )
     const delayed = this.#delayedCount > 0 ? `, ${this.#delayedCount} of them delayed` : ''
     const jobs = this.#jobCount > 0 ? `, ${this.#jobCount} of them jobs of queues` : ''
-    this.#notes.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)
+    this.#reporter.report(`${messagesText(this.#count)} exported${delayed}${jobs}`)
     if (!this.#isComplete) throw new Exit(ExitCode.DATA)
   }
 }

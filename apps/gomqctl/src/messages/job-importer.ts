@@ -1,7 +1,7 @@
 import { type GomqClient, GomqError, type Job, type OutgoingMessage } from '@gomq/client'
 import { childrenWithIds, withJobId } from '@gomq/client/internal'
 import { CANCEL_REASONS, isJobEnd } from '@gomq/protocol/internal'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import type { ImportedJob } from './exported-message.js'
 import type { TargetLog } from './target-log.js'
 
@@ -12,7 +12,7 @@ export class JobImporter {
   /** False if a job was left out that may still have to run. */
   isComplete = true
   readonly #mq: GomqClient
-  readonly #notes: Notes
+  readonly #reporter: Reporter
   readonly #isAskedFor: (queue: string) => boolean
   readonly #log: TargetLog | undefined
   readonly #leftOut = { finished: 0, unknown: 0 }
@@ -24,11 +24,11 @@ export class JobImporter {
   #knownCount = 0
 
   /** @param log  undefined: the broker is too old to tell, and has no queues */
-  constructor(mq: GomqClient, notes: Notes, log: TargetLog | undefined, isAskedFor: (queue: string) => boolean) {
+  constructor(mq: GomqClient, reporter: Reporter, log: TargetLog | undefined, isAskedFor: (queue: string) => boolean) {
     this.#isAskedFor = isAskedFor
     this.#log = log
     this.#mq = mq
-    this.#notes = notes
+    this.#reporter = reporter
   }
 
   /** Whether to {@link add} the job. Counts those that are left out. */
@@ -65,7 +65,7 @@ export class JobImporter {
     } catch (error) {
       if (GomqError.from(error).code !== 'NO_SUCH_JOB') throw error
       this.isComplete = false
-      this.#notes.warn(
+      this.#reporter.warn(
         `job ${id} is left out, because the broker lacks one of its children; import them first, or take them out of its "after"`,
       )
       return false
@@ -76,19 +76,21 @@ export class JobImporter {
   report(): void {
     const { finished, unknown } = this.#leftOut
     if (finished > 0)
-      this.#notes.warn(`jobs left out: ${finished}; they came from this log, and have finished since; ${HOW_TO_ASK}`)
+      this.#reporter.warn(`jobs left out: ${finished}; they came from this log, and have finished since; ${HOW_TO_ASK}`)
     if (unknown > 0)
-      this.#notes.warn(`jobs left out: ${unknown}; they came from this log, and may have run since; ${HOW_TO_ASK}`)
+      this.#reporter.warn(`jobs left out: ${unknown}; they came from this log, and may have run since; ${HOW_TO_ASK}`)
     if (this.#endedCount > 0)
-      this.#notes.report(`ended jobs left out: ${this.#endedCount}; to run one again, set its "state" to "queued"`)
+      this.#reporter.report(`ended jobs left out: ${this.#endedCount}; to run one again, set its "state" to "queued"`)
     if (this.#knownCount > 0)
-      this.#notes.report(`jobs that the broker still has: ${this.#knownCount}; to add one again, remove it there first`)
+      this.#reporter.report(
+        `jobs that the broker still has: ${this.#knownCount}; to add one again, remove it there first`,
+      )
     if (this.#cancelledCount > 0)
-      this.#notes.warn(
+      this.#reporter.warn(
         `jobs that will not run: ${this.#cancelledCount}; the broker has them as cancelled; remove them there, and import again`,
       )
     if (this.#nameTakenCount > 0)
-      this.#notes.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
+      this.#reporter.warn(`jobs left out: ${this.#nameTakenCount}; other unfinished jobs have their unique names`)
   }
 
   /** The broker refuses to show the job of another user only if it has that job. */

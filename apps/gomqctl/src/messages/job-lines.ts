@@ -1,7 +1,7 @@
 import type { AddedJob, MessageContent, NewJobs } from '@gomq/api/internal'
 import { decodeUtf8, GomqError, MSGPACK_HEADERS, packValue, TRANSACTION_BATCHES_MAX } from '@gomq/protocol'
 import { usageError } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import { linesOfFile, returnCheck } from './lines.js'
 import { standardInput } from './payloads.js'
 import { plainValueOf } from './plain-value.js'
@@ -37,16 +37,18 @@ type SharedFields = Omit<NewJobs['jobs'][number], 'body'>
  * because a parsed line takes many times their memory.
  * @throws GomqError  names the first bad line
  */
-export async function readJobLines(options: LineOptions, notes: Notes): Promise<Iterable<JobLine>> {
+export async function readJobLines(options: LineOptions, reporter: Reporter): Promise<Iterable<JobLine>> {
   const chunks: Uint8Array[] = []
   let bytes = 0
-  for await (const chunk of utf8Of(standardInput('each line you type is a job; end', notes, new Promise(() => {})))) {
+  for await (const chunk of utf8Of(
+    standardInput('each line you type is a job; end', reporter, new Promise(() => {})),
+  )) {
     bytes += chunk.byteLength
     if (bytes > FILE_BYTES_MAX) throw usageError(TOO_LONG)
     chunks.push(chunk)
   }
   const file = Buffer.concat(chunks)
-  for (const _ of jobsIn(file, options, returnCheck(notes)));
+  for (const _ of jobsIn(file, options, returnCheck(reporter)));
   return jobsIn(file, options)
 }
 

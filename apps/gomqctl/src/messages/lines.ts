@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/client'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
@@ -50,14 +50,14 @@ export function* linesOfFile(file: Uint8Array): Generator<Uint8Array> {
 }
 
 /** Returns a check for each line of an input, which warns once of a `\r` that may have been meant as a line end. */
-export function returnCheck(notes: Pick<Notes, 'warn'>): (line: Uint8Array) => void {
+export function returnCheck(reporter: Pick<Reporter, 'warn'>): (line: Uint8Array) => void {
   let number = 0
   let hasWarned = false
   return (line) => {
     number++
     if (hasWarned || !withoutReturn(line).includes(CARRIAGE_RETURN)) return
     hasWarned = true
-    notes.warn(
+    reporter.warn(
       `line ${number} has a carriage return, which stays in its payload; if it should end a line, save the file with LF line ends`,
     )
   }

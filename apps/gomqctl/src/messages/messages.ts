@@ -1,6 +1,6 @@
 import { GomqError, type Message } from '@gomq/client'
 import { Exit, ExitCode } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 
 /**
  * Yields the messages of a subscription. Reports and skips records that cannot be decoded; if there were any, throws an
@@ -9,7 +9,7 @@ import type { Notes } from '../output/notes.js'
  */
 export async function* readable(
   subscription: { next(): Promise<IteratorResult<Message, undefined>> },
-  notes: Notes,
+  reporter: Reporter,
   countMax: number = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Message, void> {
   let bad = 0
@@ -22,7 +22,7 @@ export async function* readable(
     } catch (error) {
       if (!(error instanceof GomqError) || error.code !== 'BAD_RECORD') throw error
       bad++
-      notes.warn(`a message is skipped: ${error.message}`)
+      reporter.warn(`a message is skipped: ${error.message}`)
       continue
     }
     count++

@@ -2,7 +2,7 @@ import { fstatSync } from 'node:fs'
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import { GomqError } from '@gomq/client'
 import { usageError } from '../output/exit.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import { readWhole, returnCheck, splitLines, typedOnWindows, until } from './lines.js'
 import { plainValueOf } from './plain-value.js'
 import type { Payload } from './publisher.js'
@@ -45,8 +45,8 @@ export interface Given {
  * Yields the messages in groups, as they become available, until `end` resolves.
  * @throws GomqError  a message cannot be read or filled in
  */
-export function groupsOf(given: Given, notes: Notes, end: Promise<void>): AsyncIterable<readonly Payload[]> {
-  let texts: AsyncIterable<readonly Text[]> = once(given.words, notes, end)
+export function groupsOf(given: Given, reporter: Reporter, end: Promise<void>): AsyncIterable<readonly Payload[]> {
+  let texts: AsyncIterable<readonly Text[]> = once(given.words, reporter, end)
   if (given.words.length === 0)
     if (given.jsonValue === true) texts = withoutBlankLines(texts)
     else if (given.retain === true) texts = withoutBlankEnd(texts, fstatSync(0).isFile())
@@ -60,7 +60,7 @@ export function groupsOf(given: Given, notes: Notes, end: Promise<void>): AsyncI
 
 async function* once(
   words: readonly string[],
-  notes: Notes,
+  reporter: Reporter,
   end: Promise<void>,
 ): AsyncGenerator<readonly Text[], void> {
   if (words.length > 0 && words[0] !== '-') {
@@ -70,12 +70,15 @@ async function* once(
   let hasEnded = false
   void end.then(() => (hasEnded = true))
   if (words[0] === '-') {
-    const whole = await readWhole(standardInput('what you type is one message; end it', notes, end), MESSAGE_BYTES_MAX)
+    const whole = await readWhole(
+      standardInput('what you type is one message; end it', reporter, end),
+      MESSAGE_BYTES_MAX,
+    )
     if (!hasEnded) yield [whole]
     return
   }
-  const chunks = standardInput('each line you type is a message; end', notes, end)
-  const check = returnCheck(notes)
+  const chunks = standardInput('each line you type is a message; end', reporter, end)
+  const check = returnCheck(reporter)
   for await (const lines of splitLines(utf8Of(chunks), MESSAGE_BYTES_MAX)) {
     // If reading was interrupted, the text after the last line feed is an incomplete line.
     if (hasEnded) return
@@ -88,9 +91,9 @@ async function* once(
  * Yields the chunks of standard input until `end` resolves.
  * @param hint  for a user who types; the keys that end the input follow it
  */
-export async function* standardInput(hint: string, notes: Notes, end: Promise<void>): AsyncGenerator<Uint8Array> {
+export async function* standardInput(hint: string, reporter: Reporter, end: Promise<void>): AsyncGenerator<Uint8Array> {
   refuseDirectory()
-  if (process.stdin.isTTY) notes.hint(`${hint} with ${END_KEYS}`)
+  if (process.stdin.isTTY) reporter.hint(`${hint} with ${END_KEYS}`)
   const read = until(process.stdin as AsyncIterable<Uint8Array>, end)
   try {
     yield* IS_WINDOWS && process.stdin.isTTY ? typedOnWindows(read) : read

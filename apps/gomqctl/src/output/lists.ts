@@ -1,8 +1,8 @@
 import { placeText } from '@gomq/protocol/internal'
 import type { OutputOptions } from '../program/options.js'
 import { printable, timeText } from './format.js'
-import { Notes } from './notes.js'
 import { Output } from './output.js'
+import { Reporter } from './reporter.js'
 import { type Cell, filled, fits, linesWithin, rowsText } from './table.js'
 import { distanceText } from './units.js'
 
@@ -60,8 +60,8 @@ export async function printPages<Entry>(
   }
   await output.flush()
   if (hidden.size > 0) hints.push(`no room for ${[...hidden].join(', ')}; widen the terminal, or add --json`)
-  const notes = new Notes(process.stderr, quiet)
-  for (const text of count === 0 ? [emptyHint] : hints) notes.hint(printable(text))
+  const reporter = new Reporter(process.stderr, quiet)
+  for (const text of count === 0 ? [emptyHint] : hints) reporter.hint(printable(text))
 }
 
 /** Formats entries for standard output, without a newline at the end. */

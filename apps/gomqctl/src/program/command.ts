@@ -12,8 +12,8 @@ import { ask, pagesOf } from '../connecting/admin.js'
 import { globalsOf } from '../connecting/globals.js'
 import { printable } from '../output/format.js'
 import { type Columns, printPages } from '../output/lists.js'
-import { Notes } from '../output/notes.js'
 import { print } from '../output/output.js'
+import { Reporter } from '../output/reporter.js'
 import { confirmRemoval, mayAsk } from './confirmation.js'
 import { refuseUnlessList } from './near-miss.js'
 import type { GlobalOptions } from './options.js'
@@ -58,7 +58,7 @@ export function aboutOf(command: Command): About | undefined {
 /** What the action of an admin command works with. */
 export interface AdminRun<Name extends OperationName> {
   readonly globals: GlobalOptions
-  readonly notes: Notes
+  readonly reporter: Reporter
   /** Calls the operation of the command. */
   call(input: InputOf<Name>): Promise<AnswerOf<Name>>
   /** Tells the user what has changed. With `--json`, also prints the answer for scripts. */
@@ -93,13 +93,13 @@ export function addAdminCommand<Name extends OperationName>(
   if (question) command.option('-y, --yes', 'do not ask at a broker with an --environment')
   return command.action(async (...given: unknown[]) => {
     const globals = globalsOf(command)
-    const notes = new Notes(process.stderr, globals.quiet)
+    const reporter = new Reporter(process.stderr, globals.quiet)
     const run: AdminRun<Name> = {
       globals,
-      notes,
+      reporter,
       call: (input) => ask(globals, operation, input),
       report: async (text, answer) => {
-        notes.report(printable(text))
+        reporter.report(printable(text))
         if (globals.json) await print(`${JSON.stringify(answer)}\n`)
       },
     }
@@ -130,13 +130,13 @@ export function addListCommand<Name extends ListName>(
 ): Command {
   return addAdminCommand<Name>(parent, name, {
     ...about,
-    action: async ({ globals, notes }) => {
+    action: async ({ globals, reporter }) => {
       const texts: string[] = []
       const pages = pagesOf(globals, about.operation, {} as InputOf<Name>, (page) =>
         texts.push(...(warnings?.(page) ?? [])),
       )
       await printPages(pages, { columns, screens, hint, emptyHint: `the broker has no ${noun}` }, globals)
-      for (const text of texts) notes.warn(printable(text))
+      for (const text of texts) reporter.warn(printable(text))
     },
   })
 }

@@ -1,5 +1,5 @@
 import type { Command, Option } from 'commander'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 
 // Scripts of earlier releases give times without a unit, so these get a warning and no refusal.
 
@@ -31,7 +31,7 @@ export function reportsUnits(command: Command): void {
 
 /** Prints the warnings before a command runs. */
 export function warnOfUnits(program: Command, command: Command): void {
-  const notes = new Notes(process.stderr, false)
+  const reporter = new Reporter(process.stderr, false)
   for (const each of new Set([program, command]))
-    if (!reportingCommands.has(each)) for (const text of unitWarningsOf(each)) notes.warn(text)
+    if (!reportingCommands.has(each)) for (const text of unitWarningsOf(each)) reporter.warn(text)
 }

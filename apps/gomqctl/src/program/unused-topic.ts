@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { usageError } from '../output/exit.js'
-import { Notes } from '../output/notes.js'
+import { Reporter } from '../output/reporter.js'
 import { aboutOf } from './command.js'
 import { pathOf } from './command-tree.js'
 
@@ -16,5 +16,5 @@ export function checkTopicIsUsed(program: Command, command: Command): void {
   const path = pathOf(command)
   if (use === 'refused')
     throw usageError(`${path} acts on all topics of the group, and takes no --topic; leave it out if you mean them all`)
-  new Notes(process.stderr, false).warn(`${path} ignores --topic, and runs as it would without it`)
+  new Reporter(process.stderr, false).warn(`${path} ignores --topic, and runs as it would without it`)
 }

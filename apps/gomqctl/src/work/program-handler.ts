@@ -3,7 +3,7 @@ import { durationText } from '@gomq/api/internal'
 import type { GroupMessage } from '@gomq/client'
 import { hasTimeLimit } from '@gomq/protocol/internal'
 import { plainValueOf } from '../messages/plain-value.js'
-import type { Notes } from '../output/notes.js'
+import type { Reporter } from '../output/reporter.js'
 import { OrphanWatcher } from './orphan-watcher.js'
 import { unusableBy } from './program-file.js'
 import { type ProgramEnd, ProgramRun } from './program-run.js'
@@ -28,17 +28,17 @@ export class ProgramHandler implements Disposable {
   exitCode: number | undefined
   readonly #words: readonly string[]
   readonly #options: ProgramOptions
-  readonly #notes: Notes
+  readonly #reporter: Reporter
   readonly #runs = new Set<ProgramRun>()
   readonly #watcher = new OrphanWatcher()
   readonly #stop = new AbortController()
   readonly #close = new AbortController()
   #isSignalled = false
 
-  constructor(words: readonly string[], options: ProgramOptions, notes: Notes) {
+  constructor(words: readonly string[], options: ProgramOptions, reporter: Reporter) {
     this.#words = words
     this.#options = options
-    this.#notes = notes
+    this.#reporter = reporter
     for (const signal of SIGNALS) process.on(signal, this.#handleSignal)
     process.on('exit', this.#killAll)
   }
@@ -99,7 +99,7 @@ export class ProgramHandler implements Disposable {
   #handleUnstarted(message: GroupMessage, error: unknown): void {
     const unusable = unusableBy(this.#words[0]!, (error as NodeJS.ErrnoException).code)
     if (unusable === undefined) throw error
-    if (this.exitCode === undefined) this.#notes.warn(unusable.text)
+    if (this.exitCode === undefined) this.#reporter.warn(unusable.text)
     this.exitCode ??= unusable.exitCode
     void message.release()
     this.#stop.abort()
@@ -120,7 +120,7 @@ export class ProgramHandler implements Disposable {
     try {
       return plainValueOf(result, 'the output').value
     } catch (error) {
-      this.#notes.warn(`job ${jobId} keeps its result unparsed: ${(error as Error).message}`)
+      this.#reporter.warn(`job ${jobId} keeps its result unparsed: ${(error as Error).message}`)
       return result
     }
   }
@@ -136,7 +136,7 @@ export class ProgramHandler implements Disposable {
       for (const run of this.#runs) run.signal(isFirst ? signal : 'SIGKILL')
     }
     if (isFirst && this.#runs.size > 0)
-      this.#notes.report('gomqctl: waiting for the running programs; a second signal kills them')
+      this.#reporter.report('gomqctl: waiting for the running programs; a second signal kills them')
   }
 
   readonly #killAll = (): void => {

@@ -4,7 +4,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { readable } from '../../src/messages/messages.js'
 import { Exit } from '../../src/output/exit.js'
-import { Notes } from '../../src/output/notes.js'
+import { Reporter } from '../../src/output/reporter.js'
 
 /** Position of the body's checksum in a batch. */
 const BODY_CRC_AT = 44
@@ -32,11 +32,11 @@ function subscriptionOf(results: (Message | Error)[]): { next(): Promise<Iterato
 
 async function read(results: (Message | Error)[], countMax?: number) {
   let warnings = ''
-  const notes = new Notes({ write: (text) => (warnings += text) }, false)
+  const reporter = new Reporter({ write: (text) => (warnings += text) }, false)
   const texts: string[] = []
   let error: unknown
   try {
-    for await (const { text } of readable(subscriptionOf(results), notes, countMax)) texts.push(text)
+    for await (const { text } of readable(subscriptionOf(results), reporter, countMax)) texts.push(text)
   } catch (thrown) {
     error = thrown
   }

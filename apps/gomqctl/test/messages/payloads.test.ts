@@ -3,14 +3,14 @@ import timers from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Given, groupsOf } from '../../src/messages/payloads.js'
 import type { Payload, PlainValue } from '../../src/messages/publisher.js'
-import { Notes } from '../../src/output/notes.js'
+import { Reporter } from '../../src/output/reporter.js'
 
-const notes = new Notes({ write: () => true }, true)
+const reporter = new Reporter({ write: () => true }, true)
 const never = new Promise<void>(() => {})
 
 async function groups(given: Given): Promise<(readonly Payload[])[]> {
   const all: (readonly Payload[])[] = []
-  for await (const group of groupsOf(given, notes, never)) all.push(group)
+  for await (const group of groupsOf(given, reporter, never)) all.push(group)
   return all
 }
 
@@ -33,7 +33,8 @@ test('{{n}} counts on through all groups, and large messages come in smaller gro
 test('messages before an invalid template are still published', async () => {
   const seen: Payload[] = []
   const reading = (async () => {
-    for await (const group of groupsOf({ words: ['{{n}}', '{{m}}'], template: true }, notes, never)) seen.push(...group)
+    for await (const group of groupsOf({ words: ['{{n}}', '{{m}}'], template: true }, reporter, never))
+      seen.push(...group)
   })()
   await expect(reading).rejects.toThrow('"{{m}}" is no placeholder')
   expect(seen).toEqual(['1'])
@@ -67,11 +68,12 @@ test('the end signal stops repetition and pauses at once', async () => {
   let resolve!: () => void
   const end = new Promise<void>((settle) => (resolve = settle))
   let count = 0
-  for await (const _ of groupsOf({ words: ['a'], count: 1e12 }, notes, end)) if (++count === 3) resolve()
+  for await (const _ of groupsOf({ words: ['a'], count: 1e12 }, reporter, end)) if (++count === 3) resolve()
   expect(count).toBeLessThanOrEqual(4)
-  for await (const _ of groupsOf({ words: ['a', 'b'], interval: 1e9 }, notes, end)) count++
+  for await (const _ of groupsOf({ words: ['a', 'b'], interval: 1e9 }, reporter, end)) count++
   let isSecond = false
   const later = new Promise<void>((settle) => setTimeout(settle, 20))
-  for await (const [message] of groupsOf({ words: ['a', 'b'], interval: 1e9 }, notes, later)) isSecond = message === 'b'
+  for await (const [message] of groupsOf({ words: ['a', 'b'], interval: 1e9 }, reporter, later))
+    isSecond = message === 'b'
   expect(isSecond).toBe(false)
 })

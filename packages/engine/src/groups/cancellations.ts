@@ -13,10 +13,10 @@ export class Cancellations {
   readonly #context: EngineContext
   readonly #name: string
   readonly #notices: Notices
-  readonly #notes: CancellationNotes
+  readonly #notes: PendingCancellations
   readonly #pending = new ScatteredOffsets()
 
-  constructor(context: EngineContext, name: string, notices: Notices, notes: CancellationNotes) {
+  constructor(context: EngineContext, name: string, notices: Notices, notes: PendingCancellations) {
     this.#notes = notes
     this.#context = context
     this.#name = name
@@ -51,14 +51,14 @@ export class Cancellations {
   }
 }
 
-interface NotedCancellation {
+interface PendingCancellation {
   readonly record: ControlRecord
   readonly onCommitted: (() => void) | undefined
 }
 
 /** The cancellations that join the next record of the groups. The only writer of the record `cancelled`. */
-export class CancellationNotes {
-  readonly #noted: NotedCancellation[] = []
+export class PendingCancellations {
+  readonly #noted: PendingCancellation[] = []
 
   get isEmpty(): boolean {
     return this.#noted.length === 0
@@ -69,7 +69,7 @@ export class CancellationNotes {
     if (offsets.length > 0) this.#noted.push({ record: { kind: 'cancelled', name, offsets }, onCommitted })
   }
 
-  take(): NotedCancellation[] {
+  take(): PendingCancellation[] {
     return this.#noted.splice(0)
   }
 }

@@ -20,9 +20,9 @@ export interface GroupPort {
   membershipOf(connection: Connection, id: number): { readonly group: string; readonly member: Worker } | undefined
   /** Number of messages that the connection holds for groups with jobs. */
   jobsHeldBy(connection: Connection): number
-  /** Appends all noted changes of groups and jobs, in one atomic unit with these batches and records. */
+  /** Appends all pending changes of groups and jobs, in one atomic unit with these batches and records. */
   write(batches: TakenChanges['batches'], records: readonly ControlRecord[], onCommitted: () => void): void
-  /** Appends the noted changes, if there are any. */
+  /** Appends the pending changes, if there are any. */
   flush(): void
   /** Keeps to the setting `keep.dead`. It runs with the upkeep of jobs, which follow their dead letters. */
   readonly deadLimits: Timed & {

@@ -2,9 +2,9 @@ import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf } from '../flat-ranges.js'
 import type { Group } from '../state/groups/groups.js'
-import { BurstNotes } from './burst-notes.js'
 import type { Charge } from './charge.js'
 import type { GroupMemory } from './group-memory.js'
+import { PendingRateUsage } from './pending-rate-usage.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
@@ -13,7 +13,7 @@ import type { TenantsInWork } from './tenants/tenants-in-work.js'
 export class GroupRates {
   readonly ofGroup: RateLimiter
   readonly ofTenants: TenantRates
-  readonly bursts: BurstNotes
+  readonly bursts: PendingRateUsage
   readonly #inheritedMs: number
   #settings: GroupSettings
 
@@ -28,7 +28,7 @@ export class GroupRates {
     const [count, perMs, burst] = rateOf(settings)
     this.#inheritedMs = inheritedMs
     this.#settings = settings
-    this.bursts = new BurstNotes(state.spentRates, name, needRecord)
+    this.bursts = new PendingRateUsage(state.spentRates, name, needRecord)
     this.ofGroup = new RateLimiter(
       count,
       perMs,

@@ -17,7 +17,7 @@ import type { GroupProgress } from '../state/groups/group-records.js'
 import { extraBytesOfGroup } from '../state/groups/groups.js'
 import type { TenantRecord } from '../state/groups/tenant-limits.js'
 import { periodsAfterSeek, placesAfterChange, priorityLevels, type TopicPlaces } from '../state/groups/topic-periods.js'
-import { CancellationNotes } from './cancellations.js'
+import { PendingCancellations } from './cancellations.js'
 import type { GroupWork } from './group-work.js'
 import type { SettleAnswer } from './settling.js'
 
@@ -53,7 +53,7 @@ export class GroupRecords {
    * meanwhile, because that would undo the change.
    */
   readonly changing: Map<string, (() => void)[]> = new Map()
-  readonly cancellations: CancellationNotes = new CancellationNotes()
+  readonly cancellations: PendingCancellations = new PendingCancellations()
   readonly #context: EngineContext
   readonly #port: GroupRecordsPort
   /** Groups whose progress is not recorded yet either, but can wait for the next record. */

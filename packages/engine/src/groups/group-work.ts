@@ -18,7 +18,7 @@ import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/grou
 import { GroupTopics } from '../state/groups/group-topics.js'
 import type { Group } from '../state/groups/groups.js'
 import { partsOfSessionKey } from '../state/sessions/session-key.js'
-import { type CancellationNotes, Cancellations } from './cancellations.js'
+import { Cancellations, type PendingCancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, type CauseText, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
@@ -51,7 +51,7 @@ import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */
 export interface GroupWorkPort {
-  readonly cancellations: CancellationNotes
+  readonly cancellations: PendingCancellations
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly read: GroupReadsPort['read']

@@ -34,13 +34,13 @@ export interface JobPort {
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly notes: {
     readonly hasNotes: boolean
-    /** Whether there are notes from after {@link putOff}. */
+    /** Whether there are pending changes from after {@link putOff}. */
     readonly hasUrgentNotes: boolean
     /** Upper bound for the size of the batches that {@link take} returns. */
     readonly resultBytes: number
-    /** Whether the notes must be stored before these results are noted. */
+    /** Whether the pending changes must be stored before these results are noted. */
     isFullWith(results?: readonly JobResult[] | null): boolean
-    /** Lets the notes so far wait for a later record. */
+    /** Lets the pending changes so far wait for a later record. */
     putOff(): void
     /** @param offset  where the first of the batches will be */
     take(offset: number): TakenChanges | undefined

@@ -34,7 +34,7 @@ export class JobCancelling {
     if (!this.#queued.get(kind.group)?.push(offset)) this.#queued.set(kind.group, [offset])
   }
 
-  /** Appends all noted changes of jobs and groups, with `records` and `batches`. Does nothing if all can wait. */
+  /** Appends all pending changes of jobs and groups, with `records` and `batches`. Does nothing if all can wait. */
   flush(
     records: readonly ControlRecord[],
     nowMs: number,

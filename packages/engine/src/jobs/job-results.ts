@@ -21,7 +21,7 @@ const RESULT_OVERHEAD_BYTES = 1_024
 /** Results expire at once, so that no reader gets them and the cleaner keeps only those that are pinned. */
 export const RESULT_TTL_MS = 1
 
-interface Noted {
+interface PendingResult {
   readonly key: number
   readonly result: JobResult
   readonly is: 'result' | 'failure' | 'line'
@@ -31,9 +31,9 @@ interface Noted {
 export class JobResults {
   /** Upper bound for their size in the log. */
   bytes = 0
-  readonly #byGroup = new Map<string, Noted[]>()
+  readonly #byGroup = new Map<string, PendingResult[]>()
 
-  add({ key, kind }: Job, result: JobResult, is: Noted['is'] = 'result'): void {
+  add({ key, kind }: Job, result: JobResult, is: PendingResult['is'] = 'result'): void {
     const noted = { key, result, is }
     if (!this.#byGroup.get(kind.group)?.push(noted)) this.#byGroup.set(kind.group, [noted])
     this.bytes += bytesOfResult(result)
@@ -54,7 +54,7 @@ export class JobResults {
   }
 
   /** Takes one batch for each group. @param place  gets each record, in their order */
-  take(nowMs: number, crc32: Crc32, place: (noted: Noted) => void): TakenChanges['batches'] {
+  take(nowMs: number, crc32: Crc32, place: (noted: PendingResult) => void): TakenChanges['batches'] {
     const batches = [...this.#byGroup].map(([group, noted]) => {
       const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
       for (const each of noted) {

@@ -8,7 +8,7 @@ import {
   type JobResult,
 } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../groups/job-port.js'
-import { GROUPS_MAX, JOB_COPIES_MAX, NOTED_RESULTS_BYTES_MAX } from '../limits.js'
+import { GROUPS_MAX, JOB_COPIES_MAX, PENDING_RESULTS_BYTES_MAX } from '../limits.js'
 import type { Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -23,8 +23,8 @@ import { NO_ROW } from '../state/producers/row-index.js'
 import type { QueueEvents } from './events/queue-events.js'
 import { JobParents } from './flows/job-parents.js'
 import { bytesOfResult, JobResults } from './job-results.js'
-import { JobRunNotes } from './job-run-notes.js'
 import { JobStates } from './job-states.js'
+import { PendingJobRuns } from './pending-job-runs.js'
 
 /** What the table needs from the rest of the leader. */
 export interface TableWatcher {
@@ -63,7 +63,7 @@ interface Coming {
 export class JobTable {
   readonly stored: Jobs
   readonly states: JobStates
-  readonly runs: JobRunNotes
+  readonly runs: PendingJobRuns
   readonly events: QueueEvents
   readonly parents: JobParents
   readonly results: JobResults = new JobResults()
@@ -85,7 +85,7 @@ export class JobTable {
   readonly #comingIds = new Map<string, number>()
   readonly #comingNames = new Map<string, number>()
   /** The last change of each job that is in no record yet. */
-  #noted = new Map<number, Coming>()
+  #unwritten = new Map<number, Coming>()
   /** Those for which {@link blockAgain} was called, as they were before. */
   readonly #blockedAgain: Job[] = []
   #isUrgent = false
@@ -102,7 +102,7 @@ export class JobTable {
     this.stored = stored
     this.parents = new JobParents(state, (key) => this.hasEnded(key))
     this.states = new JobStates(stored.rows, delays)
-    this.runs = new JobRunNotes(stored.runs, nowMs, outbox)
+    this.runs = new PendingJobRuns(stored.runs, nowMs, outbox)
     this.#earlyDrops = earlyDrops
     this.#outbox = outbox
     this.#crc32 = crc32
@@ -208,7 +208,7 @@ export class JobTable {
     if (event.type === 'cancel' && event.reason === 'expired' && isOfQueue(job.kind.group))
       this.expiredMs.set(job.kind.group, this.#nowMs())
     if (event.type === 'log') this.results.addLines(transition(job, event, this.#nowMs()), event, this.#nowMs())
-    else this.#noted.set(job.key, this.#change(job, event))
+    else this.#unwritten.set(job.key, this.#change(job, event))
     this.#isUrgent = true
   }
 
@@ -270,15 +270,15 @@ export class JobTable {
   forget(job: Job): void {
     invariant(!isOpen(this.get(job.key)), 'a job ends before it is forgotten')
     this.states.file(job, undefined)
-    const last = this.#noted.get(job.key)?.job
-    this.#noted.set(job.key, this.#expect(job.key, undefined, undefined, last))
+    const last = this.#unwritten.get(job.key)?.job
+    this.#unwritten.set(job.key, this.#expect(job.key, undefined, undefined, last))
     this.#isUrgent = true
   }
 
   // The notes of `JobPort`.
 
   get hasNotes(): boolean {
-    return this.#noted.size + this.results.bytes > 0 || this.runs.isFull
+    return this.#unwritten.size + this.results.bytes > 0 || this.runs.isFull
   }
 
   get hasUrgentNotes(): boolean {
@@ -290,7 +290,9 @@ export class JobTable {
   }
 
   isFullWith(results?: readonly JobResult[] | null): boolean {
-    return (results ?? []).reduce((sum, each) => sum + bytesOfResult(each), this.resultBytes) > NOTED_RESULTS_BYTES_MAX
+    return (
+      (results ?? []).reduce((sum, each) => sum + bytesOfResult(each), this.resultBytes) > PENDING_RESULTS_BYTES_MAX
+    )
   }
 
   putOff(): void {
@@ -299,7 +301,7 @@ export class JobTable {
 
   take(first: number): TakenChanges | undefined {
     if (!this.hasNotes && !this.runs.hasNotes && !this.events.hasFailures) return undefined
-    const noted = this.#noted
+    const noted = this.#unwritten
     const places: Record<'failure' | 'line', KeptPlace[]> = { failure: [], line: [] }
     let next = first
     const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
@@ -307,12 +309,12 @@ export class JobTable {
       else noted.get(key)!.resultOffset = next++
     })
     this.#isUrgent = false
-    this.#noted = new Map()
+    this.#unwritten = new Map()
     const runs = this.runs.hasNotes ? this.runs.take() : undefined
     const records: ControlRecord[] = runs === undefined ? [] : [runs.record]
     if (places.failure.length > 0) records.push({ kind: 'jobsFailed', failures: places.failure })
     if (places.line.length > 0) records.push({ kind: 'jobsLogged', lines: places.line })
-    records.push(...this.#takeBlockedAgain(first), ...recordsOfNoted(noted))
+    records.push(...this.#takeBlockedAgain(first), ...recordsOfPending(noted))
     const handleCommitted = () => {
       runs?.handleCommitted()
       noted.forEach((coming, key) => void this.#settle(key, coming))
@@ -377,7 +379,7 @@ export class JobTable {
 }
 
 /** The last step of each job, with the place of its result, and then the jobs to forget. */
-function* recordsOfNoted(noted: ReadonlyMap<number, Coming>): Generator<ControlRecord> {
+function* recordsOfPending(noted: ReadonlyMap<number, Coming>): Generator<ControlRecord> {
   const changes: JobChange[] = []
   const keys: number[] = []
   noted.forEach((coming, key) => {

@@ -1,14 +1,14 @@
 import type { EngineContext } from '../engine-context.js'
 import { holderRecordsAfterOutage } from '../groups/holders/outage-records.js'
 import type { Idling } from '../groups/idling.js'
-import { RECORDS_PER_BATCH, UPTIME_NOTE_MS_MAX, UPTIME_NOTE_MS_MIN } from '../limits.js'
+import { RECORDS_PER_BATCH, UPTIME_RECORD_MS_MAX, UPTIME_RECORD_MS_MIN } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { RosterEntry } from '../state/groups/rosters.js'
 import type { Timed } from '../timed.js'
 import type { SessionExpiry } from './session-expiry.js'
 
 /** A record without effect, which every version reads. Its batch has the time. */
-const NOTE: ControlRecord = { kind: 'retentionTick', floors: [] }
+const HEARTBEAT: ControlRecord = { kind: 'retentionTick', floors: [] }
 
 /** A shorter time without a leader, in ms, is not worth a record for each session. */
 const OUTAGE_MS_MIN = 1000
@@ -50,19 +50,19 @@ export class Uptime implements Timed {
     const { queue, options, state } = this.#context
     const fromMs = options.lastAppendTimeMs
     this.#startedMs = nowMs
-    this.#nextMs = nowMs + UPTIME_NOTE_MS_MIN
+    this.#nextMs = nowMs + UPTIME_RECORD_MS_MIN
     const downMs = nowMs - fromMs < OUTAGE_MS_MIN ? 0 : Math.ceil(nowMs - fromMs)
     const timers =
       downMs === 0 ? [] : [this.#sessions, this.#groups].flatMap((each) => [...each.recordsAfterOutage(fromMs, nowMs)])
     const records = [...timers, ...holderRecordsAfterOutage(state, fromMs, downMs)]
     if (records.length > 0) this.#append([first, ...records], fromMs)
-    queue.appendControl([records.length > 0 ? NOTE : first], nowMs, onCommitted)
+    queue.appendControl([records.length > 0 ? HEARTBEAT : first], nowMs, onCommitted)
   }
 
   handleTick(nowMs: number): void {
     if (nowMs < this.#nextMs) return
     // The pauses grow with the run, so that even a broker that crashes every few minutes counts half of its time.
-    this.#nextMs = nowMs + Math.min(nowMs - this.#startedMs, UPTIME_NOTE_MS_MAX)
+    this.#nextMs = nowMs + Math.min(nowMs - this.#startedMs, UPTIME_RECORD_MS_MAX)
     this.#note(nowMs, (ms, leftMs) => ms > 0 && ms >= Math.min(WORTH_MS, WORTH_SHARE * leftMs))
   }
 
@@ -78,7 +78,7 @@ export class Uptime implements Timed {
     const { firstExpiryMs } = this.#sessions
     if (firstExpiryMs === undefined && !this.#groups.awaitsTopic(nowMs) && !this.#hasLeases()) return
     const leftMs = (firstExpiryMs ?? Number.POSITIVE_INFINITY) - nowMs
-    if (isWorth(nowMs - this.#context.queue.lastAppendMs, leftMs)) this.#append([NOTE], nowMs)
+    if (isWorth(nowMs - this.#context.queue.lastAppendMs, leftMs)) this.#append([HEARTBEAT], nowMs)
   }
 
   /** Whether HTTP workers or absent members hold messages. They may do so for hours. */

@@ -1,7 +1,7 @@
 import type { GroupSettingsPart, Rate } from '@gomq/protocol'
 import { tenantLevelOf } from '@gomq/protocol/internal'
 import { describe, expect, test } from 'vitest'
-import { BurstNotes } from '../../src/groups/burst-notes.js'
+import { PendingRateUsage } from '../../src/groups/pending-rate-usage.js'
 import { RateLimiter } from '../../src/groups/rate-limiter.js'
 import { TenantRates } from '../../src/groups/tenants/tenant-rates.js'
 import { SpentRates } from '../../src/state/groups/spent-rates.js'
@@ -144,7 +144,7 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
 
 test("a tenant's quota takes bounded memory, which the next leader counts too, until its period is over", () => {
   const spent = new SpentRates()
-  const notes = new BurstNotes(spent, QUEUE, () => undefined)
+  const notes = new PendingRateUsage(spent, QUEUE, () => undefined)
   const [memory, nextMemory] = [new MemoryPart(new SharedMemory()), new MemoryPart(new SharedMemory())]
   const rates = new TenantRates(Number.NEGATIVE_INFINITY, notes, memory)
   for (let nowMs = 0; nowMs < 2 * perMs; nowMs += 60_000) {
@@ -165,7 +165,7 @@ test('a known tenant takes little more memory once that is full', () => {
   const memory = new MemoryPart(new SharedMemory(0))
   const rates = new TenantRates(
     Number.NEGATIVE_INFINITY,
-    new BurstNotes(new SpentRates(), QUEUE, () => undefined),
+    new PendingRateUsage(new SpentRates(), QUEUE, () => undefined),
     memory,
   )
   for (let i = 0; rates.hasRoomFor(`t${i}`); i++) rates.take(`t${i}`, { count: 100, perMs }, 0)
@@ -175,7 +175,7 @@ test('a known tenant takes little more memory once that is full', () => {
 })
 
 test('a handout also waits for a charge whose record is appended but not committed', () => {
-  const notes = new BurstNotes(new SpentRates(), QUEUE, () => undefined)
+  const notes = new PendingRateUsage(new SpentRates(), QUEUE, () => undefined)
   const charge = notes.note('acme', new RateLimiter(5, perMs, 0))
   notes.takeRecords()
   notes.takeRecords()

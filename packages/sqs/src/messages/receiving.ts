@@ -7,7 +7,7 @@ import { ACCOUNT } from '../queues/addresses.js'
 import { type Queue, queueOf } from '../queues/queue.js'
 import { leaseMsOf } from '../queues/queue-attributes.js'
 import { isAllowedText, jsonText } from '../wire/characters.js'
-import { attributesIn, type Note, noteOf } from './job-headers.js'
+import { attributesIn, type Metadata, metadataOf } from './job-headers.js'
 import { attributesJson, attributesMd5, chosenAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
 import { handleOf, releaseOf } from './receipts.js'
@@ -30,15 +30,15 @@ export async function receiveMessage(call: Call): Promise<object> {
   const wantsFirst = systemNames.includes('All') || systemNames.includes('ApproximateFirstReceiveTimestamp')
   const firstMs = wantsFirst ? await Promise.all(items.map((item) => firstReceiveMsOf(port, item))) : []
   const Messages = items.map((item, i) => {
-    const [note, Body] = [noteOf(item), bodyOf(item)]
-    const attributes = filters.length === 0 ? [] : chosenAttributes(attributesIn(item, note), filters)
+    const [metadata, Body] = [metadataOf(item), bodyOf(item)]
+    const attributes = filters.length === 0 ? [] : chosenAttributes(attributesIn(item, metadata), filters)
     return {
-      MessageId: note.MessageId ?? messageIdOf(item.id ?? String(item.offset)),
+      MessageId: metadata.MessageId ?? messageIdOf(item.id ?? String(item.offset)),
       ReceiptHandle: handleOf(queue, item.receipt),
       Body,
       MD5OfBody: md5(Body),
       Attributes:
-        systemNames.length === 0 ? undefined : only(systemNames, systemAttributesOf(queue, item, note, firstMs[i])),
+        systemNames.length === 0 ? undefined : only(systemNames, systemAttributesOf(queue, item, metadata, firstMs[i])),
       MessageAttributes: attributesJson(attributes),
       MD5OfMessageAttributes: attributesMd5(attributes),
     }
@@ -59,19 +59,24 @@ async function firstReceiveMsOf(port: QueuePort, { id, attempt }: TakenItem): Pr
   return (await storedJob(port, id))?.failures?.find((failure) => failure.attempt === 1)?.startedAt
 }
 
-function systemAttributesOf({ isFifo }: Queue, item: TakenItem, note: Note, firstMs: number | undefined): object {
-  const SentTimestamp = note.SentTimestamp ?? String(item.timestamp)
-  const receives = item.attempt + (Number(note.earlierReceives) || 0)
+function systemAttributesOf(
+  { isFifo }: Queue,
+  item: TakenItem,
+  metadata: Metadata,
+  firstMs: number | undefined,
+): object {
+  const SentTimestamp = metadata.SentTimestamp ?? String(item.timestamp)
+  const receives = item.attempt + (Number(metadata.earlierReceives) || 0)
   return {
     SenderId: ACCOUNT,
     SentTimestamp,
     ApproximateReceiveCount: String(receives),
     ApproximateFirstReceiveTimestamp: firstMs === undefined ? SentTimestamp : String(Math.floor(firstMs)),
-    MessageGroupId: note.MessageGroupId ?? (isFifo ? item.key : item.tenant || undefined),
-    MessageDeduplicationId: note.MessageDeduplicationId,
-    SequenceNumber: note.SequenceNumber,
-    AWSTraceHeader: note.AWSTraceHeader,
-    DeadLetterQueueSourceArn: note.DeadLetterQueueSourceArn,
+    MessageGroupId: metadata.MessageGroupId ?? (isFifo ? item.key : item.tenant || undefined),
+    MessageDeduplicationId: metadata.MessageDeduplicationId,
+    SequenceNumber: metadata.SequenceNumber,
+    AWSTraceHeader: metadata.AWSTraceHeader,
+    DeadLetterQueueSourceArn: metadata.DeadLetterQueueSourceArn,
   }
 }
 

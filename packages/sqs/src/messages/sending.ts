@@ -8,7 +8,7 @@ import { invalid, invalidValue, missing, SqsError } from '../sqs-error.js'
 import { isAllowedText } from '../wire/characters.js'
 import type { Input } from '../wire/input.js'
 import { Batch } from './batch.js'
-import { headersOf, type Note, noteOf } from './job-headers.js'
+import { headersOf, type Metadata, metadataOf } from './job-headers.js'
 import { kindIn } from './job-type.js'
 import { attributeBytes, attributesMd5, type MessageAttribute, parseAttributes } from './message-attributes.js'
 import { messageIdOf } from './message-id.js'
@@ -59,39 +59,42 @@ export function sendMessageBatch(call: Call): Promise<object> {
 }
 
 async function send(call: Call, queue: Queue, messages: readonly Message[]): Promise<object[]> {
-  const notes = messages.map((message) => noteFor(call, message))
+  const allMetadata = messages.map((message) => metadataFor(call, message))
   const jobs = messages.map((message, i) => ({
-    ...jobFor(queue, message, notes[i]!),
+    ...jobFor(queue, message, allMetadata[i]!),
     kind: kindIn(message.attributes),
   }))
   const added = await call.port.call('addJobs', { queue: queue.name, jobs })
   for (const [i, { id, isDuplicate }] of added.jobs.entries())
-    if (isDuplicate) Object.assign(notes[i]!, noteOf((await storedJob(call.port, id)) ?? {}))
+    if (isDuplicate) Object.assign(allMetadata[i]!, metadataOf((await storedJob(call.port, id)) ?? {}))
   return messages.map(({ body, attributes, systemAttributes }, i) => ({
     MessageId: messageIdOf(added.jobs[i]!.id),
     MD5OfMessageBody: md5(body),
     MD5OfMessageAttributes: attributesMd5(attributes),
     MD5OfMessageSystemAttributes: attributesMd5(systemAttributes),
-    SequenceNumber: notes[i]!.SequenceNumber,
+    SequenceNumber: allMetadata[i]!.SequenceNumber,
   }))
 }
 
-function noteFor({ request, port }: Call, { systemAttributes, delaySec, group, deduplicationId }: Message): Note {
-  const note: Note = {}
+function metadataFor(
+  { request, port }: Call,
+  { systemAttributes, delaySec, group, deduplicationId }: Message,
+): Metadata {
+  const metadata: Metadata = {}
   const trace = systemAttributes[0]?.value ?? request.headers['x-amzn-trace-id']
-  if (trace !== undefined) note.AWSTraceHeader = String(trace)
-  if (delaySec > 0) note.SentTimestamp = String(Math.floor(port.nowMs()))
+  if (trace !== undefined) metadata.AWSTraceHeader = String(trace)
+  if (delaySec > 0) metadata.SentTimestamp = String(Math.floor(port.nowMs()))
   if (deduplicationId !== undefined) {
     lastSequenceNumber = Math.max(lastSequenceNumber + 1, 1000 * Math.floor(port.nowMs()))
-    note.SequenceNumber = String(lastSequenceNumber)
-    note.MessageDeduplicationId = deduplicationId
-  } else if (group !== tenantOf(group)) note.MessageGroupId = group
-  return note
+    metadata.SequenceNumber = String(lastSequenceNumber)
+    metadata.MessageDeduplicationId = deduplicationId
+  } else if (group !== tenantOf(group)) metadata.MessageGroupId = group
+  return metadata
 }
 
-function jobFor(queue: Queue, message: Message, note: Note): CheckedInputOf<'addJobs'>['jobs'][number] {
+function jobFor(queue: Queue, message: Message, metadata: Metadata): CheckedInputOf<'addJobs'>['jobs'][number] {
   const { body, attributes, delaySec, group, deduplicationId: id } = message
-  const [headers, ttlMs, delayMs] = [headersOf(attributes, note), queue.ttlMs, 1000 * delaySec || undefined]
+  const [headers, ttlMs, delayMs] = [headersOf(attributes, metadata), queue.ttlMs, 1000 * delaySec || undefined]
   if (id === undefined) return { body, headers, ttlMs, delayMs, tenant: tenantOf(group) }
   const dedupeId = queue.attributes['DeduplicationScope'] === 'queue' ? id : sha256(`${group} ${id}`)
   return { body, headers, ttlMs, delayMs, key: group, dedupeId, dedupeMs: DEDUPE_MS }

@@ -3,7 +3,7 @@ import { GomqError } from '@gomq/protocol'
 import { COPY_HEADERS, jobIdIn, nameInArn, queueOf } from '@gomq/protocol/internal'
 import type { Action } from '../action.js'
 import { MOVE_TASKS_MAX, MOVES_PER_SEC_MAX } from '../limits.js'
-import { headersAfterMove, noteOf } from '../messages/job-headers.js'
+import { headersAfterMove, metadataOf } from '../messages/job-headers.js'
 import type { MoveRoute, MoveTask, QueuePort } from '../queue-port.js'
 import { invalid, SqsError, sqsErrorOf } from '../sqs-error.js'
 import { isFifo } from './addresses.js'
@@ -101,7 +101,7 @@ function failureOf(cause: unknown): Partial<MoveTask> {
 
 function routeOf(port: QueuePort, source: string, destination: string | undefined): MoveRoute {
   return (headers) => {
-    const { DeadLetterQueueSourceArn = '', MessageId = '' } = noteOf({ headers })
+    const { DeadLetterQueueSourceArn = '', MessageId = '' } = metadataOf({ headers })
     const queue = destination ?? queueOf(String(headers[COPY_HEADERS.topic])) ?? nameInArn(DeadLetterQueueSourceArn)
     // Any producer can write headers. They must not lead to a queue that has nothing to do with this one.
     if (queue === undefined || (queue !== destination && queueNamed(port, queue).redrive?.target !== source))

@@ -4,7 +4,7 @@ import { deleteOffsets } from '../../state/groups/groups.js'
 import { FIXED_DUE_MS, type Wait } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import type { Attempts } from '../failures/attempts.js'
-import type { ProgressNotes } from '../messages/progress-notes.js'
+import type { PendingProgress } from '../messages/pending-progress.js'
 
 /**
  * `unbegun`: the member has not reported a start. `begun`: the attempt counts. `awaited`: it counts, and the member
@@ -15,7 +15,7 @@ export type LeaseKind = 'unbegun' | 'begun' | 'awaited'
 /** The parts of a group that {@link Leases} updates. */
 export interface LeasesParts {
   readonly attempts: Attempts
-  readonly notes: ProgressNotes
+  readonly notes: PendingProgress
   /** Most leases that one record starts or ends. */
   readonly perRecord: number
   /** Called when the lease of a free message has ended, with the wait that follows it. */
@@ -80,7 +80,7 @@ export class Leases {
     this.#leased.set(offset, 1)
   }
 
-  /** Called when the notes were taken for a record. */
+  /** Called when the pending changes were taken for a record. */
   handleNotesTaken(): void {
     this.#notedCount = 0
   }

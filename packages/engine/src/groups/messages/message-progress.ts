@@ -8,8 +8,8 @@ import type { Attempts } from '../failures/attempts.js'
 import type { Leases } from '../holders/leases.js'
 import type { JobsOfGroup } from '../job-port.js'
 import { rangeSetOf } from '../range-sets.js'
+import type { PendingProgress } from './pending-progress.js'
 import type { Places } from './places.js'
-import type { ProgressNotes } from './progress-notes.js'
 import type { ReadyQueue } from './ready-queue.js'
 
 /** What {@link MessageProgress} needs from the group. */
@@ -17,7 +17,7 @@ export interface MessageProgressPort {
   readonly context: EngineContext
   readonly group: Group
   readonly jobs: JobsOfGroup
-  readonly notes: ProgressNotes
+  readonly notes: PendingProgress
   readonly ready: ReadyQueue
   readonly places: Places
   readonly leases: Leases

@@ -43,9 +43,9 @@ import { DeletedRetries } from './deleted-retries.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageProgress } from './message-progress.js'
 import type { Need } from './need.js'
+import { PendingProgress } from './pending-progress.js'
 import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
-import { ProgressNotes } from './progress-notes.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
 import { SetAside, type Wants } from './set-aside.js'
 
@@ -135,7 +135,7 @@ export class MessageStates {
   readonly #aside: SetAside
   readonly #back: BackOfQueue
   readonly #failed = new FailureQueue()
-  readonly #notes = new ProgressNotes()
+  readonly #pending = new PendingProgress()
   readonly #expiry: MessageExpiry
   readonly #deleted: DeletedRetries
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
@@ -165,7 +165,7 @@ export class MessageStates {
       port.topics().levelOf(topic) >= 0 || port.topics().isAway(topic, delivery.nowMs)
     this.leases = new Leases({
       attempts: this.attempts,
-      notes: this.#notes,
+      notes: this.#pending,
       perRecord: port.perTurn,
       handleEnded: (offset, wait) => this.#noteWait(offset, wait),
       handleProgress: () => port.handleProgress(),
@@ -203,7 +203,7 @@ export class MessageStates {
             : range
           for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
-            this.#notes.open(from, to)
+            this.#pending.open(from, to)
             this.places.lineUp(from, to)
           }
           port.roster.recordFirst()
@@ -231,7 +231,7 @@ export class MessageStates {
     this.places = new Places({ ...parts, hasUnfinished, handleReleased: (offset) => this.#handleReleased(offset) })
     this.progress = new MessageProgress({
       ...parts,
-      notes: this.#notes,
+      notes: this.#pending,
       leases: this.leases,
       places: this.places,
       hasFailuresToNote: () => !this.#failed.isEmpty,
@@ -295,14 +295,14 @@ export class MessageStates {
   #setOrder(held: readonly number[]): void {
     this.resumeAll()
     // No progress is recorded while a change is pending, so the group still lists what has ended meanwhile.
-    this.#loading.push(...this.places.setOrder(held, this.revoked.among(held), this.#notes.finished))
+    this.#loading.push(...this.places.setOrder(held, this.revoked.among(held), this.#pending.finished))
     this.#loadMore()
   }
 
   /** New -> ready or done, for a message that has left the backlog of its key. */
   #handleReleased(offset: number): void {
     this.#port.roster.handleTaken(1)
-    this.#notes.open(offset, offset + 1)
+    this.#pending.open(offset, offset + 1)
     const { inheritedEnd, absent, context } = this.#port
     const mayBeHeld = offset < inheritedEnd && absent.areAwaited(context.delivery.nowMs)
     if (!this.jobs.isObsolete(offset, mayBeHeld)) return this.ready.addAgain(offset, offset + 1)
@@ -386,7 +386,7 @@ export class MessageStates {
       const to = base + taken[i + 1]!
       this.leases.end(from, to, this.#port.context.delivery.nowMs)
       deleteOffsets(this.#givenBack, from, to)
-      if (isNew) this.#notes.open(from, to)
+      if (isNew) this.#pending.open(from, to)
     }
     const free = this.revoked.withhold(base, taken)
     const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
@@ -567,7 +567,7 @@ export class MessageStates {
     for (let i = 0; i < ranges.length; i += 2) {
       const from = ranges[i]!
       const to = ranges[i + 1]!
-      this.#notes.finish(from, to)
+      this.#pending.finish(from, to)
       this.leases.forget(from, to)
       deleteOffsets(this.#givenBack, from, to)
       this.#forget(from, to)
@@ -578,7 +578,7 @@ export class MessageStates {
   /** Lets a queue's workers be told later of the messages in [from, to) that are dying. @returns these, as ranges */
   abandonDying(from: number, to: number): number[] {
     const dying = this.jobs.rules.ownsMessages ? this.dying.unread.within(from, to) : []
-    for (const offset of offsetsOf(dying)) this.#notes.abandon(offset)
+    for (const offset of offsetsOf(dying)) this.#pending.abandon(offset)
     return dying
   }
 
@@ -704,7 +704,7 @@ export class MessageStates {
    */
   adopt(held: readonly number[], inherited: readonly number[], revoked: readonly number[], untilMs: number): void {
     this.revoked.add(revoked)
-    for (const [from, to] of pairsOf([...held, ...inherited])) this.#notes.open(from, to)
+    for (const [from, to] of pairsOf([...held, ...inherited])) this.#pending.open(from, to)
     for (const offset of offsetsOf([...held, ...inherited, ...revoked])) {
       this.places.lineUp(offset, offset + 1)
       this.places.enter(offset)
@@ -760,7 +760,7 @@ export class MessageStates {
   /** Dying -> dead. The dead letter is at `letterOffset`. */
   markDead(offset: number, letterOffset: number): void {
     this.jobs.handleDead(offset, this.attempts.failuresOf(offset), letterOffset)
-    this.#notes.markDead(offset, letterOffset)
+    this.#pending.markDead(offset, letterOffset)
     this.places.holdKeysUntilStored([offset, offset + 1])
     this.#forget(offset, offset + 1)
     this.#port.handleProgress()
@@ -772,7 +772,7 @@ export class MessageStates {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
       if (!this.jobs.handleRevived(offset, isAlone)) {
-        this.#notes.finish(offset, offset + 1)
+        this.#pending.finish(offset, offset + 1)
         continue
       }
       this.#port.roster.recordFirst([offset, offset + 1])
@@ -788,7 +788,7 @@ export class MessageStates {
   discard(offsets: readonly number[], nowMs: number): void {
     // A message that is handed out again is no longer dead.
     const discarded = offsets.filter((offset) => !this.attempts.isRecent(offset))
-    for (const offset of discarded) this.#notes.finish(offset, offset + 1)
+    for (const offset of discarded) this.#pending.finish(offset, offset + 1)
     this.#noteCancelled(discarded, nowMs)
     this.#port.handleProgress()
   }
@@ -874,7 +874,8 @@ export class MessageStates {
         isWithheld: false,
       })
       const isLast = isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset))
-      if (!isLast && !this.attempts.isResumed(offset, wait.failures)) this.#notes.retrying.push([offset, wait.failures])
+      if (!isLast && !this.attempts.isResumed(offset, wait.failures))
+        this.#pending.retrying.push([offset, wait.failures])
     }
     this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
     this.#port.handleProgress()
@@ -985,7 +986,7 @@ export class MessageStates {
     const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
     const dueMs = atMs + waitMs
     this.#noteWait(offset, { ...wait, dueMs })
-    if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#notes.retrying.push([offset, count])
+    if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#pending.retrying.push([offset, count])
     if (waitMs <= 0 && failure.sendsToBack && count >= FAILURES_TO_BACK)
       return this.#back.add(offset, this.#port.context.queue.logEndOffset)
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
@@ -993,13 +994,13 @@ export class MessageStates {
   }
 
   #noteFailure(failed: FailedDelivery): void {
-    this.#notes.fail(failed)
+    this.#pending.fail(failed)
     if (this.#port.context.reserve.noRoom === undefined) this.jobs.handleFailed(failed)
   }
 
   #noteWait(offset: number, wait: Wait): void {
     this.attempts.set(offset, wait)
-    this.#notes.wait(offset, wait)
+    this.#pending.wait(offset, wait)
     // A job stays as it is until its dead letter is stored, unless that must wait for room.
     if (wait.reason !== 'dying' || this.#port.context.reserve.letterBytes <= 0)
       this.jobs.handleWaiting([offset, offset + 1], () => wait.failures, wait.dueMs)
@@ -1009,9 +1010,9 @@ export class MessageStates {
 
   /** Notes that an operator has given up these messages. The list of errors has the time of the last ones. */
   #noteCancelled(offsets: readonly number[], atMs: number): void {
-    for (const offset of offsets) this.#notes.cancel(offset)
+    for (const offset of offsets) this.#pending.cancel(offset)
     for (const offset of this.jobs.rules.ownsMessages ? [] : offsets.slice(-GROUP_ERRORS_MAX))
-      this.#notes.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
+      this.#pending.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
   }
 
   /**
@@ -1036,7 +1037,8 @@ export class MessageStates {
   /** Any state -> dying. It must have been taken out of that state. @param last  if an attempt has just ended */
   #giveUp(offset: number, cause: Cause, last?: Wait): void {
     const failures = last?.failures ?? this.attempts.failuresOf(offset)
-    if (this.jobs.rules.ownsMessages && (last === undefined || isInterruption(last.reason))) this.#notes.abandon(offset)
+    if (this.jobs.rules.ownsMessages && (last === undefined || isInterruption(last.reason)))
+      this.#pending.abandon(offset)
     this.#noteWait(offset, { reason: 'dying', failures, dueMs: FIXED_DUE_MS.dying, ...NO_CRASHES })
     this.dying.add(offset, cause)
     // Nothing else may happen in the group that would write the dead letter.

@@ -7,7 +7,7 @@ import { TAKE_POLL_MS } from '../../limits.js'
 import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
-import { LeaseNotes } from './lease-notes.js'
+import { PendingLeases } from './pending-leases.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
 import { Taker } from './taker.js'
 import type { TakingPort } from './taking-port.js'
@@ -59,7 +59,7 @@ export class TakenLeases {
   /** By the number of the delivery. Each holds at least one message. */
   readonly #takers = new Map<number, { readonly taker: Taker; readonly delivery: TakenDelivery }>()
   readonly #deadlines = new Deadlines<Lease>()
-  readonly #notes = new LeaseNotes()
+  readonly #pending = new PendingLeases()
   #salt: number | undefined
   #lastDelivery: number
   /** Until then no lease lapses, because the next record is full. */
@@ -128,7 +128,7 @@ export class TakenLeases {
     for (const handout of handouts)
       for (const offset of offsetsOf(taker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
         leases.push(this.#add(offset, delivery, taker, handout))
-        this.#notes.begin(delivery, offset)
+        this.#pending.begin(delivery, offset)
       }
     this.#port.messages().jobs.handleBegun(taker.held, this.#port.settling.runOf(taker, nowMs))
     this.renew(leases, leaseMs, nowMs)
@@ -202,7 +202,7 @@ export class TakenLeases {
    */
   extend(lease: Lease, askedMs: number | undefined, nowMs: number): GomqError | undefined {
     const leaseMs = askedMs ?? Math.max(this.#port.settings().ackTimeoutMs, lease.untilMs - Math.ceil(nowMs))
-    this.#notes.begin(lease.delivery, lease.offset)
+    this.#pending.begin(lease.delivery, lease.offset)
     this.renew([lease], leaseMs, nowMs)
     return this.#port.messages().isCancelled(lease.offset) ? cancelled(this.#port.name) : undefined
   }
@@ -292,13 +292,13 @@ export class TakenLeases {
 
   /** Calls `run` when all changes so far have committed. */
   afterCommit(run: () => void): void {
-    this.#notes.afterNext(run)
+    this.#pending.afterNext(run)
     this.#port.handleProgress()
   }
 
   /** The record that must follow the group's next progress record, if any. */
   takeNotes(): { readonly record: LeasesRecord | undefined; handleCommitted(): void } | undefined {
-    const noted = this.#notes.take()
+    const noted = this.#pending.take()
     if (noted === undefined) return undefined
     const { content, handleCommitted } = noted
     const record = content && ({ kind: 'leases', name: this.#port.name, salt: this.#salt!, ...content } as const)
@@ -315,7 +315,7 @@ export class TakenLeases {
       this.#schedule(lease, lease.untilMs)
     }
     this.#leases.clear()
-    this.#notes.clear()
+    this.#pending.clear()
     return this.takers.flatMap(({ held }) => held)
   }
 
@@ -334,7 +334,7 @@ export class TakenLeases {
       const graceMs = Math.min(this.#limitMsOf(offset), this.#port.settings().ackTimeoutMs)
       if (lease !== undefined) this.#schedule(lease, untilMs, Math.ceil(this.#port.context.delivery.nowMs) + graceMs)
       else {
-        this.#notes.end(delivery, { delivery: delivery.number, offset, outcome: 'lapsed', dueMs: untilMs })
+        this.#pending.end(delivery, { delivery: delivery.number, offset, outcome: 'lapsed', dueMs: untilMs })
         this.#port.handleProgress()
       }
       yield
@@ -400,14 +400,14 @@ export class TakenLeases {
     if (taker.heldCount === 0) this.#takers.delete(delivery.number)
     if (outcome !== 'done') this.#port.recordFirst(offset)
     const dueMs = outcome === 'lapsed' ? untilMs : 0
-    this.#notes.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
+    this.#pending.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })
     this.#port.handleProgress()
     this.#port.handleLeft(taker, nowMs)
   }
 
   #endOf(delivery: number, offset: number): LeaseEnd | undefined {
     const stored = this.#port.context.state.taken.of(this.#port.name)
-    return this.#notes.endOf(delivery, offset) ?? stored?.ends.get(keyOfLease(delivery, offset))
+    return this.#pending.endOf(delivery, offset) ?? stored?.ends.get(keyOfLease(delivery, offset))
   }
 
   #isFinished(offset: number): boolean {

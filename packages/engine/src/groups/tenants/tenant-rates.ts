@@ -4,7 +4,7 @@ import { Deadlines } from '../../deadlines.js'
 import { TENANT_RATES_MAX } from '../../limits.js'
 import type { SpentRate } from '../../state/groups/spent-rates.js'
 import type { MemoryPart } from '../../state/shared-memory.js'
-import type { BurstNotes } from '../burst-notes.js'
+import type { PendingRateUsage } from '../pending-rate-usage.js'
 import { isStored, RateLimiter, restMsOf, takeoverMsOf } from '../rate-limiter.js'
 
 /** Memory for a tenant, for its quota in the committed state, and for each entry of a quota here and there. */
@@ -16,16 +16,16 @@ const LOADED_AT_ONCE = 1_000
 /** The rates of a group's tenants. A tenant is remembered until its last delivery no longer counts. */
 export class TenantRates {
   readonly #inheritedMs: number
-  readonly #bursts: BurstNotes
+  readonly #bursts: PendingRateUsage
   readonly #limiters = new Map<string, { readonly limiter: RateLimiter; bytes: number }>()
   readonly #rested = new Deadlines<string>()
   readonly #memory: MemoryPart
   /** The stored rates whose memory is not counted yet, and when the next of them are. */
-  #unloaded: ReturnType<BurstNotes['stored']>
+  #unloaded: ReturnType<PendingRateUsage['stored']>
   #loadMs = 0
 
   /** @param inheritedMs  until this time an earlier leader may have delivered; minus infinity: there was none */
-  constructor(inheritedMs: number, bursts: BurstNotes, memory: MemoryPart) {
+  constructor(inheritedMs: number, bursts: PendingRateUsage, memory: MemoryPart) {
     this.#memory = memory
     this.#bursts = bursts
     this.#unloaded = bursts.stored()

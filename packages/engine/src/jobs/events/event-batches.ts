@@ -5,12 +5,12 @@ import { EVENTS_PER_BATCH } from '../../limits.js'
 import type { JobKind } from '../../state/jobs/job.js'
 
 /** An event that is in no batch yet. */
-export interface NotedEvent extends Pick<EventValue, 'type' | 'id' | 'attempt'> {
+export interface PendingEvent extends Pick<EventValue, 'type' | 'id' | 'attempt'> {
   readonly kind: JobKind
 }
 
 /** The batches to store for these events. Those of one queue keep their order, and share their batches. */
-export function eventBatches(events: readonly NotedEvent[], nowMs: number, crc32: Crc32): TakenChanges['batches'] {
+export function eventBatches(events: readonly PendingEvent[], nowMs: number, crc32: Crc32): TakenChanges['batches'] {
   if (events.length === 0) return []
   const at = new Date(nowMs).toISOString()
   const builders: BatchBuilder[] = []
@@ -29,7 +29,7 @@ export function eventBatches(events: readonly NotedEvent[], nowMs: number, crc32
 
 /** An unlogged batch with one event. Undefined: the worker's progress is not msgpack, so no reader could decode it. */
 export function progressBatch(
-  event: NotedEvent,
+  event: PendingEvent,
   progress: Uint8Array,
   nowMs: number,
   crc32: Crc32,
@@ -51,12 +51,12 @@ export function progressBatch(
   return batch
 }
 
-function valueOfEvent({ type, id, attempt, kind: { topic } }: NotedEvent, at: string): EventValue {
+function valueOfEvent({ type, id, attempt, kind: { topic } }: PendingEvent, at: string): EventValue {
   const { kind = null, tenant = null } = jobTraitsOf(topic)
   return { type, id, kind, tenant, attempt, at }
 }
 
-function append(builder: BatchBuilder, { id }: NotedEvent, value: Uint8Array): void {
+function append(builder: BatchBuilder, { id }: PendingEvent, value: Uint8Array): void {
   builder.append({ timestampDeltaMs: 0, key: id, value, headers: MSGPACK_HEADERS })
 }
 

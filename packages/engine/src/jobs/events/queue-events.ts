@@ -7,7 +7,7 @@ import { EVENTS_KEPT_BYTES, EVENTS_KEPT_MS } from '../../limits.js'
 import type { CommittedState } from '../../state/committed-state.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import type { Job } from '../../state/jobs/job.js'
-import { eventBatches, type NotedEvent, progressBatch } from './event-batches.js'
+import { eventBatches, type PendingEvent, progressBatch } from './event-batches.js'
 
 const DEFAULT_POLICY = {
   ...RETENTION_DEFAULTS,
@@ -37,8 +37,8 @@ interface ComingQueue {
 export class QueueEvents {
   readonly #context: () => EventsContext
   readonly #coming = new Map<string, ComingQueue>()
-  readonly #failures: NotedEvent[] = []
-  readonly #ends: NotedEvent[] = []
+  readonly #failures: PendingEvent[] = []
+  readonly #ends: PendingEvent[] = []
 
   constructor(context: () => EventsContext) {
     this.#context = context
@@ -76,7 +76,7 @@ export class QueueEvents {
   }
 
   /**
-   * Takes the batches of the noted events. Failures come first, because a job may fail and end in one unit.
+   * Takes the batches of the pending events. Failures come first, because a job may fail and end in one unit.
    * @param endsLeft  so many of the earliest ends stay, because they belong to another unit
    */
   take(endsLeft = 0): TakenChanges['batches'] {
@@ -149,7 +149,7 @@ export class QueueEvents {
     )
   }
 
-  #eventOf(type: NotedEvent['type'], { key, kind }: Job, attempt: number): NotedEvent {
+  #eventOf(type: PendingEvent['type'], { key, kind }: Job, attempt: number): PendingEvent {
     return { type, id: this.#context().jobs.idOf(key)!, kind, attempt }
   }
 }

@@ -9,7 +9,7 @@ import type { JobTable } from '../job-table.js'
 import { checkChangesJob } from '../operating/job-access.js'
 
 /**
- * The record that ends the descendants of a job, if there are any to end. The caller must have flushed the noted
+ * The record that ends the descendants of a job, if there are any to end. The caller must have flushed the pending
  * changes, and must append it at once, in one atomic unit with the job's own end.
  * @returns or the refusal NOT_AUTHORIZED, LIMIT_EXCEEDED or UNSUPPORTED_FEATURE
  */

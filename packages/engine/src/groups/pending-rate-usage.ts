@@ -3,7 +3,7 @@ import { Charge } from './charge.js'
 import type { RateLimiter } from './rate-limiter.js'
 
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
-export class BurstNotes {
+export class PendingRateUsage {
   readonly #spent: SpentRates
   readonly #group: string
   readonly #needRecord: () => void

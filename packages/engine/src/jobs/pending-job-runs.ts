@@ -4,7 +4,7 @@ import type { JobRunsRecord } from '../state/jobs/job-records.js'
 import type { JobRuns } from '../state/jobs/job-runs.js'
 
 /** Most runs, and most values of progress, in one record. So it fits into one atomic unit with other batches. */
-const NOTES_PER_RECORD = 500
+const RUNS_PER_RECORD = 500
 
 /** The progress that the worker of a job has told last. */
 export interface Progress {
@@ -19,7 +19,7 @@ export interface Progress {
  * Who has begun which job, and how far it is, as far as no record says so. This causes no write of its own: it goes
  * into the next record of the groups. Progress does so only when its attempt ends, because it may be told very often.
  */
-export class JobRunNotes {
+export class PendingJobRuns {
   readonly #committed: JobRuns
   readonly #nowMs: () => number
   readonly #outbox: Pick<Outbox, 'jobsMeasured'>
@@ -29,8 +29,8 @@ export class JobRunNotes {
   #hasRest = false
   /** The runs that have not committed, by key. */
   readonly #coming = new Map<number, JobRun>()
-  readonly #noted: (JobRun & { readonly keys: number[] })[] = []
-  readonly #notedProgress: (readonly [key: number, value: Uint8Array])[] = []
+  readonly #pending: (JobRun & { readonly keys: number[] })[] = []
+  readonly #pendingProgress: (readonly [key: number, value: Uint8Array])[] = []
 
   constructor(committed: JobRuns, nowMs: () => number, outbox: Pick<Outbox, 'jobsMeasured'>) {
     this.#nowMs = nowMs
@@ -39,12 +39,12 @@ export class JobRunNotes {
   }
 
   get hasNotes(): boolean {
-    return this.#noted.length + this.#notedProgress.length > 0
+    return this.#pending.length + this.#pendingProgress.length > 0
   }
 
-  /** Whether the notes need a record of their own. */
+  /** Whether the pending changes need a record of their own. */
   get isFull(): boolean {
-    return this.#hasRest || Math.max(this.#noted.length, this.#notedProgress.length) > NOTES_PER_RECORD
+    return this.#hasRest || Math.max(this.#pending.length, this.#pendingProgress.length) > RUNS_PER_RECORD
   }
 
   /** The running or last attempt of a job; undefined before the first. */
@@ -65,7 +65,7 @@ export class JobRunNotes {
   /** Notes the job's progress for the next record, because its attempt ends. */
   keepProgress(key: number): void {
     const progress = this.#progress.get(key)
-    if (progress !== undefined) this.#notedProgress.push([key, progress.value])
+    if (progress !== undefined) this.#pendingProgress.push([key, progress.value])
   }
 
   forgetProgress(key: number): void {
@@ -87,11 +87,11 @@ export class JobRunNotes {
   }
 
   #note(key: number, run: JobRun, postponements: number | undefined): void {
-    const last = this.#noted.at(-1)
+    const last = this.#pending.at(-1)
     if (last?.begunMs === run.begunMs && isSameAttempt(last, run) && last.postponements === postponements)
       last.keys.push(key)
     else
-      this.#noted.push({
+      this.#pending.push({
         begunMs: run.begunMs,
         attempt: run.attempt,
         worker: run.worker,
@@ -99,7 +99,7 @@ export class JobRunNotes {
         postponements,
         keys: [key],
       })
-    this.#coming.set(key, this.#noted.at(-1)!)
+    this.#coming.set(key, this.#pending.at(-1)!)
   }
 
   /** @param run  counts unless the start of this attempt was reported, which a quick handler leaves out */
@@ -122,8 +122,11 @@ export class JobRunNotes {
   }
 
   take(): { readonly record: JobRunsRecord; handleCommitted(): void } {
-    const [runs, progress] = [this.#noted.splice(0, NOTES_PER_RECORD), this.#notedProgress.splice(0, NOTES_PER_RECORD)]
-    this.#hasRest = this.#notedProgress.length > 0
+    const [runs, progress] = [
+      this.#pending.splice(0, RUNS_PER_RECORD),
+      this.#pendingProgress.splice(0, RUNS_PER_RECORD),
+    ]
+    this.#hasRest = this.#pendingProgress.length > 0
     const handleCommitted = () => {
       for (const run of runs) for (const key of run.keys) if (this.#coming.get(key) === run) this.#coming.delete(key)
     }

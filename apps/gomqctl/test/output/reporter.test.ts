@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { Notes } from '../../src/output/notes.js'
+import { Reporter } from '../../src/output/reporter.js'
 
 function said(isTTY: boolean | undefined, isQuiet: boolean): string[] {
   const written: string[] = []
   const stream = { write: (text: string) => written.push(text), ...(isTTY !== undefined && { isTTY }) }
-  const notes = new Notes(stream, isQuiet)
-  notes.warn('warning')
-  notes.report('report')
-  notes.hint('hint')
+  const reporter = new Reporter(stream, isQuiet)
+  reporter.warn('warning')
+  reporter.report('report')
+  reporter.hint('hint')
   return written
 }
 

@@ -14,7 +14,7 @@ const ERRORS_LENGTH_MAX = 500_000
  *     handed out -> done                    needs no record: the position passes it
  *     handed out -> a record -> done        is named in both records
  */
-export class ProgressNotes {
+export class PendingProgress {
   /** The failed attempts after which a message gets another. The caller of {@link take} empties this. */
   readonly retrying: (readonly [offset: number, attempt: number])[] = []
   /**
@@ -105,7 +105,7 @@ export class ProgressNotes {
     this.#dead.set(offset, letterOffset)
   }
 
-  /** Returns the next progress record, with these positions, and clears the notes. */
+  /** Returns the next progress record, with these positions, and clears the pending changes. */
   take(positions: readonly number[]): GroupProgress {
     const opened = this.#opened.toArray()
     const done = this.#done.toArray()

@@ -1,7 +1,7 @@
 import type { LeaseEnd, LeasesRecord, TakenDelivery } from '../../state/groups/taken-messages.js'
 
-/** What is to be appended for the noted leases, after the group's progress record. */
-export interface NotedLeases {
+/** What is to be appended for the pending leases, after the group's progress record. */
+export interface LeaseRecords {
   readonly content: Pick<LeasesRecord, 'begun' | 'ended'> | undefined
   handleCommitted(): void
 }
@@ -10,7 +10,7 @@ export interface NotedLeases {
 type Ends = Map<number, Map<number, LeaseEnd>>
 
 /** The leases that have begun or ended and whose record has not committed, and the callers that wait for it. */
-export class LeaseNotes {
+export class PendingLeases {
   #begun = new Map<TakenDelivery, Set<number>>()
   #ended: Ends = new Map()
   /** The ends in records that have not committed, the oldest first. */
@@ -46,8 +46,8 @@ export class LeaseNotes {
     this.#ended.clear()
   }
 
-  /** Undefined: nothing is noted, and nobody waits. */
-  take(): NotedLeases | undefined {
+  /** Undefined: nothing is pending, and nobody waits. */
+  take(): LeaseRecords | undefined {
     const [begun, ended, waiting] = [this.#begun, this.#ended, this.#waiting]
     const isEmpty = begun.size === 0 && ended.size === 0
     if (isEmpty && waiting.length === 0) return undefined

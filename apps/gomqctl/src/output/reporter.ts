@@ -2,7 +2,7 @@ import { say, type TextStream } from './output.js'
 import { prose } from './prose.js'
 
 /** What a command prints on standard error, apart from its results. With `--quiet` only warnings are printed. */
-export class Notes {
+export class Reporter {
   readonly #stream: TextStream
   readonly #isQuiet: boolean
 
