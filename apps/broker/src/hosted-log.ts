@@ -20,7 +20,7 @@ import { StateLoader } from './role/state-loader.js'
 import type { RecoveredState } from './role/state-recovery.js'
 import { atMost, monotonicMsOf } from './scheduler.js'
 import { archiverOf, archiveStats } from './upkeep/archiving.js'
-import { CleaningTurns } from './upkeep/cleaning-turns.js'
+import { CleaningScheduler } from './upkeep/cleaning-scheduler.js'
 import { DiskSpace } from './upkeep/disk-space.js'
 import { LogHealth } from './upkeep/log-health.js'
 import { SnapshotWriter } from './upkeep/snapshot-writer.js'
@@ -48,7 +48,7 @@ export class HostedLog {
   #snapshots!: SnapshotWriter
   #disk!: DiskSpace
   #health!: LogHealth
-  #cleaning: CleaningTurns | undefined
+  #cleaning: CleaningScheduler | undefined
   #archiver: Archiver | undefined
   #loader!: StateLoader
   #times: OpenedLog['times'] | undefined
@@ -86,7 +86,7 @@ export class HostedLog {
   }
 
   /** Undefined if this broker never removes anything. */
-  get cleaning(): CleaningTurns | undefined {
+  get cleaning(): CleaningScheduler | undefined {
     return this.#cleaning
   }
 
@@ -196,7 +196,7 @@ export class HostedLog {
     this.#archiver?.hurry()
     const { cleaner, scheduler, log: brokerLog, cleanIntervalMs: intervalMs, segmentBytes } = this.#options
     if (cleaner === undefined) return
-    this.#cleaning = new CleaningTurns({
+    this.#cleaning = new CleaningScheduler({
       cleaner,
       scheduler,
       brokerLog,

@@ -7,12 +7,12 @@ import type { Connections } from './connections.js'
 import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
+import type { EventLoopTurns } from './event-loop-turns.js'
 import type { Charge } from './groups/charge.js'
 import type { JobPort } from './groups/job-port.js'
 import type { JobTable } from './jobs/job-table.js'
 import type { MemoryBudget } from './memory/memory-budget.js'
 import type { CommittedState } from './state/committed-state.js'
-import type { Turns } from './turns.js'
 
 /** What the parts of the engine share: the three layers of state, and functions for output. */
 export interface EngineContext {
@@ -25,7 +25,7 @@ export interface EngineContext {
   /** The volatile layer, which is not stored: connections and deliveries. */
   readonly connections: Connections
   readonly delivery: Delivery
-  readonly turns: Turns
+  readonly turns: EventLoopTurns
   readonly reserve: DiskReserve
   readonly budget: MemoryBudget
   /** The jobs with their pending changes. */

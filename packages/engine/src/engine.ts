@@ -28,6 +28,7 @@ import { DeprecatedEngineMethods } from './deprecated.js'
 import { DiskReserve } from './disk-reserve.js'
 import type { EngineContext } from './engine-context.js'
 import type { EngineOptions } from './engine-options.js'
+import { EventLoopTurns } from './event-loop-turns.js'
 import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
 import { DeferredPackets } from './groups/deferred-packets.js'
@@ -74,7 +75,6 @@ import {
 } from './state/retention/retention-rules.js'
 import type { Users } from './state/users/users.js'
 import type { Timed } from './timed.js'
-import { Turns } from './turns.js'
 import { UserAuthorizer } from './users/user-authorizer.js'
 import { UserKeeper } from './users/user-keeper.js'
 
@@ -132,7 +132,7 @@ export class Engine extends DeprecatedEngineMethods {
     const lastAppendTimeMs = Math.max(options.lastAppendTimeMs, options.appendTimeMsMin ?? 0)
     const connections = new Connections()
     const state = options.state ?? new CommittedState()
-    const turns = new Turns(outbox)
+    const turns = new EventLoopTurns(outbox)
     this.#reads = new LogReads(outbox)
     const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
     const events = new QueueEvents(() => this.#context)

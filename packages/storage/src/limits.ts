@@ -247,7 +247,7 @@ export const SKIPPED_OFFSETS_MIN = 10_000_000_000
 /** Memory for the cleaner's cached facts about batches, in bytes: 32 MiB, about 750,000 batches. */
 export const DIGEST_CACHE_BYTES: number = 32 * 1024 * 1024
 
-/** Bytes of segments that one cleaning turn reads again to compute their live size: 256 MiB. */
+/** Bytes of segments that one cleaning cycle reads again to compute their live size: 256 MiB. */
 export const RESURVEYED_BYTES_MAX: number = 256 * 1024 * 1024
 
 /** Memory for the keys of one compaction pass by default, in bytes: 64 MiB, about 500,000 keys. */

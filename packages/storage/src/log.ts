@@ -39,7 +39,7 @@ import type { SegmentView } from './segment/segment.js'
 import { SegmentFiles } from './segment/segment-files.js'
 import { type SkippedOffsets, skippedOffsetsOf } from './skipped-offsets.js'
 import { LogWriter } from './writing/log-writer.js'
-import { Turns } from './writing/turns.js'
+import { Mutex } from './writing/mutex.js'
 
 /** Which records {@link Log.countFrom} counts. By default `to` is the high watermark. */
 export type CountRequest = Omit<WantedOffsets, 'to'> & { readonly to?: Offset }
@@ -63,7 +63,7 @@ export class Log {
   /** Set while a truncation or a similar change runs. Nothing may be appended then. */
   #rebuilding: Promise<void> | undefined
   /** Runs changes to the segments one at a time. */
-  readonly #changes: Turns = new Turns()
+  readonly #changes: Mutex = new Mutex()
   #isHurried = false
   #closing: Promise<void> | undefined
 

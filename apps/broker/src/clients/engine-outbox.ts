@@ -14,8 +14,8 @@ import type { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
 import { PauseReason, type Peer } from './peer.js'
 import type { PendingOutput } from './pending-output.js'
-import { ShortTurns } from './short-turns.js'
 import type { StepLoop } from './step-loop.js'
+import { TimeSlicer } from './time-slicer.js'
 import type { UnsyncedBytes } from './unsynced-bytes.js'
 
 /** Dependencies of an outbox. */
@@ -42,13 +42,13 @@ export interface EngineOutboxParts {
 /** Carries out the requests of the engine: sends, appends, reads, and pauses publishers. */
 export class EngineOutbox implements Outbox {
   readonly #parts: EngineOutboxParts
-  readonly #readTurns: ShortTurns
+  readonly #readTurns: TimeSlicer
   /** Publishers that wait for subscribers, each with the timer that ends the wait. */
   readonly #paused = new Map<number, Timer>()
 
   constructor(parts: EngineOutboxParts) {
     this.#parts = parts
-    this.#readTurns = new ShortTurns(parts.scheduler)
+    this.#readTurns = new TimeSlicer(parts.scheduler)
   }
 
   send(connectionId: number, packet: EngineAnswer): void {

@@ -21,12 +21,12 @@ import {
 import { TopicCache } from '@gomq/protocol/internal'
 import { type HiddenRecords, hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
+import type { EventLoopTurns } from '../event-loop-turns.js'
 import { offsetsOf } from '../flat-ranges.js'
 import { ENDED_PER_TURN, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
-import type { Turns } from '../turns.js'
 import { Backpressure } from './backpressure.js'
 import { LastingTombstones } from './lasting-tombstones.js'
 import { OffsetSkipper } from './offset-skipper.js'
@@ -56,7 +56,7 @@ export class Delivery {
   readonly holds: Backpressure
   readonly #outbox: Outbox
   readonly #authorizer: Authorizer
-  readonly #turns: Turns
+  readonly #turns: EventLoopTurns
   readonly lasting: LastingTombstones
   readonly #state: CommittedState
   readonly #readable: ReadableBatches | undefined
@@ -79,7 +79,7 @@ export class Delivery {
   constructor(init: {
     outbox: Outbox
     authorizer: Authorizer
-    turns: Turns
+    turns: EventLoopTurns
     state: CommittedState
     logStartOffset: Offset
     highWatermark: Offset

@@ -1,6 +1,6 @@
+import type { EventLoopTurns } from '../event-loop-turns.js'
 import { RETAINED_FOUND_AT_ONCE, RETAINED_SEARCH_STEPS } from '../limits.js'
 import type { RetainedMessages } from '../state/retained/retained-messages.js'
-import type { Turns } from '../turns.js'
 import { RetainedSearch } from './retained-search.js'
 import type { Subscription } from './subscription.js'
 
@@ -15,12 +15,12 @@ interface OpenSearch {
  * at once, a long one in several turns of the event loop.
  */
 export class RetainedSearches {
-  readonly #turns: Turns
+  readonly #turns: EventLoopTurns
   readonly #retained: RetainedMessages
   /** Searches that need more than one turn. Only the first one is running. */
   readonly #open: OpenSearch[] = []
 
-  constructor(turns: Turns, retained: RetainedMessages) {
+  constructor(turns: EventLoopTurns, retained: RetainedMessages) {
     this.#turns = turns
     this.#retained = retained
   }

@@ -31,7 +31,7 @@ export class ScheduleRequests {
 
   /** Handles SCHEDULE. Answers with the errors of `Scheduling.put`. */
   put(connection: Connection, packet: SchedulePacket, nowMs: number): void {
-    this.#inTurn(connection, packet, nowMs, (atMs) =>
+    this.#inOrder(connection, packet, nowMs, (atMs) =>
       this.#once(connection, packet, (reply) =>
         this.#scheduling.put(
           { ...packet, user: connection.identity.user ?? undefined },
@@ -47,7 +47,7 @@ export class ScheduleRequests {
   /** Handles SCHEDREQ. May answer with NO_SUCH_SCHEDULE or NOT_AUTHORIZED. */
   handle(connection: Connection, packet: SchedreqPacket, nowMs: number): void {
     const { requestId, action, name } = packet
-    this.#inTurn(connection, packet, nowMs, (atMs) => {
+    this.#inOrder(connection, packet, nowMs, (atMs) => {
       if (action === 'list') return this.#context.send(connection.id, this.#pageAfter(connection, requestId, name))
       this.#once(connection, packet, (reply) =>
         this.#scheduling[action](name, scheduleGuard(this.#principalOf(connection), packet.name), atMs, reply),
@@ -56,7 +56,7 @@ export class ScheduleRequests {
   }
 
   /** Runs a request after the runs that precede it, and sends its refusal. */
-  #inTurn(
+  #inOrder(
     connection: Connection,
     packet: SchedulePacket | SchedreqPacket,
     nowMs: number,

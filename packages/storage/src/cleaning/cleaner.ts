@@ -31,11 +31,11 @@ export type CleanableLog = Pick<
 > &
   Partial<Pick<Log, 'fence' | 'tombstones'>>
 
-/** The result of one cleaning turn. */
+/** The result of one cleaning cycle. */
 export interface CleaningResult {
   /** Size of the removed files, minus the size of the cleaned files that replaced them. */
   readonly removedBytes: number
-  /** Size of the files that were written. The caller subtracts it from the budget of the next turns. */
+  /** Size of the files that were written. The caller subtracts it from the budget of the next cycles. */
   readonly rewrittenBytes: number
   readonly segmentsDropped: number
   /** Number of segments that were replaced by cleaned ones. */
@@ -67,7 +67,7 @@ export interface Cleaner {
    * Removes dead batches and records from segments that end at or below `cleanableTo`. It drops leading segments,
    * rewrites segments with little live data, and compacts by key. Offsets stay the same. Damaged segments stay as they
    * are, and so do the tombstones after them. After a crash or an error at any moment the log still has all live
-   * messages; the next turn does the rest.
+   * messages; the next cycle does the rest.
    *
    * @param budgetBytes  how many bytes may be written. Segments with almost no live data are rewritten anyway, and a
    *   compaction pass always runs to its end. So `rewrittenBytes` may be more; the caller subtracts it from its budget
@@ -154,21 +154,21 @@ export class LogCleaner implements Cleaner {
   }
 
   async clean(log: CleanableLog, rules: CleaningRules, budgetBytes: number): Promise<CleaningResult> {
-    const turn = new Turn(log, this.#work, rules, log.tombstones ?? this.#tombstones)
-    turn.tombstones.handleTurn(rules.nowMs)
+    const cycle = new CleaningCycle(log, this.#work, rules, log.tombstones ?? this.#tombstones)
+    cycle.tombstones.handleTurn(rules.nowMs)
     await this.#begin(log, committedSegments(log), rules)
-    await this.#compactErased(turn, rules)
-    const plan = await this.#work.plan({ segments: turn.segments, budgetBytes, segmentBytes: this.#segmentBytes })
-    if (plan.dropTo !== undefined) await turn.drop(plan.dropTo, plan.dropped)
+    await this.#compactErased(cycle, rules)
+    const plan = await this.#work.plan({ segments: cycle.segments, budgetBytes, segmentBytes: this.#segmentBytes })
+    if (plan.dropTo !== undefined) await cycle.drop(plan.dropTo, plan.dropped)
     for (const segments of plan.groups) {
-      await turn.prepare()
+      await cycle.prepare()
       const cleaned = await this.#work.rewrite({ segments })
-      if (cleaned !== undefined) await turn.replace(segments, cleaned)
+      if (cleaned !== undefined) await cycle.replace(segments, cleaned)
     }
-    if (rules.isScrub) while (await this.#compact(turn));
-    else if (turn.rewrittenBytes < budgetBytes) await this.#compact(turn)
-    turn.tombstones.handleCompacted(await this.#work.compacted({ segments: committedSegments(log) }))
-    return { ...turn.result, damages: await this.#work.damages() }
+    if (rules.isScrub) while (await this.#compact(cycle));
+    else if (cycle.rewrittenBytes < budgetBytes) await this.#compact(cycle)
+    cycle.tombstones.handleCompacted(await this.#work.compacted({ segments: committedSegments(log) }))
+    return { ...cycle.result, damages: await this.#work.damages() }
   }
 
   async hasRemoved(log: CleanableLog, rules: CleaningRules): Promise<boolean> {
@@ -208,33 +208,33 @@ export class LogCleaner implements Cleaner {
    * Treats erased messages of compacted topics as tombstones. An erasure names only the older values that the leader
    * still had. This log may have more, which must go while their key is known.
    */
-  async #compactErased(turn: Turn, { rules, erased = new Float64Array(0) }: CleaningRules): Promise<void> {
+  async #compactErased(cycle: CleaningCycle, { rules, erased = new Float64Array(0) }: CleaningRules): Promise<void> {
     if (!rules.some(({ policy }) => policy.isCompacted)) return
-    const end = turn.segments.at(-1)?.endOffset ?? 0
+    const end = cycle.segments.at(-1)?.endOffset ?? 0
     let count = 0
     for (let i = 0; erased[i]! < end; i += 2) count += Math.min(erased[i + 1]!, end) - erased[i]!
     if (count === this.#erasedCount) return
-    const to = await this.#work.findErasedKeys({ segments: turn.segments })
+    const to = await this.#work.findErasedKeys({ segments: cycle.segments })
     if (to !== undefined) {
-      while (await this.#compact(turn, to));
-      await turn.announce({ tombstonesTo: to })
+      while (await this.#compact(cycle, to));
+      await cycle.announce({ tombstonesTo: to })
     }
     this.#erasedCount = count
   }
 
   /** @returns whether a pass was due */
-  async #compact(turn: Turn, neededTo?: Offset): Promise<boolean> {
-    const { segments } = turn
+  async #compact(cycle: CleaningCycle, neededTo?: Offset): Promise<boolean> {
+    const { segments } = cycle
     let isWhole = false
     try {
-      if (!(await this.#work.beginCompaction({ segments, holds: turn.tombstones.holds, neededTo }))) return false
-      await turn.prepare()
+      if (!(await this.#work.beginCompaction({ segments, holds: cycle.tombstones.holds, neededTo }))) return false
+      await cycle.prepare()
       for (const segment of segments) {
         const removals = await this.#work.examine({ segment })
         if (removals === undefined) continue
-        await turn.announce(removals)
+        await cycle.announce(removals)
         const cleaned = await this.#work.compact({ segment })
-        if (cleaned !== undefined) await turn.replace([segment], cleaned)
+        if (cleaned !== undefined) await cycle.replace([segment], cleaned)
       }
       isWhole = true
       return true
@@ -244,8 +244,8 @@ export class LogCleaner implements Cleaner {
   }
 }
 
-/** Changes the log in one cleaning turn, and adds up the results. */
-class Turn {
+/** Changes the log in one cleaning cycle, and adds up the results. */
+class CleaningCycle {
   readonly tombstones: TombstoneHistory
   readonly #log: CleanableLog
   readonly #work: CleaningWork

@@ -45,11 +45,11 @@ export interface SurveyResult {
 /**
  * The part of a cleaner that reads and writes segment files and does not use the live log. It can run in this thread or
  * in another one, so arguments and results are plain values. Only one call at a time; {@link begin} comes first in each
- * turn.
+ * cycle.
  */
 export interface CleaningWork {
   /**
-   * Begins a turn.
+   * Begins a cycle.
    *
    * @param request.segments  all sealed segments that have committed completely, oldest first
    * @param request.rules     must include the pinned offsets if anything will be removed
@@ -127,7 +127,7 @@ export class LocalCleaningWork implements CleaningWork {
   #nextTombstoneMs = Number.POSITIVE_INFINITY
   /** Whether a pass has left records below {@link #compactedTo} that a later one may remove. */
   #hasLeftovers = false
-  /** Number of passes in this turn that have reached the end of the segments. */
+  /** Number of passes in this cycle that have reached the end of the segments. */
   #passesToEnd = 0
   #hasLooked = false
 

@@ -16,9 +16,9 @@ export interface WeighedSegment {
   readonly batchBytes: number
   /** Size of its live data. An estimate if only some messages of a batch are live; 0 only if nothing is live. */
   readonly liveBytes: number
-  /** Whether `liveBytes` was computed with the rules of this turn. */
+  /** Whether `liveBytes` was computed with the rules of this cycle. */
   readonly isFresh: boolean
-  /** Whether it must be rewritten, because this turn is a scrub and the segment holds removed messages. */
+  /** Whether it must be rewritten, because this cycle is a scrub and the segment holds removed messages. */
   readonly isScrubbed?: boolean
   /** Whether its disk is nearly full. */
   readonly isDiskLow?: boolean
@@ -26,7 +26,7 @@ export interface WeighedSegment {
   readonly isDamaged?: boolean
 }
 
-/** What a cleaning turn will do. */
+/** What a cleaning cycle will do. */
 export interface CleaningPlan {
   /** New start of the log; undefined if it does not move. */
   readonly dropTo: Offset | undefined
@@ -39,7 +39,7 @@ export interface CleaningPlan {
 }
 
 /**
- * Plans a cleaning turn.
+ * Plans a cleaning cycle.
  *
  * - Leading segments without live data are dropped. Nothing is written for this.
  * - A segment that is less than half live is rewritten if the budget allows it. Below 5 %, it is always rewritten.

@@ -18,7 +18,7 @@ interface Entry {
 }
 
 /**
- * Remembers what was read from sealed segments, so that each turn reads only what is new. A segment is read once, and
+ * Remembers what was read from sealed segments, so that each cycle reads only what is new. A segment is read once, and
  * again only if its live data has changed and its digest was dropped. If the filters change, everything is read again.
  */
 export class SegmentLedger {
@@ -33,7 +33,7 @@ export class SegmentLedger {
     this.#context = context
   }
 
-  /** Begins a turn. Forgets segments that are gone, or all segments if the filters have changed. */
+  /** Begins a cycle. Forgets segments that are gone, or all segments if the filters have changed. */
   begin(segments: readonly SegmentView[], book: RuleBook): void {
     this.#resurveyedBytes = 0
     const paths = new Set(segments.map(({ path }) => path))
@@ -59,7 +59,7 @@ export class SegmentLedger {
 
   /**
    * Computes how much of the segment is live. Returns the previous value if the segment would have to be read again and
-   * this turn has reached {@link RESURVEYED_BYTES_MAX}, unless it is a scrub.
+   * this cycle has reached {@link RESURVEYED_BYTES_MAX}, unless it is a scrub.
    */
   async weigh(segment: SegmentView, book: RuleBook): Promise<WeighedSegment> {
     const entry = await this.#entry(segment, book)

@@ -3,7 +3,7 @@ import { VALUE_REMOVALS_MAX } from '../limits.js'
 
 /**
  * Values were removed that records from the offset `from` on had replaced. They were gone at `atMs`, ms since 1970,
- * which is null until the next cleaning turn.
+ * which is null until the next cleaning cycle.
  */
 export type ValueRemoval = readonly [from: Offset, atMs: number | null]
 
@@ -42,7 +42,7 @@ export class TombstoneHistory {
   #clusterTo: Offset
   #isInCluster = false
   #copiedFrom = Number.POSITIVE_INFINITY
-  #copiedBeforeTurnFrom = Number.POSITIVE_INFINITY
+  #copiedBeforeCycleFrom = Number.POSITIVE_INFINITY
 
   constructor([to, valueRemovals, compacted]: StoredTombstones = [0 as Offset, []]) {
     this.#removed = { to, version: 0 }
@@ -63,21 +63,21 @@ export class TombstoneHistory {
     return this.#removed
   }
   get holds(): TombstoneRetention {
-    const from = Math.min(this.#copiedFrom, this.#copiedBeforeTurnFrom)
+    const from = Math.min(this.#copiedFrom, this.#copiedBeforeCycleFrom)
     // Any new version would make a copy that is still below `to` begin again.
     return { valueRemovals: this.#valueRemovals, keptFrom: from < this.#removed.to ? 0 : from }
   }
 
-  /** Called when a cleaning turn begins. Only now is it certain that the removals of the last turn are over. */
+  /** Called when a cleaning cycle begins. Only now is it certain that the removals of the last cycle are over. */
   handleTurn(nowMs: number): void {
     const dated = this.#valueRemovals.map(([from, atMs]) => [from, atMs ?? nowMs] as const)
     this.#valueRemovals = dated.length > VALUE_REMOVALS_MAX ? withClosestMerged(dated, nowMs) : dated
-    this.#copiedBeforeTurnFrom = this.#copiedFrom
+    this.#copiedBeforeCycleFrom = this.#copiedFrom
     this.#copiedFrom = Number.POSITIVE_INFINITY
     if (this.#isInCluster) this.handleValuesRemoved(this.#clusterTo)
   }
 
-  /** Called when a turn ends. A restarted cleaner begins at 0 again, so only other filters lower the offset. */
+  /** Called when a cycle ends. A restarted cleaner begins at 0 again, so only other filters lower the offset. */
   handleCompacted(compacted: Compacted | undefined): void {
     if (compacted === undefined || compacted[1] !== this.#compacted?.[1] || compacted[0] > this.compactedTo)
       this.#compacted = compacted

@@ -93,7 +93,7 @@ export class CleanedStretch {
    */
   finish(): Promise<void> {
     invariant(this.#ended === undefined, 'a stretch was finished or abandoned before')
-    this.#ended = this.#inRoom(this.#finishInTurn())
+    this.#ended = this.#inRoom(this.#finishExclusively())
     return this.#ended
   }
 
@@ -110,7 +110,7 @@ export class CleanedStretch {
     return orDiskFull(this.#directory, IF_FULL, operation)
   }
 
-  async #finishInTurn(): Promise<void> {
+  async #finishExclusively(): Promise<void> {
     const log = this.#log
     await this.#writer.sync().catch(async (error) => {
       await this.#writer.abandon()

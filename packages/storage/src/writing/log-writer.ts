@@ -21,9 +21,9 @@ import { writeIndex } from '../segment/index-file.js'
 import { type Segment, segmentName } from '../segment/segment.js'
 import { FilePlace } from './file-place.js'
 import { FullDisk, isNoRoom } from './full-disk.js'
+import { Mutex } from './mutex.js'
 import { type Round, RoundQueue } from './round-queue.js'
 import { putSyncMarker } from './sync-marker.js'
-import { Turns } from './turns.js'
 import { ZeroedAhead } from './zeroed-ahead.js'
 
 /**
@@ -70,7 +70,7 @@ export class LogWriter {
   /** Writes of index files run one after the other. */
   #indexWrites: Promise<void> = Promise.resolve()
   /** Writes of the checkpoint run one after the other. Rounds, cleaning and truncation all cause them. */
-  readonly #checkpoints: Turns = new Turns()
+  readonly #checkpoints: Mutex = new Mutex()
 
   /** @param forgetReaders  closes files that are open for reading under a path */
   constructor(

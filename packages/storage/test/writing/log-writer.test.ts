@@ -218,8 +218,8 @@ test('a round contains everything appended until `gather` resolves, with one syn
 test.each([0, 1, 2, 3, 4, 5, 6])(
   'a batch that a round causes after %i microtasks waits for the next turn',
   async (microtasks) => {
-    const turns: (() => void)[] = []
-    const gather = () => new Promise<void>((resolve) => turns.push(resolve))
+    const mutex: (() => void)[] = []
+    const gather = () => new Promise<void>((resolve) => mutex.push(resolve))
     let left = 3
     const onSynced = async () => {
       for (let i = 0; i < microtasks; i++) await undefined
@@ -230,8 +230,8 @@ test.each([0, 1, 2, 3, 4, 5, 6])(
     appendBatches(log, 1)
     for (let turn = 1; turn <= 4; turn++) {
       await settle()
-      expect([disk.syncs - before, turns.length]).toEqual([turn - 1, turn])
-      turns.at(-1)!()
+      expect([disk.syncs - before, mutex.length]).toEqual([turn - 1, turn])
+      mutex.at(-1)!()
     }
     await log.close()
   },
@@ -259,21 +259,21 @@ test('a write is reported before its sync begins, and the sync waits for what th
 
 /** A log whose writer waits between two rounds: the first commit has appended an atomic unit and a batch. */
 async function betweenRounds() {
-  const turns: (() => void)[] = []
+  const mutex: (() => void)[] = []
   const reported: number[] = []
   const batches: Uint8Array[] = []
   const onSynced = (offset: number) => {
     reported.push(offset)
     if (reported.length === 1) batches.push(...appendUnit(log, 3), ...appendBatches(log, 1))
   }
-  const gather = () => new Promise<void>((resolve) => turns.push(resolve))
+  const gather = () => new Promise<void>((resolve) => mutex.push(resolve))
   const { log } = await openSimLog(disk, { gather, onSynced })
   const first = await storeBatches(log, 1)
-  turns.shift()!()
+  mutex.shift()!()
   await settle()
   batches.unshift(...first)
   const goOn = async () => {
-    for (; turns.length > 0; await settle()) turns.shift()!()
+    for (; mutex.length > 0; await settle()) mutex.shift()!()
   }
   return { log, batches, reported, goOn }
 }

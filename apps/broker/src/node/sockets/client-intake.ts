@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream'
 import { GomqError } from '@gomq/protocol'
 import { clearImmediate, setImmediate } from '@gomq/protocol/node/internal'
 import { refuseClient } from '../../clients/refuse-client.js'
-import { ShortTurns } from '../../clients/short-turns.js'
+import { TimeSlicer } from '../../clients/time-slicer.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import type { Protocol } from '../../protocols/protocol.js'
 import { placeOf } from '../origin/client-origin.js'
@@ -49,7 +49,7 @@ export class ClientIntake {
    * One queue for the events of all sockets, which keeps their order. A client may reconnect as soon as its
    * connection has ended, and the broker must see the end first.
    */
-  readonly #turns = new ShortTurns(LOOP)
+  readonly #turns = new TimeSlicer(LOOP)
   /** For each socket of a WebSocket client, the stream that carries the client's bytes. */
   readonly #streams = new WeakMap<Socket, Duplex>()
   /** For each socket of a refused client, the reason. Kept until TLS is established and the client can be told. */

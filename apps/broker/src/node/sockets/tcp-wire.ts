@@ -2,15 +2,15 @@ import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { joinBytes } from '@gomq/protocol/node'
 import { setTimeout } from '@gomq/protocol/node/internal'
-import type { ShortTurns } from '../../clients/short-turns.js'
+import type { TimeSlicer } from '../../clients/time-slicer.js'
 import type { Wire, WireHandler } from '../../clients/wire.js'
 import { originOf, remoteOf } from '../origin/client-origin.js'
-import { WriteTurns } from './write-turns.js'
+import { WriteScheduler } from './write-scheduler.js'
 
 /** Largest write to the socket. Each finished write shows {@link TcpWire} that the client still reads. */
 const WRITE_BYTES_MAX = 256 * 1024
 
-const WRITES = new WriteTurns()
+const WRITES = new WriteScheduler()
 
 /** The socket is paused while at least this many received bytes wait for another turn. */
 const UNHANDLED_BYTES_MAX = 64 * 1024
@@ -19,7 +19,7 @@ const UNHANDLED_BYTES_MAX = 64 * 1024
 const CLOSING_MS = 0.05
 
 /** Decides in which turn of the event loop a socket's events are handled. */
-type SocketTurns = Pick<ShortTurns, 'run' | 'mayRunUntimed' | 'charge'>
+type SocketTurns = Pick<TimeSlicer, 'run' | 'mayRunUntimed' | 'charge'>
 
 const AT_ONCE: SocketTurns = { run: (work) => work(), mayRunUntimed: () => true, charge: () => undefined }
 

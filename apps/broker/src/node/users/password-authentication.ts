@@ -4,7 +4,7 @@ import { GomqError } from '@gomq/protocol'
 import type { Authentication, Claim } from '../../clients/authentication.js'
 import { isLoopback } from '../configuration/loopback.js'
 import { addressOf, FailedAttempts } from './failed-attempts.js'
-import { HashingTurns } from './hashing-turns.js'
+import { HashingSemaphore } from './hashing-semaphore.js'
 import { KnownPasswords } from './known-passwords.js'
 import { isGeneratedPassword, isPassword, secretOfMosquittoHash, secretOfPassword, secretOfToken } from './secrets.js'
 
@@ -28,7 +28,7 @@ export interface WithoutUsers {
 export class PasswordAuthentication implements Authentication {
   readonly #withoutUsers: WithoutUsers
   readonly #nowMs: () => number
-  readonly #turns = new HashingTurns()
+  readonly #hashing = new HashingSemaphore()
   readonly #known: KnownPasswords
   readonly #failures: FailedAttempts
   /** Slow checks of passwords that run or wait, by an HMAC of user name, password and stored hash. */
@@ -60,11 +60,11 @@ export class PasswordAuthentication implements Authentication {
   }
 
   secretOf(password: string): Promise<string> {
-    return this.#turns.run(() => secretOfPassword(password))
+    return this.#hashing.run(() => secretOfPassword(password))
   }
 
   secretOfMosquittoHash(hash: string): Promise<string> {
-    return this.#turns.run(() => secretOfMosquittoHash(hash))
+    return this.#hashing.run(() => secretOfMosquittoHash(hash))
   }
 
   async #prove(users: Users, { credentials, token, certificateName, remote }: Claim): Promise<string> {
@@ -108,7 +108,7 @@ export class PasswordAuthentication implements Authentication {
     const mark = this.#known.markOf(password, `${username}\0${secret}`)
     const begun = this.#looks.get(mark)
     if (begun !== undefined) return begun
-    const look = this.#turns
+    const look = this.#hashing
       .run(() => isPassword(password, secret))
       .then((isRight) => {
         if (isRight) this.#known.add(password, secret)

@@ -16,7 +16,7 @@ import { errorMessage } from '@gomq/protocol/internal'
 import { certificateComplaint, joinBytes, startTls } from '@gomq/protocol/node'
 import { clearTimeout, queueMicrotask, setTimeout } from '@gomq/protocol/node/internal'
 import type { Address } from './address.js'
-import { TurnOutput } from './turn-output.js'
+import { WriteCoalescer } from './write-coalescer.js'
 
 /** If more bytes than this wait for the socket, the connection reports that it is blocked. */
 const OUTPUT_BYTES_MAX = 1024 * 1024
@@ -47,7 +47,7 @@ export class Connection {
   readonly #splitter = new FrameSplitter(CONNECT_FRAME_BYTES_MAX, joinBytes)
   readonly #handler: ConnectionHandler
   readonly #address: Address
-  readonly #output = new TurnOutput()
+  readonly #output = new WriteCoalescer()
   #isBlocked = false
   #isEnded = false
   /** Whether a packet has arrived, which shows that the other side is a broker. */

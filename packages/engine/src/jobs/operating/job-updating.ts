@@ -97,7 +97,7 @@ export class JobUpdating {
     checkChangesJob(principal, kind, 'update')
     this.#check(kind, update)
     if (update.value !== null) principal.publishes(kind.topic)
-    this.#inTurn(key, kind, true, reply, (end) =>
+    this.#inOrder(key, kind, true, reply, (end) =>
       waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
         this.#withBatch(principal, key, update, end, (batch) =>
           this.#whenFree(key, kind.group, () => orFail(end, () => this.#store(key, update, batch, reply, end))),
@@ -137,7 +137,7 @@ export class JobUpdating {
     // A worker that has only fetched the job gives it back, because it has the old value.
     const isFetched = () => isHeld === false && hasRunLast() && group.holderOf(offset).isInWork
     const isUndecided = () => isUnknown() || isFetched()
-    this.#inTurn(key, kind, isFetched(), reply, (end) =>
+    this.#inOrder(key, kind, isFetched(), reply, (end) =>
       this.#parts.waits.waitWhile(isUndecided, () => {
         if (!isHeld && (!hasRunLast() || group.holderOf(offset).isInWork)) return end(lost(jobs.get(key)))
         this.#withBatch(principal, key, update, end, (batch) => this.#storeSaved(key, offset, batch!, reply, end))
@@ -146,7 +146,7 @@ export class JobUpdating {
   }
 
   /** Runs the updates of a job one by one. No worker gets the job meanwhile. @throws GomqError LIMIT_EXCEEDED */
-  #inTurn(
+  #inOrder(
     key: number,
     { group }: JobKind,
     recalls: boolean,

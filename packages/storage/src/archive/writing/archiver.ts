@@ -1,6 +1,6 @@
 import { GomqError, type Offset } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
-import { Turns } from '../../writing/turns.js'
+import { Mutex } from '../../writing/mutex.js'
 import { listLogs, listObjects } from '../archive-listing.js'
 import { type ArchiveSearch, searchLog } from '../archive-search.js'
 import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource, wholeFrom } from './archive-source.js'
@@ -51,7 +51,7 @@ export interface ArchiveProgress {
 interface Term {
   readonly epoch: number
   readonly beganAtMs: number
-  readonly turns: Turns
+  readonly mutex: Mutex
   copy?: LogCopy
   upkeep?: ArchiveUpkeep
   /** The last moment up to which all batches are copied, and the last of these that a restore reaches. */
@@ -69,7 +69,7 @@ export class Archiver {
   readonly #source: ArchiveSource
   readonly #copying: RepeatedWork
   readonly #upkeep: RepeatedWork
-  readonly #upkeepTurns = new Turns()
+  readonly #maintenanceMutex = new Mutex()
   #term: Term | undefined
   /** End of the archive, as this broker saw it as a member. */
   #seenTo = 0 as Offset
@@ -139,7 +139,7 @@ export class Archiver {
    */
   async purgeNow(): Promise<string[]> {
     const term = await this.#levelTerm()
-    return this.#upkeepTurns.take(async () => [
+    return this.#maintenanceMutex.take(async () => [
       ...(await term.upkeep!.purge()),
       ...(await term.upkeep!.purgeVersions()),
     ])
@@ -193,7 +193,7 @@ export class Archiver {
     if (term === undefined) return
     const rest = async () => {
       await this.#copyTo(term, this.#source.committed()?.offset ?? (0 as Offset))
-      await this.#upkeepTurns.take(async () => term.upkeep!.lacksBase && term.upkeep!.makeBase())
+      await this.#maintenanceMutex.take(async () => term.upkeep!.lacksBase && term.upkeep!.makeBase())
     }
     await this.#reported('copying', rest()).catch(() => undefined)
   }
@@ -225,7 +225,7 @@ export class Archiver {
     if (epoch === undefined || offset === undefined || this.#isStopped)
       throw new GomqError('NO_LEADER', 'this broker no longer writes the archive')
     if (this.#term?.epoch !== epoch) this.#endTerm()
-    const term = (this.#term ??= { epoch, beganAtMs: nowMs(), turns: new Turns() })
+    const term = (this.#term ??= { epoch, beganAtMs: nowMs(), mutex: new Mutex() })
     await this.#copyTo(term, offset)
     return term
   }
@@ -235,7 +235,7 @@ export class Archiver {
     const [epoch, atMs, offset] = [leadingEpoch(), nowMs(), committed()?.offset]
     if (this.#term?.epoch !== epoch) this.#endTerm()
     if (epoch === undefined || offset === undefined) return this.#look().then(() => intervalMs)
-    const term = (this.#term ??= { epoch, beganAtMs: atMs, turns: new Turns() })
+    const term = (this.#term ??= { epoch, beganAtMs: atMs, mutex: new Mutex() })
     const isPurgeWanted = this.#isPurgeWanted
     this.#grownBytes = 0
     await this.#copyTo(term, offset)
@@ -251,7 +251,7 @@ export class Archiver {
   }
 
   #copyTo(term: Term, offset: Offset): Promise<void> {
-    return term.turns.take(async () => {
+    return term.mutex.take(async () => {
       if (term.copy === undefined) {
         term.copy = await LogCopy.open(this.#source)
         term.upkeep = new ArchiveUpkeep(this.#source, term.copy, (to) => this.#copyTo(term, to))
@@ -264,7 +264,7 @@ export class Archiver {
   async #keepUp(): Promise<number> {
     const term = this.#term
     if (term?.copied !== undefined) {
-      await this.#upkeepTurns.take(() => term.upkeep!.run())
+      await this.#maintenanceMutex.take(() => term.upkeep!.run())
       this.#settle(term)
     }
     return this.#source.limits.upkeepMs

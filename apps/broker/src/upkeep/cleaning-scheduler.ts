@@ -18,7 +18,7 @@ import { Scrubs, type ScrubsOptions } from './scrubs.js'
 import type { SnapshotWriter } from './snapshot-writer.js'
 
 /** Options and dependencies of the cleaning. */
-export interface CleaningTurnsOptions {
+export interface CleaningSchedulerOptions {
   readonly log: Log
   readonly cleaner: Cleaner & { close?(): Promise<void> }
   readonly snapshots: SnapshotWriter
@@ -64,8 +64,8 @@ export interface CleaningTurnsOptions {
  *
  * If a cleaning fails, the error is logged and nothing is lost; the next one starts from the beginning.
  */
-export class CleaningTurns {
-  readonly #options: CleaningTurnsOptions
+export class CleaningScheduler {
+  readonly #options: CleaningSchedulerOptions
   readonly scrubs: Scrubs
   readonly #intervalMs: number
   /** The last request for a scrub for which a cleaning was begun. */
@@ -90,7 +90,7 @@ export class CleaningTurns {
   /** Bytes that the cleaner may still rewrite. Starts at one segment, and grows by the bytes that are appended. */
   #budgetBytes: number
 
-  constructor(options: CleaningTurnsOptions) {
+  constructor(options: CleaningSchedulerOptions) {
     this.#options = options
     this.#budgetBytes = options.segmentBytes
     const { log, cleaner, intervalMs, scrubWithinMs: withinMs = SCRUB_WITHIN_MS_DEFAULT } = options
@@ -337,11 +337,11 @@ export class CleaningTurns {
 
   /** Runs `work` when the cleaner has finished its current task. The next task waits for `work`. */
   alone<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work)
-    this.#last = turn.then(
+    const result = this.#last.then(work)
+    this.#last = result.then(
       () => undefined,
       () => undefined,
     )
-    return turn
+    return result
   }
 }

@@ -11,7 +11,7 @@ const JOINED_PART_BYTES_MAX = 4 * 1024
  * Collects the bytes sent in one turn of the event loop into few writes. Small parts that follow each other are joined;
  * larger ones are written without a copy.
  */
-export class TurnOutput {
+export class WriteCoalescer {
   #writes: Uint8Array[] = []
   /** Small parts after the last write. */
   #small: Uint8Array[] = []

@@ -3,7 +3,7 @@ import { monotonicMsOf, type Scheduler, type Timer } from '../scheduler.js'
 /** Milliseconds of work in one turn of the event loop. With more, all other clients would have to wait. */
 const TURN_MS = 5
 
-/** Number of times that {@link ShortTurns.mayRunUntimed} returns true before the next turn must begin. */
+/** Number of times that {@link TimeSlicer.mayRunUntimed} returns true before the next turn must begin. */
 const UNTIMED_MAX = 64
 
 /**
@@ -12,7 +12,7 @@ const UNTIMED_MAX = 64
  * gives new credit after each delivery. The second is socket events: when a network fails, all clients disconnect at
  * once, and when it works again, they all connect and subscribe at once.
  */
-export class ShortTurns {
+export class TimeSlicer {
   readonly #scheduler: Pick<Scheduler, 'nowMs' | 'monotonicMs' | 'schedule'>
   /** Work that waits for another turn, in order. */
   readonly #waiting: (() => void)[] = []

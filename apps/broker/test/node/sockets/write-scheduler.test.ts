@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { WriteTurns } from '../../../src/node/sockets/write-turns.js'
+import { WriteScheduler } from '../../../src/node/sockets/write-scheduler.js'
 
 test('very many writes are spread over several turns, and a new one does not wait for those that are late', () => {
   const turns: (() => void)[] = []
-  const writes = new WriteTurns((run) => turns.push(run))
+  const writes = new WriteScheduler((run) => turns.push(run))
   const written: number[] = []
   for (let i = 0; i < 1000; i++) writes.run(() => written.push(i))
   expect(written).toHaveLength(128)

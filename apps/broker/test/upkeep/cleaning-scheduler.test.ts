@@ -3,7 +3,7 @@ import { RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SurveyResult } from '@gomq/storage'
 import { expect, test } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
-import { CleaningTurns, type CleaningTurnsOptions } from '../../src/upkeep/cleaning-turns.js'
+import { CleaningScheduler, type CleaningSchedulerOptions } from '../../src/upkeep/cleaning-scheduler.js'
 
 const policy = { ...RETENTION_DEFAULTS, filter: 'a', maxCount: 10 }
 const LOG = { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 }
@@ -24,8 +24,12 @@ const SURVEY = {
   damages: [],
 } as unknown as SurveyResult
 
-/** Creates `CleaningTurns` with a cleaner, a log and an engine that record their calls. */
-function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurnsOptions> = {}, isCompacted = false) {
+/** Creates `CleaningScheduler` with a cleaner, a log and an engine that record their calls. */
+function makeTurns(
+  cleaner: Partial<Cleaner> = {},
+  options: Partial<CleaningSchedulerOptions> = {},
+  isCompacted = false,
+) {
   const said: unknown[] = []
   let before = 20
   const errors: unknown[] = []
@@ -37,7 +41,7 @@ function makeTurns(cleaner: Partial<Cleaner> = {}, options: Partial<CleaningTurn
     },
     handleForecast: () => undefined,
   }
-  const turns = new CleaningTurns({
+  const turns = new CleaningScheduler({
     log: LOG as unknown as Log,
     cleaner: {
       survey: async (_, rules) => {

@@ -1,6 +1,6 @@
 import { concatBytes } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { TurnOutput } from '../../../src/node/connecting/turn-output.js'
+import { WriteCoalescer } from '../../../src/node/connecting/write-coalescer.js'
 
 const LARGE_BYTES = 4 * 1024 + 1
 
@@ -9,8 +9,8 @@ function part(byteLength: number, fill: number): Uint8Array {
   return new Uint8Array(byteLength).fill(fill)
 }
 
-function outputOf(...parts: Uint8Array[]): TurnOutput {
-  const output = new TurnOutput()
+function outputOf(...parts: Uint8Array[]): WriteCoalescer {
+  const output = new WriteCoalescer()
   for (const each of parts) output.add(each)
   return output
 }

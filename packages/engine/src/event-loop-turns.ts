@@ -3,7 +3,7 @@ import type { Outbox } from './outbox.js'
 /**
  * Asks the driver for another turn of the event loop. Asks only once, even if several parts of the engine need a turn.
  */
-export class Turns {
+export class EventLoopTurns {
   /** Number of turns that have started. */
   count = 0
   readonly #outbox: Pick<Outbox, 'wake'>

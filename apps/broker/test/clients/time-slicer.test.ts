@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
-import { ShortTurns } from '../../src/clients/short-turns.js'
+import { TimeSlicer } from '../../src/clients/time-slicer.js'
 
 /** Event-loop turns that the test starts by hand. Each delivery takes `deliveryMs`. */
 function bench(deliveryMs: number) {
   let nowMs = 0
   const timers: (() => void)[] = []
   const delivered: number[] = []
-  const turns = new ShortTurns({
+  const turns = new TimeSlicer({
     nowMs: () => nowMs,
     schedule: (_, run) => {
       timers.push(run)

@@ -11,7 +11,7 @@ const WRITES_PER_TURN = 128
  * subscribers would delay all other clients. New and postponed writes have separate limits, so new ones can overtake
  * postponed ones.
  */
-export class WriteTurns {
+export class WriteScheduler {
   readonly #inNextTurn: (run: () => void) => void
   /**
    * Number of new writes, not counting those postponed from earlier turns. It is reset only in a scheduled turn, so it

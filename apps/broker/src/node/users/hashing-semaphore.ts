@@ -10,7 +10,7 @@ const AT_ONCE_MAX = 2
 const WAITING_MAX = 200
 
 /** Limits how many passwords are hashed at the same time; the others wait in order. */
-export class HashingTurns {
+export class HashingSemaphore {
   #running = 0
   readonly #waiting: (() => void)[] = []
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { Turns } from '../../src/writing/turns.js'
+import { Mutex } from '../../src/writing/mutex.js'
 
 test('tasks run one after another in their order, whether they fail or not', async () => {
-  const turns = new Turns()
+  const mutex = new Mutex()
   const seen: string[] = []
   const work = (name: string, fails = false) =>
-    turns.take(async () => {
+    mutex.take(async () => {
       seen.push(`${name} begins`)
       await Promise.resolve()
       seen.push(`${name} ends`)
