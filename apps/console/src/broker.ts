@@ -97,8 +97,8 @@ export interface Follower {
   onMessage(message: MessageJson & { readonly topic: string }): void
   /** Retention has removed messages before they were sent. */
   onMissed(): void
-  /** Gets the place after which a later stream can continue. */
-  onPlace(lastEventId: string): void
+  /** Gets the cursor after which a later stream can continue. */
+  onCursor(lastEventId: string): void
 }
 
 /**
@@ -145,7 +145,7 @@ function handleEvent(text: string, follower: Follower): void {
   )
   if (event === 'message') follower.onMessage(JSON.parse(data!))
   if (event === 'missed') follower.onMissed()
-  if (id !== undefined) follower.onPlace(id)
+  if (id !== undefined) follower.onCursor(id)
 }
 
 /** @throws RequestError  the broker refuses */

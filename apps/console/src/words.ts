@@ -244,7 +244,7 @@ export function alikeAttempts(failures: readonly FailedAttempt[]): FailedAttempt
  * The text that sorts directly before `name`. Lists begin after a given name, so passing this text as `after` makes a
  * list begin with `name`.
  */
-export function placeBefore(name: string): string {
+export function cursorBefore(name: string): string {
   if (name === '') return ''
   const last = name.charCodeAt(name.length - 1)
   return last === 0 ? name.slice(0, -1) : `${name.slice(0, -1)}${String.fromCharCode(last - 1)}\uffff`

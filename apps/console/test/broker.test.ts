@@ -17,7 +17,7 @@ test('an event stream reports its messages, its gaps and the place where it can 
   vi.stubGlobal('sessionStorage', { getItem: () => null })
   vi.stubGlobal('fetch', fetch)
   const { follow } = await import('../src/broker.js')
-  const follower = { onOpen: vi.fn(), onMessage: vi.fn(), onMissed: vi.fn(), onPlace: vi.fn() }
+  const follower = { onOpen: vi.fn(), onMessage: vi.fn(), onMissed: vi.fn(), onCursor: vi.fn() }
   await expect(follow('orders/#', '7', follower, new AbortController().signal)).rejects.toThrow('cannot be reached')
   expect(fetch).toHaveBeenCalledWith(
     expect.stringMatching(/^\.\/v1\/subscribe/),
@@ -25,5 +25,5 @@ test('an event stream reports its messages, its gaps and the place where it can 
   )
   expect(follower.onMessage.mock.calls).toEqual([[{ value: 'message' }]])
   expect(follower.onMissed).toHaveBeenCalledOnce()
-  expect(follower.onPlace).toHaveBeenLastCalledWith('2')
+  expect(follower.onCursor).toHaveBeenLastCalledWith('2')
 })

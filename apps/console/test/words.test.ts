@@ -5,12 +5,12 @@ import {
   alikeAttempts,
   bytesText,
   commonCauseText,
+  cursorBefore,
   flowText,
   groupUrl,
   namesText,
   pageUrl,
   partsOfUrl,
-  placeBefore,
   placeOf,
   queryOfUrl,
   spanText,
@@ -80,9 +80,9 @@ test('an address that was mistyped is used unchanged', () => {
 })
 
 test('a list from a name on begins with this name', () => {
-  expect(placeBefore('orders/') < 'orders/').toBe(true)
-  expect(placeBefore('orders/') > 'orders.zzz').toBe(true)
-  expect(placeBefore('')).toBe('')
+  expect(cursorBefore('orders/') < 'orders/').toBe(true)
+  expect(cursorBefore('orders/') > 'orders.zzz').toBe(true)
+  expect(cursorBefore('')).toBe('')
 })
 
 test('sizes and durations have units that people can read', () => {

@@ -15,20 +15,20 @@ export interface Page<Entry> {
 }
 
 /** Which page of a list is wanted. */
-export interface PageInput<Place = string> {
+export interface PageInput<Cursor = string> {
   /** `next` of the page before. */
-  readonly after?: Place | undefined
+  readonly after?: Cursor | undefined
   readonly limit?: number | undefined
 }
 
 /** {@link PageInput} as a handler gets it. */
-export type CheckedPage<Place = string> = Defaulted<PageInput<Place>, 'limit'>
+export type CheckedPage<Cursor = string> = Defaulted<PageInput<Cursor>, 'limit'>
 
 /** An operation that answers with a list, in pages. */
-export type Listing<Input, Entry, Place = string> = Operation<
-  Input & PageInput<string | Place>,
+export type Listing<Input, Entry, Cursor = string> = Operation<
+  Input & PageInput<string | Cursor>,
   Page<Entry>,
-  Input & CheckedPage<Place>
+  Input & CheckedPage<Cursor>
 >
 
 /** The fields of a list that is sorted by name. */

@@ -2,7 +2,7 @@ interface Entry<T> {
   readonly value: T
   rank: number
   /** Its index in the heap. */
-  place: number
+  index: number
 }
 
 /**
@@ -34,22 +34,22 @@ export class Ranking<T> {
   /** Adds a value, or changes its rank. */
   set(value: T, rank: number): void {
     let entry = this.#entries.get(value)
-    if (entry === undefined) this.#entries.set(value, (entry = { value, rank, place: this.#heap.length }))
+    if (entry === undefined) this.#entries.set(value, (entry = { value, rank, index: this.#heap.length }))
     entry.rank = rank
-    this.#settle(entry.place, entry)
+    this.#settle(entry.index, entry)
   }
 
   delete(value: T): void {
-    const place = this.#entries.get(value)?.place
-    if (place === undefined) return
+    const index = this.#entries.get(value)?.index
+    if (index === undefined) return
     this.#entries.delete(value)
     const last = this.#heap.pop()!
-    if (place < this.#heap.length) this.#settle(place, last)
+    if (index < this.#heap.length) this.#settle(index, last)
   }
 
-  /** Puts an entry into the heap. Starts at the free index `place`, and moves up or down until the heap is in order. */
-  #settle(place: number, entry: Entry<T>): void {
-    let at = place
+  /** Puts an entry into the heap. Starts at the free index `index`, and moves up or down until the heap is in order. */
+  #settle(index: number, entry: Entry<T>): void {
+    let at = index
     while (at > 0) {
       const parent = (at - 1) >> 1
       if (this.#heap[parent]!.rank <= entry.rank) break
@@ -69,6 +69,6 @@ export class Ranking<T> {
 
   #put(at: number, entry: Entry<T>): void {
     this.#heap[at] = entry
-    entry.place = at
+    entry.index = at
   }
 }

@@ -81,7 +81,7 @@ export const PREFIX_LEVELS_MAX = 8
 /**
  * Entries in one hash table of topic levels; a power of two. Growing a table of this size takes a millisecond at most.
  */
-export const PREFIX_TABLE_PLACES: number = 64 * 1024
+export const PREFIX_TABLE_SLOTS: number = 64 * 1024
 /** Batches that one read adds to the lookup table for topics: a millisecond or less. */
 export const ENTRIES_TAKEN_AT_ONCE = 50_000
 

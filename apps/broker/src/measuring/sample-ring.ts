@@ -21,16 +21,16 @@ export class SampleRing<Name extends string> {
 
   after(timeMs: number): { times: number[]; series: Record<Name, (number | null)[]> } {
     const countMax = this.#times.length
-    const places: number[] = []
+    const indexes: number[] = []
     for (let i = Math.max(0, this.#added - countMax); i < this.#added; i++)
-      if (this.#times[i % countMax]! > timeMs) places.push(i % countMax)
+      if (this.#times[i % countMax]! > timeMs) indexes.push(i % countMax)
     const series = {} as Record<Name, (number | null)[]>
     for (const [i, name] of this.#names.entries())
-      series[name] = places.map((at) => {
+      series[name] = indexes.map((at) => {
         const value = this.#values[i]![at]!
         return Number.isNaN(value) ? null : value
       })
-    return { times: places.map((at) => this.#times[at]!), series }
+    return { times: indexes.map((at) => this.#times[at]!), series }
   }
 }
 

@@ -28,7 +28,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
   useEffect(() => {
     let abort: AbortController | undefined
     let timer: ReturnType<typeof setTimeout> | undefined
-    let place: string | undefined
+    let cursor: string | undefined
     let lostAtMs: number | undefined
     let row = 0
     let hasLoss = false
@@ -40,7 +40,7 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
     const follower: Follower = {
       onOpen() {
         setError(undefined)
-        if (lostAtMs !== undefined) markGap(place !== undefined)
+        if (lostAtMs !== undefined) markGap(cursor !== undefined)
         lostAtMs = undefined
       },
       onMessage(message) {
@@ -48,8 +48,8 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
         setMessages((before) => [added, ...before].slice(0, WATCHED_MAX))
       },
       onMissed: () => markGap(false),
-      onPlace(id) {
-        place = id
+      onCursor(id) {
+        cursor = id
       },
     }
     const look = () => {
@@ -59,12 +59,12 @@ export function LiveMessages({ filter }: { readonly filter: string }): JSX.Eleme
       // A browser opens at most six connections to a server, and a stream occupies one of them. So a hidden page closes
       // its stream.
       if (document.hidden) return
-      if (Date.now() - (lostAtMs ?? 0) > FILLED_MS_MAX) place = undefined
+      if (Date.now() - (lostAtMs ?? 0) > FILLED_MS_MAX) cursor = undefined
       const { signal } = (abort = new AbortController())
-      follow(filter, place, follower, signal).catch((failure: RequestError) => {
+      follow(filter, cursor, follower, signal).catch((failure: RequestError) => {
         if (signal.aborted) return
-        // The log no longer has the place.
-        if (failure.status === 416) place = undefined
+        // The log no longer has the cursor.
+        if (failure.status === 416) cursor = undefined
         setError(failure)
         timer = setTimeout(look, RETRY_MS)
       })

@@ -4,7 +4,7 @@ import { useEffect } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { countText, groupText, groupUrl, messageIn, pageUrl, placeBefore, withQuery } from '../words.js'
+import { countText, cursorBefore, groupText, groupUrl, messageIn, pageUrl, withQuery } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 
 /** Fields of the search: name, label, and an example. */
@@ -60,7 +60,7 @@ export function MessagesPage({ query }: { readonly query: Readonly<Record<string
 /** Links to the queues, topics, groups and schedules whose names contain the text, and to the message that it names. */
 function Places({ text }: { readonly text: string }): JSX.Element {
   // The first list has the topic of exactly this name, however many others contain the text.
-  const first = usePolled(call('listTopics', { after: placeBefore(text) || undefined, limit: 1 }), 0)
+  const first = usePolled(call('listTopics', { after: cursorBefore(text) || undefined, limit: 1 }), 0)
   const topics = usePolled(call('listTopics', { contains: text, limit: LINKS_MAX }), 0)
   const groups = usePolled(call('listGroups', { limit: 1000 }), 0)
   const schedules = usePolled(call('listSchedules', { limit: 1000 }), 0)

@@ -5,7 +5,7 @@ import { call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'
 import { Empty, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
-import { bytesText, countText, messagesText, namesText, pageUrl, placeBefore, spanText } from '../words.js'
+import { bytesText, countText, cursorBefore, messagesText, namesText, pageUrl, spanText } from '../words.js'
 
 /** Number of tree entries (topic levels) that one request gets. */
 const LEVELS = 100
@@ -52,7 +52,7 @@ export function TopicsPage(): JSX.Element {
         <Levels
           key={from}
           under={under}
-          after={placeBefore(from.slice(under.length)) || undefined}
+          after={cursorBefore(from.slice(under.length)) || undefined}
           openMax={FEW_LEVELS}
           empty={
             from === ''

@@ -48,7 +48,7 @@ export function healthOf(queue: QueueFacts, troubles: readonly Trouble[], nowMs:
   return because('idle', 'Idle', waits[0])
 }
 
-/** Jobs that wait for a free place often wait for a handler that hangs. */
+/** Jobs that wait for a free slot often wait for a handler that hangs. */
 function longRunText({ reason }: JobWaitInfo, waits: readonly JobWaitInfo[], nowMs: number): string {
   const runMs = nowMs - (waits.find((wait) => wait.reason === 'running')?.since ?? nowMs)
   return (reason === 'busy' || reason === 'limit') && runMs >= LONG_WAIT_MS

@@ -23,7 +23,7 @@ import { timeText } from '../output/format.js'
 import { print } from '../output/output.js'
 import { withProgress } from '../output/progress.js'
 import type { Reporter } from '../output/reporter.js'
-import type { LogPlace, OutputOptions } from '../program/options.js'
+import type { LogPoint, OutputOptions } from '../program/options.js'
 import { unixTimeAmong } from '../program/unix-times.js'
 import { findingsTable } from './log-verify.js'
 
@@ -92,7 +92,7 @@ async function onlyLog(logs: Logs): Promise<ArchivedLog> {
 }
 
 /** @throws GomqError INVALID_ARGUMENT  see {@link unixTimeAmong} */
-async function refuseUnixTime(log: ArchivedLog, places: Record<string, LogPlace>): Promise<void> {
+async function refuseUnixTime(log: ArchivedLog, places: Record<string, LogPoint>): Promise<void> {
   const mistake = await unixTimeAmong(places, async (offset) => {
     // A restored log has skipped the offsets of its longest object.
     const objects = (await listObjects(log)).filter(({ from, to }) => to - from < SKIPPED_OFFSETS_MIN)
@@ -107,7 +107,7 @@ async function refuseUnixTime(log: ArchivedLog, places: Record<string, LogPlace>
  */
 export async function reportIfRestored(
   address: string,
-  { directory, to = {}, log = 'latest' }: { readonly directory: string; readonly to?: LogPlace } & ArchiveFlags,
+  { directory, to = {}, log = 'latest' }: { readonly directory: string; readonly to?: LogPoint } & ArchiveFlags,
   { json }: OutputOptions,
   reporter: Reporter,
 ): Promise<boolean> {
@@ -127,7 +127,7 @@ export async function reportIfRestored(
 /** Creates a data directory from an archive. */
 export async function restoreFromArchive(
   logs: Logs,
-  { directory, to = {} }: { readonly directory: string; readonly to?: LogPlace },
+  { directory, to = {} }: { readonly directory: string; readonly to?: LogPoint },
   { json }: OutputOptions,
   reporter: Reporter,
 ): Promise<void> {
@@ -168,7 +168,7 @@ export async function restoreFromArchive(
 /** Prints the messages of an archive for `log import`. Reports what cannot be read, and then exits with code 65. */
 export async function exportFromArchive(
   logs: Logs,
-  { topics, from = {}, to = {} }: { readonly topics: readonly string[]; from?: LogPlace; to?: LogPlace },
+  { topics, from = {}, to = {} }: { readonly topics: readonly string[]; from?: LogPoint; to?: LogPoint },
   reporter: Reporter,
 ): Promise<void> {
   const log = await onlyLog(logs)

@@ -9,7 +9,7 @@ import { SavedValues } from '../messages/saved-values.js'
 import { storedRecordsOf } from '../messages/stored-records.js'
 import { WaitingMessages } from '../messages/waiting-messages.js'
 import type { Reporter } from '../output/reporter.js'
-import type { LogPlace } from '../program/options.js'
+import type { LogPoint } from '../program/options.js'
 import { unixTimeAmong } from '../program/unix-times.js'
 
 /** Cleaning leaves gaps, so a number counts as an offset of the log if a record is within this distance. */
@@ -18,9 +18,9 @@ const NEAR_OFFSETS = 1_000_000
 /** Options of `log export`. */
 export interface ExportFlags {
   /** First message to export. */
-  readonly from?: LogPlace
+  readonly from?: LogPoint
   /** Message to stop before. */
-  readonly to?: LogPlace
+  readonly to?: LogPoint
   /** Read while a broker uses the directory. */
   readonly live?: boolean
 }

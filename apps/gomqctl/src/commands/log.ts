@@ -4,7 +4,7 @@ import { globalsOf, outputOptionsOf } from '../connecting/globals.js'
 import { Exit, ExitCode, usageError } from '../output/exit.js'
 import { Reporter } from '../output/reporter.js'
 import { addCommand } from '../program/command.js'
-import { type LogPlace, type OutputOptions, parseCount, parseOffset, parsePlace } from '../program/options.js'
+import { type LogPoint, type OutputOptions, parseCount, parseLogPoint, parseOffset } from '../program/options.js'
 import { userPath } from '../program/user-path.js'
 import {
   type ArchiveFlags,
@@ -121,8 +121,8 @@ An archive also has what cleaning has removed, but gives delayed messages only o
 `,
   })
     .argument('<directory>', '', userPath)
-    .option('-f, --from <start>', 'offset or time to start from', parsePlace)
-    .option('--to <end>', 'offset or time to stop before', parsePlace)
+    .option('-f, --from <start>', 'offset or time to start from', parseLogPoint)
+    .option('--to <end>', 'offset or time to stop before', parseLogPoint)
     .option('--live', 'read while a broker uses the directory; its newest messages may be missing')
     .option(...WHICH_LOG)
     .action((directory: string, flags: ExportFlags & ArchiveFlags) =>
@@ -223,9 +223,9 @@ same command changes nothing and exits with 0.
   })
     .argument('<backup>', 'a backup, or the address of an archive', userPath)
     .argument('<directory>', 'a new directory, or an empty one', userPath)
-    .option('--to <end>', 'offset or time to stop before; only for an archive', parsePlace)
+    .option('--to <end>', 'offset or time to stop before; only for an archive', parseLogPoint)
     .option(...WHICH_LOG)
-    .action((backup: string, directory: string, flags: { to?: LogPlace } & ArchiveFlags) =>
+    .action((backup: string, directory: string, flags: { to?: LogPoint } & ArchiveFlags) =>
       run(STOP_FIRST, async (options, reporter) => {
         if (await reportIfRestored(backup, { directory, ...flags }, options, reporter)) return
         await onArchiveOr(

@@ -90,13 +90,13 @@ export function* controlRecordsOf(batch: Uint8Array): Generator<StoredControlRec
   }
 }
 
-interface RecordPlace {
+interface RecordLocation {
   readonly offset: Offset
   readonly start: number
   readonly end: number
 }
 
-function* recordsOf(batch: Uint8Array): Generator<RecordPlace> {
+function* recordsOf(batch: Uint8Array): Generator<RecordLocation> {
   const table = tableStartOf(batch)
   const records = recordsStartOf(batch)
   const base = baseOffsetOf(batch)

@@ -287,14 +287,14 @@ export function parseFrom(text: string, _previous?: unknown, nowMs: number = Dat
 }
 
 /** A position in a log: an offset, or the first message stored at or after a time. */
-export interface LogPlace {
+export interface LogPoint {
   readonly offset?: number
   /** ms since 1970. */
   readonly timeMs?: number
 }
 
 /** Parses an offset or a time, in the forms of {@link parseFrom}. */
-export function parsePlace(text: string): LogPlace {
+export function parseLogPoint(text: string): LogPoint {
   const place = parseFrom(text)
   if (typeof place === 'string')
     throw new InvalidArgumentError('Use an offset such as 42, or a time such as 2026-01-31T12:00:00Z.')

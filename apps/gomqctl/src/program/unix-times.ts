@@ -1,5 +1,5 @@
 import { timeText } from '../output/format.js'
-import type { LogPlace } from './options.js'
+import type { LogPoint } from './options.js'
 
 /** A number may be meant as a Unix time if that is so close to today: 20 years. */
 const UNIX_TIME_WITHIN_MS = 20 * 365 * 86_400_000
@@ -9,7 +9,7 @@ const UNIX_TIME_WITHIN_MS = 20 * 365 * 86_400_000
  * @returns what to tell the user if a number is a Unix time, in seconds or ms, and no offset of the log
  */
 export async function unixTimeAmong(
-  places: Readonly<Record<string, LogPlace | undefined>>,
+  places: Readonly<Record<string, LogPoint | undefined>>,
   hasOffset: (offset: number) => Promise<boolean>,
 ): Promise<string | undefined> {
   for (const [name, { offset = 0 } = {}] of Object.entries(places)) {

@@ -16,7 +16,12 @@ import type { KnownGroup } from '../state/groups/group-history.js'
 import type { GroupProgress } from '../state/groups/group-records.js'
 import { extraBytesOfGroup } from '../state/groups/groups.js'
 import type { TenantRecord } from '../state/groups/tenant-limits.js'
-import { periodsAfterSeek, placesAfterChange, priorityLevels, type TopicPlaces } from '../state/groups/topic-periods.js'
+import {
+  cursorsAfterChange,
+  periodsAfterSeek,
+  priorityLevels,
+  type TopicCursors,
+} from '../state/groups/topic-periods.js'
 import { PendingCancellations } from './cancellations.js'
 import type { GroupWork } from './group-work.js'
 import type { SettleAnswer } from './settling.js'
@@ -24,7 +29,7 @@ import type { SettleAnswer } from './settling.js'
 const NO_MESSAGES = { opened: [], done: [], retries: [], dead: [] }
 
 /** A group as it will be when all pending records have committed. */
-export type ComingGroup = KnownGroup & TopicPlaces
+export type ComingGroup = KnownGroup & TopicCursors
 
 interface SettingsChange {
   readonly isOperator: boolean
@@ -296,7 +301,7 @@ export class GroupRecords {
     const before = { ...known, positions: work?.positions ?? known.positions }
     const end = { endedAtMs: Math.max(1, nowMs), isEndedByOperator: isOperator }
     const from = newFrom ?? (backlogs && Math.max(...backlogs.reach))
-    const { positions, periods } = placesAfterChange(before, changed.settings, end, from)
+    const { positions, periods } = cursorsAfterChange(before, changed.settings, end, from)
     const progress = { kind: 'groupProgress', name, positions, ...NO_MESSAGES } as const
     this.change(name, [{ ...record, periods }, progress, ...last], nowMs, onCommitted)
   }

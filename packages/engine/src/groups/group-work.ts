@@ -278,7 +278,7 @@ export class GroupWork {
         this.emptySinceMs = atMs
         this.holders.recentTakers.handleLeft(taker, atMs)
       },
-      hasPlaceFor: (offset) => this.#hasPlaceFor(offset, context.delivery.nowMs),
+      hasPlaceFor: (offset) => this.#hasSlotFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
     }
     this.taken = new TakenLeases(taking)
@@ -589,7 +589,7 @@ export class GroupWork {
     let turns = 0
     for (;;) {
       const first = this.#memberSet.next
-      const quota = Math.min(this.rates.ofGroup.leftAt(nowMs), this.#placesLeft)
+      const quota = Math.min(this.rates.ofGroup.leftAt(nowMs), this.#slotsLeft)
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
       const free = Math.min(quota, first.roomAt(nowMs) + readyCount - 1)
@@ -633,7 +633,7 @@ export class GroupWork {
     const messages = this.#messages
     const { tenants } = this.#settings
     if (this.#isPaused || nowMs < this.#resumesMs || this.holders.absent.areAwaited(nowMs)) return false
-    if (this.#window.isFull || this.rates.ofGroup.leftAt(nowMs) < 1 || this.#placesLeft < 1) return false
+    if (this.#window.isFull || this.rates.ofGroup.leftAt(nowMs) < 1 || this.#slotsLeft < 1) return false
     // Only the log knows the key and the tenant of the message. So any other message may be the one that it waits for.
     if (messages.places.isOrdered && (this.holders.inWork > 0 || this.#group.waiting.size > 0)) return false
     const known = tenants && messages.ready.tenantQueues!.tenants
@@ -657,7 +657,7 @@ export class GroupWork {
   /** The limit or rate of the whole group that lets no message out now. */
   get hold(): TenantBlock | undefined {
     const { nowMs } = this.#port.context.delivery
-    if (this.#placesLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
+    if (this.#slotsLeft < 1) return { reason: 'limit', untilMs: Number.POSITIVE_INFINITY }
     const untilMs = Math.max(
       this.rates.restedMs,
       this.rates.ofGroup.leftAt(nowMs) < 1 ? this.rates.ofGroup.nextMsFrom(nowMs) : 0,
@@ -665,16 +665,16 @@ export class GroupWork {
     return untilMs > nowMs ? { reason: 'rate', untilMs } : undefined
   }
 
-  #hasPlaceFor(offset: number, nowMs: number): boolean {
+  #hasSlotFor(offset: number, nowMs: number): boolean {
     const { inWorkMax, tenants } = this.#settings
     // Members of an earlier leader may still claim any place.
     if (this.holders.absent.areAwaited(nowMs))
       return !inWorkMax && tenants === undefined && !this.#messages.places.isOrdered
-    return this.#placesLeft > 0 && (this.holders.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
+    return this.#slotsLeft > 0 && (this.holders.inWork === 0 || this.#messages.places.hasPlaceFor(offset))
   }
 
   /** How many more messages `inWorkMax` allows. */
-  get #placesLeft(): number {
+  get #slotsLeft(): number {
     return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.holders.inWork - this.#messages.heldBack.count
   }
 

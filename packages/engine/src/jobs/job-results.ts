@@ -12,7 +12,7 @@ import {
 } from '../state/groups/failed-attempts.js'
 import type { JobRun } from '../state/jobs/job.js'
 import { type Job, resultOffsetOf } from '../state/jobs/job.js'
-import type { KeptPlace } from '../state/jobs/job-records.js'
+import type { KeptLocation } from '../state/jobs/job-records.js'
 import type { JobEvent } from '../state/jobs/transition.js'
 
 /** Bytes that a result needs in its batch besides its value and its error. */
@@ -82,7 +82,8 @@ export function resultsIn(
   updated: Set<number> = new Set(),
 ): number[] {
   const isOwn = (key: number, offset: number) => isMeant(key) || isMeant(offset) || updated.has(key)
-  const among = (places: readonly KeptPlace[]) => places.flatMap(([key, offset, at]) => (isOwn(key, offset) ? at : []))
+  const among = (places: readonly KeptLocation[]) =>
+    places.flatMap(([key, offset, at]) => (isOwn(key, offset) ? at : []))
   return decodeControlBatch(batch).flatMap((record) => {
     if (record.kind === 'jobsFailed') return among(record.failures)
     if (record.kind === 'jobsLogged') return among(record.lines)

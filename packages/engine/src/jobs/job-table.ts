@@ -15,7 +15,7 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { EarlyDrops } from '../state/jobs/early-drops.js'
 import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
-import type { KeptPlace } from '../state/jobs/job-records.js'
+import type { KeptLocation } from '../state/jobs/job-records.js'
 import { type JobChange, type JobsAddedRecord, kindsOf } from '../state/jobs/job-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
@@ -302,7 +302,7 @@ export class JobTable {
   take(first: number): TakenChanges | undefined {
     if (!this.hasNotes && !this.runs.hasNotes && !this.events.hasFailures) return undefined
     const noted = this.#unwritten
-    const places: Record<'failure' | 'line', KeptPlace[]> = { failure: [], line: [] }
+    const places: Record<'failure' | 'line', KeptLocation[]> = { failure: [], line: [] }
     let next = first
     const batches = this.results.take(this.#nowMs(), this.#crc32, ({ key, result, is }) => {
       if (is !== 'result') places[is].push([key, result.offset, next++])

@@ -3,7 +3,7 @@ import { POLICY_KEPT_TOPICS_MAX } from '../limits.js'
 import type { KeptTopics, PolicyFloor } from '../state/retention/policy-floor.js'
 
 /** The acknowledgements of a durable subscription. */
-export interface AckedPlace {
+export interface AckedCursor {
   readonly filters: readonly string[]
   readonly position: number
   /** Unacknowledged offsets below the position, as half-open ranges. */
@@ -11,16 +11,16 @@ export interface AckedPlace {
 }
 
 /** By filter, the lowest offset that a subscription or group with this filter has yet to acknowledge. */
-export type LowestPlaces = ReadonlyMap<string, number>
+export type LowestCursors = ReadonlyMap<string, number>
 
 /** Finds the lowest unacknowledged offset for each filter. The result is sorted by offset. */
-export function lowestPlaces(places: Iterable<AckedPlace>): LowestPlaces {
+export function lowestCursors(cursors: Iterable<AckedCursor>): LowestCursors {
   const lowest = new Map<string, number>()
-  for (const { filters, position, unacked } of places) {
-    const place = Math.min(position, unacked[0] ?? position)
+  for (const { filters, position, unacked } of cursors) {
+    const cursor = Math.min(position, unacked[0] ?? position)
     for (const filter of filters) {
       const known = lowest.get(filter)
-      if (known === undefined || place < known) lowest.set(filter, place)
+      if (known === undefined || cursor < known) lowest.set(filter, cursor)
     }
   }
   return new Map([...lowest].sort(([, a], [, b]) => a - b))
@@ -34,22 +34,22 @@ export function lowestPlaces(places: Iterable<AckedPlace>): LowestPlaces {
  * Subscriptions and groups that make no progress keep only the messages of their own topics. So a group that is no
  * longer used does not keep the messages of all others:
  *
- *     policy jobs/#   places {jobs/old: 10, jobs/new: 900}   jobs/old does not move
+ *     policy jobs/#   cursors {jobs/old: 10, jobs/new: 900}   jobs/old does not move
  *     -> floor 900, and 10 for jobs/old
  *
- * @param places     in ascending order
+ * @param cursors     in ascending order
  * @param isResting  whether the subscriptions and groups with this filter make no progress
  */
 export function ackedFloor(
   filter: string,
-  places: LowestPlaces,
-  isResting: (subscribed: string, place: number) => boolean,
+  cursors: LowestCursors,
+  isResting: (subscribed: string, cursor: number) => boolean,
 ): PolicyFloor | undefined {
   const kept: KeptTopics[] = []
-  for (const [subscribed, place] of places) {
+  for (const [subscribed, cursor] of cursors) {
     if (!filtersOverlap(subscribed, filter)) continue
-    const before = place as Offset
-    if (kept.length === POLICY_KEPT_TOPICS_MAX || covers(subscribed, filter) || !isResting(subscribed, place))
+    const before = cursor as Offset
+    if (kept.length === POLICY_KEPT_TOPICS_MAX || covers(subscribed, filter) || !isResting(subscribed, cursor))
       return { before, kept: inOrder(kept) }
     kept.push({ filter: subscribed, before })
   }

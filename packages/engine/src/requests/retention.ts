@@ -40,7 +40,7 @@ import {
   raise,
 } from '../state/retention/policy-floor.js'
 import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
-import { type AckedPlace, ackedFloor, type LowestPlaces, lowestPlaces } from './acked-floors.js'
+import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
 import type { Acknowledging } from './acknowledging.js'
 
 /** A floor computed by a survey of the log. */
@@ -65,7 +65,7 @@ export class Retention {
   /** Floors whose records are pending, by filter. */
   readonly #coming = new Map<string, PolicyFloor>()
   /** The positions of all subscriptions and groups at the last survey. */
-  #lastPlaces: LowestPlaces = new Map()
+  #lastCursors: LowestCursors = new Map()
 
   constructor(
     context: EngineContext,
@@ -129,22 +129,22 @@ export class Retention {
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue, delivery } = this.#context
     const risen = new Map<string, PolicyFloor>()
-    const places: AckedPlace[] = []
+    const cursors: AckedCursor[] = []
     const comingGroups = new Map<string, readonly string[]>()
     for (const record of queue.pendingControl()) {
       if (record.kind === 'policy' || record.kind === 'removePolicy') return []
-      if (record.kind === 'subscription') places.push(record)
+      if (record.kind === 'subscription') cursors.push(record)
       if (record.kind === 'group') {
         const { filters } = record.settings
         comingGroups.set(record.name, filters)
         const known = state.groups.get(record.name)
-        if (known !== undefined) places.push({ filters, position: Math.min(...known.positions), unacked: [] })
+        if (known !== undefined) cursors.push({ filters, position: Math.min(...known.positions), unacked: [] })
       }
       // Both records can move a group back: a progress record does so after a change of the topics.
       if (record.kind === 'seekGroup' || (record.kind === 'groupProgress' && comingGroups.has(record.name))) {
         const filters = comingGroups.get(record.name) ?? state.groups.get(record.name)?.settings.filters ?? []
         const position = record.kind === 'seekGroup' ? record.position : Math.min(...record.positions)
-        places.push({ filters, position, unacked: [] })
+        cursors.push({ filters, position, unacked: [] })
       }
     }
     if (version !== state.policies.version) return []
@@ -160,7 +160,7 @@ export class Retention {
     const missed = doomed === undefined ? [] : this.#consumerGroups.losses.recordsFor(doomed, wanted, nowMs)
     // The next survey tries again.
     if (missed === undefined) risen.clear()
-    for (const [filter, floor] of this.#acked(places, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
+    for (const [filter, floor] of this.#acked(cursors, wanted, nowMs)) raiseFloor(filter, lowestOf(floor), floor)
     const tick: ControlRecord[] = risen.size === 0 ? [] : [tickOf(risen)]
     const spent = this.#spentPolicies(wanted.filter(({ filter }) => !risen.has(filter)))
     // Records that earlier versions skip come last, so that the others have the same offsets in every version.
@@ -314,7 +314,7 @@ export class Retention {
    * @param coming  subscriptions and groups whose records are pending
    */
   #acked(
-    coming: readonly AckedPlace[],
+    coming: readonly AckedCursor[],
     wanted: readonly WantedFloor[],
     nowMs: number,
   ): [filter: string, floor: PolicyFloor][] {
@@ -323,15 +323,15 @@ export class Retention {
     const acked = [...policies.values()].filter(({ policy }) => policy.isAckedRemoved)
     if (acked.length === 0) return []
     this.#keepCursors(nowMs)
-    const places = lowestPlaces(all(durables.values(), groupPlaces(groups.values(), nowMs), coming))
-    const lastPlaces = this.#lastPlaces
-    this.#lastPlaces = places
+    const cursors = lowestCursors(all(durables.values(), groupCursors(groups.values(), nowMs), coming))
+    const lastCursors = this.#lastCursors
+    this.#lastCursors = cursors
     const farBehind = delivery.highWatermark - this.#cursorOffsetsMax - 2 * groups.count
     return acked.flatMap(({ filter, policy, floor: { kept } }) => {
       const wasKept = new Set(kept.map((topics) => topics.filter))
-      const isResting = (subscribed: string, place: number) =>
-        wasKept.has(subscribed) || (place < farBehind && lastPlaces.get(subscribed) === place)
-      const floor = ackedFloor(filter, places, isResting)
+      const isResting = (subscribed: string, cursor: number) =>
+        wasKept.has(subscribed) || (cursor < farBehind && lastCursors.get(subscribed) === cursor)
+      const floor = ackedFloor(filter, cursors, isResting)
       if (floor === undefined) return []
       if (policy.keepAckedMs === undefined) return [[filter, floor]]
       const aged = wanted.find((each) => each.filter === filter && each.agedBefore !== undefined)
@@ -422,7 +422,7 @@ function noSuchPolicy(filter: string): GomqError {
  * The position up to which each group is done. Messages that wait for a retry or are dead are pinned, so they do not
  * hold the position back. A topic that has left the group keeps its position for a while, because it may return.
  */
-function* groupPlaces(groups: Iterable<Group>, nowMs: number): Generator<AckedPlace> {
+function* groupCursors(groups: Iterable<Group>, nowMs: number): Generator<AckedCursor> {
   for (const { settings, positions, periods, open } of groups) {
     const { min } = open
     const unacked = min === undefined ? [] : [min]

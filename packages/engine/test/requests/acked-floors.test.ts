@@ -1,17 +1,17 @@
 import { filtersOverlap, topicMatches } from '@gomq/protocol'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { type AckedPlace, ackedFloor, lowestPlaces } from '../../src/requests/acked-floors.js'
+import { type AckedCursor, ackedFloor, lowestCursors } from '../../src/requests/acked-floors.js'
 import { floorFor } from '../../src/state/retention/policy-floor.js'
 
-const place = (filters: string[], position: number, unacked: number[] = []): AckedPlace => ({
+const place = (filters: string[], position: number, unacked: number[] = []): AckedCursor => ({
   filters,
   position,
   unacked,
 })
 
 test('the floor is the lowest position, or the first unacknowledged message, of all overlapping subscriptions', () => {
-  const places = lowestPlaces([place(['jobs/#'], 90), place(['jobs/a'], 70, [40, 42]), place(['other'], 5)])
+  const places = lowestCursors([place(['jobs/#'], 90), place(['jobs/a'], 70, [40, 42]), place(['other'], 5)])
   const floorOf = (filter: string) => ackedFloor(filter, places, () => false)
   expect(floorOf('jobs/+')).toEqual({ before: 40, kept: [] })
   expect(floorOf('jobs/b')).toEqual({ before: 90, kept: [] })
@@ -19,7 +19,7 @@ test('the floor is the lowest position, or the first unacknowledged message, of 
 })
 
 test('subscriptions that make no progress keep only their own topics', () => {
-  const places = lowestPlaces([place(['jobs/old'], 10), place(['jobs/rare'], 20), place(['jobs/new'], 900)])
+  const places = lowestCursors([place(['jobs/old'], 10), place(['jobs/rare'], 20), place(['jobs/new'], 900)])
   const floorOf = (resting: string[]) => ackedFloor('jobs/#', places, (filter) => resting.includes(filter))
   const old = { filter: 'jobs/old', before: 10 }
   expect(floorOf(['jobs/old'])).toEqual({ before: 20, kept: [old] })
@@ -44,11 +44,11 @@ test('no topic loses a message that a subscription has not acknowledged', () => 
     })
     const resting = filters.filter(() => random.chance(0.5))
     for (const filter of filters) {
-      const floor = ackedFloor(filter, lowestPlaces(places), (subscribed) => resting.includes(subscribed))
+      const floor = ackedFloor(filter, lowestCursors(places), (subscribed) => resting.includes(subscribed))
       const overlapping = places.filter((each) => each.filters.some((other) => filtersOverlap(other, filter)))
       expect(floor === undefined, `seed ${seed}`).toBe(overlapping.length === 0)
       if (floor === undefined) continue
-      const lowest = (of: readonly AckedPlace[]) =>
+      const lowest = (of: readonly AckedCursor[]) =>
         Math.min(...of.map(({ position, unacked }) => unacked[0] ?? position))
       if (resting.length === 0) expect(floor).toEqual({ before: lowest(overlapping), kept: [] })
       for (const topic of topics.filter((each) => topicMatches(filter, each))) {

@@ -6,7 +6,7 @@ import { EMPTY_HEADER, END_HEADER, ERROR_HEADER, HEARTBEAT_MS, PART_HEADER, STRE
 import { asRecord, GomqRecord } from './gomq-record.js'
 import { snapshot } from './snapshot.js'
 
-/** Milliseconds that an Observable without a value keeps its place among the requests that run at the same time. */
+/** Milliseconds that an Observable without a value keeps its slot among the requests that run at the same time. */
 const SILENT_MS_MAX = 10_000
 
 /** Milliseconds that a closing server has to tell its callers. */
@@ -25,7 +25,7 @@ const CALLER_LEFT = 'the caller has left'
 /** An answer on its way. The promises never reject. */
 export interface Answer {
   /**
-   * Resolves when the request no longer needs a place: at the first value or the end, or after {@link SILENT_MS_MAX}.
+   * Resolves when the request no longer needs a slot: at the first value or the end, or after {@link SILENT_MS_MAX}.
    * The stream goes on after that.
    */
   readonly placed: Promise<void>

@@ -25,7 +25,7 @@ export class MethodLimits {
   }
 
   /**
-   * Calls the method when it has a free place, in the order of these calls. The wait is no part of `timeoutMs`.
+   * Calls the method when it has a free slot, in the order of these calls. The wait is no part of `timeoutMs`.
    *
    * @throws GomqError TIMEOUT  the method took too long. It has ended, or has ignored its signal for too long
    */

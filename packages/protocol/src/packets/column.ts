@@ -7,17 +7,17 @@ import { type Field, integer, list, refuseField, text } from './field.js'
  *     a b a a  ->  [['a', 'b'], [0, 1, 0, 0]]
  *     a a a a  ->  [['a'], []]
  */
-export type Column<T> = readonly [values: readonly T[], places: readonly number[]]
+export type Column<T> = readonly [values: readonly T[], indexes: readonly number[]]
 
 /** @param all  not empty */
 export function columnOf<T>(all: readonly T[]): Column<T> {
   if (all.every((value) => value === all[0])) return [[all[0]!], []]
   const known = new Map<T, number>()
-  const places = all.map((value) => known.get(value) ?? known.set(value, known.size).size - 1)
-  return [[...known.keys()], places]
+  const indexes = all.map((value) => known.get(value) ?? known.set(value, known.size).size - 1)
+  return [[...known.keys()], indexes]
 }
 
-/** The value of the record at `index`. A record without a place has the first value. */
+/** The value of the record at `index`. A record without an index has the first value. */
 export function valueAt<T>(column: Column<T>, index: number): T {
   return column[0][column[1][index] ?? 0]!
 }
@@ -34,9 +34,9 @@ export function columnField<T extends string | number>(field: Field<T>): Field<C
     encode: (column) => column,
     decode: (given, where) => {
       if (!Array.isArray(given)) refuseField(where, description, given)
-      const [values, places] = [valuesField.decode(given[0], where), placesField.decode(given[1], where)]
-      if (values.length === 0 || places.some((place) => place >= values.length)) refuseField(where, description, given)
-      return [values, places]
+      const [values, indexes] = [valuesField.decode(given[0], where), placesField.decode(given[1], where)]
+      if (values.length === 0 || indexes.some((place) => place >= values.length)) refuseField(where, description, given)
+      return [values, indexes]
     },
   }
 }

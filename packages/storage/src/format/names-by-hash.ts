@@ -1,4 +1,4 @@
-import { NAMES_LOOKED_AT_MAX, PREFIX_TABLE_PLACES } from '../limits.js'
+import { NAMES_LOOKED_AT_MAX, PREFIX_TABLE_SLOTS } from '../limits.js'
 
 /** Initial value of the 32-bit FNV-1a hash. */
 export const FNV_START = 0x811c9dc5
@@ -55,43 +55,43 @@ class HashTable {
    */
   #heads = new Uint32Array(256)
   /** Three numbers for each entry: 1 + the previous entry in the chain, the hash, and the number of the name. */
-  #places = new Uint32Array(3 * 256)
+  #slots = new Uint32Array(3 * 256)
   #count = 0
 
   get isFull(): boolean {
-    return this.#count === PREFIX_TABLE_PLACES
+    return this.#count === PREFIX_TABLE_SLOTS
   }
 
   get memoryBytes(): number {
-    return this.#heads.byteLength + this.#places.byteLength
+    return this.#heads.byteLength + this.#slots.byteLength
   }
 
   *under(hash: number): Generator<number> {
     for (let at = this.#heads[hash & (this.#heads.length - 1)]!; at > 0; ) {
-      const place = 3 * (at - 1)
-      if (this.#places[place + 1] === hash) yield this.#places[place + 2]!
-      at = this.#places[place]!
+      const slot = 3 * (at - 1)
+      if (this.#slots[slot + 1] === hash) yield this.#slots[slot + 2]!
+      at = this.#slots[slot]!
     }
   }
 
   put(hash: number, number: number): void {
     if (this.#count === this.#heads.length) this.#grow()
-    const place = 3 * this.#count++
-    this.#places[place + 1] = hash
-    this.#places[place + 2] = number
-    this.#link(place)
+    const slot = 3 * this.#count++
+    this.#slots[slot + 1] = hash
+    this.#slots[slot + 2] = number
+    this.#link(slot)
   }
 
-  #link(place: number): void {
-    const head = this.#places[place + 1]! & (this.#heads.length - 1)
-    this.#places[place] = this.#heads[head]!
-    this.#heads[head] = place / 3 + 1
+  #link(slot: number): void {
+    const head = this.#slots[slot + 1]! & (this.#heads.length - 1)
+    this.#slots[slot] = this.#heads[head]!
+    this.#heads[head] = slot / 3 + 1
   }
 
   #grow(): void {
-    const places = new Uint32Array(2 * this.#places.length)
-    places.set(this.#places)
-    this.#places = places
+    const slots = new Uint32Array(2 * this.#slots.length)
+    slots.set(this.#slots)
+    this.#slots = slots
     this.#heads = new Uint32Array(2 * this.#heads.length)
     for (let i = 0; i < this.#count; i++) this.#link(3 * i)
   }

@@ -57,12 +57,12 @@ export class GrowingNames implements TopicNames {
 
   /** Returns the number of the UTF-8 name in [start, end). Adds the name if it is new. */
   numberIn(bytes: Uint8Array, start: number, end: number): number {
-    const place = hashOf(bytes, start, end) & (this.#found.length - 1)
-    const found = this.#found[place]!
+    const slot = hashOf(bytes, start, end) & (this.#found.length - 1)
+    const found = this.#found[slot]!
     if (found > 0 && isText(this.#names[found]!, bytes, start, end)) return found
     const name = decodeUtf8(bytes.subarray(start, end))
     const number = this.#numbers.get(name) ?? this.#add(name)
-    this.#found[place] = number
+    this.#found[slot] = number
     if (2 * this.#names.length > this.#found.length && this.#found.length < FOUND_MAX)
       this.#found = new Uint32Array(this.#found.length * 4)
     return number

@@ -6,7 +6,7 @@ import { FileWindow } from '../segment/file-window.js'
 import { corruptAt } from '../segment/segment.js'
 import { wasSyncedBehind } from '../segment/segment-scan.js'
 import { createFile, type FileSum } from './file-copy.js'
-import type { SegmentPlace } from './segment-places.js'
+import type { SegmentExtent } from './segment-extents.js'
 
 /** A segment in a backup. @internal */
 export interface CopiedSegment {
@@ -29,18 +29,18 @@ export interface CopiedSegment {
  */
 export function copySegment(
   options: { readonly fs: FileSystem; readonly target: string; readonly crc32: Crc32 },
-  place: SegmentPlace,
+  extent: SegmentExtent,
   syncedOffset: Offset,
   onBytes: (bytes: number) => void,
 ): Promise<CopiedSegment> {
   const { fs, target, crc32 } = options
-  const { path, name } = place.file
-  let endOffset = place.baseOffset
+  const { path, name } = extent.file
+  let endOffset = extent.baseOffset
   let epoch = 0 as Epoch
   return withFile(fs, path, 'read', async (file) => {
-    const source = new GrowingSegment(file, await file.sizeBytes(), place, syncedOffset, crc32)
+    const source = new GrowingSegment(file, await file.sizeBytes(), extent, syncedOffset, crc32)
     const sum = await createFile(fs, `${target}/${name}`, crc32, async (writer) => {
-      if (place.headBytes > 0) await writer.add((await source.head()).slice())
+      if (extent.headBytes > 0) await writer.add((await source.head()).slice())
       for (let unit = await source.nextUnit(); unit !== undefined; unit = await source.nextUnit())
         for (const batch of unit) {
           await writer.add(batch)
@@ -49,27 +49,27 @@ export function copySegment(
           onBytes(batch.byteLength)
         }
     })
-    return { name, baseOffset: place.baseOffset, endOffset: place.endOffset ?? endOffset, epoch, sum }
+    return { name, baseOffset: extent.baseOffset, endOffset: extent.endOffset ?? endOffset, epoch, sum }
   })
 }
 
 /** Reads the batches of a segment to which a broker may be appending. */
 class GrowingSegment {
   readonly #window: FileWindow
-  readonly #place: SegmentPlace
+  readonly #place: SegmentExtent
   readonly #syncedOffset: Offset
   readonly #crc32: Crc32
   #at: number
   #count = 0
   #endOffset: Offset
 
-  constructor(file: FileHandle, fileBytes: number, place: SegmentPlace, syncedOffset: Offset, crc32: Crc32) {
+  constructor(file: FileHandle, fileBytes: number, extent: SegmentExtent, syncedOffset: Offset, crc32: Crc32) {
     this.#window = new FileWindow(file, fileBytes)
-    this.#place = place
+    this.#place = extent
     this.#syncedOffset = syncedOffset
     this.#crc32 = crc32
-    this.#at = place.headBytes
-    this.#endOffset = place.baseOffset
+    this.#at = extent.headBytes
+    this.#endOffset = extent.baseOffset
   }
 
   /** The bytes before the first batch. */

@@ -11,7 +11,7 @@ import { type DataFiles, listDataFiles, type SegmentFile } from './data-files.js
 import { createFile, sumFile } from './file-copy.js'
 import type { OnProgress } from './finding.js'
 import type { PreviousBackup } from './previous-backup.js'
-import { placeSegments, type SegmentPlace } from './segment-places.js'
+import { findSegmentExtents, type SegmentExtent } from './segment-extents.js'
 import { checkIsDataDirectory } from './verification.js'
 
 /** Maximum attempts of a backup. A new attempt is needed only if a segment was cleaned during the previous one. */
@@ -149,14 +149,14 @@ class Copy {
     const checkpoint = await readCheckpoint(fs, directory, crc32)
     const listed = await listDataFiles(fs, directory)
     if (listed.segments.length === 0) return false
-    const { places, totalBytes } = await placeSegments({ fs, files: listed, checkpoint, crc32 })
+    const { extents, totalBytes } = await findSegmentExtents({ fs, files: listed, checkpoint, crc32 })
     this.#current = []
     const current: CopiedSegment[] = []
     this.#doneBytes = 0
-    for (const place of places) {
-      const { file, isActive } = place
+    for (const extent of extents) {
+      const { file, isActive } = extent
       const known = isActive ? undefined : this.#segments.get(file.name)
-      const copied = known ?? (await this.#copySegment(listed, place, totalBytes))
+      const copied = known ?? (await this.#copySegment(listed, extent, totalBytes))
       if (copied === undefined) return false
       const before = current.at(-1)
       if (before !== undefined && before.endOffset !== copied.baseOffset) return false
@@ -175,7 +175,7 @@ class Copy {
    * Copies a segment. Returns undefined if the segment is gone, or if reading failed while the list of segments
    * changed: such an error does not prove damage.
    */
-  async #copySegment(listed: DataFiles, place: SegmentPlace, totalBytes: number): Promise<CopiedSegment | undefined> {
+  async #copySegment(listed: DataFiles, extent: SegmentExtent, totalBytes: number): Promise<CopiedSegment | undefined> {
     const { fs, directory, target, previous, onProgress } = this.#options
     const onBytes = (bytes: number) => {
       this.#doneBytes += bytes
@@ -184,15 +184,15 @@ class Copy {
     if (previous !== undefined) {
       // An earlier attempt may have hard-linked this file to the previous backup. Writing to it would change that
       // backup, too.
-      await fs.remove(`${target}/${place.file.name}`)
-      const shared = await unlessGone(() => previous.share(place, target))
+      await fs.remove(`${target}/${extent.file.name}`)
+      const shared = await unlessGone(() => previous.share(extent, target))
       if (shared !== undefined) {
         onBytes(shared.sum.bytes)
         return shared
       }
     }
     try {
-      return await unlessGone(() => copySegment(this.#options, place, this.#syncedOffset, onBytes))
+      return await unlessGone(() => copySegment(this.#options, extent, this.#syncedOffset, onBytes))
     } catch (error) {
       if (!(error instanceof GomqError)) throw error
       const namesOf = ({ segments }: DataFiles) => segments.map(({ name }) => name).join()

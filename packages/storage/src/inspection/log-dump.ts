@@ -5,7 +5,7 @@ import type { FileSystem } from '../file-system.js'
 import { listDataFiles } from './data-files.js'
 import type { OnProgress } from './finding.js'
 import { openWalk } from './open-walk.js'
-import { placeSegments, type SegmentPlace } from './segment-places.js'
+import { findSegmentExtents, type SegmentExtent } from './segment-extents.js'
 import { type SegmentWalk, walkSegment } from './segment-walk.js'
 import { checkIsDataDirectory } from './verification.js'
 
@@ -79,16 +79,16 @@ async function* dumpListed(
 ): AsyncGenerator<DumpedPiece, Offset | undefined> {
   const { fs, directory, crc32, to = Number.POSITIVE_INFINITY, isLive = false, onProgress } = options
   const files = await listDataFiles(fs, directory)
-  const { places } = await placeSegments({ fs, files, checkpoint, crc32 })
-  const wanted = places.filter(
+  const { extents } = await findSegmentExtents({ fs, files, checkpoint, crc32 })
+  const wanted = extents.filter(
     ({ baseOffset, endOffset = Number.POSITIVE_INFINITY }) => baseOffset < to && endOffset > from,
   )
   const totalBytes = wanted.reduce((sum, { fileBytes }) => sum + fileBytes, 0)
   let doneBytes = 0
   let reached = from
-  for (const place of wanted) {
-    doneBytes += place.fileBytes
-    const walk = await unlessGone(() => openWalkFrom(fs, crc32, place, reached))
+  for (const extent of wanted) {
+    doneBytes += extent.fileBytes
+    const walk = await unlessGone(() => openWalkFrom(fs, crc32, extent, reached))
     if (walk === undefined) {
       if (isLive) return reached
       continue
@@ -99,15 +99,15 @@ async function* dumpListed(
           if (baseOffsetOf(piece.batch) >= to) return undefined
           if (nextOffsetOf(piece.batch) <= from) continue
           reached = nextOffsetOf(piece.batch)
-          yield { kind: 'batch', file: place.file.name, position: piece.position, batch: piece.batch }
+          yield { kind: 'batch', file: extent.file.name, position: piece.position, batch: piece.batch }
         } else if (piece.kind === 'damage') {
           const { position, endPosition, fromOffset, toOffset } = piece
           if (fromOffset >= to || (toOffset ?? Number.POSITIVE_INFINITY) <= from) continue
           // The broker may still be writing this batch.
-          if (isLive && place.isActive && fromOffset >= walk.syncedOffset) return undefined
+          if (isLive && extent.isActive && fromOffset >= walk.syncedOffset) return undefined
           yield {
             kind: 'damage',
-            file: place.file.name,
+            file: extent.file.name,
             bytes: [position, endPosition],
             offsets: [fromOffset, toOffset ?? null],
           }
@@ -122,10 +122,10 @@ async function* dumpListed(
 }
 
 /** Opens a segment at the batch that holds `from`. Without a usable index, opens it at its first batch. */
-async function openWalkFrom(fs: FileSystem, crc32: Crc32, place: SegmentPlace, from: Offset): Promise<SegmentWalk> {
-  const walk = await openWalk(fs, crc32, place)
+async function openWalkFrom(fs: FileSystem, crc32: Crc32, extent: SegmentExtent, from: Offset): Promise<SegmentWalk> {
+  const walk = await openWalk(fs, crc32, extent)
   const { index } = walk
-  if (index === undefined || from <= place.baseOffset || index.endOffset !== place.endOffset) return walk
+  if (index === undefined || from <= extent.baseOffset || index.endOffset !== extent.endOffset) return walk
   const entry = index.entryFor(from)
   return { ...walk, start: index.positionAt(entry), baseOffset: index.offsetAt(entry) }
 }

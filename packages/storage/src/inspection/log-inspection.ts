@@ -4,8 +4,8 @@ import { unlessGone } from '../file-access.js'
 import type { FileSystem } from '../file-system.js'
 import type { DataFiles, SegmentFile } from './data-files.js'
 import type { Find, OnProgress } from './finding.js'
+import { findSegmentExtents } from './segment-extents.js'
 import { inspectSegment, type SegmentInspection } from './segment-inspection.js'
-import { placeSegments } from './segment-places.js'
 
 /** The segments of a log and the problems between them. @internal */
 export interface LogInspection {
@@ -38,17 +38,17 @@ export async function inspectSegments(options: {
   readonly find: Find
 }): Promise<LogInspection> {
   const { fs, directory, crc32, isLive = false, files, checkpoint, find } = options
-  const { places, replaced, overlaps, totalBytes } = await placeSegments(options)
+  const { extents, replaced, overlaps, totalBytes } = await findSegmentExtents(options)
   for (const { name } of overlaps) find('damage', name, 'another segment has the same offsets')
   for (const { name } of replaced) find('harmless', name, 'a cleaned segment replaces it')
   let doneBytes = 0
   const onBytes = (bytes: number) => options.onProgress?.((doneBytes += bytes), totalBytes)
   const segments: SegmentInspection[] = []
-  for (const place of places) {
-    const inspected = await unlessGone(() => inspectSegment({ fs, crc32, onBytes }, place))
+  for (const extent of extents) {
+    const inspected = await unlessGone(() => inspectSegment({ fs, crc32, onBytes }, extent))
     if (inspected !== undefined) segments.push(inspected)
-    else if (!isLive) find('damage', place.file.name, 'it was removed while it was being read')
-    else find('harmless', place.file.name, 'the broker replaced it meanwhile')
+    else if (!isLive) find('damage', extent.file.name, 'it was removed while it was being read')
+    else find('harmless', extent.file.name, 'the broker replaced it meanwhile')
   }
   for (const segment of segments) report(segment, isLive ? checkpoint : undefined, find)
   const gaps: { after: SegmentInspection; toOffset: Offset }[] = []

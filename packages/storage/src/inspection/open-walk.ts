@@ -2,7 +2,7 @@ import type { Crc32 } from '@gomq/protocol'
 import { type FileSystem, readFile } from '../file-system.js'
 import { SegmentIndex } from '../format/segment-index.js'
 import { FileWindow } from '../segment/file-window.js'
-import type { SegmentPlace } from './segment-places.js'
+import type { SegmentExtent } from './segment-extents.js'
 import type { SegmentWalk } from './segment-walk.js'
 
 /** The index file of a segment, and its content if it is intact. @internal */
@@ -16,9 +16,9 @@ export interface StoredIndex {
 export async function openWalk(
   fs: FileSystem,
   crc32: Crc32,
-  place: SegmentPlace,
+  extent: SegmentExtent,
 ): Promise<SegmentWalk & { readonly stored: StoredIndex | undefined }> {
-  const { file: segment, head, headBytes, baseOffset, endOffset, mayHaveGaps, syncedOffset } = place
+  const { file: segment, head, headBytes, baseOffset, endOffset, mayHaveGaps, syncedOffset } = extent
   const bytes = await readFile(fs, segment.indexPath)
   const index = bytes && decodedIndex(bytes, crc32)
   const file = await fs.open(segment.path, 'read')
@@ -37,7 +37,7 @@ export async function openWalk(
     mayHaveGaps,
     // The active segment has an index only after an orderly close. So its index is never used here: the check relies on
     // the segment's bytes and the checkpoint.
-    index: isOurs && !place.isActive ? index : undefined,
+    index: isOurs && !extent.isActive ? index : undefined,
     syncedOffset,
     crc32,
     stored: bytes && { index, isOurs },

@@ -7,7 +7,7 @@ import type { BackupFile, BackupManifest } from './backup-manifest.js'
 import type { CopiedSegment } from './backup-segment.js'
 import type { SegmentFile } from './data-files.js'
 import { sumFile } from './file-copy.js'
-import type { SegmentPlace } from './segment-places.js'
+import type { SegmentExtent } from './segment-extents.js'
 
 /** Error codes of a file system that has no hard links, or allows no more for this file. */
 const WITHOUT_LINKS = ['EPERM', 'EACCES', 'EINVAL', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EMLINK', 'EXDEV']
@@ -48,7 +48,7 @@ export class PreviousBackup {
    * Hard-links the file of a sealed segment into the next backup.
    * @returns undefined if the segment is missing here or differs, so that it must be copied
    */
-  async share({ file, baseOffset, endOffset }: SegmentPlace, target: string): Promise<CopiedSegment | undefined> {
+  async share({ file, baseOffset, endOffset }: SegmentExtent, target: string): Promise<CopiedSegment | undefined> {
     const known = this.#files.get(file.name)
     if (known === undefined || endOffset === undefined || this.#fs.link === undefined) return undefined
     const index = await this.#indexOf(file)

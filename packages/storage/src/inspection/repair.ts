@@ -169,7 +169,7 @@ class Repair {
 
   async #eachBatch(segment: SegmentInspection, visit: (batch: Uint8Array) => Promise<void>): Promise<void> {
     const { fs, crc32 } = this.#options
-    const walk = await openWalk(fs, crc32, segment.place)
+    const walk = await openWalk(fs, crc32, segment.extent)
     try {
       for await (const piece of walkSegment(walk)) if (piece.kind === 'batch') await visit(piece.batch)
     } finally {

@@ -20,7 +20,7 @@ import { writtenBytesOf } from '../log-recovery.js'
 import type { FileWindow } from '../segment/file-window.js'
 import type { SegmentFile } from './data-files.js'
 import { openWalk, type StoredIndex } from './open-walk.js'
-import type { SegmentPlace } from './segment-places.js'
+import type { SegmentExtent } from './segment-extents.js'
 import { type SegmentPiece, walkSegment } from './segment-walk.js'
 
 /** Maximum number of topics listed for one damaged range. */
@@ -52,7 +52,7 @@ export type IndexState = 'intact' | 'missing' | 'damaged' | 'stale'
 /** The result of checking a segment. */
 export interface SegmentInspection {
   readonly file: SegmentFile
-  readonly place: SegmentPlace
+  readonly extent: SegmentExtent
   readonly isActive: boolean
   readonly fileBytes: number
   readonly isHeadDamaged: boolean
@@ -80,10 +80,10 @@ export interface InspectionContext {
 }
 
 /** Reads a segment and its index completely and checks them. */
-export async function inspectSegment(context: InspectionContext, place: SegmentPlace): Promise<SegmentInspection> {
+export async function inspectSegment(context: InspectionContext, extent: SegmentExtent): Promise<SegmentInspection> {
   const { fs, crc32, onBytes } = context
-  const { file: segment } = place
-  const { stored, ...walk } = await openWalk(fs, crc32, place)
+  const { file: segment } = extent
+  const { stored, ...walk } = await openWalk(fs, crc32, extent)
   const { file, fileBytes } = walk.window
   try {
     const agreement = new IndexAgreement(stored?.isOurs ? stored.index : undefined)
@@ -91,7 +91,7 @@ export async function inspectSegment(context: InspectionContext, place: SegmentP
     const disorders: Extract<SegmentPiece, { kind: 'disorder' }>[] = []
     const epochs = new EpochStarts()
     let tail: { fromByte: number; toByte: number } | undefined
-    let endOffset = place.baseOffset
+    let endOffset = extent.baseOffset
     let batches = 0
     let records = 0
     let seenBytes = 0
@@ -111,7 +111,7 @@ export async function inspectSegment(context: InspectionContext, place: SegmentP
         tail = { fromByte: piece.position, toByte: piece.endPosition }
     }
     onBytes?.(fileBytes - seenBytes)
-    const { head } = place
+    const { head } = extent
     if (head !== undefined && damages.length === 0 && (batches !== head.batches || fileBytes !== head.bytes))
       damages.push({
         fromByte: Math.min(fileBytes, head.bytes),
@@ -124,12 +124,12 @@ export async function inspectSegment(context: InspectionContext, place: SegmentP
       })
     return {
       file: segment,
-      place,
-      isActive: place.isActive,
+      extent,
+      isActive: extent.isActive,
       fileBytes,
       isPaddingDamaged: head !== undefined && (await isPaddingDamaged(walk.window, head)),
       isHeadDamaged: segment.generation > 0 && head === undefined,
-      endOffset: place.endOffset ?? endOffset,
+      endOffset: extent.endOffset ?? endOffset,
       batches,
       records,
       // The head and the index still have epochs whose batches are damaged.
@@ -138,7 +138,7 @@ export async function inspectSegment(context: InspectionContext, place: SegmentP
       tornTail: tail,
       disorders,
       index: indexState(
-        place.isActive && stored?.index && !stored.isOurs ? undefined : stored,
+        extent.isActive && stored?.index && !stored.isOurs ? undefined : stored,
         fileBytes,
         damages.length > 0 || agreement.isComplete,
       ),

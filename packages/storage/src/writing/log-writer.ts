@@ -19,7 +19,7 @@ import { writeActiveIndex } from '../segment/active-index.js'
 import type { IndexCache } from '../segment/index-cache.js'
 import { writeIndex } from '../segment/index-file.js'
 import { type Segment, segmentName } from '../segment/segment.js'
-import { FilePlace } from './file-place.js'
+import { ActiveFileCheck } from './active-file-check.js'
 import { FullDisk, isNoRoom } from './full-disk.js'
 import { Mutex } from './mutex.js'
 import { type Round, RoundQueue } from './round-queue.js'
@@ -51,7 +51,7 @@ export class LogWriter {
   readonly #indexes: IndexCache
   /** The active segment's file. */
   #file: FileHandle
-  readonly #place: FilePlace
+  readonly #fileCheck: ActiveFileCheck
   readonly #zeroed: ZeroedAhead
   readonly #full: FullDisk
   readonly #queue: RoundQueue = new RoundQueue()
@@ -88,8 +88,8 @@ export class LogWriter {
     this.#tail = tail
     this.#indexes = indexes
     this.#file = file
-    this.#place = new FilePlace(context, lock, forgetReaders)
-    this.#place.watch(file, state.active.path)
+    this.#fileCheck = new ActiveFileCheck(context, lock, forgetReaders)
+    this.#fileCheck.watch(file, state.active.path)
     this.#zeroed = new ZeroedAhead(context.zeroAheadBytes)
     this.#full = new FullDisk(context)
     this.#reportedOffset = state.syncedOffset
@@ -152,7 +152,7 @@ export class LogWriter {
   async reopen(path: string): Promise<void> {
     await this.#file.close()
     this.#file = await this.#context.fs.open(path, 'write')
-    this.#place.watch(this.#file, path)
+    this.#fileCheck.watch(this.#file, path)
     this.#zeroed.forget()
   }
 
@@ -314,7 +314,7 @@ export class LogWriter {
     await (this.#queue.length > 0 ? this.#context.gather() : Promise.resolve())
     // The file is checked before the write: if another program has truncated it, writing would leave a gap. And a
     // directory that was moved away must stay as it is.
-    const restored = this.#keptPlace()
+    const restored = this.#keptFileCheck()
     if (restored !== undefined) await restored
   }
 
@@ -380,7 +380,7 @@ export class LogWriter {
       if (confirmed !== undefined) await confirmed
       // `confirm` relies on clocks, which may not show that the machine was suspended. So the file is checked too: a
       // broker that has taken over the directory has replaced it.
-      const restored = this.#keptPlace()
+      const restored = this.#keptFileCheck()
       if (restored !== undefined) await restored
       if (this.#failure !== undefined) return
       reported = Math.min(reported + SYNCED_BATCHES_PER_TURN, batches.length)
@@ -413,14 +413,14 @@ export class LogWriter {
   async #roll(): Promise<void> {
     const { fs, folder } = this.#context
     const sealed = this.#state.active
-    const restored = this.#keptPlace()
+    const restored = this.#keptFileCheck()
     if (restored !== undefined) await restored
     await this.trim()
     await this.#full.needRoom(this.#createFile(`${folder}/${segmentName(sealed.endOffset)}`))
     const created = await createSegment(fs, folder, sealed.endOffset)
     await this.#file.close()
     this.#file = created.file
-    this.#place.watch(created.file, created.segment.path)
+    this.#fileCheck.watch(created.file, created.segment.path)
     this.#state.handleRolled(created.segment)
     this.#mustRoll = false
     this.writeIndexOf(sealed)
@@ -431,11 +431,11 @@ export class LogWriter {
    * Checks that the active segment's file is in its place. Returns undefined if it is; otherwise a promise that settles
    * when the file was restored. A batch may not be acknowledged in a file that the next start would not find.
    */
-  #keptPlace(): Promise<void> | undefined {
+  #keptFileCheck(): Promise<void> | undefined {
     const { active } = this.#state
     const { bytes } = active.index!
-    if (this.#place.holds(this.#file, bytes)) return undefined
-    return this.#place
+    if (this.#fileCheck.holds(this.#file, bytes)) return undefined
+    return this.#fileCheck
       .restore(this.#file, active, bytes, () => this.checkpointIfRoom())
       .then((file) => {
         this.#file = file

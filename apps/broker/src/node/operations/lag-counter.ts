@@ -12,7 +12,7 @@ const STEPS_MAX = 500_000
 const STEPS_MIN = 1_000
 
 /** The position of a reader in some topics. */
-export interface LagPlace {
+export interface LagCursor {
   readonly position: Offset
   /** `wants` is false for every topic outside these filters. */
   readonly filters: readonly string[]
@@ -35,7 +35,7 @@ export class LagCounter {
   }
 
   /** Messages of the subscription's topics from its position on. */
-  async lagOf(view: SubscriptionPlace): Promise<Pick<Backlog, 'lag' | 'isLagExact'>> {
+  async lagOf(view: SubscriptionCursor): Promise<Pick<Backlog, 'lag' | 'isLagExact'>> {
     const { lag, isLagExact } = await this.backlogOf([placeOf(view)], view.lag)
     return { lag, isLagExact }
   }
@@ -44,9 +44,9 @@ export class LagCounter {
    * The total backlog of several positions.
    * @param lagMax  number of offsets of all topics from the lowest position on
    */
-  async backlogOf(places: readonly LagPlace[], lagMax: number): Promise<Backlog> {
+  async backlogOf(cursors: readonly LagCursor[], lagMax: number): Promise<Backlog> {
     if (lagMax === 0) return { lag: 0, lagMin: 0, lagSec: 0, isLagExact: true }
-    const { count, isExact, lagSec } = await this.#count(places, Number.POSITIVE_INFINITY)
+    const { count, isExact, lagSec } = await this.#count(cursors, Number.POSITIVE_INFINITY)
     return {
       lag: isExact ? count : lagMax,
       lagMin: isExact ? count : Math.min(count, lagMax),
@@ -62,8 +62,8 @@ export class LagCounter {
   }
 
   /** Finds only the age of the oldest waiting message, which takes less work. */
-  async lagSecOf(places: readonly LagPlace[]): Promise<number> {
-    return (await this.#count(places, 1)).lagSec
+  async lagSecOf(cursors: readonly LagCursor[]): Promise<number> {
+    return (await this.#count(cursors, 1)).lagSec
   }
 
   /** The age of a group's oldest message that waits for its key. The group's position may have passed it. */
@@ -72,10 +72,10 @@ export class LagCounter {
   }
 
   /** Whether a waiting message is past half of a limit of its policy. True also if counting would cost too much. */
-  async isAtRisk(places: readonly LagPlace[]): Promise<boolean> {
+  async isAtRisk(cursors: readonly LagCursor[]): Promise<boolean> {
     const broker = this.#broker
     for (const { filter, before: to, governs } of broker.listing.risks())
-      for (const { position: from, filters, wants, cancelledWithin } of places) {
+      for (const { position: from, filters, wants, cancelledWithin } of cursors) {
         if (from >= to || !filters.some((own) => filtersOverlap(own, filter))) continue
         const floorOf = (topic: string) =>
           wants(topic) && governs(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY
@@ -88,12 +88,12 @@ export class LagCounter {
     return false
   }
 
-  async #count(places: readonly LagPlace[], countMax: number) {
+  async #count(cursors: readonly LagCursor[], countMax: number) {
     const broker = this.#broker
     const nowMs = broker.nowMs()
     let [count, isExact] = [0, true]
     let oldestMs = Number.POSITIVE_INFINITY
-    for (const { position, filters, wants, cancelledWithin } of places) {
+    for (const { position, filters, wants, cancelledWithin } of cursors) {
       const floorOf = (topic: string) => (wants(topic) ? broker.listing.floorOf(topic) : Number.POSITIVE_INFINITY)
       const stepsMax = Math.max(STEPS_MIN, this.#stepsLeft)
       const request = { from: position, filters, floorOf, countMax, stepsMax, nowMs }
@@ -109,7 +109,7 @@ export class LagCounter {
     return { count, isExact, lagSec }
   }
 
-  #countFrom(request: Parameters<Log['countFrom']>[0], cancelledWithin: LagPlace['cancelledWithin']) {
+  #countFrom(request: Parameters<Log['countFrom']>[0], cancelledWithin: LagCursor['cancelledWithin']) {
     const { listing } = this.#broker
     const erasedWithin = (from: number, to: number) =>
       listing.erasedWithin(from, to) + (cancelledWithin?.(from, to) ?? 0)
@@ -117,10 +117,10 @@ export class LagCounter {
   }
 }
 
-type SubscriptionPlace = Pick<SubscriptionView, 'filters' | 'position' | 'lag'>
+type SubscriptionCursor = Pick<SubscriptionView, 'filters' | 'position' | 'lag'>
 
 /** The position of a subscription. */
-export function placeOf({ filters, position }: SubscriptionPlace): LagPlace {
+export function placeOf({ filters, position }: SubscriptionCursor): LagCursor {
   const wants = (topic: string) => filters.some((filter) => topicMatches(filter, topic))
   return { position: position as Offset, filters, wants }
 }

@@ -7,7 +7,7 @@ const NAMES_PER_LOOK = 100
 const PAGE_BYTES_MAX: number = 8 * 1024 * 1024
 
 /** A message's position in a list that is sorted by offset. */
-export function placeOfOffset({ offset }: { readonly offset: number }): string {
+export function cursorOfOffset({ offset }: { readonly offset: number }): string {
   return String(offset)
 }
 

@@ -49,7 +49,7 @@ export function userHandlers(
     listUsers: list((requester) => usersFor(usersOf(broker), requester, broker.nowMs()), nameOf),
     listAnonymousClients: list(() => broker.listing.anonymousClients(), remoteOf),
     listRoles: list((requester) => rolesFor(usersOf(broker), requester), nameOf),
-    listTokens: list((requester) => tokensFor(usersOf(broker), requester), placeOfToken),
+    listTokens: list((requester) => tokensFor(usersOf(broker), requester), cursorOfToken),
 
     addUser: async (fields, { requester, isOnThisMachine }) => {
       if (usersOf(broker).count === 0 && !isOnThisMachine)
@@ -173,7 +173,7 @@ function* tokensFor(users: Users, requester: Requester) {
 }
 
 const remoteOf = ({ remote }: { readonly remote: string }): string => remote
-const placeOfToken = ({ user, name }: { readonly user: string; readonly name: string }): string => `${user}/${name}`
+const cursorOfToken = ({ user, name }: { readonly user: string; readonly name: string }): string => `${user}/${name}`
 
 /** A user without its password hash. */
 function userJson({ name, secret, roles, publish, subscribe, administer, deny, old }: User, nowMs: number): UserInfo {

@@ -92,12 +92,12 @@ export interface GroupTraits {
 }
 
 /** The part of {@link HeldMessage} that a message needs. A handler's thread has only this part. */
-export interface HeldPlace extends Pick<HeldMessage, 'isSettled' | 'isDying' | 'lostBy' | 'cancelledBy' | 'onLost'> {
+export interface HeldState extends Pick<HeldMessage, 'isSettled' | 'isDying' | 'lostBy' | 'cancelledBy' | 'onLost'> {
   readonly handout: { readonly attempt: number }
 }
 
 /** What a message of a group needs from its subscription. */
-export interface GroupMessageOwner<Held extends HeldPlace = HeldMessage> {
+export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   /** Name of the group. A handler in a thread does not know it. */
   group?(): string
   /** Acknowledges the message without waiting for the broker's answer. */
@@ -138,8 +138,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     keepFormerNames(GroupMessage, 'cancel', 'group')
   }
 
-  readonly #held: HeldPlace
-  readonly #groupOwner: GroupMessageOwner<HeldPlace>
+  readonly #held: HeldState
+  readonly #groupOwner: GroupMessageOwner<HeldState>
   #settled: Promise<void> | undefined
   #outcome: SettleOutcome | undefined
   #failure: unknown
@@ -167,8 +167,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     records: ConstructorParameters<typeof Message>[0],
     index: number,
     owner: ConstructorParameters<typeof Message>[2],
-    groupOwner: GroupMessageOwner<HeldPlace>,
-    held: HeldPlace,
+    groupOwner: GroupMessageOwner<HeldState>,
+    held: HeldState,
   ) {
     super(records, index, owner)
     this.#held = held
@@ -254,7 +254,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** @internal */
-  get [internal.held](): HeldPlace {
+  get [internal.held](): HeldState {
     return this.#held
   }
 

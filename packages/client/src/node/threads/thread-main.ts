@@ -2,7 +2,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { DeliveredRecords, GomqError } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import type { PackedResult } from '../../session/groups/settlements.js'
-import type { GroupMessage, GroupMessageOwner, HeldPlace } from '../groups/group-message.js'
+import type { GroupMessage, GroupMessageOwner, HeldState } from '../groups/group-message.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
 import { handlerThread } from '../jobs/tracked-job.js'
 import * as internal from '../member-keys.js'
@@ -26,7 +26,7 @@ import { inTrace } from './thread-trace.js'
 /** The message that the handler is working on. */
 interface Work {
   readonly id: number
-  readonly held: HeldPlace
+  readonly held: HeldState
   readonly message: GroupMessage
 }
 
@@ -56,7 +56,7 @@ function withOwnBuffer(result: PackedResult | undefined): PackedResult | undefin
 }
 
 function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Order): Work {
-  const held: HeldPlace = {
+  const held: HeldState = {
     handout: { attempt },
     isSettled: false,
     lostBy: undefined,
@@ -74,7 +74,7 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
     transacted: () => undefined,
     settled: () => Promise.resolve(),
   }
-  const groupOwner: GroupMessageOwner<HeldPlace> = {
+  const groupOwner: GroupMessageOwner<HeldState> = {
     acknowledge: (place) => void groupOwner.settle(place, 'done'),
     settle: (place, outcome, details, result) => {
       place.isSettled = true

@@ -131,7 +131,7 @@ export class Worker<T = unknown> {
   readonly #unheard = new UnheardErrors()
   /**
    * For each of the `concurrency` loops, the message that its handler is working on. An array, because with a `Set` a
-   * quick message would take 25 % longer. With batches, each loop has `batch.size` places.
+   * quick message would take 25 % longer. With batches, each loop has `batch.size` slots.
    */
   readonly #running: (GroupMessage<T> | undefined)[] = []
   #runningCount = 0
@@ -478,12 +478,12 @@ export class Worker<T = unknown> {
     return true
   }
 
-  /** Makes one attempt for each of the messages. @param first  the first place of this loop in `#running` */
+  /** Makes one attempt for each of the messages. @param first  the first slot of this loop in `#running` */
   async #workOnBatch(subscription: GroupSubscription<T>, taken: GroupMessage<T>[], first: number): Promise<void> {
-    const places = new Map<GroupMessage<T>[typeof internal.held], number>()
+    const slotOf = new Map<GroupMessage<T>[typeof internal.held], number>()
     const run = (message: GroupMessage<T>) => {
-      if (!places.has(message[internal.held])) places.set(message[internal.held], first + places.size)
-      this.#running[places.get(message[internal.held])!] = message
+      if (!slotOf.has(message[internal.held])) slotOf.set(message[internal.held], first + slotOf.size)
+      this.#running[slotOf.get(message[internal.held])!] = message
       if (this.#listeners.has('lost')) this.#watch(message)
       return message
     }
@@ -514,8 +514,8 @@ export class Worker<T = unknown> {
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message[internal.renewed]()))
     const failed = await this.#handleBatch(begun)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
-    for (const place of places.values()) this.#running[place]![internal.handleEnded]()
-    this.#running.fill(undefined, first, first + places.size)
+    for (const slot of slotOf.values()) this.#running[slot]![internal.handleEnded]()
+    this.#running.fill(undefined, first, first + slotOf.size)
   }
 
   /** Calls the handler, unless there is no message. @returns the messages that it has left open by throwing */

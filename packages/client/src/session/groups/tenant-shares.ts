@@ -5,7 +5,7 @@ import type { Arrived, Inbox } from './inbox.js'
 /** Milliseconds for which a worker fetches nothing ahead after that would have been unfair. */
 const EXACT_MS = 1_000
 
-/** A run drops the places of taken messages when there are at least this many. */
+/** A run drops the slots of taken messages when there are at least this many. */
 const TAKEN_MIN = 1_024
 
 /** A tenant is slow if it has ended no message while, at the pace of the others, it would have ended so many. */
@@ -43,7 +43,7 @@ interface Run<H> {
 
 /**
  * Lets a worker of a group with tenants fetch ahead, as long as that is fair. The broker counts the messages that wait
- * in a client as in work. So a tenant with slow messages would get every place, while the quick messages of the others
+ * in a client as in work. So a tenant with slow messages would get every slot, while the quick messages of the others
  * wait behind them. Therefore the first message of a tenant with the fewest running ones starts next. If the quicker
  * tenants have none left here, the broker must choose again.
  */
@@ -160,7 +160,7 @@ export class TenantShares<H> implements Inbox<H> {
       if (!other.overtakenBy?.isSettled) other.overtakenBy = message
   }
 
-  /** Whether another message of this tenant would take the place of a quicker one that has fewer running. */
+  /** Whether another message of this tenant would take the slot of a quicker one that has fewer running. */
   #displacesQuicker({ overtakenBy, running, endedBefore }: Share): boolean {
     if (running === 0) return false
     if (overtakenBy?.isSettled && this.#runningOf(overtakenBy.tenant!) < running) return true

@@ -23,7 +23,7 @@ export interface Holder {
   readonly kind: 'member' | 'away' | 'taker' | 'inherited' | 'heldBack' | 'unknown' | 'none'
   /** For the first three kinds. */
   readonly member: Member | undefined
-  /** Whether the message takes its places, which is so for all kinds but the last two. */
+  /** Whether the message takes its locks, which is so for all kinds but the last two. */
   readonly isInWork: boolean
   /** Whether it is in work without a `member`. */
   readonly isAbsent: boolean

@@ -8,8 +8,8 @@ import type { Attempts } from '../failures/attempts.js'
 import type { Leases } from '../holders/leases.js'
 import type { JobsOfGroup } from '../job-port.js'
 import { rangeSetOf } from '../range-sets.js'
+import type { MessageLocks } from './message-locks.js'
 import type { PendingProgress } from './pending-progress.js'
-import type { Places } from './places.js'
 import type { ReadyQueue } from './ready-queue.js'
 
 /** What {@link MessageProgress} needs from the group. */
@@ -19,7 +19,7 @@ export interface MessageProgressPort {
   readonly jobs: JobsOfGroup
   readonly notes: PendingProgress
   readonly ready: ReadyQueue
-  readonly places: Places
+  readonly places: MessageLocks
   readonly leases: Leases
   readonly attempts: Attempts
   /** Most messages in one record. */

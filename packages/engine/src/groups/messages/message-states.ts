@@ -41,10 +41,10 @@ import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
+import { MessageLocks, type MessageLocksPort } from './message-locks.js'
 import { MessageProgress } from './message-progress.js'
 import type { Need } from './need.js'
 import { PendingProgress } from './pending-progress.js'
-import { Places, type PlacesPort } from './places.js'
 import { PriorityLevel } from './priority-level.js'
 import { ReadyQueue, type ReadyQueuePort, type Source } from './ready-queue.js'
 import { SetAside, type Wants } from './set-aside.js'
@@ -59,7 +59,7 @@ type ForChoosing = 'settings' | 'topics' | 'rates' | 'isChanging' | 'isWindowFul
 /** What {@link MessageStates} needs from the group. */
 export interface MessageStatesPort
   extends Pick<ReadyQueuePort, ForReading | ForChoosing>,
-    Pick<PlacesPort, 'inheritedEnd' | 'isCrowded'>,
+    Pick<MessageLocksPort, 'inheritedEnd' | 'isCrowded'>,
     MessageExpiryPort {
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
@@ -97,12 +97,13 @@ export interface MessageStatesPort
  *
  * - _new_: never handed out. In a _backlog_, if the group has read past it ({@link ReadyQueue.backlogs}).
  * - _ready_: the next free member gets it ({@link ready}).
- * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child ({@link Places}).
+ * - _parked_: it waits for another message with its key or `unique` name, or for a redriven child
+ *   ({@link MessageLocks}).
  * - _set aside_: no member that is fit for it was free ({@link SetAside}).
  * - _in work_: a member holds it. After a moment it gets a lease ({@link Leases}). A message with a lease of an
  *   earlier leader is in work, too ({@link inherited}). So is one whose handler may still run after a seek
  *   ({@link revoked}).
- * - _held back_: an absent member of an earlier leader may have it, so it takes the places of a message in work
+ * - _held back_: an absent member of an earlier leader may have it, so it takes the locks of a message in work
  *   ({@link heldBack}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
  * - _at the back_: it has failed often at SQS workers, and waits for other messages ({@link BackOfQueue}).
@@ -119,7 +120,7 @@ export class MessageStates {
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts
   readonly jobs: JobsOfGroup
-  readonly places: Places
+  readonly places: MessageLocks
   readonly progress: MessageProgress
   readonly policy: RetryPolicy
   readonly leases: Leases
@@ -228,7 +229,11 @@ export class MessageStates {
       context.state.backlogs.of(group.name),
     )
     const parts = { ...port, group, ready: this.ready, attempts: this.attempts, jobs: this.jobs }
-    this.places = new Places({ ...parts, hasUnfinished, handleReleased: (offset) => this.#handleReleased(offset) })
+    this.places = new MessageLocks({
+      ...parts,
+      hasUnfinished,
+      handleReleased: (offset) => this.#handleReleased(offset),
+    })
     this.progress = new MessageProgress({
       ...parts,
       notes: this.#pending,
@@ -548,7 +553,7 @@ export class MessageStates {
 
   /**
    * In work -> ready, for the revoked ones among messages that a member no longer holds. Those that the group has not
-   * reached again only leave their places.
+   * reached again only leave their locks.
    * @returns the other messages
    */
   endRevoked(ranges: readonly number[]): readonly number[] {

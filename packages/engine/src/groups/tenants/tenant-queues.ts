@@ -51,7 +51,7 @@ export class TenantTurn {
 
 /**
  * The messages of a group with tenants that wait for a member, and which one is next. The queues have only offsets. So
- * a message is read when its turn comes, and a member's place is kept for it meanwhile.
+ * a message is read when its turn comes, and a member's slot is kept for it meanwhile.
  */
 export class TenantQueues {
   readonly tenants: Tenants
@@ -272,7 +272,7 @@ export class TenantQueues {
       const { lowest } = lane.ranking
       // In a tie the message that was set aside is the older one.
       if (lane.level !== level || lowest === undefined || lowest > (best.lowest ?? lowest)) continue
-      // The place that is kept for a read may be the only one that is fit for the lane.
+      // The slot that is kept for a read may be the only one that is fit for the lane.
       const isReading = [...this.reads.waiting].some((queue) => queue.lane === lane)
       if (!isReading) best = lane.ranking
     }

@@ -44,7 +44,7 @@ export class TenantReads {
   readonly #port: TenantReadsPort
   readonly #queues: Queues
   readonly #lookups = new Set<Lookup>()
-  /** Queues that wait for a read, and have a place kept for them. */
+  /** Queues that wait for a read, and have a slot kept for them. */
   readonly waiting: Set<TenantQueue> = new Set()
   /** As in the last read. It tells what a pending read probably covers, so that no other read is begun for that. */
   #bytesPerOffset = 256
@@ -72,7 +72,7 @@ export class TenantReads {
     return this.#waitsForReads && this.isReading(level)
   }
 
-  /** Called when no more places can be kept for reads. */
+  /** Called when no more slots can be kept for reads. */
   handleNoPlace(): void {
     this.#waitsForReads = this.waiting.size >= TENANT_READS_MAX
   }

@@ -13,7 +13,7 @@ export interface TenantsInWorkPort {
 }
 
 /**
- * The tenant of each message in work. The counts of the tenants follow from it, and are not stored, so that no place
+ * The tenant of each message in work. The counts of the tenants follow from it, and are not stored, so that no slot
  * can leak.
  */
 export class TenantsInWork {

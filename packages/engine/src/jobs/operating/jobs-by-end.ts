@@ -2,11 +2,11 @@ import type { JobRows } from '../../state/jobs/job-rows.js'
 import type { JobScans, Scan } from './job-scans.js'
 
 /** Where a job stands in a list by end. Jobs that ended in the same millisecond are in the order of adding. */
-type Place = readonly [key: number, endMs: number]
+type Cursor = readonly [key: number, endMs: number]
 
 /** A page of ended jobs. */
 interface PageByEnd extends Pick<Scan, 'groups' | 'states' | 'isNewestFirst' | 'isWanted'> {
-  readonly after: Place | undefined
+  readonly after: Cursor | undefined
   readonly skip: number
   readonly limit: number
   /** Most jobs that one scan skips, so that no sort holds up the broker. */
@@ -17,14 +17,14 @@ interface PageByEnd extends Pick<Scan, 'groups' | 'states' | 'isNewestFirst' | '
  * Finds a page of jobs in the order of their ends, without an index. It scans the lists and keeps the best jobs so far.
  * Most jobs end in about the order of adding, so the times of most chunks rule them out.
  */
-export function findByEnd(scans: JobScans, rows: JobRows, page: PageByEnd, then: (found: Place[]) => void): void {
+export function findByEnd(scans: JobScans, rows: JobRows, page: PageByEnd, then: (found: Cursor[]) => void): void {
   const { after, skip, skipMax, limit, ...scan } = page
   const step = scan.isNewestFirst ? -1 : 1
-  const compare = (a: Place, b: Place) => step * (a[1] - b[1] || a[0] - b[0])
+  const compare = (a: Cursor, b: Cursor) => step * (a[1] - b[1] || a[0] - b[0])
   const isSkipping = skip > skipMax
   const count = isSkipping ? skipMax : skip + limit
-  const best: Place[] = []
-  let last: Place | undefined
+  const best: Cursor[] = []
+  let last: Cursor | undefined
   const trim = () => {
     best.sort(compare).splice(count)
     last = best[count - 1]
@@ -34,8 +34,8 @@ export function findByEnd(scans: JobScans, rows: JobRows, page: PageByEnd, then:
     return latestMs >= (from?.[1] ?? 0) && earliestMs <= (to?.[1] ?? earliestMs)
   }
   const visit = (key: number) => {
-    const place: Place = [key, rows.stepAt(rows.rowOfKey(key)).atMs]
-    if ((!after || compare(place, after) > 0) && best.push(place) === 2 * count) trim()
+    const cursor: Cursor = [key, rows.stepAt(rows.rowOfKey(key)).atMs]
+    if ((!after || compare(cursor, after) > 0) && best.push(cursor) === 2 * count) trim()
     return true
   }
   scans.run({ ...scan, after: null, wantsTimes, visit }, () => {

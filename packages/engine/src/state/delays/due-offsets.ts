@@ -11,10 +11,10 @@ export class DueOffsets {
   #times = new Float64Array(INITIAL_ROOM)
   #offsets = new Float64Array(INITIAL_ROOM)
   /** The heap index of each offset. */
-  readonly #places = new OffsetNumbers()
+  readonly #indexes = new OffsetNumbers()
 
   get count(): number {
-    return this.#places.size
+    return this.#indexes.size
   }
 
   /** When the first offset is due; undefined: there is none. */
@@ -29,36 +29,36 @@ export class DueOffsets {
 
   /** When the offset is due, ms since 1970; undefined: the offset is unknown. */
   dueMsOf(offset: number): number | undefined {
-    const place = this.#places.get(offset)
-    return place === undefined ? undefined : this.#times[place]
+    const index = this.#indexes.get(offset)
+    return index === undefined ? undefined : this.#times[index]
   }
 
   countIn(from: number, to: number): number {
-    return this.#places.countIn(from, to)
+    return this.#indexes.countIn(from, to)
   }
 
   set(offset: number, dueMs: number): void {
-    const place = this.#places.get(offset) ?? this.count
-    if (place === this.#times.length) this.#grow()
-    this.#settle(place, dueMs, offset)
+    const index = this.#indexes.get(offset) ?? this.count
+    if (index === this.#times.length) this.#grow()
+    this.#settle(index, dueMs, offset)
   }
 
   delete(offset: number): void {
-    const place = this.#places.get(offset)
-    if (place === undefined) return
-    this.#places.delete(offset)
+    const index = this.#indexes.get(offset)
+    if (index === undefined) return
+    this.#indexes.delete(offset)
     const last = this.count
-    if (place < last) this.#settle(place, this.#times[last]!, this.#offsets[last]!)
+    if (index < last) this.#settle(index, this.#times[last]!, this.#offsets[last]!)
   }
 
   /** All offsets, in no particular order. Reads the state while it is iterated. */
   offsets(): Generator<number> {
-    return this.#places.keys()
+    return this.#indexes.keys()
   }
 
   /** Offsets from `from` on, in ascending order. The iteration must end within the same turn. */
   *ascendingFrom(from: number): Generator<[offset: number, dueMs: number]> {
-    for (const [offset, place] of this.#places.ascendingFrom(from)) yield [offset, this.#times[place]!]
+    for (const [offset, index] of this.#indexes.ascendingFrom(from)) yield [offset, this.#times[index]!]
   }
 
   /**
@@ -69,44 +69,44 @@ export class DueOffsets {
     // A second heap, of the heap indexes whose parents were already returned.
     const next = this.count === 0 ? [] : [0]
     while (next.length > 0) {
-      const place = next[0]!
-      yield this.#offsets[place]!
+      const index = next[0]!
+      yield this.#offsets[index]!
       const last = next.pop()!
       if (next.length > 0) this.#sink(next, last)
-      for (const child of [2 * place + 1, 2 * place + 2]) if (child < this.count) this.#rise(next, child)
+      for (const child of [2 * index + 1, 2 * index + 2]) if (child < this.count) this.#rise(next, child)
     }
   }
 
-  /** Adds the index `place` to the heap of indexes `places`. */
-  #rise(places: number[], place: number): void {
-    let at = places.length
+  /** Adds the index `index` to the heap of indexes `indexes`. */
+  #rise(indexes: number[], index: number): void {
+    let at = indexes.length
     for (; at > 0; at = (at - 1) >> 1) {
-      const parent = places[(at - 1) >> 1]!
-      if (!this.#isBefore(this.#times[place]!, this.#offsets[place]!, parent)) break
-      places[at] = parent
+      const parent = indexes[(at - 1) >> 1]!
+      if (!this.#isBefore(this.#times[index]!, this.#offsets[index]!, parent)) break
+      indexes[at] = parent
     }
-    places[at] = place
+    indexes[at] = index
   }
 
-  /** Replaces the top of the heap of indexes `places` with `place`, and moves it down. */
-  #sink(places: number[], place: number): void {
+  /** Replaces the top of the heap of indexes `indexes` with `index`, and moves it down. */
+  #sink(indexes: number[], index: number): void {
     let at = 0
     for (;;) {
       let child = 2 * at + 1
-      if (child >= places.length) break
-      const [left, right] = [places[child]!, places[child + 1]]
+      if (child >= indexes.length) break
+      const [left, right] = [indexes[child]!, indexes[child + 1]]
       if (right !== undefined && this.#isBefore(this.#times[right]!, this.#offsets[right]!, left)) child++
-      const first = places[child]!
-      if (this.#isBefore(this.#times[place]!, this.#offsets[place]!, first)) break
-      places[at] = first
+      const first = indexes[child]!
+      if (this.#isBefore(this.#times[index]!, this.#offsets[index]!, first)) break
+      indexes[at] = first
       at = child
     }
-    places[at] = place
+    indexes[at] = index
   }
 
-  /** Puts an entry into the heap. Starts at the free index `place`, and moves up or down until the heap is in order. */
-  #settle(place: number, dueMs: number, offset: number): void {
-    let at = place
+  /** Puts an entry into the heap. Starts at the free index `index`, and moves up or down until the heap is in order. */
+  #settle(index: number, dueMs: number, offset: number): void {
+    let at = index
     while (at > 0) {
       const parent = (at - 1) >> 1
       if (!this.#isBefore(dueMs, offset, parent)) break
@@ -124,16 +124,16 @@ export class DueOffsets {
     this.#put(at, dueMs, offset)
   }
 
-  #put(place: number, dueMs: number, offset: number): void {
-    this.#times[place] = dueMs
-    this.#offsets[place] = offset
-    this.#places.set(offset, place)
+  #put(index: number, dueMs: number, offset: number): void {
+    this.#times[index] = dueMs
+    this.#offsets[index] = offset
+    this.#indexes.set(offset, index)
   }
 
-  /** Whether an entry sorts before the entry at index `place`. */
-  #isBefore(dueMs: number, offset: number, place: number): boolean {
-    const time = this.#times[place]!
-    return dueMs < time || (dueMs === time && offset < this.#offsets[place]!)
+  /** Whether an entry sorts before the entry at index `index`. */
+  #isBefore(dueMs: number, offset: number, index: number): boolean {
+    const time = this.#times[index]!
+    return dueMs < time || (dueMs === time && offset < this.#offsets[index]!)
   }
 
   #grow(): void {

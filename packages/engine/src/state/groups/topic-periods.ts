@@ -31,7 +31,7 @@ export interface TopicPeriod {
 }
 
 /** How far a group has handed out its topics. */
-export interface TopicPlaces {
+export interface TopicCursors {
   /** One for each priority level. */
   readonly positions: readonly number[]
   /** The oldest first, and the current one last. Empty if the topics have never changed. */
@@ -88,15 +88,15 @@ export function periodsAfterSeek(periods: readonly TopicPeriod[], position: numb
 }
 
 /**
- * The places of a group after its topics or priorities have changed. No message is skipped, and none comes twice.
+ * The cursors of a group after its topics or priorities have changed. No message is skipped, and none comes twice.
  * @param newFrom  where topics begin that the group never had; by default where the group stands
  */
-export function placesAfterChange(
-  { settings: before, positions, periods }: TopicPlaces & { readonly settings: Topics },
+export function cursorsAfterChange(
+  { settings: before, positions, periods }: TopicCursors & { readonly settings: Topics },
   after: Topics,
   end: Omit<TopicPeriod, 'spans'>,
   newFrom?: number,
-): TopicPlaces {
+): TopicCursors {
   const levelsBefore = priorityLevels(before)
   const positionOf = (priority: number) => positions[levelsBefore.indexOf(priority)] ?? Math.max(...positions)
   const current = periods.at(-1)?.spans ?? spansOf(before, () => 0)

@@ -23,7 +23,7 @@ export const JOB_FAILURES_TYPE = 215
 export const JOB_LINES_TYPE = 230
 
 /** A job, the offset of its message, and that of a record which it keeps among the results. */
-export type KeptPlace = readonly [key: number, offset: number, at: number]
+export type KeptLocation = readonly [key: number, offset: number, at: number]
 
 /** The messages from `offset` on are jobs, one for each id. */
 export interface JobsAddedRecord {
@@ -81,9 +81,9 @@ export type JobRecord =
   | MessageKeysRecord
   | { readonly kind: 'jobsChanged'; readonly changes: readonly JobChange[] }
   /** Where failed attempts are stored, among the results. Earlier versions skip it. */
-  | { readonly kind: 'jobsFailed'; readonly failures: readonly KeptPlace[] }
+  | { readonly kind: 'jobsFailed'; readonly failures: readonly KeptLocation[] }
   /** The same for the lines of logs. */
-  | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptPlace[] }
+  | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptLocation[] }
   | JobUpdatedRecord
   | FlowEndedRecord
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }

@@ -46,7 +46,7 @@ export class S3Store implements ObjectStore {
 
   async put(key: string, bytes: Uint8Array): Promise<void> {
     // The store refuses bytes that do not have this checksum.
-    const command = new PutObjectCommand({ ...this.#place(key), Body: bytes, ContentMD5: await md5Of(bytes) })
+    const command = new PutObjectCommand({ ...this.#locationOf(key), Body: bytes, ContentMD5: await md5Of(bytes) })
     // The signature covers the checksum, so the bytes need not be hashed for it again.
     command.middlewareStack.add(...withFields('headers', { 'x-amz-content-sha256': 'UNSIGNED-PAYLOAD' }))
     const upload = async (abortSignal: AbortSignal) => {
@@ -57,7 +57,7 @@ export class S3Store implements ObjectStore {
   }
 
   get(key: string, range?: ByteRange): Promise<Uint8Array | undefined> {
-    const input = { ...this.#place(key), Range: range && `bytes=${range[0]}-${range[1] - 1}` }
+    const input = { ...this.#locationOf(key), Range: range && `bytes=${range[0]}-${range[1] - 1}` }
     return this.#call('s3:GetObject', async (abortSignal, onData) => {
       for (let attempt = 1; ; attempt++) {
         const answer = await this.#client.send(new GetObjectCommand(input), { abortSignal }).catch((error) => {
@@ -119,7 +119,7 @@ export class S3Store implements ObjectStore {
   }
 
   deleteVersion({ key, id }: ObjectVersion): Promise<boolean> {
-    const command = new DeleteObjectCommand({ ...this.#place(key), VersionId: id })
+    const command = new DeleteObjectCommand({ ...this.#locationOf(key), VersionId: id })
     // Google Cloud Storage numbers its versions. Its XML API reference has only this name for the number.
     if (/^\d+$/.test(id)) command.middlewareStack.add(...withFields('query', { generation: id }))
     return this.#call('s3:DeleteObjectVersion', async (abortSignal) => {
@@ -199,7 +199,7 @@ export class S3Store implements ObjectStore {
 
   /** @returns the answer, with its header Server */
   #delete(key: string): Promise<DeleteObjectOutput & { readonly server?: string }> {
-    const command = new DeleteObjectCommand(this.#place(key))
+    const command = new DeleteObjectCommand(this.#locationOf(key))
     command.middlewareStack.add((next) => async (args) => {
       const answer = await next(args)
       const { server } = (answer.response as { headers: { server?: string } }).headers
@@ -208,7 +208,7 @@ export class S3Store implements ObjectStore {
     return this.#call('s3:DeleteObject', (abortSignal) => this.#client.send(command, { abortSignal }))
   }
 
-  #place(key: string): { Bucket: string; Key: string } {
+  #locationOf(key: string): { Bucket: string; Key: string } {
     return { Bucket: this.#bucket, Key: this.#prefix + key }
   }
 

@@ -1,5 +1,5 @@
 import type { Broker } from '../../../broker.js'
-import { LagCounter, type LagPlace, placeOf } from '../../operations/lag-counter.js'
+import { LagCounter, type LagCursor, placeOf } from '../../operations/lag-counter.js'
 import { LongWork } from '../../operations/long-work.js'
 
 /** Ages in seconds of the oldest messages that wait; 0 if no message waits. */
@@ -32,7 +32,7 @@ export async function worstLags(broker: Broker): Promise<WorstLags | undefined> 
 async function worst<Reader>(
   broker: Broker,
   readers: Iterable<Reader>,
-  placesOf: (reader: Reader) => readonly LagPlace[],
+  placesOf: (reader: Reader) => readonly LagCursor[],
 ): Promise<number> {
   const [lags, work] = [new LagCounter(broker), new LongWork()]
   let worstSec = 0

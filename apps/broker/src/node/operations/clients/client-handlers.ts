@@ -6,7 +6,7 @@ import { LagCounter } from '../lag-counter.js'
 import { answerPage, byCodeUnit, onlyIf, smallestAbove, sortedAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
 import { chooseSession } from './session-choice.js'
-import { decodePlace, encodePlace } from './subscription-place.js'
+import { decodeCursor, encodeCursor } from './subscription-cursor.js'
 
 /** The lag shown for topics that the requester may no longer see. */
 const HIDDEN_LAG = { lag: 0, isLagExact: false }
@@ -17,7 +17,7 @@ export function clientHandlers(
 ): Pick<Handlers, 'listClients' | 'listSessions' | 'deleteSession' | 'listSubscriptions' | 'deleteSubscription'> {
   return {
     listClients: ({ after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, placeOfClient, (countMax) => clientsFor(broker, requester, after, countMax)),
+      answerPage(limit, hold, cursorOfClient, (countMax) => clientsFor(broker, requester, after, countMax)),
 
     listSessions: ({ after, limit }, { requester, hold }) =>
       answerPage(limit, hold, keyOf, async (countMax) => {
@@ -33,7 +33,7 @@ export function clientHandlers(
     },
 
     listSubscriptions: ({ after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, placeOfSubscription, (countMax) => subscriptionsFor(broker, requester, after, countMax)),
+      answerPage(limit, hold, cursorOfSubscription, (countMax) => subscriptionsFor(broker, requester, after, countMax)),
 
     deleteSubscription: async ({ clientId, name, user }, { requester }) => {
       const key = chooseSession(broker.listing.subscriberIds(), clientId, user, requester)
@@ -46,7 +46,7 @@ export function clientHandlers(
 /** Sorts all clients at once, because there are at most about 10,000. */
 function clientsFor(broker: Broker, requester: Requester, after: string | undefined, countMax: number): ClientInfo[] {
   const isShown = (client: ClientView) => requester.isMonitor || client.user === (requester.user ?? null)
-  return sortedAbove([...broker.listing.clients()].filter(isShown), after, placeOfClient)
+  return sortedAbove([...broker.listing.clients()].filter(isShown), after, cursorOfClient)
     .slice(0, countMax)
     .map(({ user, connectedAtMs, ...client }) => ({
       ...client,
@@ -55,7 +55,7 @@ function clientsFor(broker: Broker, requester: Requester, after: string | undefi
     }))
 }
 
-function placeOfClient({ clientId, remote }: Pick<ClientView, 'clientId' | 'remote'>): string {
+function cursorOfClient({ clientId, remote }: Pick<ClientView, 'clientId' | 'remote'>): string {
   return `${clientId} ${remote}`
 }
 
@@ -89,19 +89,19 @@ function sessionJson(broker: Broker, key: string): SessionInfo {
   }
 }
 
-function placeOfSubscription(entry: SubscriptionInfo): string {
-  return encodePlace({ clientId: keyOf(entry), name: entry.name })
+function cursorOfSubscription(entry: SubscriptionInfo): string {
+  return encodeCursor({ clientId: keyOf(entry), name: entry.name })
 }
 
 async function subscriptionsFor(broker: Broker, requester: Requester, after: string | undefined, countMax: number) {
   const { listing } = broker
   const lags = new LagCounter(broker)
-  const place = after === undefined ? { clientId: '', name: '' } : decodePlace(after)
+  const cursor = after === undefined ? { clientId: '', name: '' } : decodeCursor(after)
   const subscriptionsOf = (clientId: string) => subscriptionsOfClient(requester, broker, clientId, lags)
-  const isVisible = [...ownKeys([place.clientId], requester)].includes(place.clientId)
-  const found = isVisible ? (await subscriptionsOf(place.clientId)).filter(({ name }) => name > place.name) : []
+  const isVisible = [...ownKeys([cursor.clientId], requester)].includes(cursor.clientId)
+  const found = isVisible ? (await subscriptionsOf(cursor.clientId)).filter(({ name }) => name > cursor.name) : []
   if (found.length >= countMax) return found
-  for (const clientId of await smallestAbove(ownKeys(listing.subscriberIds(), requester), place.clientId, countMax)) {
+  for (const clientId of await smallestAbove(ownKeys(listing.subscriberIds(), requester), cursor.clientId, countMax)) {
     found.push(...(await subscriptionsOf(clientId)))
     if (found.length >= countMax) break
   }

@@ -5,7 +5,7 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { jobIdAt } from '../jobs/job-address.js'
-import { answerPage, placeOfOffset } from '../listing-page.js'
+import { answerPage, cursorOfOffset } from '../listing-page.js'
 import { textOrBase64 } from '../messages/message-json.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { recordAt, storedRecords } from '../messages/stored-records.js'
@@ -24,7 +24,7 @@ export function messageListHandlers(
     { hold }: Caller,
     find: (from: number, countMax: number) => Promise<Entry[]>,
   ) =>
-    answerPage<Entry>(limit, hold, placeOfOffset, async (countMax) =>
+    answerPage<Entry>(limit, hold, cursorOfOffset, async (countMax) =>
       (await find(after + 1, countMax)).map((entry) => withJobId(broker, name, entry)),
     )
   /** The answer to LISTREQ, with the topic and key of each message. */

@@ -140,7 +140,7 @@ export function queueHandlers(
       const isByEnd = sortBy === 'ended'
       if (isByEnd && 'parent' in owner) refuse('children are sorted by their states; leave sortBy out')
       let [afterMs, place] = isByEnd && after !== undefined ? endIn(String(after)) : [undefined, after]
-      let [from, before] = placeIn(place)
+      let [from, before] = cursorIn(place)
       for (let steps = 1, searched = 0; ; steps++) {
         const filter = {
           ...filterOf(query, from, requester),
@@ -332,7 +332,7 @@ function endIn(cursor: string): [endMs: number, rest: string] {
 }
 
 /** The reverse of {@link cursorOf}. */
-function placeIn(cursor: string | number | undefined): [after: number | null, before?: number] {
+function cursorIn(cursor: string | number | undefined): [after: number | null, before?: number] {
   const [, length, rest] = /^8(\d\d)(\d{13,})$/.exec(String(cursor)) ?? []
   if (rest === undefined) return [cursor === undefined ? null : Number(cursor)]
   const after = Number(rest.slice(0, Number(length)))

@@ -4,7 +4,7 @@ import { commandAnswer } from '../command-answer.js'
 import { givenBy } from '../given-by.js'
 import type { Handlers } from '../handler.js'
 import { jobIdAt } from '../jobs/job-address.js'
-import { answerPage, placeOfOffset } from '../listing-page.js'
+import { answerPage, cursorOfOffset } from '../listing-page.js'
 import { storedChange } from '../stored-change.js'
 
 /** The operations on delayed messages. Each needs the right to publish to the topic. */
@@ -27,7 +27,7 @@ export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 
     }
   return {
     listDelayed: ({ topic, after = -1, limit }, { requester, hold }) =>
-      answerPage(limit, hold, placeOfOffset, async (countMax) => {
+      answerPage(limit, hold, cursorOfOffset, async (countMax) => {
         const found = await broker.whileServing(
           commandAnswer<ListedMessage[]>(broker, ({ listDelayed }, _, then) =>
             listDelayed!(requester, topic, after + 1, countMax, then),

@@ -27,7 +27,7 @@ export function topicListHandlers(
 ): Pick<Handlers, 'listTopics' | 'listTopicLevels'> {
   return {
     listTopics: ({ contains = '', after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, placeOfTopic, async (countMax) => {
+      answerPage(limit, hold, cursorOfTopic, async (countMax) => {
         const part = contains.toLowerCase()
         const names = onlyIf(await visibleTopics(broker, requester), (topic) => topic.toLowerCase().includes(part))
         const topics = await smallestAbove(names, after, countMax)
@@ -52,7 +52,7 @@ export function topicListHandlers(
   }
 }
 
-const placeOfTopic = ({ topic }: TopicInfo): string => topic
+const cursorOfTopic = ({ topic }: TopicInfo): string => topic
 
 /** Yields the topics that the requester may see, unordered and with duplicates, and undefined for each other name. */
 async function visibleTopics(

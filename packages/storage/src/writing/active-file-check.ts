@@ -10,7 +10,7 @@ import { type Segment, segmentName } from '../segment/segment.js'
  * another broker took over the directory, this process would not notice: its writes and syncs to the open file still
  * succeed, but the next start would not find them.
  */
-export class FilePlace {
+export class ActiveFileCheck {
   readonly #context: LogContext
   readonly #lock: DirectoryLock
   readonly #forgetReaders: (path: string) => Promise<void>

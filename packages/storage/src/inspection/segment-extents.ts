@@ -8,7 +8,7 @@ import { chooseSegments } from '../segment/segment-choice.js'
 import type { DataFiles, SegmentFile } from './data-files.js'
 
 /** What is known about a segment from the names of the files and from its head. */
-export interface SegmentPlace {
+export interface SegmentExtent {
   readonly file: SegmentFile
   /** Size of the file when it was listed; 0 if it was gone by then. */
   readonly fileBytes: number
@@ -28,12 +28,12 @@ export interface SegmentPlace {
 
 /** The segments of a log, in order. */
 export interface PlacedSegments {
-  readonly places: readonly SegmentPlace[]
+  readonly extents: readonly SegmentExtent[]
   /** Segments that a cleaned one has replaced, or that are below the log's start. A crash left them behind. */
   readonly replaced: readonly SegmentFile[]
   /** Segments that begin before the previous one ends, so that it is unknown which one is right. */
   readonly overlaps: readonly SegmentFile[]
-  /** Total size of the files in `places`. */
+  /** Total size of the files in `extents`. */
   readonly totalBytes: number
 }
 
@@ -42,7 +42,7 @@ export interface PlacedSegments {
  * start does.
  * @throws GomqError UNSUPPORTED_FORMAT  another version wrote one of them
  */
-export async function placeSegments(options: {
+export async function findSegmentExtents(options: {
   readonly fs: FileSystem
   readonly files: DataFiles
   readonly checkpoint: Checkpoint | undefined
@@ -57,7 +57,7 @@ export async function placeSegments(options: {
     else if (file.generation === 0) found.push({ ...file, head: undefined })
   }
   const { chosen, superseded } = chooseSegments(found, checkpoint?.logStartOffset ?? (0 as Offset))
-  const places: SegmentPlace[] = []
+  const extents: SegmentExtent[] = []
   const overlaps: SegmentFile[] = []
   let totalBytes = 0
   for (const [i, { path, head, baseOffset, generation }] of chosen.entries()) {
@@ -68,7 +68,7 @@ export async function placeSegments(options: {
     const endOffset = head?.endOffset ?? next?.baseOffset
     if (next !== undefined && (endOffset! > next.baseOffset || baseOffset === next.baseOffset))
       overlaps.push(byPath.get(next.path)!)
-    places.push({
+    extents.push({
       file,
       fileBytes,
       isActive: next === undefined && generation === 0,
@@ -80,7 +80,7 @@ export async function placeSegments(options: {
       syncedOffset: checkpoint?.syncedOffset ?? (0 as Offset),
     })
   }
-  return { places, replaced: superseded.map(({ path }) => byPath.get(path)!), overlaps, totalBytes }
+  return { extents, replaced: superseded.map(({ path }) => byPath.get(path)!), overlaps, totalBytes }
 }
 
 /** Reads the head of a cleaned segment. Returns undefined for a segment that was never cleaned. */

@@ -13,8 +13,9 @@ import type { ReadyQueue, ReadyQueuePort } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
 import { UnknownKeys } from './unknown-keys.js'
 
-/** What {@link Places} needs from the group. */
-export interface PlacesPort extends Pick<ReadyQueuePort, 'reads' | 'settings' | 'topics' | 'hasUnfinished' | 'jobs'> {
+/** What {@link MessageLocks} needs from the group. */
+export interface MessageLocksPort
+  extends Pick<ReadyQueuePort, 'reads' | 'settings' | 'topics' | 'hasUnfinished' | 'jobs'> {
   readonly group: Group
   readonly ready: ReadyQueue
   readonly attempts: Attempts
@@ -30,12 +31,12 @@ export interface PlacesPort extends Pick<ReadyQueuePort, 'reads' | 'settings' | 
 }
 
 /**
- * What a message blocks. In work it takes three places: the turn of its key, one of its tenant's limit, and its job's
+ * What a message blocks. In work it takes three locks: the turn of its key, one of its tenant's limit, and its job's
  * `unique` name. It leaves them together, but stays in the line of its key until it is done or dead. A message that
- * finds a place taken is _parked_ here, and goes back to the ready queue when its turn has come.
+ * finds a lock taken is _parked_ here, and goes back to the ready queue when its turn has come.
  */
-export class Places {
-  readonly #port: PlacesPort
+export class MessageLocks {
+  readonly #port: MessageLocksPort
   readonly #admission: Admission
   readonly #repeated: RepeatedKeys
   /** Undefined: the group does not keep the order of keys. */
@@ -43,7 +44,7 @@ export class Places {
   /** For each pending record and for the next one, the functions that free the keys which wait for it. */
   readonly #keyReleases: (() => void)[][] = [[]]
 
-  constructor(port: PlacesPort) {
+  constructor(port: MessageLocksPort) {
     this.#port = port
     this.#repeated = new RepeatedKeys(port.inheritedEnd)
     this.#admission = port.jobs.admission((offset) => {
@@ -88,14 +89,14 @@ export class Places {
     return !this.isOrdered && this.#admission.admitsAll(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
-  /** Gives a message its places that is in work, and was not handed out here. */
+  /** Gives a message its locks that is in work, and was not handed out here. */
   enter(offset: number): void {
     this.#keys?.order.start(offset, offset + 1)
     this.#port.ready.tenantQueues?.inWork.start(offset, offset + 1)
     this.#admission.start(offset)
   }
 
-  /** Frees the places of the messages in [from, to), which are not finished. They need not have been in work. */
+  /** Frees the locks of the messages in [from, to), which are not finished. They need not have been in work. */
   leave(from: number, to: number): void {
     this.#leaveTenantAndName(from, to)
     this.#keys?.order.stop(from, to)
