@@ -34,7 +34,7 @@ export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>, 
   return sentenceOf(`${atLeast}${namesText(names)} ${needy.length === 1 ? 'needs' : 'need'} attention`)
 }
 
-/** The troubles of each queue, group and part of the broker together, in the order of their first ones. */
+/** The alerts of each queue, group and part of the broker together, in the order of their first ones. */
 export function bySubject(troubles: readonly Trouble[]): Trouble[][] {
   const subjects = new Map<string, Trouble[]>()
   for (const trouble of troubles) {

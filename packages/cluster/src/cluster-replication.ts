@@ -20,7 +20,7 @@ import type { LinkId, Ready } from './core/ready.js'
 import { Replica } from './core/replica.js'
 import { leftInSyncSet } from './leaving.js'
 import { RETRY_MS, TICK_MS } from './limits.js'
-import { isNoRoom, isRefused, type LogChange, LogChanges } from './log-changes.js'
+import { isOutOfSpace, isRefused, type LogChange, LogChanges } from './log-changes.js'
 import type { Outage, ReplicaMessage } from './messages.js'
 import { type OutageFacts, outageOf } from './outage.js'
 import { probe } from './probe.js'
@@ -418,7 +418,7 @@ export class ClusterReplication implements Replication {
       try {
         return await this.#options.records.save(record)
       } catch (error) {
-        if (!isNoRoom(error)) throw error
+        if (!isOutOfSpace(error)) throw error
         await this.#pause()
       }
     }

@@ -3,7 +3,7 @@ import type { BrokerAddresses, ClusterView, Replica as Copy, RegisteredBroker } 
 import type { LinkId } from './core/ready.js'
 import type { Replica } from './core/replica.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
-import { coordinatorTroubleOf, type OutageFacts, outageOf } from './outage.js'
+import { coordinatorErrorOf, type OutageFacts, outageOf } from './outage.js'
 import type { BrokerStatus, ClusterStatus } from './replication.js'
 
 type RegisteredLevels = Pick<RegisteredBroker, 'featureLevelMax' | 'featureLevelReadable'>
@@ -32,7 +32,7 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     highWatermark: log.highWatermark,
     brokers,
     outage,
-    trouble: outage?.reason ?? coordinatorTroubleOf(facts) ?? warningOf(replica) ?? absenceOf(brokers, view),
+    trouble: outage?.reason ?? coordinatorErrorOf(facts) ?? warningOf(replica) ?? absenceOf(brokers, view),
   }
 }
 

@@ -11,7 +11,7 @@ export type LogChange = Extract<
 >
 
 /** Whether the disk was full, so that nothing has changed. */
-export function isNoRoom(error: unknown): boolean {
+export function isOutOfSpace(error: unknown): boolean {
   return error instanceof GomqError && error.code === 'DISK_FULL'
 }
 
@@ -21,7 +21,7 @@ export function isNoRoom(error: unknown): boolean {
  */
 export function isRefused(change: LogChange, error: unknown): boolean {
   if (change.kind === 'truncate' || change.kind === 'reset' || !(error instanceof GomqError)) return false
-  return isNoRoom(error) || (change.kind === 'finishSnapshot' && error.code === 'CORRUPT_LOG')
+  return isOutOfSpace(error) || (change.kind === 'finishSnapshot' && error.code === 'CORRUPT_LOG')
 }
 
 /** Executes the changes that a member makes to its log and its snapshots. The replica requests only one at a time. */

@@ -33,7 +33,7 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
   const { replica } = facts
   const view = replica?.view
   // While the coordinator refuses writes, no cluster can be formed and no leader elected.
-  const trouble = coordinatorTroubleOf(facts)
+  const trouble = coordinatorErrorOf(facts)
   if (replica === undefined || view === undefined) return waiting(facts.bootstrapWait ?? trouble ?? NO_ANSWER)
   if (view.cluster === undefined) {
     const { bootstrapId } = facts
@@ -60,7 +60,7 @@ export function outageOf(facts: OutageFacts, nowMs: number): Outage | undefined 
 }
 
 /** What is wrong between this broker and the coordinator; undefined if nothing is. */
-export function coordinatorTroubleOf({
+export function coordinatorErrorOf({
   coordinatorTrouble,
   coordinatorFailedMs,
 }: Pick<OutageFacts, 'coordinatorTrouble' | 'coordinatorFailedMs'>): string | undefined {
@@ -81,7 +81,7 @@ function outageOfLeader(
   const { id, ownOutage, replica } = facts
   if (replica!.role === 'suspended')
     return waiting(
-      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorTroubleOf(facts) ?? 'The lease has run out'}. Publishes continue automatically when more than half of etcd's members run and ${id} reaches them`,
+      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorErrorOf(facts) ?? 'The lease has run out'}. Publishes continue automatically when more than half of etcd's members run and ${id} reaches them`,
     )
   const confirming = leadership.confirming(nowMs)
   if (confirming.length < copiesMin(replicas))

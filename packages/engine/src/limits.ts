@@ -693,7 +693,7 @@ export const JOB_SAMPLE_MAX = 500
 export const KEY_COUNT = { jobsMax: 50_000, holdersMax: 10_000, bytesMax: 67_108_864, pageJobs: 1_000 } as const
 
 /** Most combinations of kind, tenant and priority whose counts correct that sample. Each takes a moment to add up. */
-export const JOB_KINDS_COUNTED_MAX = 100_000
+export const JOB_ATTRIBUTES_COUNTED_MAX = 100_000
 
 /** How long the events of queues are kept, unless an operator changes their policy: seven days. */
 export const EVENTS_KEPT_MS: number = 7 * 86_400_000

@@ -3,7 +3,7 @@ import { RESTORING, readCheckpoint } from './checkpoint.js'
 import { Log } from './log.js'
 import { contextOf, type LogOptions } from './log-options.js'
 import { type RecoveredLog, recoverLog } from './log-recovery.js'
-import { isNoRoom } from './writing/full-disk.js'
+import { isOutOfSpace } from './writing/full-disk.js'
 
 /**
  * Opens the log in a data directory and recovers it after a crash. Everything that was reported as synced is there.
@@ -48,11 +48,11 @@ export async function openLog(options: LogOptions): Promise<Log> {
   } catch (error) {
     await recovered?.activeFile.close().catch(() => undefined)
     await lock.release().catch(() => undefined)
-    throw isNoRoom(error) ? startNeedsRoom(directory, error) : error
+    throw isOutOfSpace(error) ? startNeedsSpace(directory, error) : error
   }
 }
 
-function startNeedsRoom(directory: string, cause: unknown): GomqError {
+function startNeedsSpace(directory: string, cause: unknown): GomqError {
   return new GomqError(
     'DISK_FULL',
     `the disk of ${directory} is full and the log cannot be opened; nothing is lost; make room and start again`,

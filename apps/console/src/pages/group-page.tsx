@@ -12,9 +12,9 @@ import { GroupSettings } from '../settings/group-settings.js'
 import { countText, messagesText, spanText } from '../words.js'
 import { Consumers } from './consumers.js'
 import { DeadMessages } from './dead-messages.js'
+import { GroupAlerts } from './group-alerts.js'
 import { PauseButton, RemovalButtons } from './group-buttons.js'
 import { GroupTenants } from './group-tenants.js'
-import { GroupTroubles } from './group-troubles.js'
 import { MessageLink } from './message-link.js'
 import { MoveGroup } from './move-group.js'
 
@@ -81,7 +81,7 @@ function About({ group, onDone }: { readonly group: GroupInfo; readonly onDone: 
         {inWork > 0 && `; ${countText(inWork)} running`}
         {waiting > 0 && `; ${messagesText(waiting)} ${waiting === 1 ? 'waits' : 'wait'} for a retry`}.
       </p>
-      <GroupTroubles group={group} />
+      <GroupAlerts group={group} />
       {mayChange ? (
         <div class="buttons">
           <PauseButton group={group} onDone={onDone} />

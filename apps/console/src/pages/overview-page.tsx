@@ -12,9 +12,9 @@ import { useQueueRows } from '../queues/queue-rows.js'
 import { QueueTable } from '../queues/queue-table.js'
 import { signedInUser } from '../session.js'
 import { countText, flowText, lastsText, pageUrl } from '../words.js'
+import { AlertCards } from './alert-cards.js'
 import { ArchiveLine } from './archive-line.js'
 import { GroupTable } from './group-table.js'
-import { TroubleCards } from './trouble-cards.js'
 
 /** Largest number of rows in the tables of queues and of groups, which list the worst ones first. */
 const LISTED_MAX = 10
@@ -57,7 +57,7 @@ export function OverviewPage(): JSX.Element {
           </p>
         )}
         <ArchiveLine />
-        <TroubleCards troubles={needs?.troubles ?? []} />
+        <AlertCards troubles={needs?.troubles ?? []} />
       </div>
       <RefusedMessages />
       {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}

@@ -14,7 +14,7 @@ import { parseAgeMs, parseCount } from '../program/options.js'
 import { addScrub } from './erase.js'
 
 /** Most troubles that are printed. */
-const TROUBLES_MAX = 20
+const ALERTS_MAX = 20
 
 /** Pause between two attempts of `cluster set --wait`. */
 const RESIZE_AGAIN_MS = 1000
@@ -42,7 +42,7 @@ a stuck cluster or a queue without a worker. Exits with 75 if no publish is stor
     action: async (run, { strict }: { strict?: boolean }) => {
       const cluster = await run.call({})
       await printCluster(cluster, run)
-      const isSound = await warnOfTroubles(cluster, run, strict)
+      const isSound = await warnOfAlerts(cluster, run, strict)
       if (strict && !isSound) throw new Exit(ExitCode.TEMPORARY)
     },
   }).option('--strict', 'also exit with 75 if a broker or a member of etcd is missing, or etcd has an alarm')
@@ -121,7 +121,7 @@ async function printCluster(
 }
 
 /** @returns whether it is known that no trouble is about the cluster */
-async function warnOfTroubles(
+async function warnOfAlerts(
   { trouble }: ClusterInfo,
   { globals, reporter }: AdminRun<'getCluster'>,
   isStrict = false,
@@ -134,9 +134,9 @@ async function warnOfTroubles(
     }
     const { troubles, count, isLimited, isEtcdUnknown } = answer
     if (isStrict && isEtcdUnknown) reporter.warn('no member of etcd has told the broker its state; check etcd')
-    for (const { kind, text } of troubles.slice(0, TROUBLES_MAX))
+    for (const { kind, text } of troubles.slice(0, ALERTS_MAX))
       if (kind !== 'cluster' || trouble === null) reporter.warn(printable(text))
-    if (count > TROUBLES_MAX) reporter.warn(`and ${count - TROUBLES_MAX} more; the console lists them`)
+    if (count > ALERTS_MAX) reporter.warn(`and ${count - ALERTS_MAX} more; the console lists them`)
     return !isLimited && !isEtcdUnknown && !troubles.some(({ subject }) => subject === 'cluster')
   } catch (error) {
     if (!(error instanceof GomqError)) throw error

@@ -20,11 +20,11 @@ import type {
   ResizeRequest,
   WriteOutcome,
 } from '../coordinator.js'
+import { describeEtcdError } from './etcd-errors.js'
 import { EtcdKeys, encodeValue } from './etcd-keys.js'
 import { EtcdMonitor, type MemberReport } from './etcd-monitor.js'
 import { replaceSignIn } from './etcd-sign-in.js'
 import { allowAddress } from './etcd-tls.js'
-import { describeTrouble } from './etcd-trouble.js'
 
 /** How long to wait before a failed watch is started again. */
 const WATCH_AGAIN_MS = 1_000
@@ -110,7 +110,7 @@ export class EtcdCoordinator implements Coordinator {
   get trouble(): string | undefined {
     if (this.#foreignValue !== undefined) return this.#foreignValue.message
     const [failure] = this.#failures.values()
-    return failure === undefined ? undefined : describeTrouble(failure, this.#options.endpoints, this.#keys.prefix)
+    return failure === undefined ? undefined : describeEtcdError(failure, this.#options.endpoints, this.#keys.prefix)
   }
 
   /** Known some time after {@link monitored}. */
@@ -387,9 +387,13 @@ export class EtcdCoordinator implements Coordinator {
         last = error
       }
     }
-    throw new GomqError('COORDINATOR_UNAVAILABLE', describeTrouble(last, this.#options.endpoints, this.#keys.prefix), {
-      cause: last,
-    })
+    throw new GomqError(
+      'COORDINATOR_UNAVAILABLE',
+      describeEtcdError(last, this.#options.endpoints, this.#keys.prefix),
+      {
+        cause: last,
+      },
+    )
   }
 
   /** Makes a call with a timeout of its own. The deadlines of gRPC rely on the wall clock, which may jump. */

@@ -25,7 +25,7 @@ import {
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
-import type { Job, JobKind } from '../state/jobs/job.js'
+import type { Job, JobAttributes } from '../state/jobs/job.js'
 import { publisherRecords } from '../state/message-publishers.js'
 import { DEDUPE_LEVEL, type DedupeRecord, type IdRunRecord, type KnownId } from '../state/producers/dedupe-ids.js'
 import { encodeIdBatch } from './id-batch.js'
@@ -134,7 +134,7 @@ export class IdFilter {
     user: string | null,
     heldMs: number,
     nowMs: number,
-    mayReplace: (kind: JobKind) => boolean = (kind) => kind.user === user,
+    mayReplace: (kind: JobAttributes) => boolean = (kind) => kind.user === user,
   ): Filtered {
     const { queue, options, state } = this.#context
     const unit: Unit = {
@@ -344,7 +344,7 @@ export class IdFilter {
 /** The atomic unit that is being put together. */
 interface Unit {
   readonly user: string | null
-  mayReplace(kind: JobKind): boolean
+  mayReplace(kind: JobAttributes): boolean
   /** The ids of messages without a delay. */
   readonly runs: IdRunRecord[]
   /** The ids of delayed messages. */

@@ -8,13 +8,13 @@ import {
   DEDUPE_WARNING_MS,
   DEDUPE_WARNING_SHARE,
 } from '../limits.js'
-import type { Room } from '../memory/room.js'
+import type { TableCapacity } from '../memory/table-capacity.js'
 import { HASHED_IDS_LEVEL } from '../state/producers/dedupe-ids.js'
 import type { Timed } from '../timed.js'
 
 /** Keeps the number of message ids within its limit: removes expired ids in short steps, warns, and refuses. */
 export class IdLimit implements Timed {
-  readonly #room: Room
+  readonly #capacity: TableCapacity
   readonly #context: EngineContext
   #sweepAtMs = 0
   #warnAtMs = 0
@@ -22,7 +22,7 @@ export class IdLimit implements Timed {
 
   constructor(context: EngineContext) {
     this.#context = context
-    this.#room = context.budget.rooms.ids
+    this.#capacity = context.budget.rooms.ids
   }
 
   get nextDeadlineMs(): number | undefined {
@@ -39,8 +39,8 @@ export class IdLimit implements Timed {
   /** Whether {@link check} would do nothing for this many more ids. */
   isFarFrom(coming: number): boolean {
     const count = this.#context.state.dedupeIds.count + coming
-    if (count >= DEDUPE_WARNING_SHARE * this.#room.countMax || this.#needsHashes(coming)) return false
-    return this.#room.fits({ count: coming, extraBytes: 0 })
+    if (count >= DEDUPE_WARNING_SHARE * this.#capacity.countMax || this.#needsHashes(coming)) return false
+    return this.#capacity.fits({ count: coming, extraBytes: 0 })
   }
 
   /**
@@ -52,16 +52,16 @@ export class IdLimit implements Timed {
   check(user: string | null, pending: number, added: number, nowMs: number): void {
     const { state, options, needFeatureLevel } = this.#context
     const { dedupeIds } = state
-    const idsMax = this.#room.countMax
+    const idsMax = this.#capacity.countMax
     const coming = pending + added
-    if (dedupeIds.count + coming > idsMax || this.#room.isFull) this.handleTick(nowMs)
+    if (dedupeIds.count + coming > idsMax || this.#capacity.isFull) this.handleTick(nowMs)
     if (this.#needsHashes(coming)) this.#sweepFully(nowMs)
     const count = dedupeIds.count + coming
     if (count >= DEDUPE_WARNING_SHARE * idsMax && nowMs >= this.#warnAtMs) {
       this.#warnAtMs = nowMs + DEDUPE_WARNING_MS
       options.outbox.idsNearLimit?.(Math.min(count, idsMax), idsMax)
     }
-    const refusal = this.#room.refusalOf(user, { count: added, extraBytes: 0 }, pending)
+    const refusal = this.#capacity.refusalOf(user, { count: added, extraBytes: 0 }, pending)
     if (refusal !== undefined) throw refusal
     if (this.#needsHashes(coming)) needFeatureLevel(HASHED_IDS_LEVEL, 'keeping this many ids of messages', nowMs)
   }

@@ -205,7 +205,7 @@ export class GroupRecords {
     const settings = records.findLast((record) => record.kind === 'group')?.settings
     if (settings !== undefined) {
       this.#needLevelOf(name, settings, nowMs)
-      this.#checkRoom(name, settings)
+      this.#checkCapacity(name, settings)
     }
     const waiting = this.#hold(name, nowMs)
     const ofJobs = this.#context.jobPort.changing(name, records)
@@ -317,7 +317,7 @@ export class GroupRecords {
     this.#putOff.clear()
   }
 
-  #checkRoom(name: string, settings: GroupSettings): void {
+  #checkCapacity(name: string, settings: GroupSettings): void {
     const { state, budget } = this.#context
     const known = this.changing.has(name) ? this.coming(name) : state.groups.get(name)
     const extraBytes = extraBytesOfGroup(settings) - extraBytesOfGroup(known?.settings)

@@ -10,7 +10,7 @@ import { pinnedOffsetsOf } from '../state/retention/retention-rules.js'
 import type { Timed } from '../timed.js'
 import { JobAdding } from './adding/job-adding.js'
 import { JobCancelling } from './job-cancelling.js'
-import { JobRoom } from './job-room.js'
+import { JobCapacity } from './job-capacity.js'
 import { CommandWaits } from './operating/command-waits.js'
 import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
@@ -50,7 +50,7 @@ export class JobService {
   readonly timed: readonly Timed[]
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
-  readonly #room: JobRoom
+  readonly #capacity: JobCapacity
   readonly #sweep: JobSweep
   readonly #waiters: JobWaiters
   readonly #waits: CommandWaits
@@ -58,14 +58,14 @@ export class JobService {
 
   constructor(context: EngineContext, groups: GroupPort, delayed: DelayedMessages, ids: IdFilter, reads: LogReads) {
     const { parents } = context.jobs
-    const room = new JobRoom(context, groups, parents)
+    const room = new JobCapacity(context, groups, parents)
     const cancelling = new JobCancelling(context, groups, delayed)
     const records = new RecordReads(context, reads)
     const errors = new JobErrors(context, groups, records)
     const reports = new JobReports(context, groups, records, errors)
     const waiters = new JobWaiters(context, reports)
     const sweep = new JobSweep(context, { groups, delayed, cancelling, parents, ids }, room)
-    this.#room = room
+    this.#capacity = room
     context.jobs.watcher = sweep
     this.#context = context
     this.#waiters = waiters
@@ -106,15 +106,15 @@ export class JobService {
 
   /** For people and metrics. */
   get stats(): Readonly<Record<string, number>> {
-    return { jobsMax: this.#room.countMax, jobsDroppedEarly: this.#sweep.droppedEarly, ...this.#room.counts }
+    return { jobsMax: this.#capacity.countMax, jobsDroppedEarly: this.#sweep.droppedEarly, ...this.#capacity.counts }
   }
 
   get isNearlyFull(): boolean {
-    return this.#room.isNearlyFull
+    return this.#capacity.isNearlyFull
   }
 
   get isRefusing(): boolean {
-    return this.#room.isRefusing
+    return this.#capacity.isRefusing
   }
 
   /** Called when this broker becomes the leader. */
@@ -135,7 +135,7 @@ export class JobService {
 
   /** Must be called after each commit, and in each turn that the engine has asked for. */
   work(nowMs: number): void {
-    this.#room.forgetCommitted()
+    this.#capacity.forgetCommitted()
     this.#waiters.answerDue()
     this.#sweep.handleTick(nowMs)
     this.#deadLimits.work(nowMs)

@@ -1,6 +1,6 @@
 import { JOB_STATES, type JobState } from '@gomq/protocol/internal'
 import type { Delays } from '../state/delays/delays.js'
-import type { Job, JobKind, JobStep } from '../state/jobs/job.js'
+import type { Job, JobAttributes, JobStep } from '../state/jobs/job.js'
 import type { JobRows } from '../state/jobs/job-rows.js'
 import { type JobRow, rowOf } from '../state/jobs/transition.js'
 import { OffsetNumbers } from '../state/offset-numbers.js'
@@ -75,7 +75,7 @@ export class JobStates {
   }
 
   /** One number for each of {@link JOB_STATES}. @param isWanted  if given, each job of the group is looked at */
-  countsOf(group: string, isWanted?: (kind: JobKind) => boolean): number[] {
+  countsOf(group: string, isWanted?: (kind: JobAttributes) => boolean): number[] {
     const lists = this.#byGroup.get(group)
     return lists?.map((list) => (isWanted ? list.countOf(isWanted) : list.count)) ?? JOB_STATES.map(() => 0)
   }

@@ -16,7 +16,7 @@ import type { EarlyDrops } from '../state/jobs/early-drops.js'
 import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
-import { type JobChange, type JobsAddedRecord, kindsOf } from '../state/jobs/job-records.js'
+import { attributesOf, type JobChange, type JobsAddedRecord } from '../state/jobs/job-records.js'
 import type { Jobs } from '../state/jobs/jobs.js'
 import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
 import { NO_ROW } from '../state/producers/row-index.js'
@@ -185,7 +185,7 @@ export class JobTable {
   /** Must be called with a record that is about to be appended. @returns a function to call at its commit */
   expect(record: JobsAddedRecord): () => void {
     const { jobKind, offset: first, stage, atMs, ids, names, wait } = record
-    const kinds = kindsOf(record)
+    const kinds = attributesOf(record)
     this.#outbox.jobsMeasured?.(jobKind.group, 'added', ids.length)
     const added = ids.map((id, i) => {
       const key = first + i

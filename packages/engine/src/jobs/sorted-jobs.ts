@@ -1,6 +1,6 @@
 import { invariant } from '@gomq/protocol'
 import { firstFrom } from '../flat-ranges.js'
-import type { JobKind } from '../state/jobs/job.js'
+import type { JobAttributes } from '../state/jobs/job.js'
 
 /** Most jobs in one chunk. Adding or deleting a job moves half as many on average. */
 const CHUNK_JOBS_MAX = 512
@@ -8,14 +8,14 @@ const CHUNK_JOBS_MAX = 512
 const EARLIEST_CHUNKS_MAX = 4
 
 /** Whether the job with this key and kind is wanted. */
-export type JobChooser = (key: number, kind: JobKind) => boolean
+export type JobChooser = (key: number, kind: JobAttributes) => boolean
 
 /** Whether any job with a time in this closed range may be wanted. */
 export type TimeChooser = (earliestMs: number, latestMs: number) => boolean
 
 interface Chunk {
   readonly keys: number[]
-  readonly kinds: JobKind[]
+  readonly kinds: JobAttributes[]
   /** Lower bound of the times of its jobs. */
   earliestMs: number
   /** Upper bound, in a list of ended jobs. */
@@ -35,7 +35,7 @@ interface OfKind {
 export class SortedJobs {
   /** None is empty. */
   readonly #chunks: Chunk[] = []
-  readonly #byKind = new Map<JobKind, OfKind>()
+  readonly #byAttributes = new Map<JobAttributes, OfKind>()
   readonly #earliestMsOf: (key: number) => number
   #count = 0
 
@@ -49,15 +49,15 @@ export class SortedJobs {
   }
 
   /** The number of jobs of each kind that has some. */
-  get kinds(): ReadonlyMap<JobKind, { readonly count: number }> {
-    return this.#byKind
+  get kinds(): ReadonlyMap<JobAttributes, { readonly count: number }> {
+    return this.#byAttributes
   }
 
   /**
    * @param key  must not be here yet
    * @param earliestMs  lower bound of the job's time, for {@link earliest}
    */
-  add(key: number, kind: JobKind, earliestMs = 0): void {
+  add(key: number, kind: JobAttributes, earliestMs = 0): void {
     this.#count++
     this.#countIn(key, kind)
     const last = this.#chunks.at(-1)
@@ -176,38 +176,38 @@ export class SortedJobs {
   }
 
   /** The number of jobs whose kinds are wanted. */
-  countOf(isWanted: (kind: JobKind) => boolean): number {
-    let [count, lastKind, isLastWanted] = [0, undefined as JobKind | undefined, false]
+  countOf(isWanted: (kind: JobAttributes) => boolean): number {
+    let [count, lastAttributes, isLastWanted] = [0, undefined as JobAttributes | undefined, false]
     for (const { kinds } of this.#chunks)
       for (const kind of kinds) {
-        if (kind !== lastKind) isLastWanted = isWanted((lastKind = kind))
+        if (kind !== lastAttributes) isLastWanted = isWanted((lastAttributes = kind))
         if (isLastWanted) count++
       }
     return count
   }
 
   /** The first or last key of each of these kinds, which must have jobs here. It searches only for ends that left. */
-  endsOf(wanted: readonly JobKind[], end: 'first' | 'last'): number[] {
+  endsOf(wanted: readonly JobAttributes[], end: 'first' | 'last'): number[] {
     const [step, has] = end === 'first' ? ([1, 'hasFirst'] as const) : ([-1, 'hasLast'] as const)
-    const missing = new Set(wanted.filter((kind) => !this.#byKind.get(kind)![has]))
-    const bound = [...missing].reduce((min, kind) => Math.min(min, step * this.#byKind.get(kind)![end]), Infinity)
+    const missing = new Set(wanted.filter((kind) => !this.#byAttributes.get(kind)![has]))
+    const bound = [...missing].reduce((min, kind) => Math.min(min, step * this.#byAttributes.get(kind)![end]), Infinity)
     for (let index = this.#chunkIndexOf(step * bound); missing.size > 0; index += step) {
       const { keys, kinds } = this.#chunks[index]!
-      let previous: JobKind | undefined
+      let previous: JobAttributes | undefined
       for (let at = step === 1 ? 0 : keys.length - 1; at >= 0 && at < keys.length; at += step) {
         const kind = kinds[at]!
         if (kind !== previous && missing.delete(kind))
-          Object.assign(this.#byKind.get(kind)!, { [end]: keys[at]!, [has]: true })
+          Object.assign(this.#byAttributes.get(kind)!, { [end]: keys[at]!, [has]: true })
         previous = kind
       }
     }
-    return wanted.map((kind) => this.#byKind.get(kind)![end])
+    return wanted.map((kind) => this.#byAttributes.get(kind)![end])
   }
 
-  #countIn(key: number, kind: JobKind): void {
-    const own = this.#byKind.get(kind)
+  #countIn(key: number, kind: JobAttributes): void {
+    const own = this.#byAttributes.get(kind)
     if (own === undefined)
-      return void this.#byKind.set(kind, { count: 1, first: key, last: key, hasFirst: true, hasLast: true })
+      return void this.#byAttributes.set(kind, { count: 1, first: key, last: key, hasFirst: true, hasLast: true })
     own.count++
     own.hasFirst ||= key <= own.first
     own.hasLast ||= key >= own.last
@@ -215,9 +215,9 @@ export class SortedJobs {
     own.last = Math.max(own.last, key)
   }
 
-  #countOut(key: number, kind: JobKind): void {
-    const own = this.#byKind.get(kind)!
-    if (--own.count === 0) this.#byKind.delete(kind)
+  #countOut(key: number, kind: JobAttributes): void {
+    const own = this.#byAttributes.get(kind)!
+    if (--own.count === 0) this.#byAttributes.delete(kind)
     own.hasFirst &&= key !== own.first
     own.hasLast &&= key !== own.last
   }

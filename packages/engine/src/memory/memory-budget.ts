@@ -3,16 +3,16 @@ import { BUDGET_RESERVE_SHARE, GROUP_WORK_SHARE } from '../limits.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { SharedMemory } from '../state/shared-memory.js'
 import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/usage-by-user.js'
-import { Room, type RoomPort } from './room.js'
+import { TableCapacity, type TableCapacityPort } from './table-capacity.js'
 import { defaultCountMax, LIMIT_KEYS, TABLES, type TableName } from './tables.js'
 
 type TableOverLimit = Parameters<NonNullable<EngineOptions['outbox']['tableOverLimit']>>[0]
 
-/** The memory for what clients can make the broker hold, and the room of each table in it. */
+/** The memory for what clients can make the broker hold, and the capacity of each table in it. */
 export class MemoryBudget {
-  readonly rooms: Readonly<Record<TableName, Room>>
+  readonly rooms: Readonly<Record<TableName, TableCapacity>>
   /** The table of jobs with the ended ones. These take what is free, and are forgotten when another entry needs it. */
-  readonly keptJobs: Room
+  readonly keptJobs: TableCapacity
   /** The open connections and subscriptions, and the callers that wait for jobs. The log does not have them. */
   readonly connections: UsageByUser = new UsageByUser()
   readonly subscriptions: UsageByUser = new UsageByUser()
@@ -20,14 +20,14 @@ export class MemoryBudget {
   /** For the unfinished messages and backlogs of groups. A group that has filled its part reads no further. */
   readonly groupWork: SharedMemory
   readonly #state: CommittedState
-  readonly #all: readonly Room[]
+  readonly #all: readonly TableCapacity[]
   /** The tables are full when they take this many bytes together. */
   readonly #bytesMax: number
 
   constructor(
     limits: EngineOptions['limits'],
     state: CommittedState,
-    log: Pick<RoomPort, 'logEndOffset' | 'highWatermark'>,
+    log: Pick<TableCapacityPort, 'logEndOffset' | 'highWatermark'>,
   ) {
     const { budgetBytes = Number.POSITIVE_INFINITY } = limits
     this.#state = state
@@ -35,9 +35,9 @@ export class MemoryBudget {
     this.groupWork = new SharedMemory(GROUP_WORK_SHARE * budgetBytes)
     const depthWith = (bytes: number) =>
       (this.#usedBytes + bytes - this.#bytesMax) / (BUDGET_RESERVE_SHARE * budgetBytes)
-    const port: RoomPort = { ...log, budgetBytes, depthWith }
+    const port: TableCapacityPort = { ...log, budgetBytes, depthWith }
     const room = (name: TableName, held: TableUsage | SharedUsage, own = port, countMax = limits[LIMIT_KEYS[name]]) =>
-      new Room(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
+      new TableCapacity(TABLES[name], countMax ?? defaultCountMax(TABLES[name], budgetBytes), held, own)
     const { sessions, durables } = state
     const withDurables = {
       get count() {

@@ -155,7 +155,7 @@ export class Scheduling {
     if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
     const message = scheduledMessage(batch, options.crc32)
     if (known !== undefined) mayPublish(topicOf(known.message), known.user)
-    this.#checkRoom(
+    this.#checkCapacity(
       Number(known === undefined),
       extraBytesOfSchedule({ name, settings, message }) - extraBytesOfSchedule(known),
     )
@@ -490,7 +490,7 @@ export class Scheduling {
     return new RunTimes(settings, this.#context.options.nextRun ?? NO_CALENDAR)
   }
 
-  #checkRoom(count: number, extraBytes: number): void {
+  #checkCapacity(count: number, extraBytes: number): void {
     if (count === 0 && extraBytes <= 0) return
     // Schedules whose removal is pending have made room already.
     let leaving = 0

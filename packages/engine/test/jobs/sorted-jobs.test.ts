@@ -1,9 +1,9 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { SortedJobs } from '../../src/jobs/sorted-jobs.js'
-import type { JobKind } from '../../src/state/jobs/job.js'
+import type { JobAttributes } from '../../src/state/jobs/job.js'
 
-const KINDS = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobKind)
+const KINDS = ['a', 'b', 'c'].map((topic) => ({ topic }) as JobAttributes)
 
 test.for([1, 2, 3])('sorted jobs find the same keys as a sorted array, with seed %i', (seed) => {
   const random = new SeededRandom(seed)

@@ -2,7 +2,7 @@ import { type Crc32, GomqError } from '@gomq/protocol'
 import { readCheckpoint } from '../checkpoint.js'
 import { sizeOf, unlessGone } from '../file-access.js'
 import { type FileSystem, isSystemError } from '../file-system.js'
-import { isNoRoom } from '../writing/full-disk.js'
+import { isOutOfSpace } from '../writing/full-disk.js'
 import { type BackupOptions, backUp } from './backup.js'
 import { type BackupManifest, MANIFEST_NAME, readManifest } from './backup-manifest.js'
 import { PreviousBackup } from './previous-backup.js'
@@ -80,7 +80,7 @@ export async function backUpNext(options: SeriesOptions): Promise<SeriesBackup> 
       if (isVerified) await verifyBackup({ fs, backup: target, crc32, ...(onProgress && { onProgress }) })
     } catch (error) {
       await remove(fs, target).catch(() => undefined)
-      throw isNoRoom(error) ? diskFull(series, error) : error
+      throw isOutOfSpace(error) ? diskFull(series, error) : error
     }
     return {
       directory: target,

@@ -5,7 +5,7 @@ import type { LogParts } from '../log-parts.js'
 import { createSegment } from '../log-recovery.js'
 import { CleanedSegmentWriter } from '../segment/cleaned-segment-writer.js'
 import { Segment, segmentName } from '../segment/segment.js'
-import { isNoRoom, orDiskFull } from '../writing/full-disk.js'
+import { isOutOfSpace, orDiskFull } from '../writing/full-disk.js'
 
 /** Generation of a segment that was received and not cleaned here yet. Each cleaning adds one. */
 const FIRST_GENERATION = 1
@@ -163,7 +163,7 @@ export class CleanedStretch {
       await file.close()
       return { cleaned: new Segment(path, { summary }, generation), active }
     } catch (error) {
-      const isRefused = isNoRoom(error) || (error instanceof GomqError && error.code === 'DISK_FULL')
+      const isRefused = isOutOfSpace(error) || (error instanceof GomqError && error.code === 'DISK_FULL')
       if (!isRefused) throw error
       await this.#takeBack(context)
       return { refusal: error }

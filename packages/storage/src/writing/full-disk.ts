@@ -4,7 +4,7 @@ import { FULL_DISK_GRACE_MS, FULL_DISK_PAUSE_MS_MAX, FULL_DISK_PAUSE_MS_MIN, ROU
 import type { LogContext } from '../log-options.js'
 
 /** Whether the operating system reports that the disk or the quota is full. */
-export function isNoRoom(error: unknown): boolean {
+export function isOutOfSpace(error: unknown): boolean {
   return isSystemError(error, 'ENOSPC') || isSystemError(error, 'EDQUOT')
 }
 
@@ -22,12 +22,12 @@ export async function orDiskFull<T>(directory: string, state: string, operation:
   try {
     return await operation
   } catch (error) {
-    throw isNoRoom(error) ? diskFull(directory, `${state}; make room`, error) : error
+    throw isOutOfSpace(error) ? diskFull(directory, `${state}; make room`, error) : error
   }
 }
 
 /**
- * Waits for room on a full disk. A failed write is repeated until it succeeds, with growing pauses up to a second.
+ * Waits for space on a full disk. A failed write is repeated until it succeeds, with growing pauses up to a second.
  *
  *     write -> ENOSPC -> wait (50 ms) -> write -> ENOSPC -> wait (100 ms) ... -> write -> handleWritten
  */
@@ -43,7 +43,7 @@ export class FullDisk {
   }
 
   /**
-   * Limit of the next round's size, not counting its last atomic unit. If there is little room, one batch may fit when
+   * Limit of the next round's size, not counting its last atomic unit. If there is little space, one batch may fit when
    * many do not.
    */
   get roundBytesMax(): number {
@@ -51,18 +51,18 @@ export class FullDisk {
   }
 
   /**
-   * Awaits an operation that needs room on the disk, and rejects with DISK_FULL if there is none. Not for syncs: ENOSPC
-   * from a sync means that written data was lost.
+   * Awaits an operation that needs space on the disk, and rejects with DISK_FULL if there is none. Not for syncs:
+   * ENOSPC from a sync means that written data was lost.
    */
-  async needRoom(operation: Promise<void>): Promise<void> {
+  async needSpace(operation: Promise<void>): Promise<void> {
     await orDiskFull(this.#context.directory, 'appended data waits and is written when there is room', operation)
   }
 
   /**
    * Settles when it is time for the next attempt to write.
    *
-   * @param error  the error of {@link needRoom}
-   * @throws GomqError DISK_FULL  the log does not wait for room, or the time that {@link hurry} allows is over
+   * @param error  the error of {@link needSpace}
+   * @throws GomqError DISK_FULL  the log does not wait for space, or the time that {@link hurry} allows is over
    */
   async wait(error: GomqError): Promise<void> {
     const { pause, onFull } = this.#context
@@ -96,7 +96,7 @@ export class FullDisk {
   }
 
   /**
-   * Limits the remaining time to wait for room to {@link FULL_DISK_GRACE_MS} in total. Calling it again changes
+   * Limits the remaining time to wait for space to {@link FULL_DISK_GRACE_MS} in total. Calling it again changes
    * nothing.
    */
   hurry(): void {

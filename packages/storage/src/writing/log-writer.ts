@@ -20,7 +20,7 @@ import type { IndexCache } from '../segment/index-cache.js'
 import { writeIndex } from '../segment/index-file.js'
 import { type Segment, segmentName } from '../segment/segment.js'
 import { ActiveFileCheck } from './active-file-check.js'
-import { FullDisk, isNoRoom } from './full-disk.js'
+import { FullDisk, isOutOfSpace } from './full-disk.js'
 import { Mutex } from './mutex.js'
 import { type Round, RoundQueue } from './round-queue.js'
 import { putSyncMarker } from './sync-marker.js'
@@ -195,7 +195,7 @@ export class LogWriter {
    * @throws GomqError DISK_FULL  there is no room; the old checkpoint is still there
    */
   checkpoint(announced: Partial<Checkpoint> = {}): Promise<void> {
-    return this.#checkpoints.take(() => this.#full.needRoom(this.#writeCheckpoint(announced)))
+    return this.#checkpoints.take(() => this.#full.needSpace(this.#writeCheckpoint(announced)))
   }
 
   /**
@@ -229,7 +229,7 @@ export class LogWriter {
    */
   async failUnlessRefused(error: unknown): Promise<never> {
     const isRefused = error instanceof GomqError && error.code !== 'STORAGE_FAILED'
-    if (isRefused || error instanceof InvariantError || isNoRoom(error)) throw error
+    if (isRefused || error instanceof InvariantError || isOutOfSpace(error)) throw error
     await this.fail(error)
     throw this.#failure ?? error
   }
@@ -399,7 +399,7 @@ export class LogWriter {
    */
   async #write(round: Round, position: number): Promise<void> {
     try {
-      await this.#full.needRoom(this.#file.writev(round.batches, position))
+      await this.#full.needSpace(this.#file.writev(round.batches, position))
     } catch (error) {
       if (!isDiskFull(error)) throw error
       await this.cut(position)
@@ -416,7 +416,7 @@ export class LogWriter {
     const restored = this.#keptFileCheck()
     if (restored !== undefined) await restored
     await this.trim()
-    await this.#full.needRoom(this.#createFile(`${folder}/${segmentName(sealed.endOffset)}`))
+    await this.#full.needSpace(this.#createFile(`${folder}/${segmentName(sealed.endOffset)}`))
     const created = await createSegment(fs, folder, sealed.endOffset)
     await this.#file.close()
     this.#file = created.file

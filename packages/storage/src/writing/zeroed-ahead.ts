@@ -1,6 +1,6 @@
 import type { FileHandle } from '../file-system.js'
 import { SMALL_ROUND_BYTES_MAX } from '../limits.js'
-import { isNoRoom } from './full-disk.js'
+import { isOutOfSpace } from './full-disk.js'
 
 /**
  * Writes zeros after the log's end before the space is needed. A small round then overwrites blocks that the file
@@ -34,7 +34,7 @@ export class ZeroedAhead {
     try {
       await file.writev([this.#zeros.subarray(0, end - from)], from)
     } catch (error) {
-      if (!isNoRoom(error)) throw error
+      if (!isOutOfSpace(error)) throw error
       // The zeros are removed, so that batches get the room that is left. The truncation is synced, because the segment
       // may be sealed next, and must then end with its last batch.
       await file.truncate(usedBytes)

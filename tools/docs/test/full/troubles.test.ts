@@ -12,7 +12,7 @@ import {
   type BrokerFacts,
   GROUP_RULES,
   type GroupFacts,
-} from '../../../../apps/broker/src/node/operations/troubles/trouble-rules.js'
+} from '../../../../apps/broker/src/node/operations/alerts/alert-rules.js'
 import { missing } from '../../../test-support/src/programs.js'
 
 const ALERTS = fileURLToPath(new URL('../../../../ops/alerts.yml', import.meta.url))

@@ -6,7 +6,7 @@ import { clearInterval, setInterval, sleep } from '@gomq/protocol/node/internal'
 import type { FastifyInstance } from 'fastify'
 import { HTTP_CONNECTIONS_MAX, HTTP_DRAIN_MS_MAX } from '../../limits.js'
 import type { Endpoint } from '../configuration/values.js'
-import { TroubleWatch } from '../operations/troubles/trouble-watch.js'
+import { AlertMonitor } from '../operations/alerts/alert-monitor.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
 import type { ClientIntake } from '../sockets/client-intake.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
@@ -55,7 +55,7 @@ export class HttpEndpoints {
     const { certificates, hasPlain, loadBalancers, log } = options
     const connectionsMax = Math.ceil((options.connectionsMax ?? HTTP_CONNECTIONS_MAX) / (hasPlain ? 2 : 1))
     const uncertified = new UncertifiedClients()
-    const troubles = new TroubleWatch(options.broker, certificates)
+    const troubles = new AlertMonitor(options.broker, certificates)
     this.#recorder = new StatsRecorder(options.broker, troubles)
     const { history } = this.#recorder
     const nativePort = this.#nativePort

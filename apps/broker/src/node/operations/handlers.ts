@@ -2,6 +2,8 @@ import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
 import type { StatsHistory } from '../../measuring/stats-history.js'
 import type { PolicyDryRun } from '../../upkeep/policy-dry-run.js'
+import { alertList } from './alerts/alert-list.js'
+import type { AlertMonitor } from './alerts/alert-monitor.js'
 import { archiveStatus } from './archive-status.js'
 import { brokerHandlers } from './broker-handlers.js'
 import { clientHandlers } from './clients/client-handlers.js'
@@ -28,8 +30,6 @@ import { policyHandlers } from './topics/policy-handlers.js'
 import { Censuses } from './topics/topic-census.js'
 import { topicDeletion } from './topics/topic-deletion.js'
 import { topicListHandlers } from './topics/topic-lists.js'
-import { troubleList } from './troubles/trouble-list.js'
-import type { TroubleWatch } from './troubles/trouble-watch.js'
 import { userHandlers } from './user-handlers.js'
 
 /** What the handlers work on. */
@@ -47,8 +47,8 @@ export interface AdminParts {
   readonly dryRun?: PolicyDryRun | undefined
   /** The samples of the last day. Without it the history is empty. */
   readonly history?: StatsHistory
-  /** Finds the troubles. Without it, health and metrics count none. */
-  readonly troubles?: TroubleWatch
+  /** Finds the alerts. Without it, health and metrics count none. */
+  readonly troubles?: AlertMonitor
   /** Carries out erasures. Without it the handlers begin to do that. */
   readonly erasures?: ErasureRuns
 }
@@ -74,7 +74,7 @@ export function adminHandlers({
     deleteTopic: topicDeletion(broker, dryRun),
     getNextDelayed: nextDelayed(broker),
     getArchive: archiveStatus(broker),
-    getTroubles: troubleList(broker, troubles),
+    getTroubles: alertList(broker, troubles),
     getDiskUsage: diskUsage(broker, censuses),
     ...topicListHandlers(broker, censuses),
     ...policyHandlers(broker, dryRun),

@@ -20,13 +20,13 @@ import {
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import { type Floors, thinnedBounds } from '../../state/retention/policies.js'
 import { Attempts } from '../failures/attempts.js'
+import { CapacityWaits } from '../failures/capacity-waits.js'
 import { attemptsCause, CAUSES, type Cause } from '../failures/causes.js'
 import { DueTimes } from '../failures/due-times.js'
 import { type Crash, type Failure, FailureQueue } from '../failures/failure-queue.js'
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import { RetryPolicy } from '../failures/retry-policy.js'
-import { RoomWaits } from '../failures/room-waits.js'
 import type { TopicBatch } from '../group-reads.js'
 import { InheritedLeases } from '../holders/inherited-leases.js'
 import { type LeaseKind, Leases } from '../holders/leases.js'
@@ -115,7 +115,7 @@ export interface MessageStatesPort
  * A change of settings at most makes parked and set aside messages ready. Only a seek replaces this object.
  */
 export class MessageStates {
-  readonly roomWaits: RoomWaits = new RoomWaits()
+  readonly roomWaits: CapacityWaits = new CapacityWaits()
   readonly ready: ReadyQueue
   readonly dying: PendingDeadLetters
   readonly attempts: Attempts

@@ -38,14 +38,14 @@ import type { ControlRecord } from '../../state/control-record.js'
 import type { Job } from '../../state/jobs/job.js'
 import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { bytesOfKind, extraBytesOfJob } from '../../state/jobs/job-usage.js'
+import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
 import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
 import { allows } from '../../state/jobs/transition.js'
 import { NOTHING, sumOf, type TableUsage } from '../../state/usage-by-user.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobParents } from '../flows/job-parents.js'
-import type { JobSender } from '../follow-up-room.js'
-import type { JobRoom } from '../job-room.js'
+import type { JobSender } from '../follow-up-capacity.js'
+import type { JobCapacity } from '../job-capacity.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
 import type { JobSweep } from '../upkeep/job-sweep.js'
@@ -81,17 +81,17 @@ export class JobAdding {
   readonly #groups: GroupPort
   readonly #filter: IdFilter
   readonly #parents: JobParents
-  readonly #room: JobRoom
+  readonly #capacity: JobCapacity
   readonly #sweep: JobSweep
 
   constructor(
     context: EngineContext,
     groups: GroupPort,
     filter: IdFilter,
-    { parents, room, sweep }: { readonly parents: JobParents; readonly room: JobRoom; readonly sweep: JobSweep },
+    { parents, room, sweep }: { readonly parents: JobParents; readonly room: JobCapacity; readonly sweep: JobSweep },
   ) {
     this.#sweep = sweep
-    this.#room = room
+    this.#capacity = room
     this.#context = context
     this.#groups = groups
     this.#filter = filter
@@ -142,7 +142,7 @@ export class JobAdding {
     }
     const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
     if (stored > 0)
-      this.#room.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
+      this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
     if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
       this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
     if (given.some((each) => each.jobs?.onChildFailure))
@@ -165,7 +165,7 @@ export class JobAdding {
    */
   addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
     const group = laneOf(topicOf(batch))
-    this.#room.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
+    this.#capacity.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
     this.#groups.of(group).makeQueue({}, undefined, nowMs)
     return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs)
   }
@@ -251,7 +251,7 @@ export class JobAdding {
     }
     // A duplicate stands for the earlier job, which the handler needs just as much.
     const isJob = (key: number) => this.#context.jobs.get(key) !== undefined
-    if (addedBy) this.#room.spared.handleAdded(addedBy, adding.keys.filter(isJob))
+    if (addedBy) this.#capacity.spared.handleAdded(addedBy, adding.keys.filter(isJob))
     for (const [key, dueMs] of debounced) {
       const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
       if (replaced && allows(replaced.state, 'cancel'))
@@ -463,8 +463,8 @@ function usageOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): 
     let bytes = 0
     // Each pair of a topic and a `keepMs` is a kind.
     const topics = topicsIn(each)
-    const kindsPerTopic = Math.min(columns?.keepMs[0].length ?? 1, Math.ceil(ids.length / topics.length))
-    for (const topic of topics) bytes += kindsPerTopic * bytesOfKind({ group, topic })
+    const attributesPerTopic = Math.min(columns?.keepMs[0].length ?? 1, Math.ceil(ids.length / topics.length))
+    for (const topic of topics) bytes += attributesPerTopic * bytesOfAttributes({ group, topic })
     bytes += extraBytesOfJob(null, jobs.after?.length ?? 0)
     for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
     byGroup.set(group, sumOf(byGroup.get(group) ?? NOTHING, { count, extraBytes: bytes }))

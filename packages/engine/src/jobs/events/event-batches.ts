@@ -2,11 +2,11 @@ import { BatchBuilder, type Crc32, encodeMsgpack, MSGPACK_HEADERS, stampUnlogged
 import { type EventValue, eventsTopicOf, jobTraitsOf, NO_PRODUCER } from '@gomq/protocol/internal'
 import type { TakenChanges } from '../../groups/job-port.js'
 import { EVENTS_PER_BATCH } from '../../limits.js'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 
 /** An event that is in no batch yet. */
 export interface PendingEvent extends Pick<EventValue, 'type' | 'id' | 'attempt'> {
-  readonly kind: JobKind
+  readonly kind: JobAttributes
 }
 
 /** The batches to store for these events. Those of one queue keep their order, and share their batches. */

@@ -2,11 +2,11 @@ import { GomqError } from '@gomq/protocol'
 import { jobTopicOf } from '@gomq/protocol/internal'
 import { type GuardedGroup, mayWorkIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
-import type { Job, JobKind } from '../../state/jobs/job.js'
+import type { Job, JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 
 /** Whether the user may see a job: it has added the job, or may read or administer its topic. */
-export function maySeeJob(principal: Principal, kind: JobKind): boolean {
+export function maySeeJob(principal: Principal, kind: JobAttributes): boolean {
   return isOwn(principal, kind) || principal.maySee(kind.topic)
 }
 
@@ -14,7 +14,7 @@ export function maySeeJob(principal: Principal, kind: JobKind): boolean {
  * {@link maySeeJob} for the jobs of one queue; undefined: the user may see all. It checks the rights only once, because
  * they are the same for all topics of a queue.
  */
-export function visibleInQueue(principal: Principal, group: string): ((kind: JobKind) => boolean) | undefined {
+export function visibleInQueue(principal: Principal, group: string): ((kind: JobAttributes) => boolean) | undefined {
   const topic = jobTopicOf(group, {})
   if (principal.maySee(topic)) return undefined
   const [{ user }, mayPublish] = [principal, principal.mayPublish(topic)]
@@ -22,23 +22,23 @@ export function visibleInQueue(principal: Principal, group: string): ((kind: Job
 }
 
 /** Whether the user may cancel, retry, run or remove a job: it has added the job, or may administer its topic. */
-export function mayChangeJob(principal: Principal, kind: JobKind): boolean {
+export function mayChangeJob(principal: Principal, kind: JobAttributes): boolean {
   return isOwn(principal, kind) || principal.mayManage([kind.topic])
 }
 
 /** @throws GomqError NOT_AUTHORIZED */
-export function checkSeesJob(principal: Principal, kind: JobKind): void {
+export function checkSeesJob(principal: Principal, kind: JobAttributes): void {
   const error = refusalToSeeJob(principal, kind)
   if (error !== undefined) throw error
 }
 
 /** Why the user may not see a job; undefined if it may. */
-export function refusalToSeeJob(principal: Principal, kind: JobKind): GomqError | undefined {
+export function refusalToSeeJob(principal: Principal, kind: JobAttributes): GomqError | undefined {
   return maySeeJob(principal, kind) ? undefined : refusal('see', jobRulesOf(kind.group).rights.toSee)
 }
 
 /** Whether the user may learn of a job by its `unique` name: it may see the job, or add one like it. */
-export function mayNameJob(principal: Principal, { topic }: JobKind): boolean {
+export function mayNameJob(principal: Principal, { topic }: JobAttributes): boolean {
   return principal.mayPublish(topic) || principal.maySee(topic)
 }
 
@@ -49,7 +49,7 @@ export function mayNameJob(principal: Principal, { topic }: JobKind): boolean {
  */
 export function maySeeChild(
   principal: Principal,
-  child: JobKind,
+  child: JobAttributes,
   parent: Job,
   group: GuardedGroup | undefined,
 ): boolean {
@@ -59,12 +59,12 @@ export function maySeeChild(
 }
 
 /** @throws GomqError NOT_AUTHORIZED */
-export function checkChangesJob(principal: Principal, kind: JobKind, action: string): void {
+export function checkChangesJob(principal: Principal, kind: JobAttributes, action: string): void {
   if (!mayChangeJob(principal, kind)) throw refusal(action, jobRulesOf(kind.group).rights.toChange)
 }
 
 /** A user who has lost the right to publish has lost its jobs, too. */
-function isOwn(principal: Principal, { user, topic }: JobKind): boolean {
+function isOwn(principal: Principal, { user, topic }: JobAttributes): boolean {
   return user === principal.user && principal.mayPublish(topic)
 }
 

@@ -6,7 +6,7 @@ import type { EngineContext } from '../../engine-context.js'
 import { JOBS_CHANGED_AT_ONCE } from '../../limits.js'
 import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import { hasDiedOfChild, type Job, type JobKind } from '../../state/jobs/job.js'
+import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
@@ -120,7 +120,7 @@ export class JobCommands {
     if (states.length === 0) return reply({ count: 0, next: null })
     const limit = this.#context.options.limits.groupMessagesPerTurn ?? JOBS_CHANGED_AT_ONCE
     const filter = { ...change, states, isNewestFirst: true, limit, skip: 0 }
-    const mayChange = (kind: JobKind) => mayChangeJob(principal, kind)
+    const mayChange = (kind: JobAttributes) => mayChangeJob(principal, kind)
     const needsHeld = states.some(mayBeHeld)
     const select = () =>
       queries.select(group === undefined ? queries.queuesWith(() => true) : [group], filter, mayChange, (found) => {

@@ -1,7 +1,7 @@
 import type { DecodedRecord } from '@gomq/protocol'
 import type { JobState } from '@gomq/protocol/internal'
 import { JOB_STATES, type JobSelection, jobTraitsOf } from '@gomq/protocol/internal'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import type { JobChooser } from '../sorted-jobs.js'
 
@@ -36,9 +36,9 @@ export const NO_CONDITIONS: JobConditions = { states: [], kind: null, tenant: nu
 export function jobChooser(
   { rows }: Jobs,
   conditions: JobConditions,
-  isAllowed: (kind: JobKind) => boolean,
+  isAllowed: (kind: JobAttributes) => boolean,
 ): JobChooser {
-  const isWanted = kindChooser(conditions, isAllowed)
+  const isWanted = attributeFilter(conditions, isAllowed)
   const [sinceMs, untilMs] = [conditions.sinceMs ?? 0, conditions.untilMs ?? Number.POSITIVE_INFINITY]
   if (sinceMs === 0 && untilMs === Number.POSITIVE_INFINITY) return (_, kind) => isWanted(kind)
   return (key, kind) => {
@@ -54,12 +54,12 @@ export function statesOf({ states }: JobConditions): readonly JobState[] {
 }
 
 /** Returns a function that tells whether jobs of a kind are allowed, and have the filter's `kind` and `tenant`. */
-export function kindChooser(
+export function attributeFilter(
   filter: Pick<JobFilter, 'kind' | 'tenant'>,
-  isAllowed: (kind: JobKind) => boolean,
-): (kind: JobKind) => boolean {
-  const decided = new Map<JobKind, boolean>()
-  const decide = (kind: JobKind) => {
+  isAllowed: (kind: JobAttributes) => boolean,
+): (kind: JobAttributes) => boolean {
+  const decided = new Map<JobAttributes, boolean>()
+  const decide = (kind: JobAttributes) => {
     const traits = jobTraitsOf(kind.topic)
     const fits = (name: 'kind' | 'tenant') => filter[name] === null || filter[name] === traits[name]
     return fits('kind') && fits('tenant') && isAllowed(kind)

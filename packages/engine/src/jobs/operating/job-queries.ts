@@ -8,7 +8,7 @@ import type { GroupPort } from '../../groups/group-port.js'
 import type { QueuedOfTopic } from '../../groups/job-port.js'
 import { EXPIRY_SHOWN_MS, JOBS_SCANNED_AT_ONCE } from '../../limits.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import type { JobSweep } from '../upkeep/job-sweep.js'
@@ -18,7 +18,7 @@ import type { Child } from './job-children.js'
 import { childrenOf } from './job-children.js'
 import type { JobErrors } from './job-errors.js'
 import type { JobConditions } from './job-filter.js'
-import { type JobFilter, jobChooser, kindChooser, NO_CONDITIONS, statesOf } from './job-filter.js'
+import { attributeFilter, type JobFilter, jobChooser, NO_CONDITIONS, statesOf } from './job-filter.js'
 import type { JobPayloads } from './job-payloads.js'
 import { noLongerKept } from './job-refusals.js'
 import type { JobDetails, JobReports } from './job-reports.js'
@@ -136,7 +136,7 @@ export class JobQueries {
   /** Lists the jobs that the user may see. @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED */
   list(principal: Principal, group: string, filter: JobFilter, then: (page: JobPage | GomqError) => void): void {
     const groups = this.#groupsOf(principal, group, filter)
-    const maySee = (kind: JobKind) => maySeeJob(principal, kind)
+    const maySee = (kind: JobAttributes) => maySeeJob(principal, kind)
     const before = filter.before ?? this.#context.queue.logEndOffset
     const answer = (page: JobPage | GomqError) => then(page instanceof GomqError ? page : { ...page, before })
     if (filter.isByEnd) return this.#listByEnd(principal, groups, { ...filter, before }, answer)
@@ -158,7 +158,7 @@ export class JobQueries {
         'only finished jobs can be sorted by their end; name their states: done, dead or cancelled',
       )
     const fits = jobChooser(jobs, filter, (kind) => maySeeJob(principal, kind))
-    const isWanted = (key: number, kind: JobKind) => key < filter.before! && fits(key, kind)
+    const isWanted = (key: number, kind: JobAttributes) => key < filter.before! && fits(key, kind)
     const after = filter.after === null ? undefined : ([filter.after, filter.afterMs ?? 0] as const)
     const wanted = {
       groups,
@@ -296,7 +296,7 @@ export class JobQueries {
   select(
     groups: readonly string[],
     filter: JobFilter,
-    isAllowed: (kind: JobKind) => boolean,
+    isAllowed: (kind: JobAttributes) => boolean,
     then: (selected: FoundJobs) => void,
   ): void {
     const { jobs } = this.#context.state
@@ -361,8 +361,8 @@ export class JobQueries {
     // All topics of a queue have the same rights, which the caller has checked.
     if (jobRulesOf(group).ownsMessages)
       return lists.countsOf(group, isOfList ? visibleInQueue(principal, group) : undefined)
-    const mayCount = (kind: JobKind) => (isOfList ? maySeeJob : mayNameJob)(principal, kind)
-    return lists.countsOf(group, kindChooser(NO_CONDITIONS, mayCount))
+    const mayCount = (kind: JobAttributes) => (isOfList ? maySeeJob : mayNameJob)(principal, kind)
+    return lists.countsOf(group, attributeFilter(NO_CONDITIONS, mayCount))
   }
 
   #withCommitted(

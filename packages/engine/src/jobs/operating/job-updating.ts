@@ -30,7 +30,7 @@ import type { EngineContext } from '../../engine-context.js'
 import type { Saver } from '../../groups/group-port.js'
 import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
 import type { ControlRecord } from '../../state/control-record.js'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 import { DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
@@ -38,8 +38,8 @@ import type { JobRow } from '../../state/jobs/transition.js'
 import { allows } from '../../state/jobs/transition.js'
 import { storedRecord } from '../../stored-record.js'
 import { refuse } from '../adding/job-batch.js'
+import type { JobCapacity } from '../job-capacity.js'
 import { RESULT_TTL_MS } from '../job-results.js'
-import type { JobRoom } from '../job-room.js'
 import { fateOf } from '../upkeep/job-fate.js'
 import type { JobSweepParts } from '../upkeep/job-sweep.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
@@ -54,7 +54,7 @@ import type { JobReports } from './job-reports.js'
 interface JobUpdatingParts extends Omit<JobSweepParts, 'parents'> {
   readonly waits: CommandWaits
   readonly reports: JobReports
-  readonly room: JobRoom
+  readonly room: JobCapacity
 }
 
 /** Ends an update. */
@@ -62,7 +62,7 @@ type End = (error?: GomqError) => void
 
 /** What an update changes. */
 interface Change {
-  readonly kind: JobKind
+  readonly kind: JobAttributes
   /** Set if the job is requeued. */
   readonly dueMs?: number | undefined
   /** Set if the next attempt of a retrying job is moved. */
@@ -148,7 +148,7 @@ export class JobUpdating {
   /** Runs the updates of a job one by one. No worker gets the job meanwhile. @throws GomqError LIMIT_EXCEEDED */
   #inOrder(
     key: number,
-    { group }: JobKind,
+    { group }: JobAttributes,
     recalls: boolean,
     reply: Reply<ChangedJobs | GomqError>,
     run: (end: End) => void,
@@ -234,7 +234,7 @@ export class JobUpdating {
       : [{ kind: 'delays', due: [key, key + 1, blocks ? BLOCKED_DUE_MS : dueMs] }, requeued]
   }
 
-  #check({ group }: JobKind, { value, delay, priority }: JobUpdate): void {
+  #check({ group }: JobAttributes, { value, delay, priority }: JobUpdate): void {
     const { nowMs } = this.#context.delivery
     const { messageBytesMax } = this.#context.options.limits
     if (!jobRulesOf(group).ownsMessages)
@@ -249,7 +249,7 @@ export class JobUpdating {
   }
 
   /** A batch for the results, with the key, headers and time of the job's message. */
-  #withValue({ group }: JobKind, message: Uint8Array | null, value: NonNullable<JobUpdate['value']>): Uint8Array {
+  #withValue({ group }: JobAttributes, message: Uint8Array | null, value: NonNullable<JobUpdate['value']>): Uint8Array {
     if (message === null) throw noLongerKept()
     const attributes = attributesOf(message) & (Attribute.QOS_MASK | Attribute.KEYED)
     const builder = new BatchBuilder(RESULTS_PREFIX + group, attributes, RESULT_TTL_MS)
@@ -304,7 +304,7 @@ export class JobUpdating {
     if (refusal !== undefined) throw new GomqError('WRONG_JOB_STATE', refusal)
     const change = { ...placeAfter(job, update, delivery.nowMs), batch }
     groups.flush()
-    this.#checkRoom(job, change)
+    this.#checkCapacity(job, change)
     needFeatureLevel(JOB_ROWS_LEVEL, 'updating a job', delivery.nowMs)
     if (change.retryMs !== undefined && !groups.of(job.kind.group).retryAt(job.offset, change.retryMs))
       throw new GomqError('WRONG_JOB_STATE', BEING_CHANGED)
@@ -324,7 +324,7 @@ export class JobUpdating {
   }
 
   /** @throws GomqError DISK_FULL, LIMIT_EXCEEDED */
-  #checkRoom(job: JobRow, { dueMs, batch }: Change): void {
+  #checkCapacity(job: JobRow, { dueMs, batch }: Change): void {
     const { state, reserve, budget } = this.#context
     const moves = dueMs !== undefined && isPublished(job)
     const copies = Number(moves) + Number(batch !== undefined)

@@ -29,7 +29,7 @@ import type { JobRow } from '../../state/jobs/transition.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
 import type { JobAdding } from '../adding/job-adding.js'
 import { newJobId } from '../adding/job-id.js'
-import type { JobRoom } from '../job-room.js'
+import type { JobCapacity } from '../job-capacity.js'
 
 const QOS = 1
 
@@ -47,13 +47,13 @@ export class JobCopies {
   readonly #context: EngineContext
   readonly #groups: GroupPort
   readonly #adding: JobAdding
-  readonly #room: JobRoom
+  readonly #capacity: JobCapacity
 
-  constructor(context: EngineContext, groups: GroupPort, adding: JobAdding, room: JobRoom) {
+  constructor(context: EngineContext, groups: GroupPort, adding: JobAdding, room: JobCapacity) {
     this.#context = context
     this.#groups = groups
     this.#adding = adding
-    this.#room = room
+    this.#capacity = room
   }
 
   /** See {@link JobPort.copyDead}. A death cannot be refused, so in a full table the copy replaces the dead job. */
@@ -124,7 +124,7 @@ export class JobCopies {
   /** Takes room for copies that are appended at once. @returns false if the table is full */
   #book(group: string, count: number): boolean {
     try {
-      this.#room.book({ user: null, byGroup: new Map([[group, { count, extraBytes: 0 }]]) })
+      this.#capacity.book({ user: null, byGroup: new Map([[group, { count, extraBytes: 0 }]]) })
       return true
     } catch (error) {
       if (error instanceof GomqError) return false

@@ -16,7 +16,7 @@ import { NO_ROW } from '../../state/producers/row-index.js'
 import type { Timed } from '../../timed.js'
 import type { JobParents } from '../flows/job-parents.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import type { JobRoom } from '../job-room.js'
+import type { JobCapacity } from '../job-capacity.js'
 import type { TableWatcher } from '../job-table.js'
 import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
 import { KeptJobs } from './kept-jobs.js'
@@ -46,7 +46,7 @@ export class JobSweep implements Timed, TableWatcher {
   droppedEarly = 0
   readonly #context: EngineContext
   readonly #parts: JobSweepParts & { readonly ids: IdFilter }
-  readonly #room: JobRoom
+  readonly #capacity: JobCapacity
   readonly #kept: KeptJobs
   /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
   readonly #sweeps = new Map<unknown, Iterator<number>>()
@@ -73,8 +73,8 @@ export class JobSweep implements Timed, TableWatcher {
   /** The job of the last look, if that has found nothing to do. */
   #onlyWaiting: number | undefined
 
-  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobRoom) {
-    this.#room = room
+  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobCapacity) {
+    this.#capacity = room
     this.#context = context
     this.#parts = parts
     this.#kept = new KeptJobs(context.state, context.budget.keptJobs, room)
@@ -82,7 +82,11 @@ export class JobSweep implements Timed, TableWatcher {
 
   get nextDeadlineMs(): number | undefined {
     const never = Number.POSITIVE_INFINITY
-    const nextMs = Math.min(this.#kept.nextMs ?? never, this.#looks.firstMs ?? never, this.#room.spared.nextMs ?? never)
+    const nextMs = Math.min(
+      this.#kept.nextMs ?? never,
+      this.#looks.firstMs ?? never,
+      this.#capacity.spared.nextMs ?? never,
+    )
     return nextMs === never ? undefined : nextMs
   }
 
@@ -122,7 +126,7 @@ export class JobSweep implements Timed, TableWatcher {
   /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
   handleTick(nowMs: number): void {
     const { state, options, turns, queue, budget } = this.#context
-    const freed = this.#room.spared.review(nowMs)
+    const freed = this.#capacity.spared.review(nowMs)
     if (freed !== undefined) this.#sweeps.set(freed, freed)
     if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
       return
@@ -223,7 +227,7 @@ export class JobSweep implements Timed, TableWatcher {
   }
 
   admitNotes({ kind }: Job, count: number): boolean {
-    return this.#room.admitNotes(kind, count)
+    return this.#capacity.admitNotes(kind, count)
   }
 
   lookAt(key: number, atMs: number): void {
@@ -243,7 +247,7 @@ export class JobSweep implements Timed, TableWatcher {
     const { state, jobs } = this.#context
     this.#kept.delete(job, state.jobs.rows.rowOfKey(job.key))
     this.#drop(job.key)
-    this.#room.spared.forget(job)
+    this.#capacity.spared.forget(job)
     jobs.forget(job)
     this.#kept.handleLeaving(job)
     this.release(job.key)
@@ -351,7 +355,7 @@ export class JobSweep implements Timed, TableWatcher {
     if (ending?.isRemoval && !this.#parts.parents.isHeld(key) && this.#remove(job)) return
     if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
     this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
-    this.#room.spared.release(job)
+    this.#capacity.spared.release(job)
     if (job.wait !== undefined) this.#parts.parents.review(job)
     const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
     const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(key)
@@ -418,7 +422,7 @@ export class JobSweep implements Timed, TableWatcher {
     const { parents } = this.#parts
     const row = state.jobs.rows.rowOfKey(key)
     this.#kept.delete(job, row)
-    this.#room.spared.release(job)
+    this.#capacity.spared.release(job)
     this.#drop(key)
     if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
     // The name and the result may quote the message.
@@ -540,7 +544,7 @@ export class JobSweep implements Timed, TableWatcher {
 
   /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */
   #spares(job: Job, untilMs: number, nowMs: number): boolean {
-    const lookMs = untilMs > nowMs ? this.#room.spared.spare(job, nowMs) : undefined
+    const lookMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
     if (lookMs !== undefined) this.lookAt(job.key, Math.min(JOB_LOOK_MS * Math.ceil(lookMs / JOB_LOOK_MS), untilMs))
     return lookMs !== undefined
   }

@@ -1,13 +1,13 @@
 import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
 import { Deadlines } from '../../deadlines.js'
 import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
-import type { Room } from '../../memory/room.js'
+import type { TableCapacity } from '../../memory/table-capacity.js'
 import type { CommittedState } from '../../state/committed-state.js'
-import type { Job, JobKind } from '../../state/jobs/job.js'
+import type { Job, JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
 import { NOTHING, type TableUsage } from '../../state/usage-by-user.js'
-import type { JobRoom } from '../job-room.js'
+import type { JobCapacity } from '../job-capacity.js'
 import { DueRows } from './due-rows.js'
 
 /** The largest backlog is searched for again after this many questions, or as many as there are backlogs if fewer. */
@@ -38,7 +38,7 @@ interface KeptOfBacklog {
  */
 export class KeptJobs {
   readonly #state: CommittedState
-  readonly #room: Room
+  readonly #capacity: TableCapacity
   readonly #byBacklog = new Map<string, KeptOfBacklog>()
   /** For each backlog, at or before the time of its first job. */
   readonly #deadlines = new Deadlines<KeptOfBacklog>()
@@ -46,15 +46,15 @@ export class KeptJobs {
   readonly #leaving = new Map<number, TableUsage>()
   /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
   readonly #counted = new Map<string, DueRows>()
-  readonly #shares: JobRoom
+  readonly #shares: JobCapacity
   #largest: KeptOfBacklog | undefined
   #questionsLeft = 0
 
   /** @param room  of all jobs, also the ended ones */
-  constructor(state: CommittedState, room: Room, shares: JobRoom) {
+  constructor(state: CommittedState, room: TableCapacity, shares: JobCapacity) {
     this.#shares = shares
     this.#state = state
-    this.#room = room
+    this.#capacity = room
   }
 
   /** When {@link takeDue} may have a job, if the table does not fill up before. */
@@ -109,7 +109,7 @@ export class KeptJobs {
       if (due !== undefined) yield due
     }
     for (let own = this.#givingWay(); own !== undefined; own = this.#givingWay()) yield this.#takeFirst(own)
-    const countMax = (1 + TABLE_RESERVE_SHARE) * this.#room.fixedCountMax
+    const countMax = (1 + TABLE_RESERVE_SHARE) * this.#capacity.fixedCountMax
     while (this.#byBacklog.has(INHERITED) && this.#state.jobs.count - this.#leaving.size > countMax)
       yield this.#takeFirst(this.#byBacklog.get(INHERITED)!)
   }
@@ -121,20 +121,20 @@ export class KeptJobs {
     const { jobs } = this.#state
     const freed = jobs.isInherited(key) ? NOTHING : { count: 1, extraBytes: ENDED_JOB_BYTES + jobs.extraBytesOf(key) }
     this.#leaving.set(key, freed)
-    this.#room.expect(null, -freed.count, -freed.extraBytes)
+    this.#capacity.expect(null, -freed.count, -freed.extraBytes)
   }
 
   /** Called when the forgetting of these jobs has committed. */
   handleForgotten(keys: readonly number[]): void {
     for (const key of keys) {
       const left = this.#leaving.get(key)
-      if (left !== undefined) this.#room.expect(null, left.count, left.extraBytes)
+      if (left !== undefined) this.#capacity.expect(null, left.count, left.extraBytes)
       this.#leaving.delete(key)
     }
   }
 
   #givingWay(): KeptOfBacklog | undefined {
-    if (!this.#room.isFull) return undefined
+    if (!this.#capacity.isFull) return undefined
     if (--this.#questionsLeft <= 0 || !this.#largest || this.#byBacklog.get(this.#largest.backlog) !== this.#largest) {
       this.#largest = this.#findLargest()
       this.#questionsLeft = Math.min(this.#byBacklog.size, QUESTIONS_MAX)
@@ -147,7 +147,7 @@ export class KeptJobs {
     const users = new Map<string | null, { sum: number; fill: number; own: KeptOfBacklog }>()
     for (const own of this.#byBacklog.values()) {
       if (own.backlog === INHERITED) continue
-      const fill = this.#room.fillOf(this.#state.jobs.kept.backlogs.of(own.backlog))
+      const fill = this.#capacity.fillOf(this.#state.jobs.kept.backlogs.of(own.backlog))
       const known = users.get(own.user)
       if (known === undefined || fill > known.fill) users.set(own.user, { sum: fill + (known?.sum ?? 0), fill, own })
       else known.sum += fill
@@ -170,7 +170,7 @@ export class KeptJobs {
     if (own.dead.count === 0) this.#byBacklog.delete(own.backlog)
   }
 
-  #backlogOf(key: number, kind: JobKind): string {
+  #backlogOf(key: number, kind: JobAttributes): string {
     return this.#state.jobs.isInherited(key) ? INHERITED : this.#state.jobs.kept.backlogOf(kind)
   }
 

@@ -1,7 +1,7 @@
 import { type JobState, type JobWaitFacts, jobTraitsOf } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 import type { JobScans } from '../operating/job-scans.js'
 import type { QueueWaits } from './queue-waits.js'
 
@@ -52,7 +52,7 @@ export class ComingStarts {
       isFound ||= waitsForAny && isAnyMoving
       isFound ||= [...this.#waits.ofJobs(group, holders, delivery.nowMs).values()].some((wait) => movesBy(wait, endMs))
     }
-    const isWanted = (_: number, { topic }: JobKind) => {
+    const isWanted = (_: number, { topic }: JobAttributes) => {
       if (stopped.size + unhandled.size === 0) return true
       const { tenant = '', kind = '' } = jobTraitsOf(topic)
       return !stopped.has(tenant) && !unhandled.has(kind)

@@ -9,12 +9,12 @@ import {
 } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
-import { JOB_KINDS_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
+import { JOB_ATTRIBUTES_COUNTED_MAX, JOB_SAMPLE_MAX } from '../../limits.js'
 import { isOpen } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/transition.js'
 import { recentFailuresOf } from '../operating/job-errors.js'
+import { AttributeCounts } from './attribute-counts.js'
 import { JobReasons } from './job-reasons.js'
-import { KindCounts } from './kind-counts.js'
 import { type CountedWait, countWaits } from './wait-counts.js'
 
 const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
@@ -76,8 +76,8 @@ export class QueueWaits {
       const [shared, count] = [...sample].find(([, each]) => each > 1)!
       sample.set(shared, count - 1).set(first, 1)
     }
-    if (list.kinds.size > JOB_KINDS_COUNTED_MAX) return { waits: scaled(), keys: sample.size }
-    const kinds = new KindCounts(list.kinds, stored)
+    if (list.kinds.size > JOB_ATTRIBUTES_COUNTED_MAX) return { waits: scaled(), keys: sample.size }
+    const kinds = new AttributeCounts(list.kinds, stored)
     const rare = kinds.rareIn(sample)
     // The first job of a kind tells its longest wait. Workers may have that one, so the last stands for the others.
     for (const key of list.endsOf(rare, 'last')) sample.set(key, Math.max(2, sample.get(key) ?? 0))

@@ -1,6 +1,6 @@
 import { OffsetNumbers } from '../offset-numbers.js'
 
-const INITIAL_ROOM = 16
+const INITIAL_CAPACITY = 16
 
 /**
  * Offsets with their due times, for millions of entries. This is a binary heap with the earliest due time at the top,
@@ -8,8 +8,8 @@ const INITIAL_ROOM = 16
  */
 export class DueOffsets {
   /** Due time and offset at each heap index. */
-  #times = new Float64Array(INITIAL_ROOM)
-  #offsets = new Float64Array(INITIAL_ROOM)
+  #times = new Float64Array(INITIAL_CAPACITY)
+  #offsets = new Float64Array(INITIAL_CAPACITY)
   /** The heap index of each offset. */
   readonly #indexes = new OffsetNumbers()
 

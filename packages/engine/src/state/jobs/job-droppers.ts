@@ -1,7 +1,7 @@
 import { BoundedMap } from '@gomq/protocol/internal'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
 import type { Row } from '../state-rows.js'
-import type { CancelReason, JobKind } from './job.js'
+import type { CancelReason, JobAttributes } from './job.js'
 
 /** Most groups and topics that are remembered. A name is needed only until the leader has cancelled the jobs. */
 const DROPPERS_MAX = 1_000
@@ -38,7 +38,7 @@ export class JobDroppers implements Feature {
   readonly #byPlace = new BoundedMap<string, string>(DROPPERS_MAX)
 
   /** Who has caused the end of a job for this reason; undefined: nobody has, or it is not known. */
-  of({ group, topic }: JobKind, reason: CancelReason): string | undefined {
+  of({ group, topic }: JobAttributes, reason: CancelReason): string | undefined {
     if (reason === 'topicDeleted') return this.#byPlace.get(`topic ${topic}`)
     return reason === 'skipped' || reason === 'groupDeleted' ? this.#byPlace.get(`group ${group}`) : undefined
   }

@@ -8,7 +8,7 @@ import {
 } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
-import { type JobKind, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
+import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
@@ -28,7 +28,7 @@ export type KeptLocation = readonly [key: number, offset: number, at: number]
 /** The messages from `offset` on are jobs, one for each id. */
 export interface JobsAddedRecord {
   readonly kind: 'jobsAdded'
-  readonly jobKind: JobKind
+  readonly jobKind: JobAttributes
   readonly offset: number
   readonly stage: JobStage
   readonly atMs: number
@@ -45,10 +45,10 @@ export interface JobsAddedRecord {
 }
 
 /** The kind of each job of a record. @param share  gets each, and may return an equal one */
-export function kindsOf(
+export function attributesOf(
   { jobKind, ids, columns }: JobsAddedRecord,
-  share: (kind: JobKind) => JobKind = (kind) => kind,
-): JobKind[] {
+  share: (kind: JobAttributes) => JobAttributes = (kind) => kind,
+): JobAttributes[] {
   const { group, user, ttlMs } = jobKind
   const lastByTopic = [jobKind]
   return ids.map((_, i) => {

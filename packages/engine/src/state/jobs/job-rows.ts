@@ -1,7 +1,7 @@
 import { readU32 } from '@gomq/protocol'
 import { CHUNK_BITS, CHUNK_MASK, NO_ROW, RowIndex } from '../producers/row-index.js'
 import { sipHash } from '../producers/sip-hash.js'
-import { type JobKind, type JobRun, type JobStep, STAGES } from './job.js'
+import { type JobAttributes, type JobRun, type JobStep, STAGES } from './job.js'
 
 /** Places in a row, counted in numbers of 8 bytes. The id is stored as two halves of 48 bits. */
 const [ID_HIGH, ID_LOW, KEY, OFFSET, AT_MS, DETAIL, FINISHER] = [0, 1, 2, 3, 4, 5, 6]
@@ -22,7 +22,7 @@ export class JobRows {
   readonly #numbers: Float64Array[] = []
   readonly #integers: Int32Array[] = []
   /** Undefined for a free row. */
-  readonly #kinds = new Column<JobKind>()
+  readonly #attributes = new Column<JobAttributes>()
   readonly #runs = new Column<JobRun>()
   readonly #cancellers = new Column<string>()
   #count = 0
@@ -57,7 +57,7 @@ export class JobRows {
 
   /** The rows in use. They may change while they are iterated. */
   *rows(): Generator<number> {
-    for (let row = 0; row < this.#end; row++) if (this.#kinds.get(row) !== undefined) yield row
+    for (let row = 0; row < this.#end; row++) if (this.#attributes.get(row) !== undefined) yield row
   }
 
   /** {@link NO_ROW} if there is none. */
@@ -90,13 +90,13 @@ export class JobRows {
     return hexOf(this.#number(row, ID_HIGH)) + hexOf(this.#number(row, ID_LOW))
   }
 
-  kindAt(row: number): JobKind {
-    return this.#kinds.get(row)!
+  kindAt(row: number): JobAttributes {
+    return this.#attributes.get(row)!
   }
 
   /** @internal */
-  setKind(row: number, kind: JobKind): void {
-    this.#kinds.set(row, kind)
+  setKind(row: number, kind: JobAttributes): void {
+    this.#attributes.set(row, kind)
   }
 
   runAt(row: number): JobRun | undefined {
@@ -130,7 +130,7 @@ export class JobRows {
   }
 
   /** @returns the new row, whose step the caller must set */
-  add(id: string, key: number, kind: JobKind): number {
+  add(id: string, key: number, kind: JobAttributes): number {
     const row = this.#free === NO_ROW ? this.#end++ : this.#free
     if (row === this.#free) this.#free = this.#integer(row, NEXT_BY_ID)
     this.#count++
@@ -139,7 +139,7 @@ export class JobRows {
       this.#numbers.push(chunk)
       this.#integers.push(new Int32Array(chunk.buffer))
     }
-    this.#kinds.set(row, kind)
+    this.#attributes.set(row, kind)
     this.#read(id)
     this.#setNumber(row, ID_HIGH, this.#halves[0]!)
     this.#setNumber(row, ID_LOW, this.#halves[1]!)
@@ -152,7 +152,7 @@ export class JobRows {
   }
 
   remove(row: number): void {
-    this.#kinds.set(row, undefined)
+    this.#attributes.set(row, undefined)
     this.#runs.set(row, undefined)
     this.#byId.unlink(row)
     this.#byKey.unlink(row)

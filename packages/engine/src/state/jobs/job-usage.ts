@@ -1,9 +1,9 @@
 import { invariant } from '@gomq/protocol'
 import { bytesOfTexts, UsageByUser } from '../usage-by-user.js'
-import type { JobKind } from './job.js'
+import type { JobAttributes } from './job.js'
 
 /** Memory for the entries of a name in the indexes, for a kind, and for the lists and counters of a group. */
-const [NAME_BYTES, KIND_BYTES, GROUP_BYTES] = [100, 800, 4_000]
+const [NAME_BYTES, ATTRIBUTES_BYTES, GROUP_BYTES] = [100, 800, 4_000]
 
 /** Memory that a parent takes for each child, and besides. */
 const [CHILD_BYTES, PARENT_BYTES] = [100, 400]
@@ -12,7 +12,7 @@ const [CHILD_BYTES, PARENT_BYTES] = [100, 400]
 export const ENDED_JOB_BYTES = 115
 
 /** Names what one user has added to one queue or group. These backlogs compete for the room of the table. */
-export function backlogOf({ group, user }: Pick<JobKind, 'group' | 'user'>): string {
+export function backlogOf({ group, user }: Pick<JobAttributes, 'group' | 'user'>): string {
   return user === null ? group : `${group}\0${user}`
 }
 
@@ -23,35 +23,35 @@ export function extraBytesOfJob(name: string | null | undefined, children: numbe
 }
 
 /** The memory of a kind, which its jobs share. The leader keeps the tenant and the other parts of the topic, too. */
-export function bytesOfKind({ group, topic }: Pick<JobKind, 'group' | 'topic'>): number {
-  return KIND_BYTES + bytesOfTexts([group, topic, topic])
+export function bytesOfAttributes({ group, topic }: Pick<JobAttributes, 'group' | 'topic'>): number {
+  return ATTRIBUTES_BYTES + bytesOfTexts([group, topic, topic])
 }
 
 /** How many of some jobs each user has added, and their memory. What jobs share counts once. */
 export class JobUsage extends UsageByUser {
   /** @internal The same jobs by {@link backlogOf}. */
   readonly backlogs: UsageByUser = new UsageByUser()
-  readonly #kinds = new Map<JobKind, { count: number; readonly backlog: string }>()
+  readonly #attributes = new Map<JobAttributes, { count: number; readonly backlog: string }>()
 
   /** @internal */
   override clear(): void {
     super.clear()
-    this.#kinds.clear()
+    this.#attributes.clear()
     this.backlogs.clear()
   }
 
   /** Counts a job, or with -1 takes it back. */
-  change(kind: JobKind, extraBytes: number, by: 1 | -1): void {
-    let use = this.#kinds.get(kind)
-    if (use === undefined) this.#kinds.set(kind, (use = { count: 0, backlog: backlogOf(kind) }))
+  change(kind: JobAttributes, extraBytes: number, by: 1 | -1): void {
+    let use = this.#attributes.get(kind)
+    if (use === undefined) this.#attributes.set(kind, (use = { count: 0, backlog: backlogOf(kind) }))
     // The count before the first job, or before the last one leaves.
     const edge = by === 1 ? 0 : 1
     let bytes = extraBytes
     if (use.count === edge)
-      bytes += bytesOfKind(kind) + (this.backlogs.of(use.backlog).count === edge ? GROUP_BYTES : 0)
+      bytes += bytesOfAttributes(kind) + (this.backlogs.of(use.backlog).count === edge ? GROUP_BYTES : 0)
     use.count += by
     invariant(use.count >= 0, 'only a counted job is taken back')
-    if (use.count === 0) this.#kinds.delete(kind)
+    if (use.count === 0) this.#attributes.delete(kind)
     // A product could be -0, which V8 stores as a float.
     const change = by === 1 ? bytes : 0 - bytes
     this.add(kind.user, by, change)
@@ -59,13 +59,13 @@ export class JobUsage extends UsageByUser {
   }
 
   /** @internal Adds to the memory of a counted job. */
-  grow(kind: JobKind, bytes: number): void {
+  grow(kind: JobAttributes, bytes: number): void {
     this.add(kind.user, 0, bytes)
     this.backlogs.add(this.backlogOf(kind), 0, bytes)
   }
 
   /** @internal Makes no new text for a kind that is counted. */
-  backlogOf(kind: JobKind): string {
-    return this.#kinds.get(kind)?.backlog ?? backlogOf(kind)
+  backlogOf(kind: JobAttributes): string {
+    return this.#attributes.get(kind)?.backlog ?? backlogOf(kind)
   }
 }

@@ -31,7 +31,7 @@ export const DOOMED = -2
 export const KEYLESS_FINISHER = -1
 
 /** What many jobs have in common. Jobs share this object, so that each needs little memory. */
-export interface JobKind {
+export interface JobAttributes {
   readonly group: string
   /** For a queue the long topic, which holds the traits. */
   readonly topic: string
@@ -95,7 +95,7 @@ export interface JobRun {
 export interface Job extends JobStep {
   /** The offset at which it was added. Records name a job by it, because it is short and is never used again. */
   readonly key: number
-  readonly kind: JobKind
+  readonly kind: JobAttributes
   /** Its `unique` name. */
   readonly name: string | undefined
   readonly wait: JobWait | undefined
@@ -112,7 +112,7 @@ export function afterStep(job: Omit<Job, keyof JobStep>, step: JobStep): Job {
  */
 export class JobCopy<State> implements Job {
   readonly key: number
-  readonly kind: JobKind
+  readonly kind: JobAttributes
   readonly stage: JobStage
   readonly offset: number
   readonly atMs: number
@@ -158,7 +158,7 @@ export function hasDiedOfChild({ stage, wait, attempt, kind }: Job): boolean {
 }
 
 /** Where a {@link DOOMED} parent is published: a topic of its queue that no priority level reads. */
-export function doomedTopicOf({ group }: JobKind): string {
+export function doomedTopicOf({ group }: JobAttributes): string {
   return `${group}/$doomed`
 }
 

@@ -13,17 +13,17 @@ import { OffsetNumbers } from '../offset-numbers.js'
 import { NO_ROW } from '../producers/row-index.js'
 import { type Row, type StateRows, sparseRows } from '../state-rows.js'
 import { EndingJobs } from './ending-jobs.js'
-import { afterStep, type Job, type JobKind, type JobStep, type JobWait, NO_DETAIL } from './job.js'
-import { JobKinds } from './job-kinds.js'
+import { afterStep, type Job, type JobAttributes, type JobStep, type JobWait, NO_DETAIL } from './job.js'
+import { JobKinds } from './job-attributes.js'
 import { JobNames } from './job-names.js'
 import {
+  attributesOf,
   JOB_FAILURES_TYPE,
   JOB_LINES_TYPE,
   JOB_RECORDS,
   JOBS_LEVEL,
   type JobRecord,
   type JobsAddedRecord,
-  kindsOf,
 } from './job-records.js'
 import { JobRows } from './job-rows.js'
 import { isLasting, type JobRules, jobRulesOf } from './job-rules.js'
@@ -218,7 +218,7 @@ export class Jobs implements Feature {
   }
 
   /** The kind of the job whose message is, or was, at this offset. @internal */
-  kindAt(offset: number): JobKind | undefined {
+  kindAt(offset: number): JobAttributes | undefined {
     const row = this.rows.rowOfKey(this.keyAt(offset))
     return row === NO_ROW ? undefined : this.rows.kindAt(row)
   }
@@ -310,13 +310,13 @@ export class Jobs implements Feature {
     return this.#inheritance.hasOffset(key)
   }
 
-  #countKept(kind: JobKind, key: number, by: 1 | -1): void {
+  #countKept(kind: JobAttributes, key: number, by: 1 | -1): void {
     if (!this.isInherited(key)) this.kept.change(kind, this.extraBytesOf(key), by)
   }
 
   #addAll(record: JobsAddedRecord): void {
     const { offset: first, stage, atMs, ids, names, wait, isKeyless, laterParent } = record
-    const kinds = kindsOf(record, (kind) => this.kinds.add(kind))
+    const kinds = attributesOf(record, (kind) => this.kinds.add(kind))
     for (let i = 0; i < ids.length; i++) {
       const step = { stage, offset: first + i, atMs, attempt: 0, detail: NO_DETAIL }
       this.#add(ids[i]!, first + i, kinds[i]!, step, names?.[i] ?? null, wait)
@@ -336,7 +336,14 @@ export class Jobs implements Feature {
     this.#resize(key, () => this.#laterParents.set(key, id))
   }
 
-  #add(id: string, key: number, kind: JobKind, step: JobStep, name: string | null, wait: JobWait | undefined): void {
+  #add(
+    id: string,
+    key: number,
+    kind: JobAttributes,
+    step: JobStep,
+    name: string | null,
+    wait: JobWait | undefined,
+  ): void {
     this.#forget(key)
     this.#highestKey = Math.max(this.#highestKey, key)
     let group = this.#groups.get(kind.group)

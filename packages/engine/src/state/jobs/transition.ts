@@ -1,6 +1,6 @@
 import { invariant } from '@gomq/protocol'
 import type { JobState } from '@gomq/protocol/internal'
-import type { JobKind } from './job.js'
+import type { JobAttributes } from './job.js'
 import { afterStep, type CancelReason, DOOMED, detailOfReason, type Job, JobCopy, NO_DETAIL } from './job.js'
 
 type Next = JobState | 'waiting' | 'same'
@@ -50,16 +50,16 @@ export type JobEvent =
   /** In place of `retry` and `requeue`, for a parent that has died of a child. */
   | {
       readonly type: 'block'
-      readonly kind: JobKind
+      readonly kind: JobAttributes
       readonly dueMs: number
       readonly childLetterOffset?: number | undefined
     }
   /** Its handler writes lines, which are kept beside the row. */
   | { readonly type: 'log'; readonly attempt: number; readonly lines: readonly string[] }
   /** It gets another value, or while dead or retrying another priority. It keeps its place and its attempts. */
-  | { readonly type: 'edit'; readonly kind: JobKind }
+  | { readonly type: 'edit'; readonly kind: JobAttributes }
   /** It gets another time or priority. It waits under its key as a delayed message, and is published again. */
-  | { readonly type: 'requeue'; readonly kind: JobKind; readonly dueMs: number }
+  | { readonly type: 'requeue'; readonly kind: JobAttributes; readonly dueMs: number }
   /** Its delayed message is copied to `offset`, where its group gets it. */
   | { readonly type: 'publish'; readonly offset: number }
   | { readonly type: 'finish'; readonly attempt: number; readonly finisher: number }

@@ -1,7 +1,7 @@
 import { countSchema, HEALTH_ENDPOINT, type Health, type JsonSchema, objectSchema } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Broker } from '../../../broker.js'
-import type { TroubleWatch } from '../../operations/troubles/trouble-watch.js'
+import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import { isLetIn } from '../access/requester.js'
 import type { UncertifiedClients } from '../access/uncertified-clients.js'
 import { sendProblem } from '../problem.js'
@@ -13,7 +13,7 @@ const REASON: JsonSchema = {
 }
 
 /** `/healthz`: the process works and need not be restarted. `/readyz`: the broker accepts clients. */
-export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, watch?: TroubleWatch): Route[] {
+export function healthRoutes(broker: Broker, uncertified: UncertifiedClients, watch?: AlertMonitor): Route[] {
   // The reasons contain names and addresses of brokers, so not everyone may see them.
   const maySeeDetails = (request: FastifyRequest) =>
     !uncertified.has(request) && (broker.users?.count === 0 || isLetIn(request))

@@ -1,6 +1,6 @@
 import type { Broker } from '../../../broker.js'
 import { JobTotals } from '../../../measuring/job-measures.js'
-import type { TroubleWatch } from '../../operations/troubles/trouble-watch.js'
+import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
 import { lateModule } from '../late-module.js'
 import { worstLags } from '../messages/worst-lags.js'
@@ -13,7 +13,7 @@ import { measuredSchedules } from './schedule-metrics.js'
 const CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** `GET /metrics` for Prometheus. */
-export function metricsRoute(broker: Broker, certificates?: ServerCertificates, watch?: TroubleWatch): Route {
+export function metricsRoute(broker: Broker, certificates?: ServerCertificates, watch?: AlertMonitor): Route {
   const metricsModule = lateModule(() => import('./metrics.js'))
   let metrics: Metrics | undefined
   return {

@@ -6,10 +6,10 @@ import type { Broker } from '../../../broker.js'
 import { AttemptRates } from '../../../measuring/attempt-rates.js'
 import { rounded } from '../../../measuring/sample-ring.js'
 import { SAMPLE_INTERVAL_MS, StatsHistory } from '../../../measuring/stats-history.js'
+import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
 import { groupBacklog } from '../../operations/groups/group-json.js'
 import { LagCounter } from '../../operations/lag-counter.js'
 import { LongWork } from '../../operations/long-work.js'
-import type { TroubleWatch } from '../../operations/troubles/trouble-watch.js'
 import { type WorstLags, worstLags } from '../messages/worst-lags.js'
 
 /** Interval of the timer that measures the delay of the event loop: shorter delays are not seen. */
@@ -22,7 +22,7 @@ const SAMPLES_PER_LAG = 5
 export class StatsRecorder {
   readonly history: StatsHistory = new StatsHistory()
   readonly #broker: Broker
-  readonly #troubles: TroubleWatch | undefined
+  readonly #alerts: AlertMonitor | undefined
   readonly #delay = monitorEventLoopDelay({ resolution: DELAY_RESOLUTION_MS })
   readonly #timer: NodeJS.Timeout
   #last: Counts | undefined
@@ -33,8 +33,8 @@ export class StatsRecorder {
   /** The listing of the last sample of groups. Each term as leader has its own. */
   #listing: WeakRef<Listing> | undefined
 
-  constructor(broker: Broker, troubles?: TroubleWatch) {
-    this.#troubles = troubles
+  constructor(broker: Broker, troubles?: AlertMonitor) {
+    this.#alerts = troubles
     this.#broker = broker
     this.#delay.enable()
     this.#timer = setInterval(() => this.measure(), SAMPLE_INTERVAL_MS).unref()
@@ -78,8 +78,8 @@ export class StatsRecorder {
     // `worstLags` rejects if the broker stops leading meanwhile.
     worstLags(this.#broker).then(keep, () => keep())
     this.#measureGroups().catch(() => undefined)
-    this.#troubles?.ofBroker()
-    this.#troubles?.ofGroups().catch(() => undefined)
+    this.#alerts?.ofBroker()
+    this.#alerts?.ofGroups().catch(() => undefined)
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */

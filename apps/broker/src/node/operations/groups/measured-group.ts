@@ -6,7 +6,7 @@ import type { Broker } from '../../../broker.js'
 import type { LagCounter } from '../lag-counter.js'
 import { groupBacklog } from './group-json.js'
 
-/** The data of a group from which its metrics and its troubles are computed. */
+/** The data of a group from which its metrics and its alerts are computed. */
 export interface MeasuredGroup extends Backlog {
   readonly view: GroupView
   /** Seconds since the oldest message that a consumer still has was handed out; 0 if there is none. */

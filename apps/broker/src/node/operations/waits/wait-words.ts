@@ -12,7 +12,7 @@ import {
 type Words = readonly [text: string, advice: string]
 
 /**
- * Says what a job waits for, and what to do. The console, gomqctl and troubles all show these words.
+ * Says what a job waits for, and what to do. The console, gomqctl and alerts all show these words.
  * @param hidesNames  whether the reader may not know the tenant and the kind
  * @param id  that of the job, if the reader may know it
  */

@@ -6,7 +6,7 @@ import type { Failure } from './failure-queue.js'
 const [WAIT_MS_MIN, WAIT_MS_MAX] = [2_000, 300_000]
 
 /** Postpones the messages of a group whose handlers have found no room for a job. */
-export class RoomWaits {
+export class CapacityWaits {
   /** The first such failure since a message was last done. */
   #sinceMs: number | undefined
 

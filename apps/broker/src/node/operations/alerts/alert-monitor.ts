@@ -5,22 +5,22 @@ import { RecentGrowth } from '../../../measuring/recent-growth.js'
 import { type MeasuredName, measure } from '../groups/measured-group.js'
 import { LagCounter } from '../lag-counter.js'
 import { LongWork } from '../long-work.js'
-import { BROKER_RULES, type BrokerFacts, GROUP_RULES, type TroubleRule, UNREAD } from './trouble-rules.js'
+import { type AlertRule, BROKER_RULES, type BrokerFacts, GROUP_RULES, UNREAD } from './alert-rules.js'
 
 /** Most names of groups that do not exist at which one look stops. Each job may name another. */
 const MISSING_GROUPS_MAX = 1_000
 /** A publish that takes longer is slow. It is a bound of the histogram. */
 const SLOW_SEC = 0.5
 
-/** A trouble of a group. */
-export interface GroupTrouble {
+/** An alert of a group. */
+export interface GroupAlert {
   readonly trouble: Trouble
   /** A user needs the rights to these topics to see it. */
   readonly filters: readonly string[]
 }
 
-/** Applies the rules of troubles to a broker. It remembers what the rules need of the last minutes. */
-export class TroubleWatch {
+/** Applies the rules of alerts to a broker. It remembers what the rules need of the last minutes. */
+export class AlertMonitor {
   readonly #broker: Broker
   readonly #certificates: { readonly endMs: number | undefined } | undefined
   readonly #attempts = new RecentGrowth(600_000)
@@ -28,22 +28,22 @@ export class TroubleWatch {
   readonly #expired = new RecentGrowth(3_600_000)
   /** Since when each rule about the broker has held, by its kind. */
   readonly #sinceMs = new Map<string, number>()
-  #last: readonly GroupTrouble[] = []
-  #look: Promise<readonly GroupTrouble[]> | undefined
-  #nextLook: Promise<readonly GroupTrouble[]> | undefined
+  #last: readonly GroupAlert[] = []
+  #look: Promise<readonly GroupAlert[]> | undefined
+  #nextLook: Promise<readonly GroupAlert[]> | undefined
 
   constructor(broker: Broker, certificates?: { readonly endMs: number | undefined }) {
     this.#broker = broker
     this.#certificates = certificates
   }
 
-  /** The troubles of the broker now, and those that the last look at all groups has found. It costs next to nothing. */
+  /** The alerts of the broker now, and those that the last look at all groups has found. It costs next to nothing. */
   known(): Trouble[] {
     const ofGroups = this.#broker.state === 'serving' ? this.#last : []
     return [...this.ofBroker(), ...ofGroups.map(({ trouble }) => trouble)]
   }
 
-  /** The troubles that are about no group, the worst first. */
+  /** The alerts that are about no group, the worst first. */
   ofBroker(): Trouble[] {
     const facts = this.#brokerFacts()
     return BROKER_RULES.flatMap((rule) => {
@@ -52,15 +52,15 @@ export class TroubleWatch {
       if (text === false) this.#sinceMs.delete(kind)
       else if (!this.#sinceMs.has(kind)) this.#sinceMs.set(kind, facts.nowMs)
       const isDue = text !== false && (forMs === 0 || facts.nowMs - this.#sinceMs.get(kind)! >= forMs)
-      return isDue ? troubleOf(rule, subject, null, text) : []
+      return isDue ? alertOf(rule, subject, null, text) : []
     })
   }
 
   /**
-   * Looks at all groups, and lists their troubles with the worst first. Calls that come during a look share the next.
+   * Looks at all groups, and lists their alerts with the worst first. Calls that come during a look share the next.
    * @throws GomqError NOT_LEADER, NO_LEADER
    */
-  ofGroups(): Promise<readonly GroupTrouble[]> {
+  ofGroups(): Promise<readonly GroupAlert[]> {
     if (this.#look === undefined) return (this.#look = this.#lookAtAll().finally(() => (this.#look = undefined)))
     const again = () => {
       this.#nextLook = undefined
@@ -70,14 +70,14 @@ export class TroubleWatch {
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
-  async ofGroup(name: string, lags: LagCounter = new LagCounter(this.#broker)): Promise<GroupTrouble[]> {
-    return this.#troublesOf(await measure(this.#broker, name, lags))
+  async ofGroup(name: string, lags: LagCounter = new LagCounter(this.#broker)): Promise<GroupAlert[]> {
+    return this.#alertsOf(await measure(this.#broker, name, lags))
   }
 
-  async #lookAtAll(): Promise<readonly GroupTrouble[]> {
+  async #lookAtAll(): Promise<readonly GroupAlert[]> {
     const { listing } = this.#broker
     const [lags, work] = [new LagCounter(this.#broker), new LongWork()]
-    const found: GroupTrouble[] = []
+    const found: GroupAlert[] = []
     const names = new Set(listing.groupNames())
     const countMax = names.size + MISSING_GROUPS_MAX
     for (const name of listing.groupNamesOfJobs()) {
@@ -92,13 +92,13 @@ export class TroubleWatch {
     return this.#last
   }
 
-  #troublesOf({ name, group, jobs }: MeasuredName): GroupTrouble[] {
+  #alertsOf({ name, group, jobs }: MeasuredName): GroupAlert[] {
     const queue = queueOf(name)
     const start = queue === undefined ? `the group ${name}` : `the queue ${queue}`
     if (group === undefined) {
       const text = UNREAD.textOf({ jobs })
       if (text === false) return []
-      return [{ trouble: troubleOf(UNREAD, 'missingGroup', name, `${start} ${text}`), filters: [jobs!.unreadTopic!] }]
+      return [{ trouble: alertOf(UNREAD, 'missingGroup', name, `${start} ${text}`), filters: [jobs!.unreadTopic!] }]
     }
     const nowMs = this.#broker.nowMs()
     const { counts, settings } = group.view
@@ -113,7 +113,7 @@ export class TroubleWatch {
     return GROUP_RULES.flatMap((rule) => {
       const text = rule.textOf(facts)
       if (text === false) return []
-      const trouble = troubleOf(rule, queue === undefined ? 'group' : 'queue', name, `${start} ${text}`)
+      const trouble = alertOf(rule, queue === undefined ? 'group' : 'queue', name, `${start} ${text}`)
       return { trouble, filters: settings.filters }
     })
   }
@@ -138,8 +138,8 @@ export class TroubleWatch {
   }
 }
 
-function troubleOf(
-  { kind, alert, isCritical }: TroubleRule<never>,
+function alertOf(
+  { kind, alert, isCritical }: AlertRule<never>,
   subject: Trouble['subject'],
   group: string | null,
   text: string,

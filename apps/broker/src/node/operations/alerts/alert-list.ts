@@ -3,13 +3,13 @@ import { maySeeGroup } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
-import { TroubleWatch } from './trouble-watch.js'
+import { AlertMonitor } from './alert-monitor.js'
 
-/** Most troubles in one answer. */
+/** Most alerts in one answer. */
 const LISTED_MAX = 1_000
 
 /** The operation that lists what needs an operator. */
-export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWatch(broker)): Handlers['getTroubles'] {
+export function alertList(broker: Broker, watch: AlertMonitor = new AlertMonitor(broker)): Handlers['getTroubles'] {
   return async ({ group }, { requester }) => {
     const isLimited = !requester.isMonitor
     const ofBroker = group === undefined ? watch.ofBroker() : []
@@ -18,9 +18,9 @@ export function troubleList(broker: Broker, watch: TroubleWatch = new TroubleWat
     // Only the leader knows the groups. Another broker refuses, unless it can say that no publish is stored.
     if (broker.state === 'serving' || !all.some(isCritical)) {
       const work = new LongWork()
-      for (const { trouble, filters } of await (group === undefined ? watch.ofGroups() : watch.ofGroup(group))) {
+      for (const { trouble: alert, filters } of await (group === undefined ? watch.ofGroups() : watch.ofGroup(group))) {
         if (work.isPauseDue) await work.pause()
-        if (maySeeGroup(requester, filters)) all.push(isLimited ? withoutCount(trouble) : trouble)
+        if (maySeeGroup(requester, filters)) all.push(isLimited ? withoutCount(alert) : alert)
       }
     }
     all.sort((a, b) => Number(isCritical(b)) - Number(isCritical(a)))
@@ -33,13 +33,13 @@ function isCritical({ severity }: Trouble): boolean {
 }
 
 /** The jobs that name a missing group may be of topics that the user may not see. */
-function withoutCount(trouble: Trouble): Trouble {
-  if (trouble.subject !== 'missingGroup') return trouble
-  return { ...trouble, text: `The group ${trouble.group} does not exist, and jobs wait for its first worker.` }
+function withoutCount(alert: Trouble): Trouble {
+  if (alert.subject !== 'missingGroup') return alert
+  return { ...alert, text: `The group ${alert.group} does not exist, and jobs wait for its first worker.` }
 }
 
 /** The reason may have the names and addresses of brokers. */
-function withoutReason(trouble: Trouble): Trouble {
-  const what = trouble.kind === 'diskFailing' ? 'Stored messages cannot be written or read' : 'No publish is stored'
-  return { ...trouble, text: `${what}. The log of the broker says why.` }
+function withoutReason(alert: Trouble): Trouble {
+  const what = alert.kind === 'diskFailing' ? 'Stored messages cannot be written or read' : 'No publish is stored'
+  return { ...alert, text: `${what}. The log of the broker says why.` }
 }

@@ -43,15 +43,15 @@ export interface GroupFacts extends MeasuredGroup, Pick<BrokerFacts, 'logFault'>
   readonly attempts: { readonly done: number; readonly failed: number }
 }
 
-/** What is a trouble. The alert has the same limits, and a test compares the two. */
-export interface TroubleRule<Facts> extends Pick<Trouble, 'kind' | 'alert'> {
+/** What is an alert. The alert has the same limits, and a test compares the two. */
+export interface AlertRule<Facts> extends Pick<Trouble, 'kind' | 'alert'> {
   readonly isCritical?: true
   /** Says what is wrong, without a full stop; false: nothing. */
   textOf(facts: Facts): string | false
 }
 
 /** A rule about the broker. */
-export interface BrokerRule extends TroubleRule<BrokerFacts> {
+export interface BrokerRule extends AlertRule<BrokerFacts> {
   readonly subject: Trouble['subject']
   /** For how long it must have held, because a forecast or a short delay is often wrong; missing: not at all. */
   readonly forMs?: number
@@ -87,8 +87,8 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     kind: 'cluster',
     alert: 'GomqCopyMissing',
     subject: 'cluster',
-    textOf: ({ outage, cluster: { trouble, replicas, brokers } }) => {
-      if (outage === undefined && trouble !== undefined) return trouble
+    textOf: ({ outage, cluster: { trouble: alert, replicas, brokers } }) => {
+      if (outage === undefined && alert !== undefined) return alert
       const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
       return (
         replicas > 1 && inSync < replicas && `${inSync} of ${replicas} brokers ${inSync === 1 ? 'is' : 'are'} in sync`
@@ -204,7 +204,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
 ]
 
 /** The rule for jobs that no worker can get. It is the only one that also applies to a group which does not exist. */
-export const UNREAD: TroubleRule<{ readonly view?: object; readonly jobs: JobsView | undefined }> = {
+export const UNREAD: AlertRule<{ readonly view?: object; readonly jobs: JobsView | undefined }> = {
   kind: 'unread',
   alert: 'GomqJobsUnread',
   textOf: ({ view, jobs }) =>
@@ -215,7 +215,7 @@ export const UNREAD: TroubleRule<{ readonly view?: object; readonly jobs: JobsVi
 }
 
 /** The rules about a group, the worst first. Their texts follow the name of the group. */
-export const GROUP_RULES: readonly TroubleRule<GroupFacts>[] = [
+export const GROUP_RULES: readonly AlertRule<GroupFacts>[] = [
   {
     kind: 'missed',
     alert: 'GomqGroupMissedMessages',

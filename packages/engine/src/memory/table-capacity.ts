@@ -5,8 +5,8 @@ import { type SharedUsage, sumOf, type TableUsage, UsageByUser } from '../state/
 import { reserveDepthOf, TableReserve } from './table-reserve.js'
 import { countWithin, defaultCountMax, type Table } from './tables.js'
 
-/** What a {@link Room} needs from the budget and the log. */
-export interface RoomPort {
+/** What a {@link TableCapacity} needs from the budget and the log. */
+export interface TableCapacityPort {
   /** Memory for all tables; infinity: there is no limit. */
   readonly budgetBytes: number
   /** How far all tables would reach into the reserve with these further bytes; up to 0: not at all, 1: to its end. */
@@ -25,20 +25,20 @@ interface Coming extends TableUsage {
  * Decides whether a table takes more entries. It is full at its limit of entries, at its share of the budget, or when
  * all tables together have used up the budget. Beyond that lies its {@link TableReserve}.
  */
-export class Room {
+export class TableCapacity {
   readonly table: Table
   readonly countMax: number
   /** Infinity if an option allows more entries than fit into the table's share. The operator has then decided. */
   readonly bytesMax: number
   readonly #used: TableUsage | SharedUsage
   readonly #ownBytes: number
-  readonly #port: RoomPort
+  readonly #port: TableCapacityPort
   readonly #coming = new UsageByUser()
   #requests: Coming[] = []
   /** Undefined: the table does not know its users. */
   readonly #reserve: TableReserve | undefined
 
-  constructor(table: Table, countMax: number, used: TableUsage | SharedUsage, port: RoomPort) {
+  constructor(table: Table, countMax: number, used: TableUsage | SharedUsage, port: TableCapacityPort) {
     this.table = table
     this.countMax = countMax
     this.#used = used

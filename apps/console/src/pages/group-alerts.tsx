@@ -7,7 +7,7 @@ import { usePolled } from '../poll.js'
 import { messagesText, momentText } from '../words.js'
 
 /** What is wrong with a group, by the rules of the broker. */
-export function GroupTroubles({ group }: { readonly group: GroupInfo }): JSX.Element {
+export function GroupAlerts({ group }: { readonly group: GroupInfo }): JSX.Element {
   const { name, pausedUntil, missed, missedAt } = group
   const troubles = usePolled(call('getTroubles', { group: name })).answer?.troubles ?? []
   return (

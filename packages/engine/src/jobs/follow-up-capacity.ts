@@ -3,7 +3,7 @@ import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { TABLE_RESERVE_SHARE } from '../limits.js'
-import type { Room } from '../memory/room.js'
+import type { TableCapacity } from '../memory/table-capacity.js'
 import { reserveDepthOf } from '../memory/table-reserve.js'
 import { backlogOf } from '../state/jobs/job-usage.js'
 import { NOTHING, restOf, sumOf, type TableUsage, times } from '../state/usage-by-user.js'
@@ -18,7 +18,7 @@ const FOLLOW_UPS_PER_JOB = 4
 /** Urgent jobs that a full backlog may have for each running job, even beyond the reserve. A tree runs depth first. */
 const URGENT_PER_JOB = 100
 
-/** A producer may have taken the room for follow-up jobs. After so many milliseconds a backlog gets it anew. */
+/** A producer may have taken the capacity for follow-up jobs. After so many milliseconds a backlog gets it anew. */
 const MARK_MS = 5_000
 
 /** How much a full backlog may grow, in reserves, by what is known of the sender. Each leaves room for the next. */
@@ -52,11 +52,11 @@ interface Mark {
   runningMax: number
 }
 
-/** Lends a full backlog the room for follow-up jobs, which a handler adds before its own job makes room. */
-export class FollowUpRoom {
+/** Lends a full backlog the capacity for follow-up jobs, which a handler adds before its own job makes room. */
+export class FollowUpCapacity {
   readonly #context: EngineContext
   readonly #groups: GroupPort
-  readonly #room: Room
+  readonly #capacity: TableCapacity
   readonly #coming: TableUsage
   readonly #marks = new Map<string, Mark>()
   readonly #full: StoredSizes
@@ -66,7 +66,7 @@ export class FollowUpRoom {
   constructor(context: EngineContext, groups: GroupPort, coming: TableUsage) {
     this.#context = context
     this.#groups = groups
-    this.#room = context.budget.rooms.jobs
+    this.#capacity = context.budget.rooms.jobs
     this.#coming = coming
     this.#full = new StoredSizes(context, 'full')
     this.#overfull = new StoredSizes(context, 'overfull')
@@ -134,7 +134,7 @@ export class FollowUpRoom {
   }
 
   #growthOf(before: TableUsage, after: TableUsage): number {
-    return reserveDepthOf(this.#room.fillOf(after) / this.#room.fillOf(before))
+    return reserveDepthOf(this.#capacity.fillOf(after) / this.#capacity.fillOf(before))
   }
 
   /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
@@ -147,7 +147,7 @@ export class FollowUpRoom {
     const { nowMs } = this.#context.delivery
     const known = this.#marks.get(backlog)
     const isOver = known === undefined || (nowMs >= known.atMs + MARK_MS && depth < DEPTH_MAX.newMarks)
-    if (!isOver && this.#room.fillOf(known.size) <= this.#room.fillOf(size)) return known
+    if (!isOver && this.#capacity.fillOf(known.size) <= this.#capacity.fillOf(size)) return known
     const mark = { size, atMs: nowMs, runningMax: 0 }
     if (size.count > 0) this.#marks.set(backlog, mark)
     return mark

@@ -25,7 +25,7 @@ const ADVICE: readonly (readonly [said: RegExp, advice: (prefix: string) => stri
  * answer.
  * @param prefix  common prefix of the cluster's keys
  */
-export function describeTrouble(error: unknown, endpoints: readonly string[], prefix: string): string {
+export function describeEtcdError(error: unknown, endpoints: readonly string[], prefix: string): string {
   const said = errorMessage(error).replace(/^\d+ [A-Z_]+: /, '')
   const where = `etcd at ${endpoints.join(', ')}`
   const advice = ADVICE.find(([pattern]) => pattern.test(said))?.[1](prefix)

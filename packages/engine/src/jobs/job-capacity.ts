@@ -4,14 +4,14 @@ import type { EngineContext } from '../engine-context.js'
 import { tableFull } from '../fenced-request.js'
 import type { GroupPort } from '../groups/group-port.js'
 import { QUEUE_RESERVE, TABLE_RESERVE_SHARE } from '../limits.js'
-import type { Room } from '../memory/room.js'
+import type { TableCapacity } from '../memory/table-capacity.js'
 import { reserveDepthOf, TableReserve } from '../memory/table-reserve.js'
-import type { JobKind } from '../state/jobs/job.js'
+import type { JobAttributes } from '../state/jobs/job.js'
 import { jobRulesOf } from '../state/jobs/job-rules.js'
 import { backlogOf } from '../state/jobs/job-usage.js'
 import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../state/usage-by-user.js'
 import type { JobParents } from './flows/job-parents.js'
-import { FollowUpRoom, type JobSender } from './follow-up-room.js'
+import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
 import { SparedJobs } from './upkeep/spared-jobs.js'
 
 /** How deep into the reserve these may go. */
@@ -33,50 +33,50 @@ export interface JobsToBook extends JobSender {
  * Divides the table of jobs among backlogs, and between open and ended jobs (docs/decisions/0062). A full table still
  * takes the jobs of a smaller user or backlog, a few of every queue, and the follow-up jobs of running ones.
  */
-export class JobRoom {
+export class JobCapacity {
   /** What this leader has had no room for. */
   readonly counts = { jobRefusals: 0, jobNotesDropped: 0 }
   readonly spared: SparedJobs
   readonly #context: EngineContext
   readonly #parents: JobParents
-  readonly #room: Room
+  readonly #capacity: TableCapacity
   readonly #reserve: TableReserve
   /** The requests that have not committed, and their sum by backlog. */
   readonly #booked: { readonly offset: number; readonly jobs: JobsToBook }[] = []
   readonly #coming = new UsageByUser()
-  readonly #followUps: FollowUpRoom
+  readonly #followUps: FollowUpCapacity
   #refusedMs = Number.NEGATIVE_INFINITY
 
   constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
-    this.#followUps = new FollowUpRoom(context, groups, this.#coming)
+    this.#followUps = new FollowUpCapacity(context, groups, this.#coming)
     this.spared = new SparedJobs(context, groups)
     this.#parents = parents
-    this.#room = context.budget.rooms.jobs
-    this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#room.fillOf(held))
+    this.#capacity = context.budget.rooms.jobs
+    this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#capacity.fillOf(held))
   }
 
   /** The number of lasting jobs at which the largest backlog is refused, if all else stays as it is. */
   get countMax(): number {
-    const { held, countMax } = this.#room
+    const { held, countMax } = this.#capacity
     const ended = this.#endedBeside(this.#reserve.largest)
     let [low, high] = [0, countMax]
     while (low < high) {
       const total = { count: Math.ceil((low + high) / 2), extraBytes: held.extraBytes }
-      if (this.#room.depthOf(sumOf(total, this.#protectedOf(ended, total))) <= 0) low = total.count
+      if (this.#capacity.depthOf(sumOf(total, this.#protectedOf(ended, total))) <= 0) low = total.count
       else high = total.count - 1
     }
     return low
   }
 
   get isNearlyFull(): boolean {
-    return this.#exceeds(times(this.#room.held, WARNING_GROWTH))
+    return this.#exceeds(times(this.#capacity.held, WARNING_GROWTH))
   }
 
   /** See `JobPort.isRefusing`. */
   get isRefusing(): boolean {
     if (this.#context.delivery.nowMs < this.#refusedMs + REFUSING_MS) return true
-    return this.#exceeds(sumOf(this.#room.held, { count: 1, extraBytes: 0 }))
+    return this.#exceeds(sumOf(this.#capacity.held, { count: 1, extraBytes: 0 }))
   }
 
   /**
@@ -85,7 +85,7 @@ export class JobRoom {
    */
   book(jobs: JobsToBook): void {
     const { queue, state } = this.#context
-    const room = this.#room
+    const room = this.#capacity
     this.forgetCommitted()
     this.#followUps.reviewOverfull()
     const added = [...jobs.byGroup.values()].reduce(sumOf, NOTHING)
@@ -116,15 +116,15 @@ export class JobRoom {
     if (depth <= 0) return false
     // The jobs that handlers hold push out no results of other queues.
     const total = restOf(all, this.spared.held)
-    const endedFill = this.#room.fillOf(restOf(total, this.#room.held))
+    const endedFill = this.#capacity.fillOf(restOf(total, this.#capacity.held))
     const isBeyond = depth > 1 && budget.keptJobs.depthOf(restOf(total, this.#followUps.lent)) > 1
-    if (endedFill > this.#room.fill || (isBeyond && endedFill > TABLE_RESERVE_SHARE / 2)) return true
-    return this.#room.fillOf(state.jobs.kept.backlogs.of(backlog)) >= this.#reserve.largestSize()
+    if (endedFill > this.#capacity.fill || (isBeyond && endedFill > TABLE_RESERVE_SHARE / 2)) return true
+    return this.#capacity.fillOf(state.jobs.kept.backlogs.of(backlog)) >= this.#reserve.largestSize()
   }
 
   /** Failed attempts and lines of logs cannot be refused. Those of a large backlog must not use up the reserve. */
-  admitNotes(kind: JobKind, count: number): boolean {
-    if (reserveDepthOf(this.#room.memoryFill) < DEPTH_MAX.notes) return true
+  admitNotes(kind: JobAttributes, count: number): boolean {
+    if (reserveDepthOf(this.#capacity.memoryFill) < DEPTH_MAX.notes) return true
     if (this.#isInOwnReserve(kind.group, this.#context.state.jobs.lasting.backlogs.of(backlogOf(kind)))) return true
     this.counts.jobNotesDropped += count
     return false
@@ -132,7 +132,7 @@ export class JobRoom {
 
   #check(jobs: JobsToBook, group: string, all: TableUsage, total: TableUsage): void {
     const { user, byGroup } = jobs
-    const [room, backlog, added] = [this.#room, backlogOf({ group, user }), byGroup.get(group)!]
+    const [room, backlog, added] = [this.#capacity, backlogOf({ group, user }), byGroup.get(group)!]
     const withEnded = sumOf(total, this.#protectedOf(this.#endedBeside(backlog), total))
     // Ended jobs stop only the largest backlog, as the very start of the reserve does.
     const depth = Math.max(room.depthOf(total), Math.min(room.depthOf(withEnded), Number.EPSILON))
@@ -159,13 +159,13 @@ export class JobRoom {
   /** Whether the largest backlog is refused if the table has these lasting jobs. */
   #exceeds(lasting: TableUsage): boolean {
     return (
-      this.#room.depthOf(sumOf(lasting, lasting)) > 0 &&
-      this.#room.depthOf(sumOf(lasting, this.#protectedOf(this.#endedBeside(this.#reserve.largest), lasting))) > 0
+      this.#capacity.depthOf(sumOf(lasting, lasting)) > 0 &&
+      this.#capacity.depthOf(sumOf(lasting, this.#protectedOf(this.#endedBeside(this.#reserve.largest), lasting))) > 0
     )
   }
 
   #isInOwnReserve(group: string, { count, extraBytes }: TableUsage): boolean {
-    const countMax = Math.min(QUEUE_RESERVE.count, TABLE_RESERVE_SHARE * this.#room.countMax)
+    const countMax = Math.min(QUEUE_RESERVE.count, TABLE_RESERVE_SHARE * this.#capacity.countMax)
     return jobRulesOf(group).ownsMessages && count <= countMax && extraBytes <= QUEUE_RESERVE.extraBytes
   }
 
@@ -177,12 +177,12 @@ export class JobRoom {
 
   /** Ended jobs keep as much room as the lasting ones have. Otherwise old results could leave none for new work. */
   #protectedOf(ended: TableUsage, lasting: TableUsage): TableUsage {
-    return this.#room.fillOf(ended) < this.#room.fillOf(lasting) ? ended : lasting
+    return this.#capacity.fillOf(ended) < this.#capacity.fillOf(lasting) ? ended : lasting
   }
 
   #count({ user, byGroup }: JobsToBook, by: 1 | -1): void {
     for (const [group, { count, extraBytes }] of byGroup) {
-      this.#room.expect(user, by * count, by * extraBytes)
+      this.#capacity.expect(user, by * count, by * extraBytes)
       this.#coming.add(backlogOf({ group, user }), by * count, by * extraBytes)
     }
   }

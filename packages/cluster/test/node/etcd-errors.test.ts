@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { describeTrouble } from '../../src/node/etcd-trouble.js'
+import { describeEtcdError } from '../../src/node/etcd-errors.js'
 
-const describe = (message: string) => describeTrouble(new Error(message), ['http://e:2379'], '/gomq/a/')
+const describe = (message: string) => describeEtcdError(new Error(message), ['http://e:2379'], '/gomq/a/')
 
 test("an error of etcd is reported in etcd's words, with what to do", () => {
   expect(describe('8 RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded')).toMatch(

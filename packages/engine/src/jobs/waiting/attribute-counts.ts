@@ -1,29 +1,29 @@
 import type { JobTraits } from '@gomq/protocol/internal'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
-import type { JobKind } from '../../state/jobs/job.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
 import type { Jobs } from '../../state/jobs/jobs.js'
 import type { CountedWait } from './wait-counts.js'
 
 /** With fewer hits, the sample says little about a kind. */
 const RARE_HITS = 4
 
-/** Sampled jobs of one {@link JobKind}, and the true number of jobs that they stand for together. */
+/** Sampled jobs of one {@link JobAttributes}, and the true number of jobs that they stand for together. */
 interface Share {
   readonly waits: CountedWait[]
   count: number
 }
 
 /**
- * Corrects a sample of a list with the true number of jobs of each {@link JobKind}. Scaling alone would overlook a rare
- * kind or tenant, or credit it with the jobs of its neighbours.
+ * Corrects a sample of a list with the true number of jobs of each {@link JobAttributes}. Scaling alone would overlook
+ * a rare kind or tenant, or credit it with the jobs of its neighbours.
  */
-export class KindCounts {
-  readonly #counts: ReadonlyMap<JobKind, { readonly count: number }>
+export class AttributeCounts {
+  readonly #counts: ReadonlyMap<JobAttributes, { readonly count: number }>
   readonly #jobs: Jobs
   /** Whether the sample has each name of a kind. */
   #hasAllNames = true
 
-  constructor(counts: ReadonlyMap<JobKind, { readonly count: number }>, jobs: Jobs) {
+  constructor(counts: ReadonlyMap<JobAttributes, { readonly count: number }>, jobs: Jobs) {
     this.#counts = counts
     this.#jobs = jobs
   }
@@ -32,14 +32,14 @@ export class KindCounts {
    * The kinds of which more jobs must join the sample: those that it has hardly hit, and some of the others.
    * @param sample  keys, each with the number of jobs that it stands for
    */
-  rareIn(sample: ReadonlyMap<number, number>): JobKind[] {
-    const sampled = new Map<JobKind, number>()
+  rareIn(sample: ReadonlyMap<number, number>): JobAttributes[] {
+    const sampled = new Map<JobAttributes, number>()
     for (const [key, count] of sample) {
       const kind = this.#jobs.kindAt(key)
       if (kind !== undefined && this.#counts.has(kind)) sampled.set(kind, (sampled.get(kind) ?? 0) + Number(count > 1))
     }
     const names = new Set([...sampled.keys()].map((kind) => this.#traitsOf(kind).kind))
-    const [named, others]: [JobKind[], JobKind[]] = [[], []]
+    const [named, others]: [JobAttributes[], JobAttributes[]] = [[], []]
     for (const kind of this.#counts.keys()) {
       if (sampled.has(kind)) continue
       const name = this.#traitsOf(kind).kind
@@ -54,7 +54,7 @@ export class KindCounts {
 
   /** Gives the waits of the sample their counts. A tenant or a kind gets only jobs that have its name. */
   weigh(waits: readonly CountedWait[]): CountedWait[] {
-    const shares = new Map<JobKind, Share>()
+    const shares = new Map<JobAttributes, Share>()
     const [byPause, byKind, byTenant] = [0, 1, 2].map(() => new Map<string, Share>())
     for (const wait of waits) {
       const kind = this.#jobs.kindAt(wait.key)!
@@ -91,7 +91,7 @@ export class KindCounts {
       })
   }
 
-  #traitsOf(kind: JobKind): JobTraits {
+  #traitsOf(kind: JobAttributes): JobTraits {
     return this.#jobs.kinds.traitsOf(kind)
   }
 }

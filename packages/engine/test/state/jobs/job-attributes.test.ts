@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { JobKinds } from '../../../src/state/jobs/job-kinds.js'
+import { JobKinds } from '../../../src/state/jobs/job-attributes.js'
 
 test('a kind is shared until its last row is removed, and never between users', () => {
   const kinds = new JobKinds()

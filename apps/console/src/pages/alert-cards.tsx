@@ -12,7 +12,7 @@ import { commonCauseText, countText, groupText, groupUrl, pageUrl } from '../wor
 /** Number of cards that are shown at first, and with their most frequent error. */
 const CARDS_MAX = 5
 
-/** The list of a queue that shows the cause of a trouble. */
+/** The list of a queue that shows the cause of an alert. */
 const STATES: Readonly<Record<Trouble['kind'], JobState>> = {
   dead: 'dead',
   failing: 'retrying',
@@ -24,7 +24,7 @@ const STATES: Readonly<Record<Trouble['kind'], JobState>> = {
 }
 
 /** A card for each queue, group or part of the broker that needs an operator. */
-export function TroubleCards({ troubles }: { readonly troubles: readonly Trouble[] }): JSX.Element {
+export function AlertCards({ troubles }: { readonly troubles: readonly Trouble[] }): JSX.Element {
   const [showsAll, setShowsAll] = useState(false)
   const subjects = bySubject(troubles).sort((a, b) => Number(isMild(a)) - Number(isMild(b)))
   const more = subjects.length - CARDS_MAX
@@ -77,7 +77,7 @@ function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCaus
   )
 }
 
-/** The text of a trouble, in which the name of its queue or group stands out. */
+/** The text of an alert, in which the name of its queue or group stands out. */
 function Sentence({ trouble: { text, group } }: { readonly trouble: Trouble }): JSX.Element {
   const name = group === null ? '' : groupText(group)
   const at = group === null ? 0 : text.indexOf(` ${name} `) + 1
