@@ -1,10 +1,10 @@
-import type { RequiredRight } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { BrokerLog } from './broker-log.js'
 import { printable } from './printable.js'
 
 /** Whether a request that has succeeded is logged as a change. Publishing, consuming and signing in are not. */
-export function isAudited({ method, right }: { readonly method: string; readonly right: RequiredRight }): boolean {
+export function isAudited({ method, right }: { readonly method: string; readonly right: RequiredPermission }): boolean {
   return method !== 'GET' && right !== 'publish' && right !== 'subscribe' && right !== 'open'
 }
 

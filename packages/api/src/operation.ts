@@ -1,5 +1,5 @@
 import type { Field, FilledField } from './field.js'
-import type { RequiredRight } from './required-right.js'
+import type { RequiredPermission } from './required-permission.js'
 import type { Shape } from './shape.js'
 
 /** Where an operation is in the HTTP API. A caller needs no more than this to make a request. */
@@ -21,7 +21,7 @@ export interface Operation<Input, Answer, Checked = Input> extends Endpoint {
   /** Another path, which released programs use. */
   readonly formerPath?: string
   /** The right that a caller needs if there are users. */
-  readonly right: RequiredRight
+  readonly right: RequiredPermission
   readonly summary: string
   /** See {@link isInQuery} for where each field is in a request. */
   readonly input: Fields<Checked>

@@ -1,9 +1,9 @@
 import type { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Deduplicating } from './dedupe/deduplicating.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
+import type { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { GroupQueries } from './groups/operating/group-queries.js'
-import type { Taking } from './groups/taking/taking.js'
 import type { JobCommands } from './jobs/operating/job-commands.js'
 import type { JobQueries } from './jobs/operating/job-queries.js'
 import type { JobRequests } from './jobs/operating/job-requests.js'
@@ -37,10 +37,10 @@ export interface Commands {
   readonly erasing: Pick<Erasing, 'erase' | 'scrub'>
   readonly users: Pick<UserKeeper, 'change'>
   readonly groups: GroupCommands
-  /** @internal Lists of a group. Each method checks the rights of its caller. */
+  /** @internal Lists of a group. Each method checks the permissions of its caller. */
   readonly groupQueries?: Pick<GroupQueries, 'listMessages' | 'listTenants'>
-  /** Workers without a connection. Each method checks the rights of its caller. */
-  readonly taking: Pick<Taking, 'take' | 'extend' | 'settle'>
+  /** Workers without a connection. Each method checks the permissions of its caller. */
+  readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle'>
   /** Sessions of disconnected clients. */
   readonly sessions: Pick<SessionKeeper, 'forget'>
   /** Durable subscriptions without a connection. */
@@ -53,18 +53,18 @@ export interface Commands {
   /** Answers to requests that name themselves by a key. */
   readonly answers: KeyedAnswers
   readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
-  /** Jobs. Each method checks the rights of its caller, but `add` not the right to publish. */
+  /** Jobs. Each method checks the permissions of its caller, but `add` not the permission to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
     readonly add: Transacting['addJobs']
     /** @deprecated  use `running` */
     runningPriority(...given: Parameters<JobRequests['running']>): number | undefined
   }
-  /** @internal Counts and lists of jobs. Each method checks the rights of its caller. */
+  /** @internal Counts and lists of jobs. Each method checks the permissions of its caller. */
   readonly jobQueries?: Pick<
     JobQueries,
     'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf' | 'linesOf' | 'parentsOf'
   >
-  /** @internal Changes of jobs. Each method checks the rights of its caller. */
+  /** @internal Changes of jobs. Each method checks the permissions of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
   /** @internal */
   readonly jobMoves?: JobMoves
@@ -87,7 +87,7 @@ export interface Commands {
   readonly delayed: Pick<DelayedMessages, 'settle'>
   /** @internal */
   readonly checkSettlesDelayed?: DelayedMessages['checkSettles']
-  /** @internal Checks the rights of its caller. */
+  /** @internal Checks the permissions of its caller. */
   readonly listDelayed?: DelayedMessages['listWaiting']
   /**
    * Raises the log's feature level to at least `level`, before the broker stores something that needs it. This cannot

@@ -33,11 +33,11 @@ import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
 import { DeferredPackets } from './groups/deferred-packets.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
+import { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import { Joining } from './groups/members/joining.js'
 import { mayRecall } from './groups/members/recalls.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
-import { Taking } from './groups/taking/taking.js'
 import { QueueEvents } from './jobs/events/queue-events.js'
 import { GroupReports } from './jobs/group-reports.js'
 import { JobService } from './jobs/job-service.js'
@@ -108,7 +108,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #transacting: Transacting
   readonly #fences: Fences
   readonly #jobs: JobService
-  readonly #taking: Taking
+  readonly #httpWorkers: HttpWorkerCommands
   readonly #reads: LogReads
   readonly #groupCommands: GroupCommands
   readonly #groupQueries: GroupQueries
@@ -261,14 +261,14 @@ export class Engine extends DeprecatedEngineMethods {
       ...this.#jobs.timed,
     ]
     const { requests } = this.#jobs
-    this.#taking = new Taking(this.#context, this.#consumerGroups, requests)
+    this.#httpWorkers = new HttpWorkerCommands(this.#context, this.#consumerGroups, requests)
     this.#commands = {
       policies: this.#retention,
       erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
       users: this.#users,
       groups,
       groupQueries: this.#groupQueries,
-      taking: this.#taking,
+      taking: this.#httpWorkers,
       sessions: this.#sessions,
       subscriptions: this.#subscribing,
       publishing: this.#publishing,
@@ -506,7 +506,7 @@ export class Engine extends DeprecatedEngineMethods {
     state.producers.truncate(toOffset)
     state.dedupeIds.truncate(toOffset)
     this.#acknowledging.clear()
-    this.#taking.stop(new GomqError('NOT_LEADER', NOT_LEADER))
+    this.#httpWorkers.stop(new GomqError('NOT_LEADER', NOT_LEADER))
     this.#consumerGroups.clear()
     this.#scheduling.clear()
     this.#idFilter.clear()
@@ -638,7 +638,7 @@ export class Engine extends DeprecatedEngineMethods {
         this.#disconnect(connection, 'SHUTTING_DOWN', message, 'stopped', nowMs)
       this.#acknowledging.flush(nowMs)
       this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
-      this.#taking.stop(new GomqError('SHUTTING_DOWN', message))
+      this.#httpWorkers.stop(new GomqError('SHUTTING_DOWN', message))
       this.#consumerGroups.shutdown(nowMs)
       if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
     })

@@ -636,10 +636,10 @@ export const TAKE_POLL_MS = 10
 export const TAKE_BUFFER_KEPT_MS = 5_000
 
 /** Milliseconds after its last request or lease for which a worker over HTTP still counts as a worker of its group. */
-export const TAKER_STAYS_MS = 60_000
+export const HTTP_WORKER_STAYS_MS = 60_000
 
 /** Number of kinds that a queue remembers of such workers. Each request could name new ones. */
-export const TAKER_KINDS_MAX = 4_096
+export const HTTP_WORKER_KINDS_MAX = 4_096
 
 /** The most names that one connection may hold by FENCEREQ. It bounds the memory for them. */
 export const FENCES_PER_CONNECTION_MAX = 1000

@@ -345,7 +345,7 @@ export class Listing {
       : undefined
   }
 
-  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no rights. @internal */
+  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. @internal */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state
     const job = jobs.get(jobs.keyAt(offset))
@@ -355,7 +355,7 @@ export class Listing {
     return { id: jobs.idOf(key)!, group: kind.group, topic: kind.topic, letterOffset }
   }
 
-  /** The state of the job whose present message is at `offset`. It checks no rights. @internal */
+  /** The state of the job whose present message is at `offset`. It checks no permissions. @internal */
   jobStateAt(offset: number): JobState | undefined {
     const { jobs, state } = this.#context
     const job = jobs.committed(state.jobs.keyAt(offset))

@@ -23,7 +23,7 @@ export interface MoveTask {
   FailureReason?: string
 }
 
-/** The broker's queues, with the rights of one request's user. Each method may throw a `GomqError`. */
+/** The broker's queues, with the permissions of one request's user. Each method may throw a `GomqError`. */
 export interface QueuePort {
   /** Milliseconds since 1970. */
   nowMs(): number

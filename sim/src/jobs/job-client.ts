@@ -127,10 +127,10 @@ export class JobClient {
     return new Promise((resolve) => this.process.schedule(ms, resolve))
   }
 
-  #ask<T>(inquiry: Parameters<ClientProcess['session']['inquire']>[0]): Promise<T | GomqError> {
+  #ask<T>(request: Parameters<ClientProcess['session']['inquire']>[0]): Promise<T | GomqError> {
     return new Promise((settle) => {
       this.process.session.inquire(
-        inquiry,
+        request,
         { resolve: (answer) => settle(answer as T), reject: settle },
         this.process.nowMs(),
       )

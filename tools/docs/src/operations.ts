@@ -1,7 +1,7 @@
 import type { JsonSchema } from '../../../packages/api/src/json-schema.js'
 import { isInQuery } from '../../../packages/api/src/operation.js'
 import { OPERATIONS, type OperationName } from '../../../packages/api/src/operation-table.js'
-import { type RequiredRight, RIGHT_WORDS } from '../../../packages/api/src/required-right.js'
+import { PERMISSION_WORDS, type RequiredPermission } from '../../../packages/api/src/required-permission.js'
 import { markdownTable } from './printed-block.js'
 
 type AnyOperation = (typeof OPERATIONS)[OperationName]
@@ -39,10 +39,16 @@ export function printOperations(): string {
 }
 
 /** A route's permission in words. A POST that needs `subscribe` is a worker's, which a queue or an owner restricts. */
-export function permissionOf({ method, right }: { readonly method: string; readonly right: RequiredRight }): string {
+export function permissionOf({
+  method,
+  right,
+}: {
+  readonly method: string
+  readonly right: RequiredPermission
+}): string {
   return method === 'POST' && right === 'subscribe'
     ? 'subscribe to the topics or the queue; for a queue also publish, administer or own it; for a group with an owner also administer or own it'
-    : RIGHT_WORDS[right]
+    : PERMISSION_WORDS[right]
 }
 
 function inputOf(operation: AnyOperation, isList: boolean): string[] {

@@ -1,12 +1,12 @@
 import type { Broker } from '../../../apps/broker/src/broker.js'
 import { silentLog } from '../../../apps/broker/src/broker-log.js'
 import { httpRoutes } from '../../../apps/broker/src/node/http/http-server.js'
-import { commandRights } from '../../../apps/gomqctl/src/program/reference.js'
-import { PACKET_RIGHTS } from '../../../packages/engine/src/users/packet-rights.js'
+import { commandPermissions } from '../../../apps/gomqctl/src/program/reference.js'
+import { PACKET_PERMISSIONS } from '../../../packages/engine/src/users/packet-permissions.js'
 import { permissionOf } from './operations.js'
 import { markdownTable } from './printed-block.js'
 
-const PACKET_WORDS: Readonly<Record<(typeof PACKET_RIGHTS)[keyof typeof PACKET_RIGHTS], string>> = {
+const PACKET_WORDS: Readonly<Record<(typeof PACKET_PERMISSIONS)[keyof typeof PACKET_PERMISSIONS], string>> = {
   user: 'a user account; for a will, publish to its topic',
   publish: 'publish to the topic',
   subscribe: 'subscribe to the topics',
@@ -31,12 +31,12 @@ export function printRouteRights(): string {
 export function printPacketRights(): string {
   return markdownTable(
     ['packet', 'permission'],
-    Object.entries(PACKET_RIGHTS).map(([name, right]) => [name, PACKET_WORDS[right]]),
+    Object.entries(PACKET_PERMISSIONS).map(([name, right]) => [name, PACKET_WORDS[right]]),
   )
 }
 
 /** Every command of gomqctl that connects to a broker, with the permission that it needs. */
 export function printCommandRights(): string {
-  const rows = Object.entries(commandRights()).map(([path, right]) => [`\`gomqctl ${path}\``, right])
+  const rows = Object.entries(commandPermissions()).map(([path, right]) => [`\`gomqctl ${path}\``, right])
   return markdownTable(['command', 'permission'], rows)
 }

@@ -28,7 +28,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/engine/test/groups/group-work-waiting.test.ts',
   'packages/engine/test/groups/holders/away-members.test.ts',
   'packages/engine/test/groups/members/member-choice.test.ts',
-  'packages/engine/test/groups/taking/taken-leases.test.ts',
+  'packages/engine/test/groups/http-workers/http-leases.test.ts',
   'packages/engine/test/groups/tenants/tenant-queues-reads.test.ts',
   'packages/engine/test/jobs/operating/jobs-by-end.test.ts',
   'packages/engine/test/jobs/upkeep/job-sweep.test.ts',

@@ -6,8 +6,8 @@ import { brokerNowMs } from '../clock.js'
 import { type Fact, Facts, headerFacts, LongValue } from '../pages/message-value.js'
 import { PublishForm } from '../pages/publish-form.js'
 import { Heading, Loaded } from '../parts.js'
+import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
-import { useRights } from '../rights.js'
 import { type Content, groupText, groupUrl, pageUrl, SHOWN_MAX } from '../words.js'
 import { JobButtons } from './job-buttons.js'
 import { JobChildren } from './job-children.js'
@@ -28,7 +28,7 @@ interface JobProps {
 export function JobPage({ id, query }: JobProps): JSX.Element {
   const job = usePolled(call('getJob', { id, valueLength: SHOWN_MAX }))
   const { state, queue, topic, encoding } = job.answer ?? {}
-  const { mayPublish } = useRights(topic)
+  const { mayPublish } = usePermissions(topic)
   const [button, close] = useFormButton(state === 'dead' ? 'Edit and retry' : 'Repeat')
   return (
     <>

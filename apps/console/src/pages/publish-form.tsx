@@ -4,8 +4,8 @@ import { useMemo, useState } from 'preact/hooks'
 import { ask, onceHeader } from '../broker.js'
 import { CheckField, Field } from '../fields.js'
 import { Failure } from '../parts.js'
+import { usePermissions } from '../permissions.js'
 import { RequestError } from '../request-error.js'
-import { useRights } from '../rights.js'
 import { MessageLink } from './message-link.js'
 
 /**
@@ -13,7 +13,7 @@ import { MessageLink } from './message-link.js'
  * @param props.copyOf  offset of a stored message of the topic, which is copied
  */
 export function PublishForm(props: { readonly topic: string; readonly copyOf?: number }): JSX.Element | null {
-  const { mayPublish } = useRights()
+  const { mayPublish } = usePermissions()
   const { copyOf } = props
   const [topic, setTopic] = useState(props.topic)
   const [key, setKey] = useState('')

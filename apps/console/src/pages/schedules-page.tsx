@@ -4,8 +4,8 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { Change, Heading, Moment, Paged, Table } from '../parts.js'
+import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
-import { useRights } from '../rights.js'
 import { groupUrl, spanText } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LastRuns } from './last-runs.js'
@@ -16,7 +16,7 @@ import { EditSchedule, ScheduleForm } from './schedule-form.js'
 export function SchedulesPage(): JSX.Element {
   /** The name of the schedule in the form; null: a new one; undefined: the form is closed. */
   const [opened, setOpened] = useState<string | null>()
-  const { mayPublish } = useRights()
+  const { mayPublish } = usePermissions()
   const close = () => setOpened(undefined)
   return (
     <>

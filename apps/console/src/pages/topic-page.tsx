@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { Change, Heading, Switch } from '../parts.js'
-import { useRights } from '../rights.js'
+import { usePermissions } from '../permissions.js'
 import { bytesText, lossText, pageUrl } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LiveMessages } from './live-messages.js'
@@ -14,7 +14,7 @@ import { PublishForm } from './publish-form.js'
 export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
   const isFilter = /[+#]/.test(topic)
   const [isLive, setLive] = useState(isFilter)
-  const { mayAdminister } = useRights(isFilter ? undefined : topic)
+  const { mayAdminister } = usePermissions(isFilter ? undefined : topic)
   const [text, setText] = useState('')
   const search = (event: SubmitEvent) => {
     event.preventDefault()

@@ -6,7 +6,7 @@ import { usePolled } from '../poll.js'
 import { isSingleSignOn } from '../session.js'
 import { UserForm } from './user-form.js'
 
-/** The users and their rights. */
+/** The users and their permissions. */
 export function UsersPage(): JSX.Element {
   const users = usePolled(call('listUsers', { limit: 1000 }))
   const roles = usePolled(call('listRoles', { limit: 1000 }))

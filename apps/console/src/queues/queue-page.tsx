@@ -13,8 +13,8 @@ import { Consumers } from '../pages/consumers.js'
 import { PauseButton, RemovalButtons } from '../pages/group-buttons.js'
 import { GroupTenants } from '../pages/group-tenants.js'
 import { Heading, Loaded } from '../parts.js'
+import { usePermissions } from '../permissions.js'
 import { usePolled } from '../poll.js'
-import { useRights } from '../rights.js'
 import { GroupSettings } from '../settings/group-settings.js'
 import { countText, groupUrl, momentText } from '../words.js'
 import { healthOf, type QueueFacts } from './health.js'
@@ -43,7 +43,7 @@ export function QueuePage(props: {
   const filter = filterIn(query)
   const counts = usePolled(call('countJobs', { queue: name, since: filter.since, until: filter.until }))
   const [button, close] = useFormButton('Enqueue a job')
-  const { mayPublish } = useRights(groupName)
+  const { mayPublish } = usePermissions(groupName)
   const group = groups.answer?.items[0]
   const view = VIEWS.find(([known]) => known === query['view'])?.[0]
   const known = usePolled(call('getTroubles', { group: groupName }))

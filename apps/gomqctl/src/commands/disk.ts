@@ -46,7 +46,7 @@ export function addDisk(program: Command): void {
     operation: 'getDiskUsage',
     description: 'print what fills the disk: the largest topics, what keeps their messages, and how to free the space',
     summary: 'print what fills the disk',
-    rightRemark: 'results are limited to what you may read',
+    permissionRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl disk                                            the 20 largest topics

@@ -54,7 +54,7 @@ export function addGroups(program: Command): void {
     operation: 'listGroups',
     description: 'print the consumer groups and their lag',
     summary: 'consumer groups: lag, settings, retries and dead letters',
-    rightRemark: 'results are limited to topics that you may read',
+    permissionRemark: 'results are limited to topics that you may read',
     help: `
 Examples:
   gomqctl groups                                          which groups lag, and by how much
@@ -130,7 +130,7 @@ function addSettings(groups: Command): void {
   addVerb(groups, 'show', {
     operation: 'listGroups',
     description: "print a group's settings, consumers, running messages and pending retries",
-    rightRemark: 'results are limited to topics that you may read, with messages',
+    permissionRemark: 'results are limited to topics that you may read, with messages',
     help: `
 Examples:
   gomqctl groups show billing                             settings, consumers and messages

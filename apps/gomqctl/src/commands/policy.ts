@@ -72,7 +72,7 @@ Without a policy the broker keeps messages forever.
     operation: 'listPolicies',
     aliases: ['ls'],
     description: 'print the policies',
-    rightRemark: SHOWS_READABLE,
+    permissionRemark: SHOWS_READABLE,
     help: `
 Examples:
   gomqctl policy list
@@ -89,7 +89,7 @@ ACKED: whether acknowledged messages are removed, or from which age on.
   addAdminCommand(policy, 'get', {
     operation: 'listPolicies',
     description: 'print the policy with this filter',
-    rightRemark: SHOWS_READABLE,
+    permissionRemark: SHOWS_READABLE,
     help: `
 Example:
   gomqctl policy get 'metrics/#' --json

@@ -35,7 +35,7 @@ export function addQueues(program: Command): void {
     operation: 'listQueues',
     description: 'print the queues, with the number of their jobs in each state',
     summary: 'queues: counts, settings, pause and resume',
-    rightRemark: 'results are limited to what you may read',
+    permissionRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl queues

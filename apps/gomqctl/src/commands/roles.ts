@@ -20,7 +20,7 @@ Examples:
     operation: 'listRoles',
     aliases: ['ls'],
     description: 'print the roles',
-    rightRemark: 'only administrators see roles other than their own',
+    permissionRemark: 'only administrators see roles other than their own',
     columns: [['ROLE', ({ name }) => name], ...PERMISSION_COLUMNS],
   })
   const set = addAdminCommand(roles, 'set', {

@@ -79,7 +79,7 @@ export function addSchedules(program: Command): void {
     operation: 'listSchedules',
     description: 'print the schedules, when each runs next, and how its last runs ended',
     summary: 'enqueue jobs or publish, by cron or at an interval',
-    rightRemark: 'results are limited to topics that you may read or publish to',
+    permissionRemark: 'results are limited to topics that you may read or publish to',
     help: `
 Examples:
   gomqctl schedules                                       what runs when

@@ -74,7 +74,7 @@ export function addSearch(program: Command): void {
     aliases: ['find'],
     description: 'print stored messages with a text, key or header, the newest first; of all topics without --topic',
     summary: 'find stored messages by text, key or header',
-    rightRemark: 'it finds messages of topics that you may read',
+    permissionRemark: 'it finds messages of topics that you may read',
     help: `
 Examples:
   gomqctl search order-7                                  the messages and jobs of this order

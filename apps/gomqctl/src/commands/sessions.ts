@@ -18,7 +18,7 @@ export function addSessions(program: Command): void {
     operation: 'listSessions',
     description: 'print the sessions that the broker keeps for client ids',
     summary: 'list or delete the sessions of clients',
-    rightRemark: SHOWS_OWN,
+    permissionRemark: SHOWS_OWN,
     help: `
 Examples:
   gomqctl sessions
@@ -38,7 +38,7 @@ Examples:
     operation: 'deleteSession',
     aliases: ['rm', 'remove'],
     description: 'remove the session and the durable subscriptions of a client that is not connected',
-    rightRemark: REMOVES_OWN,
+    permissionRemark: REMOVES_OWN,
     help: `
 Example:
   gomqctl sessions delete billing-1
@@ -57,7 +57,7 @@ export function addSubscriptions(program: Command): void {
     operation: 'listSubscriptions',
     description: 'print the durable subscriptions and their lag',
     summary: 'list or delete durable subscriptions',
-    rightRemark: SHOWS_OWN,
+    permissionRemark: SHOWS_OWN,
     help: `
 Examples:
   gomqctl subscriptions                                   all, with their lag
@@ -83,7 +83,7 @@ UNACKED: messages delivered and not yet acknowledged.
     operation: 'deleteSubscription',
     aliases: ['rm', 'remove'],
     description: 'remove a durable subscription that no client has open',
-    rightRemark: REMOVES_OWN,
+    permissionRemark: REMOVES_OWN,
     help: `
 Example:
   gomqctl subscriptions delete billing-1 billing          client id and name, as in the list

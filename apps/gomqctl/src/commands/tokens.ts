@@ -21,7 +21,7 @@ Examples:
     operation: 'listTokens',
     aliases: ['ls'],
     description: 'print the tokens by name',
-    rightRemark: 'only administrators see the tokens of other users',
+    permissionRemark: 'only administrators see the tokens of other users',
     columns: [
       ['USER', ({ user }) => user],
       ['TOKEN', ({ name }) => name],
@@ -51,7 +51,7 @@ Examples:
     operation: 'revokeToken',
     aliases: ['rm', 'remove', 'delete'],
     description: 'revoke a token',
-    rightRemark: "only an administrator may revoke another user's",
+    permissionRemark: "only an administrator may revoke another user's",
     action: async ({ call, report }, name: string, { user }: { user?: string }) =>
       report(`the token ${name} is revoked`, await call({ name, user })),
   })

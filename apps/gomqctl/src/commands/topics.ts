@@ -40,7 +40,7 @@ export function addTopics(program: Command): void {
     operation: 'listTopics',
     description: 'print the topics that the broker knows',
     summary: 'list or delete topics, or erase single messages',
-    rightRemark: 'results are limited to what you may read',
+    permissionRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl topics                                          topic, offset of its retained message
@@ -57,7 +57,7 @@ stay in the list for a while after its messages were removed.
   addAdminCommand(topics, 'tree', {
     operation: 'listTopicLevels',
     description: 'print one level of the topics with their messages, bytes and rate, summed for each branch',
-    rightRemark: 'results are limited to what you may read',
+    permissionRemark: 'results are limited to what you may read',
     help: `
 Examples:
   gomqctl topics tree                                     the first level

@@ -52,7 +52,7 @@ GOMQ_USERNAME and GOMQ_PASSWORD_FILE.
     operation: 'listUsers',
     aliases: ['ls'],
     description: 'print the users',
-    rightRemark: 'only administrators see other users',
+    permissionRemark: 'only administrators see other users',
     columns: [
       ['USER', ({ name }) => name],
       ['LOGIN', ({ login }) => login],
@@ -129,7 +129,7 @@ function addChanges(users: Command): void {
   const set = addAdminCommand(users, 'set', {
     operation: 'changeUser',
     description: 'change what a user may do; only the given settings are replaced',
-    rightRemark: 'for permissions, an administrator',
+    permissionRemark: 'for permissions, an administrator',
     help: `
 Example:
   gomqctl users set billing --subscribe 'orders/#' --subscribe 'refunds/#'

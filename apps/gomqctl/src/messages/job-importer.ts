@@ -105,7 +105,7 @@ export class JobImporter {
   /** A job of a deleted queue keeps its id while a parent needs it, or if the broker is older than 0.7.0. */
   async #countKnown(job: Job): Promise<void> {
     this.#knownCount++
-    // A user may lack the right to ask.
+    // A user may lack the permission to ask.
     const status = await job.status().catch((error) => GomqError.from(error))
     const isGone = status instanceof GomqError && status.code === 'NO_SUCH_JOB'
     const cancelled = status instanceof GomqError || status.state !== 'cancelled' ? undefined : status

@@ -5,7 +5,7 @@ import {
   type ListName,
   OPERATIONS,
   type OperationName,
-  type RequiredRight,
+  type RequiredPermission,
 } from '@gomq/api/internal'
 import type { Command } from 'commander'
 import { ask, pagesOf } from '../connecting/admin.js'
@@ -68,7 +68,7 @@ export interface AdminRun<Name extends OperationName> {
 interface AboutOperation<Name extends OperationName> extends Omit<About, 'needs'> {
   readonly operation: Name
   /** Follows the right of the operation in the help, such as `it shows what you may read`. */
-  readonly rightRemark?: string
+  readonly permissionRemark?: string
 }
 
 /** A command that calls an operation of the admin API. */
@@ -86,10 +86,13 @@ export interface AdminCommand<Name extends OperationName> extends AboutOperation
 export function addAdminCommand<Name extends OperationName>(
   parent: Command,
   name: string,
-  { action, question, operation, rightRemark, ...about }: AdminCommand<Name>,
+  { action, question, operation, permissionRemark, ...about }: AdminCommand<Name>,
 ): Command {
   const right = RIGHTS[OPERATIONS[operation].right]
-  const command = addCommand(parent, name, { ...about, needs: rightRemark ? `${right}; ${rightRemark}` : right })
+  const command = addCommand(parent, name, {
+    ...about,
+    needs: permissionRemark ? `${right}; ${permissionRemark}` : right,
+  })
   if (question) command.option('-y, --yes', 'do not ask at a broker with an --environment')
   return command.action(async (...given: unknown[]) => {
     const globals = globalsOf(command)
@@ -150,8 +153,8 @@ export function addListedNoun<Name extends ListName>(program: Command, list: Lis
     })
 }
 
-/** The rights of operations, in the words of the help. */
-const RIGHTS: Readonly<Record<RequiredRight, string>> = {
+/** The permissions of operations, in the words of the help. */
+const RIGHTS: Readonly<Record<RequiredPermission, string>> = {
   open: 'nothing',
   user: 'a user account',
   publish: 'publish to the topic',

@@ -31,7 +31,7 @@ function helpOf(command: Command): string {
 }
 
 /** The right that each command needs at a broker with users, by its path. Commands that need none are left out. */
-export function commandRights(): Record<string, string> {
+export function commandPermissions(): Record<string, string> {
   const rights = descendantsOf(buildProgram()).map((command) => [pathOf(command), aboutOf(command)!.needs])
   return Object.fromEntries(rights.filter(([, right]) => right !== null))
 }

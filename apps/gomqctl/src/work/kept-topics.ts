@@ -4,7 +4,7 @@ import { printable, shellWord } from '../output/format.js'
 
 /**
  * Checks that a worker with these filters would take no topic away from its group. It asks as a consumer, which needs
- * neither the admin API nor more rights than the worker.
+ * neither the admin API nor more permissions than the worker.
  * @throws GomqError INVALID_ARGUMENT  the group has another filter
  */
 export async function checkKeepsTopics(mq: GomqClient, group: string, filters: readonly string[]): Promise<void> {

@@ -1,8 +1,8 @@
 import { DELAY_FEATURE, frameBytesMaxFor, GomqError, MESSAGE_BYTES_LIMIT, PacketType } from '@gomq/protocol'
 import { crc32, deflate, inflate, systemRandom } from '@gomq/protocol/node'
 import { clearInterval, clearTimeout, queueMicrotask, setInterval, setTimeout } from '@gomq/protocol/node/internal'
-import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
 import { ACKS_GATHER_MS, CLUSTER_PATIENCE_MS, PATIENCE_MS_DEFAULT } from '../session/limits.js'
+import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
 import { ClientSession } from '../session/session.js'
 import { abortError, withSignal } from './abort.js'
 import { ClientClock } from './client-clock.js'
@@ -168,10 +168,14 @@ export class ClientDriver {
   }
 
   /** Sends a request. @param adding  earlier adds that its answer should include */
-  async inquire(inquiry: Inquiry, timeoutMs: number, adding: Promise<unknown> | undefined): Promise<InquiryAnswer> {
+  async inquire(
+    request: BrokerRequest,
+    timeoutMs: number,
+    adding: Promise<unknown> | undefined,
+  ): Promise<BrokerAnswer> {
     // A handler that still runs may save, as it may settle. A refusal would fail its attempt.
-    if (!('holder' in inquiry)) this.assertOpen()
-    const bytes = ('update' in inquiry && inquiry.update?.value?.bytes.byteLength) || 0
+    if (!('holder' in request)) this.assertOpen()
+    const bytes = ('update' in request && request.update?.value?.bytes.byteLength) || 0
     const { messageBytesMax } = this.encoder
     // The broker would close the connection for a frame that is too large.
     if (bytes > messageBytesMax)
@@ -181,7 +185,7 @@ export class ClientDriver {
     // A first sign-in may have been refused meanwhile.
     if (this.#isUnused) this.#connectLazily(true)
     return new Promise((resolve, reject) => {
-      this.session.inquire(inquiry, { resolve, reject }, this.clock.nowMs(), leftMs)
+      this.session.inquire(request, { resolve, reject }, this.clock.nowMs(), leftMs)
     })
   }
 

@@ -8,8 +8,8 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { crc32, systemRandom } from '@gomq/protocol/node'
-import type { Inquiry, InquiryAnswer } from '../session/inquiries.js'
 import { BUFFER_SHARE, BULK_BUFFER_SHARE } from '../session/limits.js'
+import type { BrokerAnswer, BrokerRequest } from '../session/pending-requests.js'
 import type { PublishAck } from '../session/publishing/publish-batch.js'
 import type { PublishRequest } from '../session/publishing/publish-request.js'
 import type { TransactedMessage } from '../session/publishing/transacted-message.js'
@@ -119,7 +119,7 @@ export class GomqClient {
   readonly #typedOrder: PublishOrder
   readonly #groupPort: GroupPort = {
     nowMs: () => this.#driver.clock.nowMs(),
-    ask: (inquiry, timeoutMs) => this.#inquire(inquiry, timeoutMs),
+    ask: (request, timeoutMs) => this.#ask(request, timeoutMs),
     add: (group, topic, value, options) => this.#addJob(group, topic, value, options),
     checkValue: (job, value) => this.#schemas.check(job, value),
     whenAdded: (group) => this.#pendingAdds.whenAdded(group),
@@ -155,7 +155,7 @@ export class GomqClient {
     this.schedules = new Schedules({
       crc32,
       encode: (topic, value, how, job) => this.#encode(topic, value, how, false, undefined, null, job),
-      ask: (inquiry) => this.#inquire(inquiry),
+      ask: (request) => this.#ask(request),
     })
     this.#consumers = new Consumers(this.#driver, {
       groups: this.#groupPort,
@@ -583,7 +583,7 @@ export class GomqClient {
     return {
       connack: () => this.#driver.session.connack,
       newToken: () => randomIdentity(systemRandom),
-      ask: (inquiry) => this.#inquire(inquiry),
+      ask: (request) => this.#ask(request),
       transaction: (fence, onStored) =>
         this.#transaction(async (content, done) => {
           const packet = await this.#commit({ ...content, fence }, done)
@@ -812,8 +812,8 @@ export class GomqClient {
     return this.#driver.encoder.encode(topic, value, options, this.#driver.clock.wallMs(nowMs), isChecked, added, job)
   }
 
-  #inquire(inquiry: Inquiry, timeoutMs = this.#options.requestTimeoutMs): Promise<InquiryAnswer> {
-    return this.#driver.inquire(inquiry, timeoutMs, this.#pendingAdds.before(inquiry))
+  #ask(request: BrokerRequest, timeoutMs = this.#options.requestTimeoutMs): Promise<BrokerAnswer> {
+    return this.#driver.inquire(request, timeoutMs, this.#pendingAdds.before(request))
   }
 
   #bufferSpace(share: number): Promise<void> | undefined {

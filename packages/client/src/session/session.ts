@@ -17,10 +17,10 @@ import {
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
 import { Membership, type MembershipListener, type MembershipRequest } from './groups/membership.js'
 import { Memberships, type MembershipsPort } from './groups/memberships.js'
-import { Inquiries, type InquiriesPort, type Inquiry, type InquiryAnswer } from './inquiries.js'
 import { KeepAlive } from './keep-alive.js'
 import { BYTES_BEFORE_ANSWER_MAX, LAG_INTERVAL_MS, PATIENCE_MS_DEFAULT } from './limits.js'
 import { OpenCalls } from './open-calls.js'
+import { type BrokerAnswer, type BrokerRequest, PendingRequests, type PendingRequestsPort } from './pending-requests.js'
 import { Producer } from './publishing/producer.js'
 import type { BatchTail, PublishAck } from './publishing/publish-batch.js'
 import type { PublishRequest } from './publishing/publish-request.js'
@@ -78,7 +78,7 @@ export class ClientSession {
   readonly #subscriptions: Subscriptions
   readonly #memberships: Memberships
   readonly #transactions: Transactions
-  readonly #inquiries: Inquiries
+  readonly #requests: PendingRequests
   /** All subscriptions and memberships that this session has created. */
   readonly #receivers = new WeakSet<object>()
   #state: 'closed' | 'handshaking' | 'established' = 'closed'
@@ -105,7 +105,7 @@ export class ClientSession {
     const connackOf = () => this.#connack
     const hasFeature = (feature: string) => connackOf()?.features.includes(feature) ?? false
     const calls = new OpenCalls(options.random)
-    const port: MembershipsPort & TransactionsPort & InquiriesPort = {
+    const port: MembershipsPort & TransactionsPort & PendingRequestsPort = {
       crc32: options.crc32,
       inflate: options.inflate,
       requestTimeoutMs: options.requestTimeoutMs,
@@ -138,12 +138,12 @@ export class ClientSession {
     this.#subscriptions = new Subscriptions(port)
     this.#memberships = new Memberships(port)
     this.#transactions = new Transactions(port)
-    this.#inquiries = new Inquiries(port)
+    this.#requests = new PendingRequests(port)
     const singles = new SingleMessages({
       crc32: options.crc32,
       hasFeature,
       wallMs: this.#wallMs,
-      ask: (inquiry, waiter, timeoutMs) => this.#inquiries.ask(inquiry, waiter, this.#nowMs, timeoutMs),
+      ask: (request, waiter, timeoutMs) => this.#requests.ask(request, waiter, this.#nowMs, timeoutMs),
     })
     this.producer = new Producer({
       calls,
@@ -177,7 +177,7 @@ export class ClientSession {
 
   /** Whether nothing waits for the broker: publishes, acknowledgements or requests. */
   get isIdle(): boolean {
-    return [this.producer, this.#subscriptions, this.#memberships, this.#transactions, this.#inquiries].every(
+    return [this.producer, this.#subscriptions, this.#memberships, this.#transactions, this.#requests].every(
       (part) => part.isIdle,
     )
   }
@@ -290,10 +290,10 @@ export class ClientSession {
     this.#transactions.transact(batches, done, waiter, nowMs, named)
   }
 
-  /** See {@link Inquiries.ask}. */
-  inquire(inquiry: Inquiry, waiter: Waiter<InquiryAnswer>, nowMs: number, timeoutMs?: number): void {
+  /** See {@link PendingRequests.ask}. */
+  inquire(request: BrokerRequest, waiter: Waiter<BrokerAnswer>, nowMs: number, timeoutMs?: number): void {
     this.#nowMs = nowMs
-    this.#inquiries.ask(inquiry, waiter, nowMs, timeoutMs)
+    this.#requests.ask(request, waiter, nowMs, timeoutMs)
   }
 
   /** See {@link Memberships.leave}. */
@@ -364,14 +364,14 @@ export class ClientSession {
     this.producer.handleTick(nowMs)
     this.#subscriptions.handleTick(nowMs)
     this.#memberships.handleTick(nowMs)
-    this.#inquiries.handleTick(nowMs)
+    this.#requests.handleTick(nowMs)
     this.#transactions.handleTick(nowMs)
     if (this.#state !== 'established') return
     if (this.#lagDueMs !== undefined && nowMs >= this.#lagDueMs) {
       this.#lagDueMs = nowMs + LAG_INTERVAL_MS
       this.#subscriptions.askLag()
     }
-    const isIdle = this.#inquiries.isEmpty && this.isIdle && this.#lastWord === undefined
+    const isIdle = this.#requests.isEmpty && this.isIdle && this.#lastWord === undefined
     const due = this.#keepAlive.handleTick(nowMs, isIdle)
     if (due === 'ping') this.#send({ type: PacketType.PINGREQ, requestId: this.#nextRequestId() })
     if (due === 'stale') {
@@ -390,7 +390,7 @@ export class ClientSession {
       this.producer.nextDeadlineMs(),
       this.#subscriptions.nextDeadlineMs(),
       this.#memberships.nextDeadlineMs(),
-      this.#inquiries.nextDeadlineMs(),
+      this.#requests.nextDeadlineMs(),
       this.#transactions.nextDeadlineMs(),
       this.#state === 'established' ? this.#keepAlive.nextDeadlineMs() : undefined,
       this.#state === 'established' ? this.#lagDueMs : undefined,
@@ -419,7 +419,7 @@ export class ClientSession {
     this.producer.abandon(error)
     this.#subscriptions.endAll(error, reason)
     this.#memberships.endAll(reason)
-    this.#inquiries.endAll(error)
+    this.#requests.endAll(error)
     this.#transactions.endAll()
   }
 
@@ -433,9 +433,9 @@ export class ClientSession {
       this.#subscriptions.handleLogParted(partingOffset(this.#logRuns, logRuns))
       this.#logRuns = logRuns
       this.#subscriptions.handleConnected()
-      this.#inquiries.repeatHolds()
+      this.#requests.repeatHolds()
       this.#memberships.handleConnected()
-      this.#inquiries.handleConnected(this.#nowMs)
+      this.#requests.handleConnected(this.#nowMs)
       const batchBytesMax = frameBytesMaxFor(packet.messageBytesMax) - PUBLISH_HEAD_BYTES_MAX
       this.producer.handleConnected(packet.inflightBatchesMax, packet.features.includes(DEFLATE_FEATURE), batchBytesMax)
       // Last, because the listener may call the session.
@@ -473,7 +473,7 @@ export class ClientSession {
       case PacketType.JOBRESP:
       case PacketType.QUEUERESP:
       case PacketType.FENCERESP:
-        return this.#inquiries.handleAnswer(packet)
+        return this.#requests.handleAnswer(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)
       case PacketType.SETTLED:
@@ -503,7 +503,7 @@ export class ClientSession {
         if (packet.requestId === 0) return this.#outbox.refused?.(new GomqError(packet.code, packet.message))
         if (this.producer.handleRefused(packet, this.#nowMs) || this.#memberships.handleRefused(packet)) return
         if (this.#transactions.handleRefused(packet.requestId, new GomqError(packet.code, packet.message))) return
-        if (this.#inquiries.handleRefused(packet.requestId, new GomqError(packet.code, packet.message))) return
+        if (this.#requests.handleRefused(packet.requestId, new GomqError(packet.code, packet.message))) return
         this.#subscriptions.handleRefused(packet)
         return
       case PacketType.DISCONNECT:

@@ -2,7 +2,7 @@ import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
 import { JOB_ROWS_FEATURE, QUEUE_CALLS_FEATURE, QUEUES_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { refusalOfNeeds } from '../../src/session/broker-needs.js'
-import { Inquiries, type InquiryAnswer } from '../../src/session/inquiries.js'
+import { type BrokerAnswer, PendingRequests } from '../../src/session/pending-requests.js'
 import { needsOf } from '../../src/session/publishing/transaction-form.js'
 import { Outcome } from '../harness/messages.js'
 
@@ -29,7 +29,7 @@ test.for(SETTINGS)(
     expect(refusalOfJob(settings)).toMatchObject(refusal)
     expect(refusalOfJob({})).toBeUndefined()
 
-    const outcome = new Outcome<InquiryAnswer>()
+    const outcome = new Outcome<BrokerAnswer>()
     const never = () => expect.unreachable()
     const port = {
       isEstablished: true,
@@ -39,7 +39,7 @@ test.for(SETTINGS)(
       openCall: never,
       send: never,
     }
-    new Inquiries(port).ask(
+    new PendingRequests(port).ask(
       { type: PacketType.QUEUEREQ, action: 'create', group: 'g', id: null, selection: null, settings },
       outcome,
       0,

@@ -11,7 +11,7 @@ export interface GuardedGroup {
   readonly settings: { readonly filters: readonly string[]; readonly owner?: string | undefined }
 }
 
-/** Whether the user may see the settings and counts of a group: as a monitor, or by rights to all its topics. */
+/** Whether the user may see the settings and counts of a group: as a monitor, or by permissions to all its topics. */
 export function maySeeGroup(principal: Principal, filters: readonly string[]): boolean {
   return principal.isMonitor || filters.every((filter) => principal.maySee(filter))
 }
@@ -28,7 +28,7 @@ export function maySeeConsumers(principal: Principal, { settings }: GuardedGroup
 }
 
 /**
- * Whether the user may see the topic, key and errors of a message in a group. Rights to the group are not enough,
+ * Whether the user may see the topic, key and errors of a message in a group. Permissions to the group are not enough,
  * because the group may have had other topics when it got the message.
  * @param topic  undefined: not known, so it may be any topic
  */
@@ -60,7 +60,7 @@ export function visibleChange(principal: Principal, { settings }: GuardedGroup, 
   return withoutFormerFilters(change, settings.filters, (filter) => principal.maySee(filter))
 }
 
-/** Checks the right to list the messages of a group. @throws GomqError NOT_AUTHORIZED */
+/** Checks the permission to list the messages of a group. @throws GomqError NOT_AUTHORIZED */
 export function checkReadsGroup(principal: Principal, group: GuardedGroup): void {
   if (!maySeeGroup(principal, group.settings.filters))
     throw new GomqError(
@@ -75,7 +75,7 @@ export function mayWorkIn(principal: Principal, group: GuardedGroup): boolean {
   return group.settings.filters.every((filter) => principal.mayRead(filter)) && isOpenTo(principal, group)
 }
 
-/** Checks the right to join a group, and to take and settle its messages. @throws GomqError NOT_AUTHORIZED */
+/** Checks the permission to join a group, and to take and settle its messages. @throws GomqError NOT_AUTHORIZED */
 export function checkWorksIn(principal: Principal, group: GuardedGroup): void {
   checkReadsGroup(principal, group)
   if (isOpenTo(principal, group)) return
@@ -143,7 +143,7 @@ export function visibleGroup<Group extends GuardedGroup>(
   throw noSuchGroup(name)
 }
 
-/** Checks the right to change a group and its messages. @throws GomqError NOT_AUTHORIZED */
+/** Checks the permission to change a group and its messages. @throws GomqError NOT_AUTHORIZED */
 export function checkManagesGroup(principal: Principal, group: GuardedGroup): void {
   // The topics of a queue follow from its name, so they are no secret.
   if (!isOfQueue(group.name) && !maySeeGroup(principal, group.settings.filters))
@@ -155,7 +155,7 @@ export function checkManagesGroup(principal: Principal, group: GuardedGroup): vo
 }
 
 /**
- * Checks the right to make or change a group as an operator.
+ * Checks the permission to make or change a group as an operator.
  * @param known    undefined: the group is new
  * @param filters  those of the change, or of the queue
  * @throws GomqError NOT_AUTHORIZED
@@ -171,7 +171,7 @@ export function checkSetsGroup(
   for (const filter of filters) principal.manages(filter)
   const { deadLetterTopic: topic = known?.deadLetterTopic } = change
   if (typeof topic !== 'string' || topic === deadLetterTopicOf(name)) return
-  // Otherwise a user could use dead letters to write to a topic without the right to publish there.
+  // Otherwise a user could use dead letters to write to a topic without the permission to publish there.
   if (change.deadLetterTopic !== undefined) principal.publishes(topic)
   const isRerouted = topic !== known?.deadLetterTopic || filters.some((filter) => !known.filters.includes(filter))
   // Otherwise a user could read messages without the right, as dead letters in a topic of its own choice.
@@ -180,8 +180,8 @@ export function checkSetsGroup(
 }
 
 /**
- * Checks the right to make a queue with a topic for its dead letters. That topic gets the jobs of all users, so a user
- * who may only add jobs must not choose it.
+ * Checks the permission to make a queue with a topic for its dead letters. That topic gets the jobs of all users, so a
+ * user who may only add jobs must not choose it.
  * @throws GomqError NOT_AUTHORIZED
  */
 export function checkCopiesJobs(principal: Principal, group: string, deadLetterTopic: string): void {

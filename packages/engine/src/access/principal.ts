@@ -6,8 +6,8 @@ import { hiddenLetters } from './letter-access.js'
 export type Right = 'publish' | 'read' | 'manage' | 'monitor'
 
 /**
- * The sender of a packet or an HTTP request, and its rights. Every answer follows the current permissions. A method
- * whose name begins with `may` or `is` answers a question; a verb throws the authorizer's error.
+ * The sender of a packet or an HTTP request, and its permissions. Every answer follows the current permissions. A
+ * method whose name begins with `may` or `is` answers a question; a verb throws the authorizer's error.
  */
 export class Principal {
   readonly #authorizer: Authorizer

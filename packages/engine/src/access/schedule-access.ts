@@ -17,7 +17,7 @@ export function mayChangeSchedule(principal: Principal, topic: string, owner: st
 }
 
 /**
- * Returns the check of the right to change the schedule with this name. It takes the schedule's present topic and
+ * Returns the check of the permission to change the schedule with this name. It takes the schedule's present topic and
  * owner, and throws NOT_AUTHORIZED. The error names the topic only if the user may see the schedule.
  */
 export function scheduleGuard(principal: Principal, name: string): (topic: string, owner?: string) => void {

@@ -282,7 +282,7 @@ export class DelayedMessages implements Timed {
   }
 
   /**
-   * Checks the right to {@link settle} messages. The right to publish covers only the user's own jobs.
+   * Checks the permission to {@link settle} messages. The permission to publish covers only the user's own jobs.
    * @throws GomqError NOT_AUTHORIZED
    */
   checkSettles(principal: Principal, topic: string, offsets: readonly number[], isCancelled: boolean): void {

@@ -14,12 +14,12 @@ import type { Authorizer } from '../authorizer.js'
 import type { ReadableBatches } from '../delivery/readable-batches.js'
 import { countOf, shifted } from '../flat-ranges.js'
 import { ROUND_MESSAGES_MAX } from '../limits.js'
+import { HttpWorker } from './http-workers/http-worker.js'
 import type { JobsOfGroup } from './job-port.js'
 import type { Member } from './members/member.js'
 import type { MemberSet } from './members/member-set.js'
 import type { MessageStates } from './messages/message-states.js'
 import type { Source } from './messages/ready-queue.js'
-import { Taker } from './taking/taker.js'
 import { Round } from './tenants/round.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
 
@@ -155,7 +155,7 @@ export class Dispatcher {
   }
 
   #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
-    if (member instanceof Taker) return member.receive(handout)
+    if (member instanceof HttpWorker) return member.receive(handout)
     const isNearlyFull = (member.connection.knowsLevel6 && this.#isNearlyFull()) || undefined
     this.#outbox.send(member.connection.id, {
       type: PacketType.HANDOUT,

@@ -82,7 +82,7 @@ export interface MessagesOfGroup {
     principal: Principal | undefined,
     nowMs: number,
   ): void
-  /** Changes settings as an operator, and makes the group if need be. It checks the rights. */
+  /** Changes settings as an operator, and makes the group if need be. It checks the permissions. */
   set(settings: GroupSettingsPart & PinChange, principal: Principal, reply: Reply<undefined>): void
   /** @throws GomqError NO_SUCH_GROUP, SUBSCRIPTION_IN_USE */
   delete(reply: Reply<undefined>): void

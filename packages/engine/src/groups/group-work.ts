@@ -28,6 +28,9 @@ import { GroupReads, type GroupReadsPort } from './group-reads.js'
 import type { Takeover } from './holders/absent-members.js'
 import { Holders } from './holders/holders.js'
 import { LeaseWatch } from './holders/lease-watch.js'
+import { HttpLeases } from './http-workers/http-leases.js'
+import type { HttpWorkersPort } from './http-workers/http-workers-port.js'
+import { LongPolls } from './http-workers/long-polls.js'
 import type { TakenChanges } from './job-port.js'
 import type { HeldByStart, Member } from './members/member.js'
 import { MemberChoice } from './members/member-choice.js'
@@ -40,9 +43,6 @@ import { type Need, needOf } from './messages/need.js'
 import type { Wants } from './messages/set-aside.js'
 import { rangeSetOf } from './range-sets.js'
 import { Settling } from './settling.js'
-import { TakenLeases } from './taking/taken-leases.js'
-import type { TakingPort } from './taking/taking-port.js'
-import { WaitingTakes } from './taking/waiting-takes.js'
 import { Pauses } from './tenants/pauses.js'
 import type { RecordBuffers } from './tenants/record-buffer.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
@@ -126,9 +126,9 @@ export class GroupWork {
   readonly settling: Settling
   readonly pauses: Pauses
   /** The messages that workers have taken over HTTP. */
-  readonly taken: TakenLeases
+  readonly taken: HttpLeases
   /** The HTTP requests that wait for messages. */
-  readonly takes: WaitingTakes
+  readonly takes: LongPolls
   readonly memory: GroupMemory
   readonly #port: GroupWorkPort
   #group: Group
@@ -261,7 +261,7 @@ export class GroupWork {
       pauseGroup: (untilMs) => this.#pause(null, untilMs),
       flush: port.flush,
     })
-    const taking: TakingPort = {
+    const taking: HttpWorkersPort = {
       ...ofMembers,
       settling: this.settling,
       wants: (topic) => this.wants(topic),
@@ -281,8 +281,8 @@ export class GroupWork {
       hasPlaceFor: (offset) => this.#hasSlotFor(offset, context.delivery.nowMs),
       wake: () => port.wake(this),
     }
-    this.taken = new TakenLeases(taking)
-    this.takes = new WaitingTakes(taking, this.taken)
+    this.taken = new HttpLeases(taking)
+    this.takes = new LongPolls(taking, this.taken)
   }
 
   /** Whether the group has no member, and no worker holds a message that it has taken over HTTP. */

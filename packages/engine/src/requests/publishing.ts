@@ -307,7 +307,7 @@ export class Publishing {
     return topic
   }
 
-  /** The part of {@link check} that needs no room: the form of the batch, and the rights of its publisher. */
+  /** The part of {@link check} that needs no room: the form of the batch, and the permissions of its publisher. */
   checkAllowed(connection: Connection | undefined, batch: Uint8Array, retained?: Set<string>, isJob = false): string {
     const { options } = this.#context
     const topic = this.checkedAhead.get(batch) ?? checkBatch(batch, options.limits, options.crc32)
@@ -484,7 +484,7 @@ export class Publishing {
     isJob = false,
   ): GomqError | undefined {
     const { authorizer } = this.#context
-    // The rights for a delayed message are those for the topic to which it will be published.
+    // The permissions for a delayed message are those for the topic to which it will be published.
     const topic = publishedTopicOf(batch, name)
     const isOwn = connection !== undefined && isBridgeState(name, connection.clientId)
     if (topic.startsWith('$') && !isOwn && !(isJob && isOfQueue(topic)))

@@ -91,7 +91,7 @@ export class Transacting {
   }
 
   /**
-   * Adds the jobs of one batch, for a caller without a connection. The caller has checked the right to publish.
+   * Adds the jobs of one batch, for a caller without a connection. The caller has checked the permission to publish.
    * @param reply  called when they have committed
    * @throws GomqError  nothing is stored
    */

@@ -19,7 +19,7 @@ const NIL = 0xc0
 
 /**
  * What a schedule loses because its replacement leaves it out, as text for people. The parts of the message have no
- * values here, because a user who may replace it may lack the right to read it.
+ * values here, because a user who may replace it may lack the permission to read it.
  * @param given  the settings of `next` as the user has given them
  */
 export function droppedFields(known: Content, next: Content, given: ScheduleSettingsPart): string[] {

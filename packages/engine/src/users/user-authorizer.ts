@@ -3,7 +3,7 @@ import { nounsOf, queueOf, queueOfEvents } from '@gomq/protocol/internal'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
-import { Rights } from './rights.js'
+import { ClientPermissions } from './client-permissions.js'
 
 /** The identity of clients inside the broker, whose requests were checked before. */
 const OWN: Identity = { user: null }
@@ -13,7 +13,10 @@ const ANYBODY: Identity = { user: null }
 const NOBODY = 'there are users, and the client has not logged in; connect with a user name and its password'
 
 /** A retriable error: the client reconnects, and learns which subscriptions it may not have. */
-const RIGHTS_CHANGED = new GomqError('CONNECTION_LOST', 'the read permissions of the user have changed; connect again')
+const PERMISSIONS_CHANGED = new GomqError(
+  'CONNECTION_LOST',
+  'the read permissions of the user have changed; connect again',
+)
 
 /** A subscription as the client has requested it. */
 export interface AskedSubscription {
@@ -36,7 +39,7 @@ class KnownIdentity implements Identity {
   #rolesVersion = -1
   /** Undefined: the user was removed. */
   #account: User | undefined
-  #rights: Rights | undefined
+  #permissions: ClientPermissions | undefined
 
   constructor(users: Users, proved: User, clientId: string | null) {
     this.user = proved.name
@@ -46,21 +49,21 @@ class KnownIdentity implements Identity {
   }
 
   /** The current permissions; undefined if the user was removed or has a new password. */
-  get rights(): Rights | undefined {
+  get rights(): ClientPermissions | undefined {
     const users = this.#users
-    if (users.version === this.#version) return this.#rights
+    if (users.version === this.#version) return this.#permissions
     this.#version = users.version
     const account = users.get(this.user)
-    if (account === this.#account && users.rolesVersion === this.#rolesVersion && !this.#rights?.dependsOnOthers)
-      return this.#rights
+    if (account === this.#account && users.rolesVersion === this.#rolesVersion && !this.#permissions?.dependsOnOthers)
+      return this.#permissions
     this.#account = account
     this.#rolesVersion = users.rolesVersion
     const { secret } = this.#proved
     const isKnown = account !== undefined && (account.secret === secret || account.old?.secret === secret)
-    this.#rights = isKnown
-      ? new Rights(users.permissionsOf(account), this, (level) => users.isFirstLevelTaken(level))
+    this.#permissions = isKnown
+      ? new ClientPermissions(users.permissionsOf(account), this, (level) => users.isFirstLevelTaken(level))
       : undefined
-    return this.#rights
+    return this.#permissions
   }
 
   hasRole(role: string): boolean {
@@ -105,25 +108,25 @@ export class UserAuthorizer implements Authorizer {
 
   mayPublish(identity: Identity, topic: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
-    return this.#rightsOf(identity)?.mayPublish(topic) ? undefined : refusalOf(identity, 'publish to', topic)
+    return this.#permissionsOf(identity)?.mayPublish(topic) ? undefined : refusalOf(identity, 'publish to', topic)
   }
 
   isDenied(identity: Identity, topic: string): boolean {
-    return !this.#mayAll(identity) && (this.#rightsOf(identity)?.isDenied(topic) ?? true)
+    return !this.#mayAll(identity) && (this.#permissionsOf(identity)?.isDenied(topic) ?? true)
   }
 
   hasDenials(identity: Identity): boolean {
-    return !this.#mayAll(identity) && (this.#rightsOf(identity)?.hasDenials ?? true)
+    return !this.#mayAll(identity) && (this.#permissionsOf(identity)?.hasDenials ?? true)
   }
 
   maySubscribe(identity: Identity, filter: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
-    return this.#rightsOf(identity)?.maySubscribe(filter) ? undefined : refusalOf(identity, 'subscribe to', filter)
+    return this.#permissionsOf(identity)?.maySubscribe(filter) ? undefined : refusalOf(identity, 'subscribe to', filter)
   }
 
   readableOf(identity: Identity, filters: readonly string[], isPartial: boolean): Readable | GomqError {
     if (this.#mayAll(identity)) return { filters, denied: [] }
-    const rights = this.#rightsOf(identity)
+    const rights = this.#permissionsOf(identity)
     const parts: Readable[] = []
     for (const filter of filters) {
       const part = rights?.readableOf(filter, isPartial)
@@ -139,7 +142,7 @@ export class UserAuthorizer implements Authorizer {
    */
   mayAdminister(identity: Identity, filter: string): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
-    return this.#rightsOf(identity)?.mayAdminister(filter) ? undefined : refusalOf(identity, 'administer', filter)
+    return this.#permissionsOf(identity)?.mayAdminister(filter) ? undefined : refusalOf(identity, 'administer', filter)
   }
 
   hasRole(identity: Identity, role: string): boolean {
@@ -161,7 +164,7 @@ export class UserAuthorizer implements Authorizer {
    */
   refusalToStay(identity: Identity, filters: Iterable<string>): GomqError | undefined {
     if (this.#mayAll(identity)) return undefined
-    const rights = this.#rightsOf(identity)
+    const rights = this.#permissionsOf(identity)
     if (rights === undefined)
       return new GomqError(
         'AUTH_FAILED',
@@ -169,7 +172,7 @@ export class UserAuthorizer implements Authorizer {
           ? 'the user was removed, or its password was changed; connect with the new one'
           : NOBODY,
       )
-    for (const filter of filters) if (!rights.maySubscribe(filter)) return RIGHTS_CHANGED
+    for (const filter of filters) if (!rights.maySubscribe(filter)) return PERMISSIONS_CHANGED
     return undefined
   }
 
@@ -183,7 +186,7 @@ export class UserAuthorizer implements Authorizer {
       const now = this.readableOf(identity, asked, isPartial)
       const isSame =
         now instanceof GomqError ? readable === undefined : JSON.stringify(now) === JSON.stringify(readable)
-      if (!isSame) return RIGHTS_CHANGED
+      if (!isSame) return PERMISSIONS_CHANGED
     }
     return undefined
   }
@@ -192,7 +195,7 @@ export class UserAuthorizer implements Authorizer {
     return identity === OWN || this.#users.count === 0
   }
 
-  #rightsOf(identity: Identity): Rights | undefined {
+  #permissionsOf(identity: Identity): ClientPermissions | undefined {
     return this.#knownOf(identity).rights
   }
 

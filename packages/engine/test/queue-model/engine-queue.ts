@@ -26,7 +26,7 @@ import {
   tenantLevelOf,
 } from '@gomq/protocol/internal'
 import type { Commands } from '../../src/commands.js'
-import type { ReceiptErrors } from '../../src/groups/taking/taking.js'
+import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
 import { storedRecord } from '../../src/stored-record.js'

@@ -2,9 +2,9 @@ import { DeliveredRecords, GomqError, type SettleOutcome } from '@gomq/protocol'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { Principal } from '../../src/access/principal.js'
 import { allowAll } from '../../src/authorizer.js'
+import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
+import type { Taken } from '../../src/groups/http-workers/long-polls.js'
 import type { GroupChange } from '../../src/groups/operating/group-commands.js'
-import type { ReceiptErrors } from '../../src/groups/taking/taking.js'
-import type { Taken } from '../../src/groups/taking/waiting-takes.js'
 import { GroupBench } from './group-bench.js'
 
 const WORKER = { principal: new Principal(allowAll, { user: null }), remote: 'worker' }

@@ -78,7 +78,7 @@ export class BatchGatherer {
     const attributes = attributesOf(qos, retain, record) | (delay === 0 ? 0 : Attribute.DELAYED)
     const dedupe = properties === undefined || qos === 0 ? undefined : dedupeOf(properties)
     // A retained message needs a batch of its own, because it is found by the offset of its batch. So does a message
-    // with a dedupe id, which may be a duplicate, and a dead letter, which needs the right to another topic.
+    // with a dedupe id, which may be a duplicate, and a dead letter, which needs the permission to another topic.
     const isAlone = retain || dedupe !== undefined || refusedTopic !== undefined
     const last = this.#open
     const isNext =

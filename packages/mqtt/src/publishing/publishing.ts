@@ -16,7 +16,7 @@ import type { PacketIdLog } from '../packet-id-log.js'
 import type { Refusal, Requests } from '../requests.js'
 import { BatchGatherer, type GatheredBatch } from './batch-gatherer.js'
 import type { PublisherTag } from './publisher-tag.js'
-import { refusalLetter, topicOfRight } from './refusal-letter.js'
+import { refusalLetter, topicOfPermission } from './refusal-letter.js'
 
 /**
  * Fields of a request with a `dedupeId` that are the same for all MQTT messages. `callId` is constant, because MQTT
@@ -98,7 +98,7 @@ export class Publishing {
   #takeAsLetter(packet: MqttPublish, payloadBytes: number, cause: string, nowMs: number): void {
     this.#onRefused({ code: 'LIMIT_EXCEEDED', message: cause })
     const facts = { cause, clientId: this.#clientId, payloadBytes, messageBytesMax: this.messageBytesMax }
-    this.#take(refusalLetter(packet, facts), nowMs, topicOfRight(packet.topic))
+    this.#take(refusalLetter(packet, facts), nowMs, topicOfPermission(packet.topic))
   }
 
   /** @throws GomqError INVALID_TOPIC  the connection closes [MQTT-3.3.2-2] */

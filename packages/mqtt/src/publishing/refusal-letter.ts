@@ -31,7 +31,7 @@ export function refusalLetter(packet: MqttPublish, facts: LetterFacts): MqttPubl
  * levels.
  * @throws GomqError INVALID_TOPIC  the name breaks the specification
  */
-export function topicOfRight(name: string): string {
+export function topicOfPermission(name: string): string {
   validateTopicName(name.replaceAll('/', ' '))
   return name.startsWith(DELAYED_PREFIX) ? name.slice(name.indexOf('/', DELAYED_PREFIX.length) + 1) : name
 }

@@ -122,12 +122,12 @@ for each row when (${part(3)} is not null and new.committed_at is null) execute 
     sql`create index if not exists gomq_sent_job on ${sent} (job_id) where job_id is not null`,
     sql`create index if not exists gomq_sent_name on ${sent} (name, seq) where name is not null`,
     sql`create table if not exists ${relay} as select md5(random()::text || clock_timestamp()::text) as name`,
-    sql`do ${literalOf(copyOfRights(tables))}`,
+    sql`do ${literalOf(copyOfGrants(tables))}`,
   ]
 }
 
 /** Gives the new tables to the users that may use the outbox, so that an upgrade needs no further grants. */
-function copyOfRights({ outbox, sent, relay }: Tables): string {
+function copyOfGrants({ outbox, sent, relay }: Tables): string {
   return `declare granted record;
 begin
   for granted in select grantee, privilege_type from pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))

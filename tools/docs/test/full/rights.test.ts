@@ -7,7 +7,7 @@ import { call } from '../../../../apps/broker/test/harness/http-client.js'
 import { explain } from '../../../../apps/gomqctl/src/output/exit.js'
 import { ownVersion } from '../../../../apps/gomqctl/src/own-version.js'
 import { buildProgram, parse } from '../../../../apps/gomqctl/src/program/program.js'
-import { commandRights } from '../../../../apps/gomqctl/src/program/reference.js'
+import { commandPermissions } from '../../../../apps/gomqctl/src/program/reference.js'
 
 /** Exit codes of a command without the right for it, and of one whose object is hidden from the user. */
 const [REFUSED, UNKNOWN] = [77, 65]
@@ -201,7 +201,7 @@ test('every command is refused and changes nothing without its right, and succee
   // The broker also stores the idempotency key of a request that it refuses.
   const { mock: keys } = await broker.broker.command(({ answers }) => vi.spyOn(answers, 'put'))
   const changes = () => broker.broker.highWatermark - keys.calls.length
-  const needy = Object.keys(commandRights())
+  const needy = Object.keys(commandPermissions())
   expect(Object.keys(SAMPLES), 'each command has a sample here').toEqual(needy)
   for (const [name, { line, before = [], shown }] of Object.entries(SAMPLES)) {
     for (const each of before) expect((await gomqctl(broker, each, root)).code, `${each}, before ${name}`).toBe(0)
@@ -222,5 +222,5 @@ test('bench sub needs only the right to subscribe, and says so', async () => {
   await call(broker, 'POST', '/v1/users', JSON.stringify({ ...reader, subscribe: ['a'], administer: ['#'] }))
   expect(await gomqctl(broker, SAMPLES['bench pub']!.line, reader)).toMatchObject({ code: REFUSED })
   expect(await gomqctl(broker, SAMPLES['bench sub']!.line, reader)).toMatchObject({ code: 0 })
-  expect(commandRights()['bench sub']).toBe(commandRights()['sub'])
+  expect(commandPermissions()['bench sub']).toBe(commandPermissions()['sub'])
 })

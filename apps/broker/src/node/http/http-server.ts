@@ -1,4 +1,4 @@
-import type { RequiredRight } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api/internal'
 import { InvariantError } from '@gomq/protocol'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify'
 import { isAudited } from '../../audited-change.js'
@@ -142,7 +142,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   if (sqs === undefined) server.addHook('onRequest', refuseSqs)
   server.addHook('onRequest', async (request) => {
     // A URL without a route has no right of its own. The 404 answer lists routes, so only users get it.
-    const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredRight }
+    const { right = 'user' } = request.routeOptions.config as { readonly right?: RequiredPermission }
     const token = sqs?.has(request) ? await sqs.tokenOf(request) : undefined
     pace.pause(request.raw)
     try {

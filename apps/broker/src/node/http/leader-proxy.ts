@@ -7,7 +7,7 @@ import {
   type Server,
 } from 'node:http'
 import { performance } from 'node:perf_hooks'
-import type { RequiredRight } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api/internal'
 import { GomqError } from '@gomq/protocol'
 import { errorMessage } from '@gomq/protocol/internal'
 import { CertificateError, TlsAgent } from '@gomq/protocol/node'
@@ -171,7 +171,7 @@ function mayRepeat(request: FastifyRequest): boolean {
 
 /** Whether a request takes, extends or settles messages. */
 function isOfWorker({ method, routeOptions }: FastifyRequest): boolean {
-  return method === 'POST' && (routeOptions.config as { readonly right?: RequiredRight }).right === 'subscribe'
+  return method === 'POST' && (routeOptions.config as { readonly right?: RequiredPermission }).right === 'subscribe'
 }
 
 /** A request that is being forwarded to the leader. */

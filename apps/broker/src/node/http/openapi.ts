@@ -1,4 +1,4 @@
-import type { JsonSchema, RequiredRight } from '@gomq/api/internal'
+import type { JsonSchema, RequiredPermission } from '@gomq/api/internal'
 import { bodySchema, type FieldTable } from '@gomq/api/internal'
 import { GOMQ_VERSION } from '../version.js'
 import { PROBLEM_SCHEMA, PROBLEM_TYPE } from './problem.js'
@@ -109,8 +109,8 @@ function operationOf(route: Route, path: string): JsonSchema {
   }
 }
 
-/** OpenAPI `security` for the rights whose authentication differs from the default. */
-const SECURITY: Partial<Record<RequiredRight, JsonSchema>> = {
+/** OpenAPI `security` for the permissions whose authentication differs from the default. */
+const SECURITY: Partial<Record<RequiredPermission, JsonSchema>> = {
   open: { security: [] },
   login: { security: [{ basic: [] }] },
   users: { security: [{ basic: [] }] },

@@ -33,7 +33,7 @@ interface Remembered {
   readonly answer?: unknown
   /** How far a request has come that makes its change in steps. */
   readonly progress?: unknown
-  /** The rights that the answer was made with. */
+  /** The permissions that the answer was made with. */
   readonly grants?: readonly Grant[]
 }
 

@@ -1,4 +1,4 @@
-import type { FieldTable, JsonSchema, RequiredRight } from '@gomq/api/internal'
+import type { FieldTable, JsonSchema, RequiredPermission } from '@gomq/api/internal'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { RequestMemory } from '../operations/stored-change.js'
 
@@ -20,7 +20,7 @@ export interface Route {
   readonly paths: readonly string[]
   readonly summary: string
   /** The right that a request needs if there are users. */
-  readonly right: RequiredRight
+  readonly right: RequiredPermission
   readonly query?: FieldTable
   readonly headers?: FieldTable
   readonly body?: FieldTable

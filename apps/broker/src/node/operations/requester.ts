@@ -1,11 +1,16 @@
-import type { RequiredRight } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api/internal'
 import { allowAll, type Identity, type UserAuthorizer } from '@gomq/engine'
 import { Principal, type Right } from '@gomq/engine/internal'
 import { GomqError, invariant } from '@gomq/protocol'
 import { clearInterval, setInterval } from '@gomq/protocol/node/internal'
 
-/** Rights that the route itself must check, since only it knows the topics. */
-const ASKED_BY_ROUTE: ReadonlySet<RequiredRight> = new Set<RequiredRight>(['publish', 'subscribe', 'manage', 'login'])
+/** Permissions that the route itself must check, since only it knows the topics. */
+const ASKED_BY_ROUTE: ReadonlySet<RequiredPermission> = new Set<RequiredPermission>([
+  'publish',
+  'subscribe',
+  'manage',
+  'login',
+])
 
 /** Interval between checks of a stream's token. */
 const RECHECK_INTERVAL_MS = 500
@@ -67,7 +72,9 @@ export class Requester extends Principal {
     this.demand(() => (isOwn ? this.#refusalToStay() : this.refusalOf('manage', '#')))
   }
 
-  /** For a request whose rights are checked for each of its items. @throws GomqError AUTH_FAILED, NOT_AUTHORIZED */
+  /**
+   * For a request whose permissions are checked for each of its items. @throws GomqError AUTH_FAILED, NOT_AUTHORIZED
+   */
   staysKnown(): void {
     this.demand(() => this.#refusalToStay())
   }
@@ -85,14 +92,14 @@ export class Requester extends Principal {
    * Asserts that the route has checked its right. Called after every run of a route, so a route that forgets the check
    * fails in any of its tests.
    */
-  checkAsked(right: RequiredRight): void {
+  checkAsked(right: RequiredPermission): void {
     invariant(
       this.#hasAsked || !ASKED_BY_ROUTE.has(right),
       `a route that needs the right '${right}' has not asked for it`,
     )
   }
 
-  /** Notes the rights that are used from now on. @returns a function that lists them */
+  /** Notes the permissions that are used from now on. @returns a function that lists them */
   noteGrants(): () => Grant[] {
     const grants = new Map<string, Grant>()
     this.#onGranted = (grant) => grants.set(grant.join(' '), grant)

@@ -50,7 +50,7 @@ export function editedMessage(
     ([name, text]) => name !== CONTENT_TYPE_HEADER || text !== MSGPACK_CONTENT_TYPE,
   )
   const headers = kept.length === 0 ? added : { ...Object.fromEntries(kept), ...added }
-  // The new value is sent with the old reply topic, so this user needs the right to that, too.
+  // The new value is sent with the old reply topic, so this user needs the permission to that, too.
   checkPublisher(requester, { ...publish, messages: [{ key: null, value, headers }] }, broker.users)
   const builder = new BatchBuilder(publish.topic, attributesOf(message) & Attribute.QOS_MASK, ttlMsOf(message))
   builder.append({ timestampDeltaMs: 0, key: old.key, value, headers })

@@ -78,7 +78,7 @@ export async function storedChange<Result, Own extends Outcome>(
 
 /**
  * Like {@link storedChange}, for a request that reads its answer from the state after the change. Does nothing if an
- * earlier run of the request has made the change, so the caller must check rights outside of `run`, too.
+ * earlier run of the request has made the change, so the caller must check permissions outside of `run`, too.
  */
 export async function changeOnce<Result>(
   broker: Broker,

@@ -1,5 +1,5 @@
 import { OPERATIONS, type OperationName, requestOf } from '@gomq/api/internal'
-import { PACKET_RIGHTS } from '@gomq/engine/internal'
+import { PACKET_PERMISSIONS } from '@gomq/engine/internal'
 import {
   type EngineRequest,
   encodePlainCredentials,
@@ -424,7 +424,9 @@ test('every native request either has a twin in the table of operations, or is k
   const twins = twinsOf(await scene())
   for (const [name, , packet] of twins) expect(operationOf(packet as EngineRequest)?.[0]).toBe(name)
   const tested = new Set(twins.map(([, , packet]) => (packet as Packet).type))
-  const others = Object.keys(PACKET_RIGHTS).filter((type) => !tested.has(PacketType[type as keyof typeof PacketType]))
+  const others = Object.keys(PACKET_PERMISSIONS).filter(
+    (type) => !tested.has(PacketType[type as keyof typeof PacketType]),
+  )
   // A JOIN has other rights than `setGroup`, and a test of its own.
   expect(others.sort()).toEqual([...WITHOUT_TWIN, 'JOIN'].sort())
   for (const type of WITHOUT_TWIN)

@@ -9,7 +9,7 @@ import {
   type StartAnswer,
 } from '../../session/groups/membership.js'
 import type { SettleAnswer, Settlement } from '../../session/groups/settlements.js'
-import type { Inquiry } from '../../session/inquiries.js'
+import type { BrokerRequest } from '../../session/pending-requests.js'
 import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
@@ -95,7 +95,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     const askAsHolder = async (held: HeldMessage, question: Parameters<typeof askAboutQueue>[2], timeoutMs: number) => {
       const { membership, number } = held.handout
       const holder = { member: membership.key, handout: number }
-      const port = { ask: (inquiry: Inquiry) => owner.ask(inquiry, timeoutMs) }
+      const port = { ask: (request: BrokerRequest) => owner.ask(request, timeoutMs) }
       return askAboutQueue(port, membership.request.group, { ...question, holder })
     }
     this.#groupOwner = {

@@ -10,7 +10,7 @@ import {
   validateGroupName,
 } from '@gomq/protocol'
 import { shortTenant, TENANTS_LISTED_MAX, type TenantrespPacket, validateTenantChange } from '@gomq/protocol/internal'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { askAboutJob, type FoundJob, foundJob, Job, type JobPort } from '../jobs/job.js'
 import type { JobDetails } from '../jobs/job-details.js'
 import type { JobFilter } from '../jobs/job-lists.js'
@@ -118,11 +118,11 @@ export class Group {
 
   /** The name of the group. */
   readonly name: string
-  readonly #ask: (inquiry: Inquiry) => Promise<InquiryAnswer>
+  readonly #ask: (request: BrokerRequest) => Promise<BrokerAnswer>
   readonly #jobs: GroupPort | undefined
 
   /** @param jobs  left out for the delayed messages of a topic @ignore */
-  constructor(name: string, ask: (inquiry: Inquiry) => Promise<InquiryAnswer>, jobs?: GroupPort) {
+  constructor(name: string, ask: (request: BrokerRequest) => Promise<BrokerAnswer>, jobs?: GroupPort) {
     if (typeof name !== 'string' || !name.startsWith(DELAYED_PREFIX)) validateGroupName(name)
     this.name = name
     this.#ask = ask

@@ -12,7 +12,7 @@ import {
   queueOf,
 } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { decodeJson, decodeValue, isJson } from '../../session/value-codec.js'
 import { unpacked } from './job-results.js'
 
@@ -71,12 +71,12 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
 
 /** Sends a QUEUEREQ. */
 export function askAboutQueue(
-  port: { ask(inquiry: Inquiry): Promise<InquiryAnswer> },
+  port: { ask(request: BrokerRequest): Promise<BrokerAnswer> },
   group: string,
   question: Pick<QueuereqPacket, 'action'> & Partial<Omit<QueuereqPacket, 'type' | 'requestId' | 'group' | 'call'>>,
 ): Promise<QueuerespPacket> {
-  const inquiry = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
-  return port.ask(inquiry) as Promise<QueuerespPacket>
+  const request = { type: PacketType.QUEUEREQ, group, id: null, selection: null, settings: null, ...question } as const
+  return port.ask(request) as Promise<QueuerespPacket>
 }
 
 /** Decodes a job of QUEUERESP. */

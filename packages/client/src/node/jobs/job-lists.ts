@@ -10,7 +10,7 @@ import {
   shown,
   stateNamed,
 } from '@gomq/protocol/internal'
-import type { Inquiry } from '../../session/inquiries.js'
+import type { BrokerRequest } from '../../session/pending-requests.js'
 import { abortError, withSignal } from '../abort.js'
 import { checkNames } from '../options/option-names.js'
 import {
@@ -122,7 +122,7 @@ export function isMeantAsFilter(argument: unknown): boolean {
 export async function whenEmpty(port: JobPort, group: string, options: JobWaitOptions): Promise<void> {
   const { timeoutMs, signal } = checkOptions(checkNames('whenEmpty', options, ['timeoutMs', 'signal']), WAIT_RULES)
   const endMs = port.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY)
-  const patient = { ask: (inquiry: Inquiry) => port.ask(inquiry, Math.ceil(endMs - port.nowMs())) }
+  const patient = { ask: (request: BrokerRequest) => port.ask(request, Math.ceil(endMs - port.nowMs())) }
   const late = `the queue had open jobs at its last count, and ${timeoutMs} ms have passed; counts() shows their states`
   let hasCounted = false
   // The last count may have only a moment, so its timeout says nothing about the broker.

@@ -14,8 +14,8 @@ import {
   queueOf,
   shown,
 } from '@gomq/protocol/internal'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
 import { JOB_POLL_MS } from '../../session/limits.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { abortError, withSignal } from '../abort.js'
 import * as internal from '../member-keys.js'
@@ -111,7 +111,7 @@ export const WAIT_RULES: RulesOf<JobWaitOptions> = optionRules<JobWaitOptions>(
 export interface JobPort {
   nowMs(): number
   /** @param timeoutMs  `requestTimeoutMs` by default */
-  ask(inquiry: Inquiry, timeoutMs?: number): Promise<InquiryAnswer>
+  ask(request: BrokerRequest, timeoutMs?: number): Promise<BrokerAnswer>
   /** See `PendingAdds.whenAdded`. */
   whenAdded?(group: string): Promise<void> | undefined
   /** Checks a job's new value, if the program has given its queue a schema or kinds. */
@@ -452,8 +452,8 @@ export function askAboutJob(
   { action, name = null, waitMs = 0, seen = null, from = 0, ...more }: JobQuestion,
   timeoutMs?: number,
 ): Promise<JobrespPacket> {
-  const inquiry = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from, ...more } as const
-  return port.ask(inquiry, timeoutMs) as Promise<JobrespPacket>
+  const request = { type: PacketType.JOBREQ, action, group, id, name, waitMs, seen, from, ...more } as const
+  return port.ask(request, timeoutMs) as Promise<JobrespPacket>
 }
 
 /** The error for text that cannot be the id of a job. */

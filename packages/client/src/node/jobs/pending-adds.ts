@@ -1,6 +1,6 @@
 import { PacketType } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
-import type { Inquiry } from '../../session/inquiries.js'
+import type { BrokerRequest } from '../../session/pending-requests.js'
 
 /**
  * A client's calls that add jobs and have no outcome yet. Counts and lists wait for earlier ones, because the broker
@@ -33,9 +33,9 @@ export class PendingAdds {
     return round?.ended
   }
 
-  /** What the inquiry must wait for; undefined: nothing. */
-  before(inquiry: Inquiry): Promise<unknown> | undefined {
-    const groups = this.#groupsReadBy(inquiry).filter((group) => this.#rounds.has(group))
+  /** What the request must wait for; undefined: nothing. */
+  before(request: BrokerRequest): Promise<unknown> | undefined {
+    const groups = this.#groupsReadBy(request).filter((group) => this.#rounds.has(group))
     return groups.length === 0 ? undefined : Promise.all(groups.map((group) => this.#whenAddedOrStuck(group)))
   }
 
@@ -57,12 +57,12 @@ export class PendingAdds {
     })
   }
 
-  #groupsReadBy(inquiry: Inquiry): readonly string[] {
-    if (inquiry.type === PacketType.TENANTREQ && inquiry.change === null) return [inquiry.group]
-    if (inquiry.type !== PacketType.QUEUEREQ || !['counts', 'list', 'total', 'delete'].includes(inquiry.action))
+  #groupsReadBy(request: BrokerRequest): readonly string[] {
+    if (request.type === PacketType.TENANTREQ && request.change === null) return [request.group]
+    if (request.type !== PacketType.QUEUEREQ || !['counts', 'list', 'total', 'delete'].includes(request.action))
       return []
-    if (inquiry.group !== '') return [inquiry.group]
-    return inquiry.selection?.queues ?? [...this.#rounds.keys()].filter(isOfQueue)
+    if (request.group !== '') return [request.group]
+    return request.selection?.queues ?? [...this.#rounds.keys()].filter(isOfQueue)
   }
 }
 

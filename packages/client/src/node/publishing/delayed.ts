@@ -1,5 +1,5 @@
 import { delayedTopicOf, type Offset, validateTopicName } from '@gomq/protocol'
-import type { Inquiry } from '../../session/inquiries.js'
+import type { BrokerRequest } from '../../session/pending-requests.js'
 import { Group, type GroupListOptions } from '../groups/group.js'
 import { checkExtraOptions } from '../options/extra-options.js'
 
@@ -28,7 +28,7 @@ export class Delayed {
   readonly #waiting: Group
 
   /** @ignore */
-  constructor(topic: string, ask: (inquiry: Inquiry) => ReturnType<ConstructorParameters<typeof Group>[1]>) {
+  constructor(topic: string, ask: (request: BrokerRequest) => ReturnType<ConstructorParameters<typeof Group>[1]>) {
     validateTopicName(topic)
     this.topic = topic
     this.#waiting = new Group(delayedTopicOf(topic), ask)

@@ -20,7 +20,7 @@ import {
   shown,
   timeOf,
 } from '@gomq/protocol/internal'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { contentOf } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'
@@ -142,7 +142,7 @@ const MESSAGE_RULES: RulesOf<ScheduledMessageOptions> = optionRules<ScheduledMes
 export interface SchedulesPort {
   readonly crc32: Crc32
   encode(topic: string, value: unknown, options: PublishOptions, job?: { readonly group: string }): PublishRequest
-  ask(inquiry: Inquiry): Promise<InquiryAnswer>
+  ask(request: BrokerRequest): Promise<BrokerAnswer>
 }
 
 /** Lists and controls the broker's schedules. Available as `client.schedules`. */
@@ -267,13 +267,13 @@ export class Schedules {
     return this.#one({ type: PacketType.SCHEDREQ, action, name: this.#prefix + name })
   }
 
-  async #one(inquiry: Inquiry): Promise<Schedule> {
-    const [schedule] = await this.#ask(inquiry)
+  async #one(request: BrokerRequest): Promise<Schedule> {
+    const [schedule] = await this.#ask(request)
     return toSchedule(schedule!, this.#prefix)
   }
 
-  async #ask(inquiry: Inquiry): Promise<readonly ListedSchedule[]> {
-    return ((await this.#port.ask(inquiry)) as SchedrespPacket).schedules
+  async #ask(request: BrokerRequest): Promise<readonly ListedSchedule[]> {
+    return ((await this.#port.ask(request)) as SchedrespPacket).schedules
   }
 }
 

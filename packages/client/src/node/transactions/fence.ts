@@ -14,7 +14,7 @@ import {
   type JobrespPacket,
   OUTBOX_HEADER,
 } from '@gomq/protocol/internal'
-import type { Inquiry, InquiryAnswer } from '../../session/inquiries.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import { memberOf } from '../former-names.js'
 import type { Transaction } from './transaction.js'
 
@@ -26,7 +26,7 @@ export interface FencePort {
   /** Of the newest connection. */
   connack(): ConnackPacket | undefined
   newToken(): number
-  ask(inquiry: Inquiry): Promise<InquiryAnswer>
+  ask(request: BrokerRequest): Promise<BrokerAnswer>
   transaction(token: number | undefined, onStored: (packet: TransactedPacket) => void): Transaction
 }
 

@@ -9,8 +9,8 @@ import {
   stampProducer,
 } from '@gomq/protocol'
 import { batchOfRanges, NO_PRODUCER } from '@gomq/protocol/internal'
-import type { Inquiry, InquiryAnswer } from '../inquiries.js'
 import { SINGLE_MESSAGES_MAX } from '../limits.js'
+import type { BrokerAnswer, BrokerRequest } from '../pending-requests.js'
 import type { Waiter } from '../waiter.js'
 import type { PublishBatch } from './publish-batch.js'
 
@@ -22,8 +22,8 @@ export interface SingleMessagesPort {
   readonly crc32: Crc32
   hasFeature(feature: string): boolean
   wallMs(nowMs: number): number
-  /** See `Inquiries.ask`. */
-  ask(inquiry: Inquiry, waiter: Waiter<InquiryAnswer>, timeoutMs: number): void
+  /** See `PendingRequests.ask`. */
+  ask(request: BrokerRequest, waiter: Waiter<BrokerAnswer>, timeoutMs: number): void
 }
 
 /** Sends a PUBID for each message of a batch with ids: to a broker before 0.4.0, and after a refusal at a limit. */
@@ -67,7 +67,7 @@ export class SingleMessages {
       if (--left === 0) onSettled()
     }
     for (const [i, waiter] of waiters.entries()) {
-      const resolve = (answer: InquiryAnswer) => {
+      const resolve = (answer: BrokerAnswer) => {
         const { offset, epoch, durability, isDuplicate } = answer as PubidackPacket
         settled()
         waiter.resolve({ offset, epoch, durability, isDuplicate })

@@ -1,10 +1,10 @@
 import type { OffsetRanges } from '@gomq/protocol'
 import { pairsOf } from '../../flat-ranges.js'
 import { unfinished } from '../../state/groups/groups.js'
+import type { HttpLeases } from '../http-workers/http-leases.js'
+import { RecentHttpWorkers } from '../http-workers/recent-http-workers.js'
 import type { Member } from '../members/member.js'
 import { rangeSetOf } from '../range-sets.js'
-import { RecentTakers } from '../taking/recent-takers.js'
-import type { TakenLeases } from '../taking/taken-leases.js'
 import { AbsentMembers, type Takeover } from './absent-members.js'
 import { AwayMembers } from './away-members.js'
 import { Claims, type ClaimsPort } from './claims.js'
@@ -37,7 +37,7 @@ const HELD_BACK: Holder = { ...NONE, kind: 'heldBack', isInWork: true, isAbsent:
 
 /** What {@link Holders} needs from the group. */
 export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
-  taken(): TakenLeases
+  taken(): HttpLeases
   /** Asks for a progress record. */
   needRecord(): void
   handOutLater(): void
@@ -47,7 +47,7 @@ export interface HoldersPort extends Omit<ClaimsPort, 'away' | 'absent'> {
 export class Holders {
   /** The member that has left last, if it was lost while it had messages. */
   lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
-  readonly recentTakers: RecentTakers = new RecentTakers()
+  readonly recentTakers: RecentHttpWorkers = new RecentHttpWorkers()
   readonly away: AwayMembers
   readonly absent: AbsentMembers
   readonly roster: Roster
@@ -108,7 +108,7 @@ export class Holders {
     return this.#heldWith(this.all)
   }
 
-  /** Like {@link held}, to look messages up. It visits no takers, of which there may be one for each message. */
+  /** Like {@link held}, to look messages up. It visits no HTTP workers, of which there may be one for each message. */
   get heldLookup(): Pick<OffsetRanges, 'has'> {
     const others = this.#heldWith([...this.#port.memberSet.members, ...this.away.members])
     return { has: (offset) => others.has(offset) || this.#port.taken().takerOf(offset)?.has(offset) === true }

@@ -107,7 +107,7 @@ export class Joining {
       : packet.from
     const { records } = this.#consumerGroups
     const settings = completeGroupSettings(name, { ...packet.settings, owner: null, labels: null })
-    this.#checkRights(connection, settings, deadLetterTopicOf(name))
+    this.#checkPermissions(connection, settings, deadLetterTopicOf(name))
     checkWorksIn(new Principal(this.#context.authorizer, connection.identity), { name, settings })
     if (from.kind === 'time') {
       this.#consumerGroups.findOffset(from.timeMs, (result) =>
@@ -204,7 +204,7 @@ export class Joining {
     const { settings: wanted, pins } = changeUnderPins(name, pinnedSettingsOf(group), (covered) => {
       const own = this.#settingsAfter(packet, { ...group, settings: covered })
       // The topic gets dead letters once its pin is removed.
-      if (isPinned(group, 'deadLetterTopic')) this.#checkRights(connection, own, covered.deadLetterTopic)
+      if (isPinned(group, 'deadLetterTopic')) this.#checkPermissions(connection, own, covered.deadLetterTopic)
       return own
     })
     const changed = historyOf(
@@ -220,7 +220,7 @@ export class Joining {
     const coming = records.coming(name)!.settings
     if (JSON.stringify(coming.labels) !== JSON.stringify(settings.labels))
       return this.#adopt(connection, packet, { ...group, settings: coming }, nowMs)
-    this.#checkRights(connection, wanted, settings.deadLetterTopic)
+    this.#checkPermissions(connection, wanted, settings.deadLetterTopic)
     checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)
     // Members of an earlier leader may return and still need these topics.
     const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
@@ -252,7 +252,7 @@ export class Joining {
    * @param deadLetterTopic  the topic to which the group may always publish
    * @throws GomqError NOT_AUTHORIZED, or the error of the authorizer
    */
-  #checkRights({ identity }: Connection, settings: GroupSettings, deadLetterTopic: string): void {
+  #checkPermissions({ identity }: Connection, settings: GroupSettings, deadLetterTopic: string): void {
     const principal = new Principal(this.#context.authorizer, identity)
     for (const filter of settings.filters) principal.reads(filter)
     // Without this check, the client could use dead letters to publish to a topic for which it has no permission.

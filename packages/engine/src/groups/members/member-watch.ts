@@ -7,7 +7,7 @@ import type { MemberSet } from './member-set.js'
 export class MemberWatch {
   readonly #context: EngineContext
   readonly #memberSet: MemberSet
-  readonly #hasTakers: (nowMs: number) => boolean
+  readonly #hasHttpWorkers: (nowMs: number) => boolean
   #hasSilentMember = false
   #nextLookMs = 0
 
@@ -15,7 +15,7 @@ export class MemberWatch {
   constructor(context: EngineContext, memberSet: MemberSet, hasTakers: (nowMs: number) => boolean) {
     this.#context = context
     this.#memberSet = memberSet
-    this.#hasTakers = hasTakers
+    this.#hasHttpWorkers = hasTakers
   }
 
   /** When {@link look} must be called; infinity: never, because no member has messages and none is marked as silent. */
@@ -38,7 +38,7 @@ export class MemberWatch {
     for (const member of this.#memberSet.members) {
       if (member.pace !== undefined && isStalled(member)) {
         areAllStalled ??=
-          !this.#hasTakers(nowMs) && [...this.#memberSet.members].every((each) => each.isSilent || isStalled(each))
+          !this.#hasHttpWorkers(nowMs) && [...this.#memberSet.members].every((each) => each.isSilent || isStalled(each))
         member.pace.handleStalled(member.heldCount, areAllStalled)
         this.#memberSet.update(member)
       }

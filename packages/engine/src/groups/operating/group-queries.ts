@@ -39,7 +39,9 @@ export interface TenantsQuery {
   readonly isWanted?: (tenant: Omit<TenantInfo, 'oldestAt'>) => boolean
 }
 
-/** Answers requests about the messages and the tenants of a group, for packets and for HTTP. It checks all rights. */
+/**
+ * Answers requests about the messages and the tenants of a group, for packets and for HTTP. It checks all permissions.
+ */
 export class GroupQueries {
   readonly #context: EngineContext
   readonly #listing: Listing

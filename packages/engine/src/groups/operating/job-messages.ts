@@ -20,8 +20,8 @@ import type {
   Worker,
 } from '../group-port.js'
 import type { GroupWork } from '../group-work.js'
+import { HTTP_WORKER_CLIENT_ID } from '../http-workers/http-worker.js'
 import type { WorkerRun } from '../job-port.js'
-import { TAKER_CLIENT_ID } from '../taking/taker.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
@@ -84,7 +84,7 @@ export class JobMessages implements MessagesOfGroup {
 
   wasLastRunBy(offset: number, saver: Saver, run: Partial<Pick<WorkerRun, 'worker' | 'process'>>): boolean {
     if (typeof saver === 'string')
-      return run.worker === TAKER_CLIENT_ID && this.#work?.taken.wasLast(offset, saver) === true
+      return run.worker === HTTP_WORKER_CLIENT_ID && this.#work?.taken.wasLast(offset, saver) === true
     if (run.worker === saver.worker) return true
     // A client without an id of its own gets a new one with each connection.
     const member = [...(this.#work?.members ?? [])].find(({ key }) => key === saver.member)
@@ -152,7 +152,7 @@ export class JobMessages implements MessagesOfGroup {
     const [name, { filters }] = [this.#name, queueTopics(this.#name)]
     const deadLetterTopic = settings.deadLetterTopic ?? undefined
     checkSetsGroup(principal, name, this.#groups.records.coming(name)?.settings, { deadLetterTopic }, filters)
-    // Labels are set only over HTTP, where the broker checks the rights that some of them need.
+    // Labels are set only over HTTP, where the broker checks the permissions that some of them need.
     const change = { ...settings, labels: null, by: reply.by, isByTeam: isTeamOf(principal, filters) }
     this.#commands.put(name, change, undefined, this.#nowMs, reply)
   }

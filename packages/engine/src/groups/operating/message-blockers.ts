@@ -13,7 +13,7 @@ export class MessageBlockers {
     this.#offsets = offsets.toSorted((a, b) => a - b)
     if (work === undefined || offsets.length === 0) return
     for (const member of [...work.members, ...work.holders.away.members]) this.#note(this.members, member.held, member)
-    // There may be a taker for each message in work.
+    // There may be an HTTP worker for each message in work.
     for (const offset of offsets) {
       const taker = work.taken.takerOf(offset)
       if (taker?.has(offset)) this.members.set(offset, taker)

@@ -11,8 +11,8 @@ export function maySeeJob(principal: Principal, kind: JobAttributes): boolean {
 }
 
 /**
- * {@link maySeeJob} for the jobs of one queue; undefined: the user may see all. It checks the rights only once, because
- * they are the same for all topics of a queue.
+ * {@link maySeeJob} for the jobs of one queue; undefined: the user may see all. It checks the permissions only once,
+ * because they are the same for all topics of a queue.
  */
 export function visibleInQueue(principal: Principal, group: string): ((kind: JobAttributes) => boolean) | undefined {
   const topic = jobTopicOf(group, {})
@@ -63,7 +63,7 @@ export function checkChangesJob(principal: Principal, kind: JobAttributes, actio
   if (!mayChangeJob(principal, kind)) throw refusal(action, jobRulesOf(kind.group).rights.toChange)
 }
 
-/** A user who has lost the right to publish has lost its jobs, too. */
+/** A user who has lost the permission to publish has lost its jobs, too. */
 function isOwn(principal: Principal, { user, topic }: JobAttributes): boolean {
   return user === principal.user && principal.mayPublish(topic)
 }

@@ -70,8 +70,8 @@ const STATES_FOR: Readonly<Record<BulkChange['action'], readonly JobState[]>> = 
 }
 
 /**
- * Retries, hurries, cancels and removes jobs, for packets and for HTTP. It checks the rights of each caller. A job in
- * the wrong state is answered with WRONG_JOB_STATE.
+ * Retries, hurries, cancels and removes jobs, for packets and for HTTP. It checks the permissions of each caller. A job
+ * in the wrong state is answered with WRONG_JOB_STATE.
  */
 export class JobCommands {
   readonly #context: EngineContext

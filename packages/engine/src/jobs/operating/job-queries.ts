@@ -63,7 +63,7 @@ export interface JobQueryParts {
 
 /**
  * Counts, lists and describes the jobs of a queue or of another group, for packets and for HTTP. An answer includes
- * everything that has reached the broker before the question. It checks the rights of each caller.
+ * everything that has reached the broker before the question. It checks the permissions of each caller.
  */
 export class JobQueries {
   readonly scans: JobScans
@@ -118,7 +118,7 @@ export class JobQueries {
     })
   }
 
-  /** Whether an operator or a handler has paused the group. It checks no rights. */
+  /** Whether an operator or a handler has paused the group. It checks no permissions. */
   pauseOf(group: string): { isPaused: boolean; awaitsResume: boolean } {
     const { state, delivery } = this.#context
     const untilMs = this.#parts.groups.of(group).pausedUntilMs
@@ -223,7 +223,7 @@ export class JobQueries {
     this.#withCommitted(principal, address, then, ({ key }) => this.#parts.reports.linesOf(key, then))
   }
 
-  /** Like {@link logs}, but it checks no rights, and a job that is gone has none. */
+  /** Like {@link logs}, but it checks no permissions, and a job that is gone has none. */
   linesOf(id: string, then: (lines: LoggedLine[]) => void): void {
     this.#parts.reports.linesOf(this.#context.state.jobs.keyOfId(id) ?? -1, then)
   }
@@ -239,7 +239,7 @@ export class JobQueries {
     return ids
   }
 
-  /** See {@link JobErrors.failuresOf}. It checks no rights. */
+  /** See {@link JobErrors.failuresOf}. It checks no permissions. */
   failuresOf(...given: Parameters<JobErrors['failuresOf']>): void {
     this.#parts.errors.failuresOf(...given)
   }
@@ -256,7 +256,7 @@ export class JobQueries {
     )
   }
 
-  /** Finds the queued jobs of a queue by their topics. The caller has checked the rights. */
+  /** Finds the queued jobs of a queue by their topics. The caller has checked the permissions. */
   queued(group: string, then: (queued: readonly QueuedOfTopic[]) => void): void {
     const { jobs } = this.#context.state
     this.#parts.sweep.whenSwept(() => {
@@ -323,7 +323,7 @@ export class JobQueries {
   }
 
   /**
-   * Checks the right to ask for the jobs of a group: the user may read it, or may add such jobs.
+   * Checks the permission to ask for the jobs of a group: the user may read it, or may add such jobs.
    * @throws GomqError NO_SUCH_GROUP, NOT_AUTHORIZED
    */
   checkMayAsk(principal: Principal, name: string): void {
@@ -358,7 +358,7 @@ export class JobQueries {
   #countsFor(principal: Principal | undefined, group: string, isOfList = false): number[] {
     const lists = this.#context.jobs.states
     if (principal === undefined) return lists.countsOf(group)
-    // All topics of a queue have the same rights, which the caller has checked.
+    // All topics of a queue have the same permissions, which the caller has checked.
     if (jobRulesOf(group).ownsMessages)
       return lists.countsOf(group, isOfList ? visibleInQueue(principal, group) : undefined)
     const mayCount = (kind: JobAttributes) => (isOfList ? maySeeJob : mayNameJob)(principal, kind)

@@ -41,7 +41,9 @@ export interface JobRequestParts {
   readonly sweep: Pick<JobSweep, 'whenSwept'>
 }
 
-/** Answers questions about jobs and cancels them, for packets and for HTTP. It checks the rights of each caller. */
+/**
+ * Answers questions about jobs and cancels them, for packets and for HTTP. It checks the permissions of each caller.
+ */
 export class JobRequests {
   readonly #context: EngineContext
   readonly #parts: JobRequestParts
@@ -110,7 +112,7 @@ export class JobRequests {
     return { group: job.kind.group, offsets: [job.offset], priority: jobTraitsOf(job.kind.topic).priority ?? 0 }
   }
 
-  /** The id of the job whose message is, or was, at this offset. It checks no rights. */
+  /** The id of the job whose message is, or was, at this offset. It checks no permissions. */
   idAt(offset: number): string | undefined {
     const { jobs } = this.#context.state
     return jobs.idOf(jobs.keyAt(offset))

@@ -72,7 +72,7 @@ interface Change {
 }
 
 /**
- * Changes the value, time or priority of a queue's job, in one atomic unit. It checks the rights of each caller.
+ * Changes the value, time or priority of a queue's job, in one atomic unit. It checks the permissions of each caller.
  *
  *     value             [940 in $results][812 has the copy 940]
  *     time, priority    [the group must not run 812][812 is due at 12:00][812 is delayed]

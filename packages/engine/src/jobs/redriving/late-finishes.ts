@@ -26,7 +26,7 @@ export class LateFinishes {
 
   /**
    * Makes a job done although it is dead, or another worker has it. That worker is told as of a cancellation, and keeps
-   * the job's key until it has stopped. The caller must have checked the receipt, and the rights of its sender.
+   * the job's key until it has stopped. The caller must have checked the receipt, and the permissions of its sender.
    * @param evenIfHeld  false: a job stays with the worker that has it
    * @param then  called after the commit, with whether the job gets no further attempt
    */

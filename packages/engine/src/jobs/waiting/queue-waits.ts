@@ -19,7 +19,7 @@ import { type CountedWait, countWaits } from './wait-counts.js'
 
 const OPEN_STATES = JOB_STATES.filter((state) => !isJobEnd(state))
 
-/** Tells why the jobs of queues wait. It checks no rights, and waits for no commit. */
+/** Tells why the jobs of queues wait. It checks no permissions, and waits for no commit. */
 export class QueueWaits {
   readonly #context: EngineContext
   readonly #groups: GroupPort

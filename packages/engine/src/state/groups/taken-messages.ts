@@ -5,7 +5,7 @@ import type { Row, StateRows } from '../state-rows.js'
 import type { GroupRecord } from './group-records.js'
 
 /** Lowest feature level at which messages can be taken over HTTP. */
-export const TAKING_LEVEL = 4
+export const HTTP_WORKERS_LEVEL = 4
 
 /** Number of list elements in one row of a snapshot, so that writing a row takes only a small part of a turn. */
 const NUMBERS_PER_ROW = 1024
@@ -67,7 +67,7 @@ export class TakenMessages implements Feature {
   readonly records: RecordFormats<LeasesRecord> = {
     leases: {
       type: 67,
-      level: TAKING_LEVEL,
+      level: HTTP_WORKERS_LEVEL,
       toBody: ({ name, salt, begun, ended }) => [
         name,
         salt,
@@ -88,14 +88,14 @@ export class TakenMessages implements Feature {
   readonly snapshot: readonly SnapshotPart[] = [
     {
       kind: 67,
-      level: TAKING_LEVEL,
+      level: HTTP_WORKERS_LEVEL,
       rowsPerBlock: 1,
       entries: () => this.#endRows(),
       restore: (rows) => this.#restoreEnds(rows),
     },
     {
       kind: 68,
-      level: TAKING_LEVEL,
+      level: HTTP_WORKERS_LEVEL,
       rowsPerBlock: 64,
       entries: () => this.#leaseRows(),
       restore: (rows) => this.#restoreLeases(rows),

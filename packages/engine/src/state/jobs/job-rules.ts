@@ -13,7 +13,7 @@ export interface JobRules {
   readonly keepsDead: boolean
   /** Whether each job keeps its failed attempts. Otherwise only the group's latest errors are known. */
   readonly keepsFailures: boolean
-  /** The rights that the job of another user needs, as text for people. */
+  /** The permissions that the job of another user needs, as text for people. */
   readonly rights: { readonly toSee: string; readonly toChange: string }
   /** Milliseconds for which an ended job is kept; a dead one once it is discarded. @param ownMs  the job's `keepMs` */
   keepMsOf(isDead: boolean, ownMs: number, keep: GroupSettings['keep']): number

@@ -1,6 +1,6 @@
 import { baseOffsetOf } from '@gomq/protocol'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { TakenLeases } from '../../../src/groups/taking/taken-leases.js'
+import { HttpLeases } from '../../../src/groups/http-workers/http-leases.js'
 import { idOf } from '../../support/job-bench.js'
 import { OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
 
@@ -10,7 +10,7 @@ test('a take, and a request about one job, do not visit the takers of the other 
   const take = () => bench.ask(({ taking }, reply) => taking.take(QUEUE, request, bench.nowMs, reply))
   bench.add(...[1, 2, 3].map((number) => queueJob(number)))
   take()
-  const visits = vi.spyOn(TakenLeases.prototype, 'takers', 'get')
+  const visits = vi.spyOn(HttpLeases.prototype, 'takers', 'get')
   onTestFinished(() => visits.mockRestore())
   take()
   const waits = bench.engine.listing.waits.ofJobs(QUEUE, [idOf(2), idOf(3)], bench.nowMs)

@@ -1,4 +1,4 @@
-import type { RequiredRight } from '@gomq/api/internal'
+import type { RequiredPermission } from '@gomq/api/internal'
 import { type Identity, UserAuthorizer } from '@gomq/engine'
 import { decodeUtf8, GomqError, type PlainCredentials } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
@@ -10,13 +10,13 @@ import { clientAddressOf, clientRemoteOf, isOnThisMachine, type RequestClients }
 import { letIn, noteUser } from './requester.js'
 
 /**
- * Rights that a request with a token never has. With them, the holder of the token could keep access after the token
- * has expired or was revoked, or get more rights than the token has.
+ * Permissions that a request with a token never has. With them, the holder of the token could keep access after the
+ * token has expired or was revoked, or get more permissions than the token has.
  */
-const BEYOND_TOKENS: ReadonlySet<RequiredRight> = new Set<RequiredRight>(['login', 'users'])
+const BEYOND_TOKENS: ReadonlySet<RequiredPermission> = new Set<RequiredPermission>(['login', 'users'])
 
-/** Rights that need the permission to administer everything. */
-const OF_ADMINISTRATORS: ReadonlySet<RequiredRight> = new Set<RequiredRight>(['administer', 'users'])
+/** Permissions that need the permission to administer everything. */
+const OF_ADMINISTRATORS: ReadonlySet<RequiredPermission> = new Set<RequiredPermission>(['administer', 'users'])
 
 /** The identity of a request without a user, if the broker accepts such requests. */
 const NOBODY: Identity = { user: null }
@@ -28,7 +28,7 @@ const NOBODY: Identity = { user: null }
  */
 export async function admit(
   request: FastifyRequest,
-  right: RequiredRight,
+  right: RequiredPermission,
   broker: Broker,
   authentication: Authentication | undefined,
   clients: RequestClients,

@@ -92,7 +92,7 @@ export function clientRemoteOf(request: FastifyRequest): string {
 
 /**
  * The address that decides whether a client without a user is served. A program on this machine may say that it asks
- * for another one, because that gains it no rights.
+ * for another one, because that gains it no permissions.
  */
 export function clientAddressOf(request: FastifyRequest): string {
   const { address } = clientOf(request)

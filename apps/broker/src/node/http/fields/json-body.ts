@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { OPERATIONS, type RequiredRight } from '@gomq/api/internal'
+import { OPERATIONS, type RequiredPermission } from '@gomq/api/internal'
 import { concatBytes, decodeUtf8, GomqError, parseJson } from '@gomq/protocol'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { OPEN_BODY_BYTES_MAX } from '../../../limits.js'
@@ -54,7 +54,7 @@ function readText(
   held: RequestMemory,
   done: (error: GomqError | null, text: string) => void,
 ): void {
-  const isOpen = (request.routeOptions.config as { readonly right?: RequiredRight }).right === 'open'
+  const isOpen = (request.routeOptions.config as { readonly right?: RequiredPermission }).right === 'open'
   const bytesMax = isOpen ? OPEN_BODY_BYTES_MAX : userBytesMax
   if (Number(request.headers['content-length'] ?? 0) > bytesMax) {
     done(tooLarge(bytesMax, isOpen), '')

@@ -14,7 +14,7 @@ import { groupOfQueue, jobTopicOf, queueOf, queueTopics, REDRIVE_LABEL } from '@
 import type { MoveTask, QueuePort } from '@gomq/sqs/internal'
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../../operations/command-answer.js'
-import { checkRedriveRights } from '../../operations/groups/redrive-rights.js'
+import { checkRedrivePermissions } from '../../operations/groups/redrive-permissions.js'
 import type { Caller, Handlers } from '../../operations/handler.js'
 import { jobsReviewed } from '../../operations/jobs/jobs-reviewed.js'
 import { smallestAbove } from '../../operations/listing-page.js'
@@ -31,8 +31,8 @@ export interface SqsMemory {
 }
 
 /**
- * The queues for one SQS request, through the handlers of the HTTP API. Some methods check a right before their handler
- * does, because the handler would tell a producer that its queue does not exist.
+ * The queues for one SQS request, through the handlers of the HTTP API. Some methods check a permission before their
+ * handler does, because the handler would tell a producer that its queue does not exist.
  */
 export class SqsQueues implements QueuePort {
   readonly #broker: Broker
@@ -82,7 +82,7 @@ export class SqsQueues implements QueuePort {
   async create(queue: string, settings: SomeGroupSettings): Promise<void> {
     const [name, { requester }] = [groupOfQueue(queue), this.#caller]
     if (!requester.mayManage([name])) requester.publishes(jobTopicOf(name, {}))
-    await checkRedriveRights(this.#broker, requester, name, settings)
+    await checkRedrivePermissions(this.#broker, requester, name, settings)
     await this.#broker.command(({ groups }, nowMs) =>
       groups.makeQueue(name, settings, requester, nowMs, 'an SQS client'),
     )
@@ -104,7 +104,7 @@ export class SqsQueues implements QueuePort {
     const labels = { [REDRIVE_LABEL]: policy }
     try {
       checkSetsGroup(requester, name, this.#broker.listing.settingsOf(name), {}, queueTopics(name).filters)
-      await checkRedriveRights(this.#broker, requester, name, { labels })
+      await checkRedrivePermissions(this.#broker, requester, name, { labels })
     } catch (error) {
       // A program that may not set the policy must start too.
       if (error instanceof GomqError) return true

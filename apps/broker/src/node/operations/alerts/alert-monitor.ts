@@ -15,7 +15,7 @@ const SLOW_SEC = 0.5
 /** An alert of a group. */
 export interface GroupAlert {
   readonly trouble: Trouble
-  /** A user needs the rights to these topics to see it. */
+  /** A user needs the permissions to these topics to see it. */
   readonly filters: readonly string[]
 }
 

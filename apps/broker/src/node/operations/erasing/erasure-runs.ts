@@ -118,7 +118,7 @@ export class ErasureRuns {
     const { filter, offsets } = detailsOf(stored)
     const [keyHash, ...jobHashes] = offsets === undefined ? stored.keyHash.split(' ') : []
     const isKey = offsets === undefined ? (key: string) => hashOf(id, key) === keyHash : undefined
-    // The user may manage the filter. What needs further rights and is still there is named.
+    // The user may manage the filter. What needs further permissions and is still there is named.
     const mayManage = (filters: readonly string[]) => filters.every((own) => commonFilter(filter, own) === own)
     this.#resume(stored, { filter, offsets, isKey, jobHashes: jobHashes.map(Number), mayManage }).catch(
       (error: unknown) =>

@@ -19,7 +19,7 @@ import { changeGroupOnce } from './group-change.js'
 import { groupJson, wholeGroupJson } from './group-json.js'
 import { checkManages, groupOf, groupViewOf, visibleGroupNames } from './group-lookup.js'
 import { checkSeekLosesNothing, firstStoredOf, offsetOf } from './group-start.js'
-import { checkRedriveRights } from './redrive-rights.js'
+import { checkRedrivePermissions } from './redrive-permissions.js'
 import { unappliedWarning } from './unapplied-warning.js'
 
 /** Largest number of missing groups that a list names. */
@@ -56,9 +56,9 @@ export function groupHandlers(
 
     setGroup: async ({ name, from, ...change }, { requester, remote, memory, warn }) => {
       const filters = isOfQueue(name) ? queueTopics(name).filters : textsOf(change.filters)
-      const checkRights = () => checkSetsGroup(requester, name, broker.listing.settingsOf(name), change, filters)
-      checkRights()
-      await checkRedriveRights(broker, requester, name, change)
+      const checkPermissions = () => checkSetsGroup(requester, name, broker.listing.settingsOf(name), change, filters)
+      checkPermissions()
+      await checkRedrivePermissions(broker, requester, name, change)
       const position = from === undefined ? undefined : await offsetOf(broker, from)
       const isNew = broker.listing.settingsOf(name) === undefined && (from ?? 'new') === 'new'
       const passedOver = isNew && !isOfQueue(name) ? await firstStoredOf(broker, filters) : null
@@ -66,8 +66,8 @@ export function groupHandlers(
         await commandAnswer<void>(broker, ({ groups }, _nowMs, then) => groups.whenMembersAreKnown(name, then))
       const by = `${requester.user ?? 'a request'} over HTTP from ${remote}`
       await changeGroupOnce<void>(broker, name, memory, ({ groups }, nowMs, reply) => {
-        // The group and the rights may have changed while the position was searched for.
-        checkRights()
+        // The group and the permissions may have changed while the position was searched for.
+        checkPermissions()
         const isByTeam = isTeamOf(requester, broker.listing.filtersOf(name) ?? filters)
         groups.put(name, { ...change, by, passedOver, isByTeam }, position, nowMs, reply)
       })

@@ -15,7 +15,7 @@ import { groupOf } from './group-lookup.js'
 
 type GroupPage = { readonly name: string } & CheckedPage<number>
 
-/** The lists of a group's messages. The requester must have the right to read all topics of the group. */
+/** The lists of a group's messages. The requester must have the permission to read all topics of the group. */
 export function messageListHandlers(
   broker: Broker,
 ): Pick<Handlers, 'listInProgress' | 'listWaiting' | 'listDeadLetters'> {

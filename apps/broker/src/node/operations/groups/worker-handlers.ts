@@ -21,7 +21,7 @@ import { storedRecords } from '../messages/stored-records.js'
 
 type Worker = Parameters<Commands['taking']['settle']>[0]
 
-/** The operations of workers in other languages. The engine checks their rights to each group. */
+/** The operations of workers in other languages. The engine checks their permissions to each group. */
 export function workerHandlers(
   broker: Broker,
   messageBytesMax: number,

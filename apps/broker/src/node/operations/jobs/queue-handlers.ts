@@ -59,7 +59,9 @@ interface Progress extends ChangedJobs {
   readonly before: number
 }
 
-/** The lists and counts of jobs, and the changes that operators make to jobs. The engine checks the rights to jobs. */
+/**
+ * The lists and counts of jobs, and the changes that operators make to jobs. The engine checks the permissions to jobs.
+ */
 export function queueHandlers(
   broker: Broker,
   histories: GroupHistories | undefined,

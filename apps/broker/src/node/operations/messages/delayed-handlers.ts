@@ -7,7 +7,7 @@ import { jobIdAt } from '../jobs/job-address.js'
 import { answerPage, cursorOfOffset } from '../listing-page.js'
 import { storedChange } from '../stored-change.js'
 
-/** The operations on delayed messages. Each needs the right to publish to the topic. */
+/** The operations on delayed messages. Each needs the permission to publish to the topic. */
 export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 'cancelDelayed' | 'deliverDelayed'> {
   const settle =
     (isCancelled: boolean): Handlers['cancelDelayed'] =>

@@ -1,6 +1,6 @@
 import { type Packet, PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { PACKET_RIGHTS } from '../../src/users/packet-rights.js'
+import { PACKET_PERMISSIONS } from '../../src/users/packet-permissions.js'
 import { batchOf } from '../support/client-batch.js'
 import { EngineBench } from '../support/engine-bench.js'
 import { GroupBench, type Handed } from '../support/group-bench.js'
@@ -62,7 +62,7 @@ const SAMPLES: { readonly [name: string]: Packet } = {
   TRANSACT: { type: PacketType.TRANSACT, requestId: 7, acks: [], batches: [batchOf('a', ['m'])] },
 }
 
-const needy = Object.entries(PACKET_RIGHTS).filter(
+const needy = Object.entries(PACKET_PERMISSIONS).filter(
   // Packets that ask about a group are tested in groups/operating/inquiring.test.ts, those that ask about schedules
   // in schedules/schedule-requests.test.ts, and those that ask about jobs in jobs/job-requests.test.ts. QUEUEREQ is
   // tested in e2e/test/queues.
@@ -117,7 +117,7 @@ const OWN_SAMPLES: { readonly [name: string]: (offset: number, handed: Handed) =
   }),
 }
 const CHANGING = ['UNSUBSCRIBE', 'ACK', 'BEGIN', 'SETTLE']
-const owned = Object.entries(PACKET_RIGHTS).filter(([, right]) => right === 'own')
+const owned = Object.entries(PACKET_PERMISSIONS).filter(([, right]) => right === 'own')
 
 test.each(owned)("%s cannot change what another user's connection has, and works for the own connection", (name) => {
   const bench = new GroupBench()

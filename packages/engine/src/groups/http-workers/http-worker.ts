@@ -4,24 +4,24 @@ import { sessionKeyOf } from '../../state/sessions/session-key.js'
 import { Member } from '../members/member.js'
 
 /** The client id under which people see the workers that take messages over HTTP. */
-export const TAKER_CLIENT_ID = 'http'
+export const HTTP_WORKER_CLIENT_ID = 'http'
 
 /** No connection has this id, so nothing is ever sent to it. */
 const NO_CONNECTION = -1
 
-/** Messages of one batch that a taker has got. They are never compressed. */
+/** Messages of one batch that an HTTP worker has got. They are never compressed. */
 export type TakenPart = Pick<HandoutPacket, 'handout' | 'header' | 'ranges' | 'payload'>
 
 /** Who has sent the request. */
-interface TakerOrigin {
+interface HttpWorkerOrigin {
   /** Empty: none. */
   readonly user: string
   readonly remote: string
   readonly process: string | undefined
 }
 
-/** What a taker may get. */
-export interface TakerCredit {
+/** What an HTTP worker may get. */
+export interface HttpWorkerCredit {
   readonly messages: number
   readonly bytes: number
   readonly kinds: string[] | undefined
@@ -34,14 +34,14 @@ export interface TakerCredit {
  * One request that takes messages. While it waits, it is a member with credit like any other. Once it is answered it
  * has left the group, and holds its messages until their leases end.
  */
-export class Taker extends Member {
+export class HttpWorker extends Member {
   override readonly isRequest: boolean = true
-  #credit: TakerCredit | undefined
+  #credit: HttpWorkerCredit | undefined
 
   /** @param credit  undefined: the request was answered earlier, perhaps by another leader */
-  constructor({ user, remote, process }: TakerOrigin, nowMs: number, credit?: TakerCredit) {
+  constructor({ user, remote, process }: HttpWorkerOrigin, nowMs: number, credit?: HttpWorkerCredit) {
     const connection = new Connection(NO_CONNECTION, { remote, user: user || undefined }, nowMs)
-    connection.clientId = sessionKeyOf(user || null, TAKER_CLIENT_ID)
+    connection.clientId = sessionKeyOf(user || null, HTTP_WORKER_CLIENT_ID)
     super(connection, {
       subscriptionId: 0,
       settings: {},

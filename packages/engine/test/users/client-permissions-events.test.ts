@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import type { Permissions } from '../../src/state/users/user.js'
-import { Rights } from '../../src/users/rights.js'
+import { ClientPermissions } from '../../src/users/client-permissions.js'
 
 const rightsOf = (some: Partial<Permissions>) =>
-  new Rights({ publish: [], subscribe: [], administer: [], ...some }, { user: 'acme', clientId: null })
+  new ClientPermissions({ publish: [], subscribe: [], administer: [], ...some }, { user: 'acme', clientId: null })
 
 test.for<[Partial<Permissions>, boolean]>([
   [{ subscribe: ['#'] }, true],

@@ -1,11 +1,11 @@
 import { topicMatches } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Rights } from '../../src/users/rights.js'
+import { ClientPermissions } from '../../src/users/client-permissions.js'
 
 const NOTHING = { publish: [], subscribe: [], administer: [] }
 const rights = (filters: string[], user = 'ann', clientId: string | null = 'c1') =>
-  new Rights({ publish: filters, subscribe: filters, administer: filters }, { user, clientId })
+  new ClientPermissions({ publish: filters, subscribe: filters, administer: filters }, { user, clientId })
 
 test.each<[filters: string[], asked: string, may: boolean]>([
   [[], 'a', false],
@@ -44,7 +44,7 @@ test.each<[filters: string[], asked: string, may: boolean]>([
 
 test('information about the broker is for users who administer everything, and for those with a permission that names it', () => {
   const may = (permissions: object, filter = '$SYS/#') =>
-    new Rights({ ...NOTHING, ...permissions }, { user: 'ann', clientId: null }).maySubscribe(filter)
+    new ClientPermissions({ ...NOTHING, ...permissions }, { user: 'ann', clientId: null }).maySubscribe(filter)
   expect(may({ administer: ['#'] })).toBe(true)
   expect(may({ subscribe: ['$SYS/#'] })).toBe(true)
   expect(may({ subscribe: ['#'], administer: ['a/#'] })).toBe(false)
@@ -54,7 +54,7 @@ test('information about the broker is for users who administer everything, and f
 
 test('each permission allows only its own action', () => {
   const holder = { user: 'ann', clientId: null }
-  const publisher = new Rights({ ...NOTHING, publish: ['a'] }, holder)
+  const publisher = new ClientPermissions({ ...NOTHING, publish: ['a'] }, holder)
   expect([publisher.mayPublish('a'), publisher.maySubscribe('a'), publisher.mayAdminister('a')]).toEqual([
     true,
     false,
@@ -88,7 +88,7 @@ test.each<[subscribe: string[], deny: string[], asked: string, filters: string[]
   [['a/#'], [], '$share/g/#', [], []],
   [['a/#'], ['a/s'], '$share/g/a/#', [], []],
 ])('of %j without %j a partial subscription to %s brings %j', (subscribe, deny, asked, filters, denied) => {
-  const one = new Rights({ ...NOTHING, subscribe, deny }, { user: 'ann', clientId: null })
+  const one = new ClientPermissions({ ...NOTHING, subscribe, deny }, { user: 'ann', clientId: null })
   const readable = one.readableOf(asked, true)
   expect(readable).toEqual(filters.length === 0 ? undefined : { filters, denied })
   // A subscription that needs its whole filter is accepted or refused as a whole. Denied topics are left out of it,
@@ -106,7 +106,10 @@ test('a subscription delivers a topic exactly if it matches, is allowed and is n
   fc.assert(
     fc.property(fc.array(filter, { maxLength: 4 }), fc.array(filter, { maxLength: 2 }), filter, topic, (...given) => {
       const [subscribe, deny, asked, name] = given
-      const one = new Rights({ ...NOTHING, publish: subscribe, subscribe, deny }, { user: 'ann', clientId: null })
+      const one = new ClientPermissions(
+        { ...NOTHING, publish: subscribe, subscribe, deny },
+        { user: 'ann', clientId: null },
+      )
       const { filters, denied } = one.readableOf(asked, true) ?? { filters: [], denied: [] }
       const matches = (each: string) => topicMatches(each, name)
       const isAllowed = subscribe.some(matches) && !deny.some(matches)
@@ -131,6 +134,6 @@ test('an allowed filter matches no topic that is not allowed', () => {
 
 test('%c in a denied filter also applies to a client id that other permissions name', () => {
   const permissions = { ...NOTHING, publish: ['#'], deny: ['%c/secret'] }
-  const one = new Rights(permissions, { user: 'ann', clientId: 'hr' }, (level) => level === 'hr')
+  const one = new ClientPermissions(permissions, { user: 'ann', clientId: 'hr' }, (level) => level === 'hr')
   expect([one.mayPublish('hr/secret'), one.mayPublish('hr/open')]).toEqual([false, true])
 })

@@ -6,7 +6,7 @@ import type { MessageStates } from '../messages/message-states.js'
 import type { Settling } from '../settling.js'
 
 /** What the requests and leases of HTTP workers need from their group. */
-export interface TakingPort {
+export interface HttpWorkersPort {
   readonly context: EngineContext
   readonly name: string
   readonly memberSet: MemberSet

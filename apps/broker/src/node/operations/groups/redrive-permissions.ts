@@ -4,11 +4,11 @@ import type { Broker } from '../../../broker.js'
 import type { Requester } from '../requester.js'
 
 /**
- * Checks the right to set the label with a redrive policy of SQS. The broker makes the copies, so a user could
+ * Checks the permission to set the label with a redrive policy of SQS. The broker makes the copies, so a user could
  * otherwise read one queue, or write to another, without the right.
  * @throws GomqError NOT_AUTHORIZED; INVALID_ARGUMENT  the target does not allow this source
  */
-export async function checkRedriveRights(
+export async function checkRedrivePermissions(
   broker: Broker,
   requester: Requester,
   group: string,

@@ -20,7 +20,7 @@ export interface Grantee {
 }
 
 /** The permissions of one client, with the placeholders filled in, ready to be checked for each message. */
-export class Rights {
+export class ClientPermissions {
   readonly #publish: TopicTrie<true>
   readonly #subscribe: TopicTrie<true>
   readonly #administer: TopicTrie<true>

@@ -4,9 +4,9 @@ import type { Principal } from '../../access/principal.js'
 import { Deadlines } from '../../deadlines.js'
 import { TAKE_BUFFER_KEPT_MS, TAKE_GATHER_MS, TAKE_POLL_MS, TAKE_SEARCH_MS } from '../../limits.js'
 import type { Member } from '../members/member.js'
-import type { TakenLeases, TakenMessage } from './taken-leases.js'
-import { type TakenPart, Taker } from './taker.js'
-import type { TakingPort } from './taking-port.js'
+import type { HttpLeases, TakenMessage } from './http-leases.js'
+import { HttpWorker, type TakenPart } from './http-worker.js'
+import type { HttpWorkersPort } from './http-workers-port.js'
 
 /** The sender of a request. */
 export interface Worker {
@@ -44,7 +44,7 @@ export interface Taken {
 
 interface Waiting {
   readonly request: TakeRequest
-  readonly taker: Taker
+  readonly taker: HttpWorker
   readonly parts: TakenPart[]
   /** Until then it waits for a first message. */
   readonly untilMs: number
@@ -54,9 +54,9 @@ interface Waiting {
 }
 
 /** The requests that wait for messages of a group. Each is a member until it is answered. */
-export class WaitingTakes {
-  readonly #port: TakingPort
-  readonly #leases: TakenLeases
+export class LongPolls {
+  readonly #port: HttpWorkersPort
+  readonly #leases: HttpLeases
   readonly #waiting = new Set<Waiting>()
   readonly #deadlines = new Deadlines<Waiting>()
   /** Requests that have messages, or whose time is over. */
@@ -64,7 +64,7 @@ export class WaitingTakes {
   /** When the group's buffer is freed, unless another request comes. */
   #forgetMs = Number.POSITIVE_INFINITY
 
-  constructor(port: TakingPort, leases: TakenLeases) {
+  constructor(port: HttpWorkersPort, leases: HttpLeases) {
     this.#port = port
     this.#leases = leases
   }
@@ -87,7 +87,13 @@ export class WaitingTakes {
       this.#due.add(waiting)
     }
     const origin = { user: principal.user ?? '', remote, process }
-    const taker = new Taker(origin, nowMs, { messages, bytes, kinds: request.kinds?.slice(), takes: wants, receive })
+    const taker = new HttpWorker(origin, nowMs, {
+      messages,
+      bytes,
+      kinds: request.kinds?.slice(),
+      takes: wants,
+      receive,
+    })
     taker.connection.identity = principal.identity
     taker.sendsToBack = request.sendsToBack ?? false
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
@@ -160,7 +166,7 @@ export class WaitingTakes {
     this.#port.wake()
   }
 
-  /** Ends the request if its user has lost the right to the group while it waited. */
+  /** Ends the request if its user has lost the permission to the group while it waited. */
   #isRefused(waiting: Waiting, nowMs: number): boolean {
     const error = refusalToWork(waiting.request.principal, { name: this.#port.name, settings: this.#port.settings() })
     if (error === undefined) return false

@@ -33,7 +33,9 @@ type ClientPacket = Exclude<
  * The permission that each packet needs if there are users. It applies to the topics in the packet. `own`: the packet
  * needs no permission, because it only affects the client's own subscription or connection.
  */
-export const PACKET_RIGHTS: Readonly<Record<ClientPacket, 'publish' | 'subscribe' | 'administer' | 'user' | 'own'>> = {
+export const PACKET_PERMISSIONS: Readonly<
+  Record<ClientPacket, 'publish' | 'subscribe' | 'administer' | 'user' | 'own'>
+> = {
   CONNECT: 'user',
   PUBLISH: 'publish',
   SUBSCRIBE: 'subscribe',

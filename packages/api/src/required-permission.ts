@@ -3,15 +3,15 @@
  *
  * - `open`: none, not even a user
  * - `user`: a user; the answer shows only what that user may see
- * - `publish`, `subscribe`, `manage`: the right to publish to, read or administer the topics of the request; the route
- *   checks it
- * - `administer`: the right to administer everything
- * - `monitor`: the role `monitor`, or the right to administer everything
+ * - `publish`, `subscribe`, `manage`: the permission to publish to, read or administer the topics of the request; the
+ *   route checks it
+ * - `administer`: the permission to administer everything
+ * - `monitor`: the role `monitor`, or the permission to administer everything
  * - `login`: the requester must be an administrator, or must send the password of the user that the request is about;
  *   the route checks it. A token is not enough.
  * - `users`: like `administer`, but a token is not enough
  */
-export type RequiredRight =
+export type RequiredPermission =
   | 'open'
   | 'user'
   | 'publish'
@@ -22,8 +22,8 @@ export type RequiredRight =
   | 'login'
   | 'users'
 
-/** Descriptions of the rights for the documentation. */
-export const RIGHT_WORDS: Readonly<Record<RequiredRight, string>> = {
+/** Descriptions of the permissions for the documentation. */
+export const PERMISSION_WORDS: Readonly<Record<RequiredPermission, string>> = {
   open: 'none; no login is needed',
   user: 'any user; shows and changes only your own data',
   publish: 'publish to the topic',

@@ -7,10 +7,10 @@ import { TAKE_POLL_MS } from '../../limits.js'
 import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
+import { HttpWorker } from './http-worker.js'
+import type { HttpWorkersPort } from './http-workers-port.js'
 import { PendingLeases } from './pending-leases.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
-import { Taker } from './taker.js'
-import type { TakingPort } from './taking-port.js'
 
 /** A message that a worker has taken. */
 export interface TakenMessage {
@@ -35,7 +35,7 @@ export interface Holder extends Pick<TakenDelivery, 'user' | 'remote'> {
 interface Lease {
   readonly offset: number
   readonly delivery: TakenDelivery
-  readonly taker: Taker
+  readonly taker: HttpWorker
   readonly handout: number
   /** Its end in ms since 1970. It does not lapse while its record has not committed. */
   untilMs: number
@@ -47,17 +47,17 @@ interface Lease {
 const RESTORED_HANDOUT = 1
 
 /**
- * The messages of a group that workers have taken over HTTP. For the group they are in work at a {@link Taker}. The log
- * lists each as it lists any message with a lease, and has the number of its delivery. So the next leader holds it for
- * the same receipt.
+ * The messages of a group that workers have taken over HTTP. For the group they are in work at a {@link HttpWorker}.
+ * The log lists each as it lists any message with a lease, and has the number of its delivery. So the next leader holds
+ * it for the same receipt.
  */
-export class TakenLeases {
-  readonly #port: TakingPort
+export class HttpLeases {
+  readonly #port: HttpWorkersPort
   readonly #leases = new Map<number, Lease>()
   /** The leases that a seek has ended. Each keeps its place until its worker settles it, or its time is over. */
   readonly #revoked = new Map<number, Lease>()
   /** By the number of the delivery. Each holds at least one message. */
-  readonly #takers = new Map<number, { readonly taker: Taker; readonly delivery: TakenDelivery }>()
+  readonly #workers = new Map<number, { readonly taker: HttpWorker; readonly delivery: TakenDelivery }>()
   readonly #deadlines = new Deadlines<Lease>()
   readonly #pending = new PendingLeases()
   #salt: number | undefined
@@ -65,7 +65,7 @@ export class TakenLeases {
   /** Until then no lease lapses, because the next record is full. */
   #pausedUntilMs = 0
 
-  constructor(port: TakingPort) {
+  constructor(port: HttpWorkersPort) {
     const stored = port.context.state.taken.of(port.name)
     this.#port = port
     this.#salt = stored?.salt
@@ -78,12 +78,12 @@ export class TakenLeases {
   }
 
   /** The answered requests that still hold messages. */
-  get takers(): Taker[] {
-    return [...this.#takers.values()].map(({ taker }) => taker)
+  get takers(): HttpWorker[] {
+    return [...this.#workers.values()].map(({ taker }) => taker)
   }
 
   /** The answered request that holds the message. */
-  takerOf(offset: number): Taker | undefined {
+  takerOf(offset: number): HttpWorker | undefined {
     return (this.#leases.get(offset) ?? this.#revoked.get(offset))?.taker
   }
 
@@ -109,11 +109,11 @@ export class TakenLeases {
   }
 
   /**
-   * Starts a lease for each message that the taker has got.
+   * Starts a lease for each message that the HTTP worker has got.
    * @param then  called when the leases have committed, with the messages by offset
    */
   grant(
-    taker: Taker,
+    taker: HttpWorker,
     handouts: readonly number[],
     leaseMs: number,
     nowMs: number,
@@ -124,7 +124,7 @@ export class TakenLeases {
     const salt = (this.#salt ??= randomIdentity(context.options.random))
     const delivery = { number: ++this.#lastDelivery, user, remote, sinceMs: Math.floor(nowMs) }
     const leases: Lease[] = []
-    this.#takers.set(delivery.number, { taker, delivery })
+    this.#workers.set(delivery.number, { taker, delivery })
     for (const handout of handouts)
       for (const offset of offsetsOf(taker.heldWithin(handout, 0, Number.POSITIVE_INFINITY))) {
         leases.push(this.#add(offset, delivery, taker, handout))
@@ -226,7 +226,7 @@ export class TakenLeases {
     const lease = this.#find(receipt, holder) ?? (isLate ? this.#findLate(receipt, holder, nowMs) : undefined)
     if (lease !== undefined && !this.#port.messages().isCancelled(offset)) {
       const { taker, handout } = lease
-      // Its rights decide whether a dead letter may have the reason.
+      // Its permissions decide whether a dead letter may have the reason.
       taker.connection.identity = holder.identity
       // A spread would take longer than the settling.
       const packet = Object.assign({ requestId: 0, messages: [handout, offset, offset + 1] }, verdict)
@@ -348,15 +348,15 @@ export class TakenLeases {
     if (!messages.claim(offset, messages.attempts.failuresOf(offset))) return undefined
     const { number, user, remote, sinceMs } = known
     const origin = { user, remote, process: messages.jobs.processAt(offset) }
-    const { taker, delivery } = this.#takers.get(number) ?? { taker: new Taker(origin, sinceMs), delivery: known }
-    this.#takers.set(number, { taker, delivery })
+    const { taker, delivery } = this.#workers.get(number) ?? { taker: new HttpWorker(origin, sinceMs), delivery: known }
+    this.#workers.set(number, { taker, delivery })
     memberSet.restore(taker, RESTORED_HANDOUT, [offset, offset + 1])
     memberSet.update(taker)
     messages.reportHeld({ begun: [offset, offset + 1], unbegun: [] })
     return this.#add(offset, delivery, taker, RESTORED_HANDOUT)
   }
 
-  #add(offset: number, delivery: TakenDelivery, taker: Taker, handout: number): Lease {
+  #add(offset: number, delivery: TakenDelivery, taker: HttpWorker, handout: number): Lease {
     const lease = { offset, delivery, taker, handout, untilMs: 0, version: 0 }
     this.#leases.set(offset, lease)
     return lease
@@ -390,14 +390,14 @@ export class TakenLeases {
     this.#port.messages().endRevoked(this.#release(lease))
     this.#revoked.delete(offset)
     this.#deadlines.delete(lease)
-    if (taker.heldCount === 0) this.#takers.delete(delivery.number)
+    if (taker.heldCount === 0) this.#workers.delete(delivery.number)
   }
 
   #end(lease: Lease, outcome: LeaseEnd['outcome'], nowMs: number): void {
     const { offset, delivery, taker, untilMs } = lease
     this.#leases.delete(offset)
     this.#deadlines.delete(lease)
-    if (taker.heldCount === 0) this.#takers.delete(delivery.number)
+    if (taker.heldCount === 0) this.#workers.delete(delivery.number)
     if (outcome !== 'done') this.#port.recordFirst(offset)
     const dueMs = outcome === 'lapsed' ? untilMs : 0
     this.#pending.end(delivery, { delivery: delivery.number, offset, outcome, dueMs })

@@ -42,7 +42,7 @@ const HOLD_ACTIONS = ['hold', 'unhold']
 const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers', ...HOLD_ACTIONS]
 
 /** A request that can be repeated, without its request id. */
-export type Inquiry =
+export type BrokerRequest =
   | Omit<ListreqPacket, 'requestId'>
   | Omit<RetryreqPacket, 'requestId'>
   | Omit<SchedulePacket, 'requestId'>
@@ -53,8 +53,8 @@ export type Inquiry =
   | Omit<QueuereqPacket, 'requestId'>
   | Omit<FencereqPacket, 'requestId'>
 
-/** The broker's answer to an {@link Inquiry}. */
-export type InquiryAnswer =
+/** The broker's answer to an {@link BrokerRequest}. */
+export type BrokerAnswer =
   | ListrespPacket
   | RetryrespPacket
   | SchedrespPacket
@@ -64,8 +64,8 @@ export type InquiryAnswer =
   | QueuerespPacket
   | FencerespPacket
 
-/** What inquiries need from their session. */
-export interface InquiriesPort {
+/** What requests need from their session. */
+export interface PendingRequestsPort {
   readonly isEstablished: boolean
   /** Milliseconds to wait for an answer, reconnecting included. */
   readonly requestTimeoutMs: number
@@ -76,9 +76,9 @@ export interface InquiriesPort {
 }
 
 interface Asked {
-  readonly inquiry: Inquiry
-  /** More than one if the request also replaces earlier ones, see {@link Inquiries.handleConnected}. */
-  readonly waiters: Waiter<InquiryAnswer>[]
+  readonly request: BrokerRequest
+  /** More than one if the request also replaces earlier ones, see {@link PendingRequests.handleConnected}. */
+  readonly waiters: Waiter<BrokerAnswer>[]
   readonly timeoutMs: number
   readonly deadlineMs: number
   /** When the request was sent for the first time; undefined: it was never sent. */
@@ -95,20 +95,20 @@ interface Asked {
  * PUBIDS. After a lost connection they are sent again, and the broker repeats its first answer. A broker before 0.4.0
  * does the request again instead, so it never gets a second request to run a schedule.
  */
-export class Inquiries {
-  readonly #port: InquiriesPort
+export class PendingRequests {
+  readonly #port: PendingRequestsPort
   #asked = new Map<number, Asked>()
   /** The requests `hold` that no `unhold` has followed, by job and attempt. */
   readonly #holds = new Map<string, Omit<QueuereqPacket, 'requestId'>>()
 
-  constructor(port: InquiriesPort) {
+  constructor(port: PendingRequestsPort) {
     this.#port = port
   }
 
   /** Whether no request has to be waited for. A wait for a job does not count, because it may last for days. */
   get isIdle(): boolean {
-    for (const { inquiry } of this.#asked.values())
-      if (inquiry.type !== PacketType.JOBREQ || inquiry.waitMs === 0) return false
+    for (const { request } of this.#asked.values())
+      if (request.type !== PacketType.JOBREQ || request.waitMs === 0) return false
     return true
   }
 
@@ -119,21 +119,21 @@ export class Inquiries {
 
   /** @param timeoutMs  how long to wait for the answer, reconnecting included */
   ask(
-    inquiry: Inquiry,
-    waiter: Waiter<InquiryAnswer>,
+    request: BrokerRequest,
+    waiter: Waiter<BrokerAnswer>,
     nowMs: number,
     timeoutMs: number = this.#port.requestTimeoutMs,
   ): void {
-    if (inquiry.type === PacketType.QUEUEREQ && HOLD_ACTIONS.includes(inquiry.action)) {
-      const name = JSON.stringify([inquiry.id, inquiry.holder])
-      if (inquiry.action === 'hold') this.#holds.set(name, inquiry)
+    if (request.type === PacketType.QUEUEREQ && HOLD_ACTIONS.includes(request.action)) {
+      const name = JSON.stringify([request.id, request.holder])
+      if (request.action === 'hold') this.#holds.set(name, request)
       else this.#holds.delete(name)
     }
-    const call = isCall(inquiry) ? this.#port.openCall() : undefined
+    const call = isCall(request) ? this.#port.openCall() : undefined
     const deadlineMs = nowMs + timeoutMs
     this.#send(
       {
-        inquiry,
+        request,
         waiters: [waiter],
         timeoutMs,
         deadlineMs,
@@ -161,20 +161,20 @@ export class Inquiries {
   handleConnected(nowMs: number): void {
     const asked = [...this.#asked.values()]
     this.#asked = new Map()
-    const last = new Map(asked.map((each) => [replacedBy(each.inquiry), each]))
+    const last = new Map(asked.map((each) => [replacedBy(each.request), each]))
     last.delete(undefined)
     for (const each of asked) {
-      const later = last.get(replacedBy(each.inquiry))
+      const later = last.get(replacedBy(each.request))
       if (later !== undefined && later !== each) later.waiters.push(...each.waiters)
       else this.#send(each, nowMs)
     }
   }
 
   /** Called when the broker has answered a request. Ignores unknown ids. */
-  handleAnswer(packet: InquiryAnswer): void {
+  handleAnswer(packet: BrokerAnswer): void {
     const asked = this.#take(packet.requestId)
     if (asked === undefined) return
-    if (asked.isResent && asked.isUnremembered && mayCountTooFew(asked.inquiry, packet))
+    if (asked.isResent && asked.isUnremembered && mayCountTooFew(asked.request, packet))
       return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_COUNT))
     asked.call?.close()
     for (const waiter of asked.waiters) waiter.resolve(packet)
@@ -187,12 +187,12 @@ export class Inquiries {
    */
   handleRefused(requestId: number, error: GomqError): boolean {
     // The broker will close the connection, and the request is sent again on the next one.
-    const type = this.#asked.get(requestId)?.inquiry.type
+    const type = this.#asked.get(requestId)?.request.type
     if (PASSING_REFUSALS.has(error.code) && (type === PacketType.JOBREQ || type === PacketType.QUEUEREQ)) return true
     const asked = this.#take(requestId)
     if (asked === undefined) return false
     // The broker doubts whether a removed job has started. A second removal would hide that.
-    if (asked.inquiry.type === PacketType.QUEUEREQ && asked.inquiry.action === 'remove') reject(asked, error)
+    if (asked.request.type === PacketType.QUEUEREQ && asked.request.action === 'remove') reject(asked, error)
     else fail(asked, error)
     return true
   }
@@ -217,20 +217,20 @@ export class Inquiries {
   #send(asked: Asked, nowMs: number): void {
     const { isEstablished, hasFeature, nextRequestId, send } = this.#port
     const requestId = nextRequestId()
-    const { inquiry } = asked
+    const { request } = asked
     if (!isEstablished) return void this.#asked.set(requestId, asked)
-    const refusal = refusalOfNeeds(this.#port, () => needsOf(inquiry))
+    const refusal = refusalOfNeeds(this.#port, () => needsOf(request))
     if (refusal !== undefined) return fail(asked, refusal)
     asked.isResent = asked.sentMs !== undefined
     asked.isUnremembered ||= !hasFeature(CALLS_FEATURE)
-    if (asked.isResent && asked.isUnremembered && isOnce(inquiry))
+    if (asked.isResent && asked.isUnremembered && isOnce(request))
       return fail(asked, new GomqError('OUTCOME_UNKNOWN', LOST_RUN))
     this.#asked.set(requestId, asked)
     asked.sentMs ??= nowMs
     send(
-      inquiry.type === PacketType.PUBID
-        ? { ...inquiry, requestId, heldMs: inquiry.heldMs + Math.round(nowMs - asked.sentMs) }
-        : Object.assign({ requestId }, inquiry, asked.call && { call: asked.call.send(nowMs) }),
+      request.type === PacketType.PUBID
+        ? { ...request, requestId, heldMs: request.heldMs + Math.round(nowMs - asked.sentMs) }
+        : Object.assign({ requestId }, request, asked.call && { call: asked.call.send(nowMs) }),
     )
   }
 
@@ -242,26 +242,26 @@ export class Inquiries {
 }
 
 /** Whether the request changes something and takes a `call`. */
-function isCall(inquiry: Inquiry): boolean {
-  if (inquiry.type === PacketType.SCHEDREQ) return inquiry.action !== 'list'
-  if (inquiry.type === PacketType.JOBREQ) return inquiry.action === 'cancel'
-  if (inquiry.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(inquiry.action)
-  if (inquiry.type === PacketType.TENANTREQ) return inquiry.change !== null
-  return inquiry.type === PacketType.RETRYREQ || inquiry.type === PacketType.SCHEDULE
+function isCall(request: BrokerRequest): boolean {
+  if (request.type === PacketType.SCHEDREQ) return request.action !== 'list'
+  if (request.type === PacketType.JOBREQ) return request.action === 'cancel'
+  if (request.type === PacketType.QUEUEREQ) return !REPEATABLE_ACTIONS.includes(request.action)
+  if (request.type === PacketType.TENANTREQ) return request.change !== null
+  return request.type === PacketType.RETRYREQ || request.type === PacketType.SCHEDULE
 }
 
 /** Whether the answer to a request that was done twice may leave out the messages that were changed the first time. */
-function mayCountTooFew(inquiry: Inquiry, answer: InquiryAnswer): boolean {
+function mayCountTooFew(request: BrokerRequest, answer: BrokerAnswer): boolean {
   return (
-    inquiry.type === PacketType.RETRYREQ &&
+    request.type === PacketType.RETRYREQ &&
     answer.type === PacketType.RETRYRESP &&
-    answer.count < new Set(inquiry.offsets).size
+    answer.count < new Set(request.offsets).size
   )
 }
 
 /** Whether the request must not be done twice. */
-function isOnce(inquiry: Inquiry): boolean {
-  return inquiry.type === PacketType.SCHEDREQ && inquiry.action === 'run'
+function isOnce(request: BrokerRequest): boolean {
+  return request.type === PacketType.SCHEDREQ && request.action === 'run'
 }
 
 /** Rejects a request if its deadline has passed. @returns whether it was rejected */
@@ -275,14 +275,14 @@ function isLate(asked: Asked, nowMs: number): boolean {
       asked,
       new GomqError(
         'OUTCOME_UNKNOWN',
-        `${silence}, and may still make the change; ${repeatAdvice(!isOnce(asked.inquiry))}`,
+        `${silence}, and may still make the change; ${repeatAdvice(!isOnce(asked.request))}`,
       ),
     )
   return true
 }
 
 function fail(asked: Asked, error: GomqError): void {
-  reject(asked, isOnce(asked.inquiry) ? error : asRepeatable(error))
+  reject(asked, isOnce(asked.request) ? error : asRepeatable(error))
 }
 
 function reject({ waiters, call }: Asked, error: GomqError): void {
@@ -291,20 +291,20 @@ function reject({ waiters, call }: Asked, error: GomqError): void {
 }
 
 /** A key that is the same for all messages that replace each other; undefined for other requests. */
-function replacedBy(inquiry: Inquiry): string | undefined {
-  if (inquiry.type !== PacketType.PUBID || !inquiry.isReplacing) return undefined
-  return `${topicOf(inquiry.batch)}\0${inquiry.dedupeId}`
+function replacedBy(request: BrokerRequest): string | undefined {
+  if (request.type !== PacketType.PUBID || !request.isReplacing) return undefined
+  return `${topicOf(request.batch)}\0${request.dedupeId}`
 }
 
-function needsOf(inquiry: Inquiry): Needs {
-  switch (inquiry.type) {
+function needsOf(request: BrokerRequest): Needs {
+  switch (request.type) {
     case PacketType.LISTREQ:
     case PacketType.RETRYREQ:
       return ['lists']
     case PacketType.SCHEDULE:
       return [
-        isBounded(inquiry.settings) && 'scheduleBounds',
-        hasTimeLimit(topicOf(inquiry.message)) && 'timeLimits',
+        isBounded(request.settings) && 'scheduleBounds',
+        hasTimeLimit(topicOf(request.message)) && 'timeLimits',
         'schedules',
       ]
     case PacketType.SCHEDREQ:
@@ -312,17 +312,17 @@ function needsOf(inquiry: Inquiry): Needs {
     case PacketType.PUBID:
       return ['dedupeIds']
     case PacketType.JOBREQ:
-      return [inquiry.withChildren && 'flows', 'jobs']
+      return [request.withChildren && 'flows', 'jobs']
     case PacketType.TENANTREQ:
-      return [...needsOfGroup(inquiry.group, { rate: inquiry.change?.rate || false }), 'tenants']
+      return [...needsOfGroup(request.group, { rate: request.change?.rate || false }), 'tenants']
     case PacketType.QUEUEREQ:
       return [
-        (inquiry.pin || inquiry.unpin || inquiry.isProvisional) && 'pins',
-        HOLD_ACTIONS.includes(inquiry.action) && 'holds',
-        (inquiry.holder || ['set', 'workers', 'delete'].includes(inquiry.action)) && 'queueCalls',
-        (inquiry.withChildren || inquiry.selection?.isByEnd) && 'flows',
-        needsJobRows(inquiry) && 'jobCommands',
-        ...needsOfGroup(inquiry.group, inquiry.settings),
+        (request.pin || request.unpin || request.isProvisional) && 'pins',
+        HOLD_ACTIONS.includes(request.action) && 'holds',
+        (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',
+        (request.withChildren || request.selection?.isByEnd) && 'flows',
+        needsJobRows(request) && 'jobCommands',
+        ...needsOfGroup(request.group, request.settings),
         'queues',
       ]
     case PacketType.FENCEREQ:

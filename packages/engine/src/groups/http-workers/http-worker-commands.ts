@@ -3,12 +3,12 @@ import { isOfQueue, nounsOf } from '@gomq/protocol/internal'
 import { checkWorksIn, maySeeGroup, noSuchGroup } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
-import { TAKING_LEVEL } from '../../state/groups/taken-messages.js'
+import { HTTP_WORKERS_LEVEL } from '../../state/groups/taken-messages.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import type { GroupWork } from '../group-work.js'
+import type { Holder, Verdict } from './http-leases.js'
+import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
-import type { Holder, Verdict } from './taken-leases.js'
-import { refusalToWork, type Taken, type TakeRequest, type Worker } from './waiting-takes.js'
 
 /** The outcome of one message, as a worker reports it. */
 export interface Settlement extends Omit<Verdict, 'results'> {
@@ -35,10 +35,10 @@ const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
 
 /**
  * The commands of workers that have no connection: they take messages for a time, and extend or settle them by receipt.
- * Each command checks the rights of its caller, and answers once: when its changes have committed, or with an error if
- * this broker stops leading first.
+ * Each command checks the permissions of its caller, and answers once: when its changes have committed, or with an
+ * error if this broker stops leading first.
  */
-export class Taking {
+export class HttpWorkerCommands {
   readonly #context: EngineContext
   readonly #groups: ConsumerGroups
   readonly #notes: JobNotes
@@ -69,7 +69,7 @@ export class Taking {
     const group = state.groups.get(name)
     if (group === undefined || !maySeeGroup(principal, group.settings.filters)) throw missingGroup(name)
     checkWorksIn(principal, group)
-    needFeatureLevel(TAKING_LEVEL, 'taking messages over HTTP', nowMs)
+    needFeatureLevel(HTTP_WORKERS_LEVEL, 'taking messages over HTTP', nowMs)
     delivery.nowMs = nowMs
     let [taken, withdraw]: [Taken?, (() => void)?] = []
     const giveBack = () => {
