@@ -14,6 +14,9 @@ import { refuseClient } from './clients/refuse-client.js'
 import type { Wire, WireHandler } from './clients/wire.js'
 import { HostedLog } from './hosted-log.js'
 import { LEAVING_TIMEOUT_MS } from './limits.js'
+import type { DiskSpace } from './maintenance/disk-space.js'
+import { OutageWatch } from './maintenance/outage-watch.js'
+import type { PolicyDryRun } from './maintenance/policy-dry-run.js'
 import type { ClientMeasures } from './measuring/client-measures.js'
 import type { Histogram } from './measuring/histogram.js'
 import { nativeProtocol } from './protocols/native/native-protocol.js'
@@ -22,9 +25,6 @@ import { ReleasedCommands } from './released-commands.js'
 import type { LeaderRole } from './role/leader-role.js'
 import type { Leader, Roles } from './role/roles.js'
 import { atMost } from './scheduler.js'
-import type { DiskSpace } from './upkeep/disk-space.js'
-import { OutageWatch } from './upkeep/outage-watch.js'
-import type { PolicyDryRun } from './upkeep/policy-dry-run.js'
 
 /** Life cycle of the broker from {@link Broker.open} to its end, whether it leads or not. */
 type Phase = 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
@@ -434,7 +434,7 @@ export class Broker extends ReleasedCommands {
     const { scheduler, log: brokerLog, cluster } = this.#options
     await this.#hosted.open()
     if (cluster === undefined) await this.#begun()
-    await this.#hosted.startUpkeep()
+    await this.#hosted.startMaintenance()
     this.#phase = 'running'
     this.#outages = new OutageWatch({ scheduler, brokerLog, outage: () => this.outage })
     this.#outages.start()

@@ -7,6 +7,11 @@ import type { Log } from '@gomq/storage'
 import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions, ReplicationParts } from './broker-options.js'
 import { ARCHIVE_FINISH_MS, LEAVE_IN_SYNC_MS, SHUTDOWN_SNAPSHOT_BYTES } from './limits.js'
+import { archiverOf, archiveStats } from './maintenance/archiving.js'
+import { CleaningScheduler } from './maintenance/cleaning-scheduler.js'
+import { DiskSpace } from './maintenance/disk-space.js'
+import { LogHealth } from './maintenance/log-health.js'
+import { SnapshotWriter } from './maintenance/snapshot-writer.js'
 import { Histogram, LATENCY_BOUNDS } from './measuring/histogram.js'
 import { memoryPlan } from './memory-plan.js'
 import { type OpenedLog, openBrokerLog } from './opened-log.js'
@@ -19,11 +24,6 @@ import { SoloReplication } from './role/solo-replication.js'
 import { StateLoader } from './role/state-loader.js'
 import type { RecoveredState } from './role/state-recovery.js'
 import { atMost, monotonicMsOf } from './scheduler.js'
-import { archiverOf, archiveStats } from './upkeep/archiving.js'
-import { CleaningScheduler } from './upkeep/cleaning-scheduler.js'
-import { DiskSpace } from './upkeep/disk-space.js'
-import { LogHealth } from './upkeep/log-health.js'
-import { SnapshotWriter } from './upkeep/snapshot-writer.js'
 
 /** Events that a hosted log reports to its broker. */
 export interface HostedLogEvents {
@@ -189,7 +189,7 @@ export class HostedLog {
   }
 
   /** Starts the checks of the disk, the archiving and the cleaning. */
-  async startUpkeep(): Promise<void> {
+  async startMaintenance(): Promise<void> {
     await this.#disk.start()
     this.#health.start()
     this.#archiver = archiverOf(this.#options, this.#log, this.#roles, this.#replication)

@@ -145,11 +145,11 @@ export const DISK_WAITS_KEPT = 3
 /** How long a wait for the disk is remembered if no others follow. */
 export const DISK_WAITS_KEPT_MS = 600_000
 
-/** Longest pause between two attempts to mend the log. Each attempt may read whole segments. */
-export const MEND_PAUSE_MS_MAX = 60_000
+/** Longest pause between two attempts to repair the log. Each attempt may read whole segments. */
+export const REPAIR_PAUSE_MS_MAX = 60_000
 
 /** How long consumers wait for a handover or a copy after damage was found. Then they get the error. */
-export const MEND_WAIT_MS = 15_000
+export const REPAIR_WAIT_MS = 15_000
 
 /** Largest body of an HTTP request that needs no user, so that strangers cannot fill the memory for bodies. */
 export const OPEN_BODY_BYTES_MAX: number = 16 * 1024

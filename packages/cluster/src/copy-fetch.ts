@@ -16,7 +16,7 @@ type Copy = Omit<Extract<ReplicaMessage, { kind: 'fetched' }>, 'kind'>
 /** Reads committed batches of one copy of the log. Never rejects; undefined if that copy cannot give them. */
 type CopySource = (from: Offset, bytesMax: number) => Promise<Copy | undefined>
 
-/** The part of a broker that knows whether its log can be written and read, and mends it (R28). */
+/** The part of a broker that knows whether its log can be written and read, and repairs it (R28). */
 export interface WatchedLog {
   readonly condition: OwnCondition
   readonly readCopy: CopySource

@@ -24,7 +24,7 @@ export function isRefused(change: LogChange, error: unknown): boolean {
   return isOutOfSpace(error) || (change.kind === 'finishSnapshot' && error.code === 'CORRUPT_LOG')
 }
 
-/** Executes the changes that a member makes to its log and its snapshots. The replica requests only one at a time. */
+/** Executes the changes that a follower makes to its log and its snapshots. The replica requests only one at a time. */
 export class LogChanges {
   readonly #log: ReplicaLog
   readonly #snapshots: SnapshotStore

@@ -21,7 +21,7 @@ export type ReplicaMessage =
       readonly storeId: string
       readonly epoch: Epoch
     }
-  /** From the member: the state of its log. */
+  /** From the follower: the state of its log. */
   | {
       readonly kind: 'welcome'
       readonly id: string
@@ -31,19 +31,19 @@ export type ReplicaMessage =
       readonly highWatermark: Offset
       readonly epochStarts: readonly EpochStart[]
       /**
-       * Offset up to which the member's state has applied the log. If the leader's cleaner has removed control records
-       * at or above this offset, the member needs a snapshot.
+       * Offset up to which the follower's state has applied the log. If the leader's cleaner has removed control
+       * records at or above this offset, the follower needs a snapshot.
        */
       readonly appliedOffset: Offset
       /**
-       * Whether the member knows that it lacks records it had confirmed (R25). Brokers of the first release leave this
-       * out.
+       * Whether the follower knows that it lacks records it had confirmed (R25). Brokers of the first release leave
+       * this out.
        */
       readonly isBehind?: boolean
     }
   /**
-   * From the member: it follows a higher epoch, belongs to another cluster, or has committed records that the leader
-   * lacks. From the leader: the member lacks records that it had confirmed. The link is closed afterwards.
+   * From the follower: it follows a higher epoch, belongs to another cluster, or has committed records that the leader
+   * lacks. From the leader: the follower lacks records that it had confirmed. The link is closed afterwards.
    */
   | { readonly kind: 'refuse'; readonly epoch: Epoch; readonly reason: string }
   /** From the leader: truncate the log at this offset, where the two logs diverge, and continue from there (R13). */
@@ -60,7 +60,7 @@ export type ReplicaMessage =
   | { readonly kind: 'snapshot'; readonly beginOffset: Offset; readonly bytes: number }
   | { readonly kind: 'chunk'; readonly bytes: Uint8Array }
   /**
-   * From the leader: the next batches for the member's log. Without batches it is a heartbeat. `outage` says why
+   * From the leader: the next batches for the follower's log. Without batches it is a heartbeat. `outage` says why
    * nothing commits; brokers of earlier releases do not send it, and ignore it.
    */
   | {
@@ -74,8 +74,8 @@ export type ReplicaMessage =
   | { readonly kind: 'cleanedBatches'; readonly batches: readonly Uint8Array[] }
   | { readonly kind: 'cleanedEnd' }
   /**
-   * From the member: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
-   * `scrubbedTo` names the last request for a scrub that the member has carried out. `disk` is left out while its
+   * From the follower: its log below `offset` is on disk and matches the leader's (R4). Also answers a heartbeat.
+   * `scrubbedTo` names the last request for a scrub that the follower has carried out. `disk` is left out while its
    * disk is quick and sound. Earlier releases ignore both, and `compaction`.
    */
   | {
@@ -85,11 +85,11 @@ export type ReplicaMessage =
       readonly disk?: DiskCondition
       readonly compaction?: Compaction
     }
-  /** From the leader, only to a member that has sent its `compaction`: that of the in-sync set. */
+  /** From the leader, only to a follower that has sent its `compaction`: that of the in-sync set. */
   | ({ readonly kind: 'compacted' } & Compaction)
-  /** From the leader: it has resigned, so the member may try to become the leader at once. */
+  /** From the leader: it has resigned, so the follower may try to become the leader at once. */
   | { readonly kind: 'handover' }
-  /** From any broker, on a link of its own: it needs committed batches of this copy to mend its own (R28). */
+  /** From any broker, on a link of its own: it needs committed batches of this copy to repair its own (R28). */
   | {
       readonly kind: 'fetch'
       readonly clusterUuid: string

@@ -6,14 +6,14 @@ export interface EpochStart {
   readonly startOffset: Offset
 }
 
-/** A piece of the log for a member. */
+/** A piece of the log for a follower. */
 export interface LogPiece {
   /** Whole batches in order, and complete atomic units (R26) unless {@link cleaned} is set. */
   readonly batches: readonly Uint8Array[]
   /** Start offset of the next piece. */
   readonly nextOffset: Offset
   /**
-   * Set if this part of the log was cleaned, so that offsets may be missing in `[from, endOffset)`. The member stores
+   * Set if this part of the log was cleaned, so that offsets may be missing in `[from, endOffset)`. The follower stores
    * the whole range as one cleaned segment with these epochs. The next pieces up to `endOffset` belong to it, too.
    */
   readonly cleaned?: { readonly endOffset: Offset; readonly epochStarts: readonly EpochStart[] }
@@ -70,7 +70,7 @@ export interface ReplicaLog {
   setHighWatermark(offset: Offset): void
   /** Durably removes everything from `to` on. `to` must not be below the high watermark or inside an atomic unit. */
   truncate(to: Offset): Promise<void>
-  /** Reads written batches from `from` on, for a member. Cleaned ranges are marked. */
+  /** Reads written batches from `from` on, for a follower. Cleaned ranges are marked. */
   readForMember(from: Offset, bytesMax: number): Promise<LogPiece>
   /**
    * Begins to receive the cleaned stretch `[logEndOffset, endOffset)`.
@@ -85,7 +85,7 @@ export interface ReplicaLog {
   reset(offset: Offset): Promise<void>
 }
 
-/** A snapshot of the leader's state, open for sending to a member. */
+/** A snapshot of the leader's state, open for sending to a follower. */
 export interface SnapshotFile {
   readonly beginOffset: Offset
   readonly bytes: number

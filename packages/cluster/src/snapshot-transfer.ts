@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import type { LinkId } from './core/ready.js'
 import type { SnapshotFile, SnapshotStore } from './replica-log.js'
 
-/** The snapshots that are open for members, one for each link. */
+/** The snapshots that are open for followers, one for each link. */
 export class SnapshotSending {
   readonly #store: SnapshotStore
   readonly #files: Map<LinkId, SnapshotFile> = new Map()

@@ -31,7 +31,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/engine/test/groups/http-workers/http-leases.test.ts',
   'packages/engine/test/groups/tenants/tenant-queues-reads.test.ts',
   'packages/engine/test/jobs/operating/jobs-by-end.test.ts',
-  'packages/engine/test/jobs/upkeep/job-sweep.test.ts',
+  'packages/engine/test/jobs/maintenance/job-sweep.test.ts',
   'packages/engine/test/jobs/waiting/queue-waits.test.ts',
   'packages/engine/test/requests/publishing.test.ts',
   'packages/engine/test/requests/retention.test.ts',

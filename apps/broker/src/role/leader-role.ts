@@ -6,9 +6,9 @@ import type { BrokerOptions } from '../broker-options.js'
 import { EngineDriver, type EngineDriverOptions } from '../clients/engine-driver.js'
 import type { LeaderAddress } from '../clients/leader-address.js'
 import type { LocalPublisher } from '../clients/local-publisher.js'
+import type { SnapshotState } from '../maintenance/snapshot-writer.js'
 import { memoryPlan } from '../memory-plan.js'
 import type { Scheduler, Timer } from '../scheduler.js'
-import type { SnapshotState } from '../upkeep/snapshot-writer.js'
 import { SyncWaiters } from './sync-waiters.js'
 
 /** Interval at which the publisher inside the broker shows the engine that it is alive. */

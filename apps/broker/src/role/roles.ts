@@ -3,9 +3,9 @@ import type { CommittedState, Users } from '@gomq/engine'
 import { type Epoch, GomqError, invariant, type Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import { type LeaderAddress, leaderAddressOf } from '../clients/leader-address.js'
-import type { SnapshotState, SnapshotWriter } from '../upkeep/snapshot-writer.js'
+import type { SnapshotState, SnapshotWriter } from '../maintenance/snapshot-writer.js'
+import { FollowerRole } from './follower-role.js'
 import type { LeaderRole } from './leader-role.js'
-import { MemberRole } from './member-role.js'
 import { SyncWaiters } from './sync-waiters.js'
 
 /** The broker that leads, as far as this one knows. */
@@ -48,17 +48,17 @@ export interface RolesOptions {
 }
 
 /**
- * Switches a broker between its roles as the replication says: a member that replays committed records, or the leader
+ * Switches a broker between its roles as the replication says: a follower that replays committed records, or the leader
  * of an epoch. Only the log is kept from one role to the next.
  *
- *     member role --handleLeading--> replays the rest of the log --> leader role --first records committed--> serves
+ *     follower role --handleLeading--> replays the rest of the log --> leader role --first records committed--> serves
  *         ^                                                        |
  *         +---- new state, from snapshot and log <--handleFollowing-+
  */
 export class Roles implements ReplicationHandler {
   readonly #options: RolesOptions
   readonly #syncWaiters = new SyncWaiters()
-  #memberRole: MemberRole | undefined
+  #followerRole: FollowerRole | undefined
   #leaderRole: LeaderRole | undefined
   /** Set while this broker prepares to lead. The state then contains records that may not have committed. */
   #promotion: { isOver: boolean } | undefined
@@ -96,7 +96,7 @@ export class Roles implements ReplicationHandler {
 
   /** Whether this broker follows and has loaded the committed state. */
   get isFollowing(): boolean {
-    return this.#memberRole?.isLoaded === true && this.#promotion === undefined
+    return this.#followerRole?.isLoaded === true && this.#promotion === undefined
   }
 
   /** How many times this broker has begun to lead. */
@@ -108,13 +108,13 @@ export class Roles implements ReplicationHandler {
   get stats(): Readonly<Record<string, number>> {
     const driver = this.#leaderRole?.driver
     if (driver !== undefined) return { ...driver.engine.stats, ...driver.measures.stats }
-    return this.#memberRole?.state.stats ?? {}
+    return this.#followerRole?.state.stats ?? {}
   }
 
   /** The users, as far as the log was read; undefined while there is no state. */
   get users(): Users | undefined {
     if (this.#leaderRole !== undefined) return this.#leaderRole.driver.engine.users
-    return this.#memberRole?.isLoaded ? this.#memberRole.state.users : undefined
+    return this.#followerRole?.isLoaded ? this.#followerRole.state.users : undefined
   }
 
   /**
@@ -123,7 +123,7 @@ export class Roles implements ReplicationHandler {
    */
   get appliedOffset(): Offset {
     if (this.#leaderRole !== undefined) return this.#leaderRole.appliedOffset
-    if (this.#memberRole?.isLoaded) return this.#memberRole.appliedOffset
+    if (this.#followerRole?.isLoaded) return this.#followerRole.appliedOffset
     if (this.#isFilling) return 0 as Offset
     return this.#options.snapshots.newestBeginOffset
   }
@@ -131,13 +131,13 @@ export class Roles implements ReplicationHandler {
   /** The state for a snapshot; undefined if none can be written now. */
   snapshotState(): SnapshotState | undefined {
     if (this.#leaderRole !== undefined) return this.#leaderRole.driver.engine.isLeading ? this.#leaderRole : undefined
-    return this.#promotion === undefined && this.#memberRole?.isWhole ? this.#memberRole : undefined
+    return this.#promotion === undefined && this.#followerRole?.isWhole ? this.#followerRole : undefined
   }
 
   /** The committed state; undefined while it is incomplete, or contains records that may not have committed. */
   get committedState(): CommittedState | undefined {
     if (this.#leaderRole !== undefined) return this.#leaderRole.committedState
-    return this.#promotion === undefined && this.#memberRole?.isWhole ? this.#memberRole.state : undefined
+    return this.#promotion === undefined && this.#followerRole?.isWhole ? this.#followerRole.state : undefined
   }
 
   /**
@@ -145,10 +145,10 @@ export class Roles implements ReplicationHandler {
    * decided to keep them. Only called during a recovery of the cluster, before this broker leads or follows.
    */
   async wholeState(): Promise<Iterable<Uint8Array>> {
-    const memberRole = this.#memberRole
-    invariant(memberRole !== undefined, 'a broker that leads has committed what it has')
-    await memberRole.foldTo(this.#options.log.logEndOffset)
-    return memberRole.snapshotEntries()
+    const followerRole = this.#followerRole
+    invariant(followerRole !== undefined, 'a broker that leads has committed what it has')
+    await followerRole.foldTo(this.#options.log.logEndOffset)
+    return followerRole.snapshotEntries()
   }
 
   /** Why no client is accepted now. */
@@ -176,24 +176,24 @@ export class Roles implements ReplicationHandler {
    * @throws GomqError  the errors of `loadSnapshot` and `Log.read`
    */
   async loaded(): Promise<void> {
-    if (!this.#isFilling) await this.#memberRole?.loaded
+    if (!this.#isFilling) await this.#followerRole?.loaded
   }
 
-  /** Settles when a member has applied what has committed so far. */
+  /** Settles when a follower has applied what has committed so far. */
   async applied(): Promise<void> {
-    await this.#memberRole?.folded
+    await this.#followerRole?.folded
   }
 
   handleLeading(epoch: Epoch): void {
-    const memberRole = this.#memberRole
-    if (this.#isStopping || memberRole === undefined) return
+    const followerRole = this.#followerRole
+    if (this.#isStopping || followerRole === undefined) return
     this.#leader = undefined
     this.#isSuspended = false
     this.#leaderships++
     this.#options.snapshots.abandon()
     const promotion = { isOver: false }
     this.#promotion = promotion
-    this.#lead(epoch, memberRole, promotion).catch((error: Error) => this.#options.onFailure(error))
+    this.#lead(epoch, followerRole, promotion).catch((error: Error) => this.#options.onFailure(error))
   }
 
   handleFollowing(leader: Leader | undefined): void {
@@ -208,14 +208,14 @@ export class Roles implements ReplicationHandler {
 
   handleTruncated(to: Offset): void {
     const { log } = this.#options
-    const memberRole = this.#memberRole
-    if (memberRole === undefined) return
+    const followerRole = this.#followerRole
+    if (followerRole === undefined) return
     if (log.logStartOffset === to && log.logEndOffset === to) {
       // The log was emptied. The state is still valid if the log was applied exactly up to `to`.
-      if (memberRole.isLoaded && memberRole.appliedOffset === to) return
+      if (followerRole.isLoaded && followerRole.appliedOffset === to) return
       this.#isFilling = to > 0
       this.#begin(to === 0 ? startEmpty : awaitSnapshot)
-    } else if (memberRole.isLoaded && memberRole.appliedOffset > to)
+    } else if (followerRole.isLoaded && followerRole.appliedOffset > to)
       this.#begin((state) => this.#options.recover(state))
   }
 
@@ -226,7 +226,7 @@ export class Roles implements ReplicationHandler {
 
   handleCommitted(highWatermark: Offset): void {
     if (this.#leaderRole !== undefined) this.#leaderRole.handleCommitted(highWatermark)
-    else this.#memberRole?.handleCommitted(highWatermark)
+    else this.#followerRole?.handleCommitted(highWatermark)
   }
 
   handleSuspended(isSuspended: boolean): void {
@@ -252,21 +252,21 @@ export class Roles implements ReplicationHandler {
   /** Ends the current role, because the log was closed or is about to be. */
   end(): void {
     this.stop()
-    this.#memberRole?.stop()
+    this.#followerRole?.stop()
     this.#syncWaiters.fail(new GomqError('CLOSED', 'the broker has stopped'))
   }
 
-  async #lead(epoch: Epoch, memberRole: MemberRole, promotion: { isOver: boolean }): Promise<void> {
+  async #lead(epoch: Epoch, followerRole: FollowerRole, promotion: { isOver: boolean }): Promise<void> {
     const { log, makeLeaderRole, onServing } = this.#options
     try {
       const end = log.logEndOffset
       if (log.syncedOffset < end) await this.#syncWaiters.wait(end)
-      await memberRole.foldTo(end)
+      await followerRole.foldTo(end)
       if (promotion.isOver) return
       this.#promotion = undefined
-      memberRole.stop()
-      this.#memberRole = undefined
-      const leaderRole = makeLeaderRole(epoch, memberRole.state)
+      followerRole.stop()
+      this.#followerRole = undefined
+      const leaderRole = makeLeaderRole(epoch, followerRole.state)
       this.#leaderRole = leaderRole
       if (this.#isSuspended) leaderRole.driver.handleSuspended(true)
       await leaderRole.begin()
@@ -280,15 +280,15 @@ export class Roles implements ReplicationHandler {
 
   #begin(load: (state: CommittedState) => Promise<LoadedState>): void {
     this.#cancelPromotion()
-    this.#memberRole?.stop()
+    this.#followerRole?.stop()
     this.#options.snapshots.abandon()
     this.#follow(load)
   }
 
   #follow(load: (state: CommittedState) => Promise<LoadedState>): void {
     const { log, reader = log, makeState, onFolded, onFailure } = this.#options
-    this.#memberRole = new MemberRole({ log: reader, state: makeState(), load, onFolded, onFailure })
-    this.#memberRole.handleCommitted(log.highWatermark)
+    this.#followerRole = new FollowerRole({ log: reader, state: makeState(), load, onFolded, onFailure })
+    this.#followerRole.handleCommitted(log.highWatermark)
   }
 
   #cancelPromotion(): void {

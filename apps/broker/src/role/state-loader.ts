@@ -3,7 +3,7 @@ import { type Crc32, GomqError, type Offset } from '@gomq/protocol'
 import type { FileSystem, Log } from '@gomq/storage'
 import { streamSnapshot } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
-import type { SnapshotWriter } from '../upkeep/snapshot-writer.js'
+import type { SnapshotWriter } from '../maintenance/snapshot-writer.js'
 import type { LoadedState } from './roles.js'
 import { type RecoveredState, recoverState } from './state-recovery.js'
 

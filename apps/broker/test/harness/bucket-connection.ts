@@ -1,7 +1,7 @@
 import { GomqError } from '@gomq/protocol'
 import { MemoryStore } from '@gomq/storage/internal'
 
-/** One process's way to a bucket that outlives it. It tells which upkeep it sees. */
+/** One process's way to a bucket that outlives it. It tells which maintenance it sees. */
 export class BucketConnection extends MemoryStore {
   override readonly objects: Map<string, Uint8Array>
   /** After so many further changes, all changes fail. */

@@ -10,7 +10,7 @@ export interface History {
 }
 
 /**
- * How a member prepares its log before it follows the leader: it truncates the log at an offset, or empties it and
+ * How a follower prepares its log before it follows the leader: it truncates the log at an offset, or empties it and
  * begins again there.
  */
 export interface Alignment {
@@ -23,33 +23,35 @@ export interface Alignment {
  * latest common epoch ends. Undefined if they have no epoch in common.
  *
  *     leader: 1 from 0, 2 from 40, 5 from 70; end 90
- *     member: 1 from 0, 2 from 40, 3 from 60; end 80     -> epoch 2, ends 70 and 60 -> 60
+ *     follower: 1 from 0, 2 from 40, 3 from 60; end 80     -> epoch 2, ends 70 and 60 -> 60
  */
-export function partingPoint(leader: History, member: History): Offset | undefined {
+export function partingPoint(leader: History, follower: History): Offset | undefined {
   for (let i = leader.epochStarts.length - 1; i >= 0; i--) {
     const { epoch } = leader.epochStarts[i]!
-    const j = member.epochStarts.findLastIndex((start) => start.epoch === epoch)
+    const j = follower.epochStarts.findLastIndex((start) => start.epoch === epoch)
     if (j === -1) continue
-    return Math.min(endOf(leader, i), endOf(member, j)) as Offset
+    return Math.min(endOf(leader, i), endOf(follower, j)) as Offset
   }
   return undefined
 }
 
 /**
- * Decides how a member's log becomes a prefix of the leader's.
+ * Decides how a follower's log becomes a prefix of the leader's.
  *
- * The member's log is truncated where the two logs diverge. If both begin at 0 and share no epoch, that is offset 0. An
- * in-sync copy may share no epoch with the leader's log, because retention has removed the older epochs there. Such a
- * copy has all committed records, so it agrees with the leader up to the leader's log start. It is truncated there, but
- * never emptied. Any other copy that cannot be compared, or that ends below the leader's log start, is emptied and
+ * The follower's log is truncated where the two logs diverge. If both begin at 0 and share no epoch, that is offset 0.
+ * An in-sync copy may share no epoch with the leader's log, because retention has removed the older epochs there. Such
+ * a copy has all committed records, so it agrees with the leader up to the leader's log start. It is truncated there,
+ * but never emptied. Any other copy that cannot be compared, or that ends below the leader's log start, is emptied and
  * begins again at the leader's log start.
  */
-export function alignmentOf(leader: History, member: History, isInSync: boolean): Alignment {
+export function alignmentOf(leader: History, follower: History, isInSync: boolean): Alignment {
   const start = leader.logStartOffset
-  const common = partingPoint(leader, member)
-  if (common !== undefined && common >= start && common >= member.logStartOffset) return { kind: 'cut', offset: common }
-  if (start === 0 && member.logStartOffset === 0) return { kind: 'cut', offset: (common ?? 0) as Offset }
-  if (isInSync && member.logStartOffset <= start && member.logEndOffset >= start) return { kind: 'cut', offset: start }
+  const common = partingPoint(leader, follower)
+  if (common !== undefined && common >= start && common >= follower.logStartOffset)
+    return { kind: 'cut', offset: common }
+  if (start === 0 && follower.logStartOffset === 0) return { kind: 'cut', offset: (common ?? 0) as Offset }
+  if (isInSync && follower.logStartOffset <= start && follower.logEndOffset >= start)
+    return { kind: 'cut', offset: start }
   return { kind: 'reset', offset: start }
 }
 

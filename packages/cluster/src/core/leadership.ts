@@ -5,12 +5,12 @@ import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import { type Compaction, combined, compactionOf } from './compaction.js'
 import { hasBetterSuccessor, type OwnCondition } from './disk-condition.js'
+import { FollowerProgress } from './follower-progress.js'
 import { copiesMin, InSyncSet } from './in-sync-set.js'
 import { LagMarks } from './lag-marks.js'
 import type { LastLeader } from './last-leader.js'
 import type { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
-import { MemberProgress } from './member-progress.js'
 import type { Emit, LinkId } from './ready.js'
 import { includesReplica, isSameReplica } from './same-replica.js'
 
@@ -29,8 +29,8 @@ export interface LeadershipContext {
 }
 
 /**
- * The work of a leader from its election to the end of its leadership. It copies its log to the members, maintains the
- * in-sync set, and commits.
+ * The work of a leader from its election to the end of its leadership. It copies its log to the followers, maintains
+ * the in-sync set, and commits.
  */
 export class Leadership {
   readonly epoch: Epoch
@@ -46,17 +46,17 @@ export class Leadership {
    */
   readonly #electedEnd: Offset
   readonly #marks: LagMarks
-  readonly #members: Map<string, MemberProgress> = new Map()
+  readonly #followers: Map<string, FollowerProgress> = new Map()
   #registered: readonly Replica[] = []
   #lastTickMs: number
   #awakeAtMs: number
   #resigning: 'no' | 'waiting' | 'asked' = 'no'
   /**
-   * Set if a member in sync has committed records that this log lacks. Then nothing commits, and no copy leaves the
+   * Set if a follower in sync has committed records that this log lacks. Then nothing commits, and no copy leaves the
    * in-sync set (R24).
    */
   #isUnfit = false
-  /** Members, which may be away now, are known or assumed to have removed tombstones below this offset (R21). */
+  /** Followers, which may be away now, are known or assumed to have removed tombstones below this offset (R21). */
   #tombstonesTo = 0
 
   constructor(context: LeadershipContext, key: LeaderKey, view: ClusterView, nowMs: number) {
@@ -74,10 +74,10 @@ export class Leadership {
   }
 
   /** All other known brokers. */
-  get members(): ReadonlyMap<string, MemberProgress> {
-    return this.#members
+  get members(): ReadonlyMap<string, FollowerProgress> {
+    return this.#followers
   }
-  /** The compaction of the in-sync set, as far as its members have reported it. */
+  /** The compaction of the in-sync set, as far as its followers have reported it. */
   get compaction(): Compaction | undefined {
     const own = compactionOf(this.#context.log)
     if (own === undefined) return undefined
@@ -101,17 +101,17 @@ export class Leadership {
     this.#registered = view.brokers
     for (const broker of view.brokers) {
       if (broker.id === this.#context.self.id) continue
-      let member = this.#members.get(broker.id)
-      if (member === undefined || member.replica.storeId !== broker.storeId) {
-        member?.close()
+      let follower = this.#followers.get(broker.id)
+      if (follower === undefined || follower.replica.storeId !== broker.storeId) {
+        follower?.close()
         const replica = { id: broker.id, storeId: broker.storeId }
         const { log, emit, lastLeader } = this.#context
-        member = new MemberProgress(replica, log, emit, lastLeader.heardAtMs(replica, nowMs))
-        this.#members.set(broker.id, member)
+        follower = new FollowerProgress(replica, log, emit, lastLeader.heardAtMs(replica, nowMs))
+        this.#followers.set(broker.id, follower)
       }
-      if (member.address !== broker.addresses.replication) member.close()
-      member.address = broker.addresses.replication
-      this.#openLink(member)
+      if (follower.address !== broker.addresses.replication) follower.close()
+      follower.address = broker.addresses.replication
+      this.#openLink(follower)
     }
     if (this.inSync.members.some((replica) => !includesReplica(view.brokers, replica))) this.#review(nowMs)
     this.advance(nowMs)
@@ -119,18 +119,18 @@ export class Leadership {
 
   /**
    * Checks lag, sends heartbeats, and reopens links that are silent or closed.
-   * @param outage  why no publish can commit; sent to the members
+   * @param outage  why no publish can commit; sent to the followers
    */
   handleTick(nowMs: number, outage?: Outage): void {
-    // If this process was paused, the silence of the members proves nothing.
+    // If this process was paused, the silence of the followers proves nothing.
     const isLate = nowMs - this.#lastTickMs > 4 * TICK_MS
     this.#lastTickMs = nowMs
     this.#marks.handleTick(this.#context.log.syncedOffset, nowMs)
-    for (const member of this.#members.values()) {
-      if (isLate) member.heardAtMs = nowMs
-      if (member.state === 'closed') this.#openLink(member)
-      else if (member.isSilent(this.#context.lagMs, nowMs)) member.close()
-      member.beat(outage)
+    for (const follower of this.#followers.values()) {
+      if (isLate) follower.heardAtMs = nowMs
+      if (follower.state === 'closed') this.#openLink(follower)
+      else if (follower.isSilent(this.#context.lagMs, nowMs)) follower.close()
+      follower.beat(outage)
     }
     if (isLate) this.#awakeAtMs = nowMs
     else if (this.#isUnfit || this.#isOutOfTouch(nowMs)) this.giveUp()
@@ -142,8 +142,8 @@ export class Leadership {
 
   /** Gives up leadership if another broker can do what this one's disk cannot (R28). */
   handleFault(own: OwnCondition, nowMs: number): void {
-    const others = [...this.#members.values()]
-      .filter((member) => member.isLinked && nowMs - member.heardAtMs <= this.#context.lagMs)
+    const others = [...this.#followers.values()]
+      .filter((follower) => follower.isLinked && nowMs - follower.heardAtMs <= this.#context.lagMs)
       .map(({ replica, disk, hasConfirmed }) => ({
         disk,
         mayLead: hasConfirmed && includesReplica(this.inSync.members, replica) && !this.isLagging(replica, nowMs),
@@ -151,9 +151,9 @@ export class Leadership {
     if (hasBetterSuccessor(own, others, copiesMin(this.#replicas))) this.giveUp()
   }
 
-  /** Sends members the batches that were just written here and are still being synced. */
+  /** Sends followers the batches that were just written here and are still being synced. */
   handleWritten(): void {
-    for (const member of this.#members.values()) member.readOn()
+    for (const follower of this.#followers.values()) follower.readOn()
   }
 
   handleSynced(nowMs: number): void {
@@ -164,74 +164,78 @@ export class Leadership {
   handleLinkOpened(link: LinkId, nowMs: number): void {
     const { id, storeId } = this.#context.self
     const { epoch } = this
-    this.#memberOf(link)?.handleOpened({ kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch }, nowMs)
+    this.#followerOf(link)?.handleOpened({ kind: 'hello', clusterUuid: this.#clusterUuid, id, storeId, epoch }, nowMs)
   }
 
-  /** Called when a member refuses to follow. The next tick tries again. */
+  /** Called when a follower refuses to follow. The next tick tries again. */
   handleRefusal(link: LinkId, reason: string): void {
-    const member = this.#memberOf(link)
-    if (member !== undefined) member.refusal = reason
-    member?.close()
+    const follower = this.#followerOf(link)
+    if (follower !== undefined) follower.refusal = reason
+    follower?.close()
   }
 
   /** Called when a link has closed or could not be opened. The next tick opens it again. */
   handleLinkClosed(link: LinkId): void {
-    this.#memberOf(link)?.close()
+    this.#followerOf(link)?.close()
   }
 
   /**
-   * Called when a member's port refuses connections, which means that its process has ended. The member leaves the
+   * Called when a follower's port refuses connections, which means that its process has ended. The follower leaves the
    * in-sync set without waiting for the lag limit.
    */
   handleLinkRefused(link: LinkId, nowMs: number): void {
-    this.#memberOf(link)?.handleGone()
+    this.#followerOf(link)?.handleGone()
     this.#review(nowMs)
     this.advance(nowMs)
   }
 
   handleMessage(link: LinkId, message: ReplicaMessage, nowMs: number): void {
-    const member = this.#memberOf(link)
-    if (member === undefined) return
+    const follower = this.#followerOf(link)
+    if (follower === undefined) return
     if (message.kind === 'synced') {
-      member.disk = message.disk
-      member.compaction = message.compaction
-      if (message.compaction?.tombstonesTo && includesReplica(this.inSync.members, member.replica))
+      follower.disk = message.disk
+      follower.compaction = message.compaction
+      if (message.compaction?.tombstonesTo && includesReplica(this.inSync.members, follower.replica))
         this.#tombstonesTo = Math.max(this.#tombstonesTo, message.compaction.tombstonesTo)
-      if (member.state === 'greeting' || !member.handleSynced(message.offset, nowMs)) return
-      this.#marks.handleSynced(member.replica, member.syncedOffset)
+      if (follower.state === 'greeting' || !follower.handleSynced(message.offset, nowMs)) return
+      this.#marks.handleSynced(follower.replica, follower.syncedOffset)
       this.#review(nowMs)
       this.advance(nowMs)
-    } else if (message.kind === 'welcome' && member.state === 'greeting' && isSameReplica(message, member.replica)) {
-      member.heardAtMs = nowMs
-      const isInSync = includesReplica(this.inSync.union(), member.replica)
-      const lack = isInSync ? member.lackOf(message, isInSync) : undefined
+    } else if (
+      message.kind === 'welcome' &&
+      follower.state === 'greeting' &&
+      isSameReplica(message, follower.replica)
+    ) {
+      follower.heardAtMs = nowMs
+      const isInSync = includesReplica(this.inSync.union(), follower.replica)
+      const lack = isInSync ? follower.lackOf(message, isInSync) : undefined
       if (lack !== undefined) {
         this.#isUnfit = true
         this.#context.handleBehind(lack)
         return this.giveUp()
       }
-      const reason = member.handleWelcome(message, isInSync, this.compaction?.tombstonesTo)
-      if (member.isBehind) this.#review(nowMs)
+      const reason = follower.handleWelcome(message, isInSync, this.compaction?.tombstonesTo)
+      if (follower.isBehind) this.#review(nowMs)
       if (reason === undefined) return
-      member.send({ kind: 'refuse', epoch: this.epoch, reason })
-      member.close()
+      follower.send({ kind: 'refuse', epoch: this.epoch, reason })
+      follower.close()
       // Otherwise the message is unexpected, or is not from the registered copy. A later view or link resolves this.
-    } else member.close()
+    } else follower.close()
   }
 
   handleLogRead(link: LinkId, piece: LogPiece): void {
-    const member = this.#memberOf(link)
-    if (member?.handleLogRead(piece) === false) member.close()
+    const follower = this.#followerOf(link)
+    if (follower?.handleLogRead(piece) === false) follower.close()
   }
 
-  /** Called when the newest snapshot was opened for a member; `snapshot` is undefined if there is none. */
+  /** Called when the newest snapshot was opened for a follower; `snapshot` is undefined if there is none. */
   handleSnapshotOpened(link: LinkId, snapshot: { beginOffset: Offset; bytes: number } | undefined): void {
-    const member = this.#memberOf(link)
-    if (member?.handleSnapshotOpened(snapshot) === false) member.close()
+    const follower = this.#followerOf(link)
+    if (follower?.handleSnapshotOpened(snapshot) === false) follower.close()
   }
 
   handleSnapshotRead(link: LinkId, bytes: Uint8Array): void {
-    this.#memberOf(link)?.handleSnapshotRead(bytes)
+    this.#followerOf(link)?.handleSnapshotRead(bytes)
   }
 
   /** Called when a request to change the in-sync set has ended without a settled outcome. */
@@ -248,15 +252,15 @@ export class Leadership {
   }
 
   /**
-   * Continues to lead, because the members did not confirm in time. Has no effect once the removal of the leader's key
-   * was requested.
+   * Continues to lead, because the followers did not confirm in time. Has no effect once the removal of the leader's
+   * key was requested.
    */
   stay(): void {
     if (this.#resigning === 'waiting') this.#resigning = 'no'
   }
 
   /**
-   * Gives up leadership without waiting for members. Publishes that they have not confirmed were never acknowledged.
+   * Gives up leadership without waiting for followers. Publishes that they have not confirmed were never acknowledged.
    */
   giveUp(): void {
     if (this.#resigning === 'asked') return
@@ -269,16 +273,16 @@ export class Leadership {
     this.#resigning = 'waiting'
   }
 
-  /** Notifies the in-sync members that the leader's key was removed, so that they can start an election. */
+  /** Notifies the in-sync followers that the leader's key was removed, so that they can start an election. */
   handOver(): void {
-    for (const member of this.#members.values())
-      if (includesReplica(this.inSync.members, member.replica)) member.send({ kind: 'handover' })
+    for (const follower of this.#followers.values())
+      if (includesReplica(this.inSync.members, follower.replica)) follower.send({ kind: 'handover' })
   }
 
-  /** Closes the links to all members when the leadership has ended. */
+  /** Closes the links to all followers when the leadership has ended. */
   close(): void {
-    for (const member of this.#members.values()) member.close()
-    this.#members.clear()
+    for (const follower of this.#followers.values()) follower.close()
+    this.#followers.clear()
   }
 
   /**
@@ -305,12 +309,12 @@ export class Leadership {
   /** Whether a copy has been unreachable or behind for longer than the limit, or its process has ended. */
   isLagging(replica: Replica, nowMs: number): boolean {
     if (isSameReplica(replica, this.#context.self)) return false
-    const member = this.#progressOf(replica)
-    // There is no `member` if the broker has not been registered since this leader was elected, or has registered with
-    // another disk. Either way, this copy is gone.
-    if (member === undefined || member.isGone || this.#hasLeft(replica)) return true
-    if (member.isBehind && !member.isCaughtUp(this.#floor)) return true
-    return nowMs - this.#sinceOf(member) > this.#context.lagMs
+    const follower = this.#progressOf(replica)
+    // There is no `follower` if the broker has not been registered since this leader was elected, or has registered
+    // with another disk. Either way, this copy is gone.
+    if (follower === undefined || follower.isGone || this.#hasLeft(replica)) return true
+    if (follower.isBehind && !follower.isCaughtUp(this.#floor)) return true
+    return nowMs - this.#sinceOf(follower) > this.#context.lagMs
   }
 
   /**
@@ -322,8 +326,8 @@ export class Leadership {
   }
 
   /**
-   * Whether a member has closed its link and given up its registration, as it does when it stops. One of the two is not
-   * enough: a link may break, and a member that has only lost etcd still confirms.
+   * Whether a follower has closed its link and given up its registration, as it does when it stops. One of the two is
+   * not enough: a link may break, and a follower that has only lost etcd still confirms.
    */
   #hasLeft(replica: Replica): boolean {
     return this.#progressOf(replica)?.isLinked === false && !includesReplica(this.#registered, replica)
@@ -332,18 +336,18 @@ export class Leadership {
   /** Copies outside the in-sync set that may join it (R11). */
   #caughtUp(nowMs: number): readonly Replica[] {
     const floor = this.#floor
-    return [...this.#members.values()]
-      .filter((member) => !includesReplica(this.inSync.members, member.replica))
-      .filter((member) => member.isCaughtUp(floor) && !this.isLagging(member.replica, nowMs))
-      .filter((member) => !this.#compactsFirst(member, nowMs))
-      .map((member) => member.replica)
+    return [...this.#followers.values()]
+      .filter((follower) => !includesReplica(this.inSync.members, follower.replica))
+      .filter((follower) => follower.isCaughtUp(floor) && !this.isLagging(follower.replica, nowMs))
+      .filter((follower) => !this.#compactsFirst(follower, nowMs))
+      .map((follower) => follower.replica)
   }
 
   /**
    * Whether a copy must remove deleted values before it joins, and so may lead (R21). It does not wait if nothing can
    * commit without it, because only committed records are compacted.
    */
-  #compactsFirst({ compaction }: MemberProgress, nowMs: number): boolean {
+  #compactsFirst({ compaction }: FollowerProgress, nowMs: number): boolean {
     if (compaction === undefined || compaction.compactedTo >= (this.compaction?.tombstonesTo ?? 0)) return false
     return this.inSync.members.filter((replica) => !this.isLagging(replica, nowMs)).length >= copiesMin(this.#replicas)
   }
@@ -390,16 +394,16 @@ export class Leadership {
     if (this.inSync.commitPoint((replica) => this.syncedOf(replica)) >= end) this.giveUp()
   }
 
-  #openLink(member: MemberProgress): void {
-    if (member.state === 'closed' && member.address !== undefined) member.open(this.#context.takeNumber())
+  #openLink(follower: FollowerProgress): void {
+    if (follower.state === 'closed' && follower.address !== undefined) follower.open(this.#context.takeNumber())
   }
 
   /**
    * Since when a copy has lagged: the time of its last message, or the last time at which it was caught up, whichever
    * is earlier.
    */
-  #sinceOf(member: MemberProgress): number {
-    return Math.min(member.heardAtMs, this.#marks.levelAtMs(member.replica))
+  #sinceOf(follower: FollowerProgress): number {
+    return Math.min(follower.heardAtMs, this.#marks.levelAtMs(follower.replica))
   }
 
   /**
@@ -410,7 +414,7 @@ export class Leadership {
     const { self, lagMs } = this.#context
     if (nowMs - this.#awakeAtMs <= lagMs) return false
     // Copies that are not in sync count, too: they may soon replace one that does not answer.
-    const inTouch = [...this.#members.values()].filter(({ heardAtMs }) => nowMs - heardAtMs <= lagMs)
+    const inTouch = [...this.#followers.values()].filter(({ heardAtMs }) => nowMs - heardAtMs <= lagMs)
     if (1 + inTouch.length >= copiesMin(this.#replicas)) return false
     const others = this.inSync.members.filter((replica) => !isSameReplica(replica, self))
     return others.some(
@@ -418,18 +422,18 @@ export class Leadership {
     )
   }
 
-  /** Whether the in-sync set is a majority, as commits require (R6). After a recovery it has only one member. */
+  /** Whether the in-sync set is a majority, as commits require (R6). After a recovery it has only one follower. */
   get #isHeldByEnough(): boolean {
     return this.inSync.members.length >= copiesMin(this.#replicas)
   }
 
-  #progressOf(replica: Replica): MemberProgress | undefined {
-    const member = this.#members.get(replica.id)
-    return member?.replica.storeId === replica.storeId ? member : undefined
+  #progressOf(replica: Replica): FollowerProgress | undefined {
+    const follower = this.#followers.get(replica.id)
+    return follower?.replica.storeId === replica.storeId ? follower : undefined
   }
 
-  #memberOf(link: LinkId): MemberProgress | undefined {
-    for (const member of this.#members.values()) if (member.link === link) return member
+  #followerOf(link: LinkId): FollowerProgress | undefined {
+    for (const follower of this.#followers.values()) if (follower.link === link) return follower
     return undefined
   }
 }

@@ -63,7 +63,7 @@ export type Ready =
   | { readonly kind: 'openLink'; readonly link: LinkId; readonly address: string }
   | { readonly kind: 'closeLink'; readonly link: LinkId }
   | { readonly kind: 'send'; readonly link: LinkId; readonly message: ReplicaMessage }
-  /** Read the log for a member; then `handleLogRead` of the leadership, or `handleLinkClosed` if the read failed. */
+  /** Read the log for a follower; then `handleLogRead` of the leadership, or `handleLinkClosed` if the read failed. */
   | { readonly kind: 'readLog'; readonly link: LinkId; readonly from: Offset; readonly bytesMax: number }
   /** Open the newest snapshot; then `handleSnapshotOpened` of the leadership. */
   | { readonly kind: 'openSnapshot'; readonly link: LinkId }

@@ -10,12 +10,12 @@ import { Candidacy } from './candidacy.js'
 import { CopyMarks } from './copy-marks.js'
 import type { OwnCondition } from './disk-condition.js'
 import { formationOf, isOwnKey, mismatchOf } from './election.js'
+import { Follower } from './follower.js'
 import { LastLeader } from './last-leader.js'
 import { LeaderProbe } from './leader-probe.js'
 import { Leadership } from './leadership.js'
 import { LeaderLease } from './lease.js'
 import type { LogView } from './log-view.js'
-import { Member } from './member.js'
 import type { LinkId, Ready } from './ready.js'
 import { RecordKeeper } from './record-keeper.js'
 import { includesReplica } from './same-replica.js'
@@ -29,7 +29,7 @@ export interface ReplicaOptions {
   readonly replicas: number
   /** The only broker that may form the cluster; undefined: any broker. */
   readonly bootstrapId?: string | undefined
-  /** How long a member may lag before it leaves the in-sync set, in ms. */
+  /** How long a follower may lag before it leaves the in-sync set, in ms. */
   readonly lagMs: number
   /** How long a broker waits after resigning before it tries to become the leader again, in ms. */
   readonly restMs: number
@@ -46,7 +46,7 @@ export interface ReplicaOptions {
  *
  * The comments refer to the rules R1 to R28 in docs/internals/replication.md.
  *
- * This class joins three parts: `Leadership` does the work of a leader, `Member` does the work of a member, and
+ * This class joins three parts: `Leadership` does the work of a leader, `Follower` does the work of a follower, and
  * `Candidacy` runs the election.
  */
 export class Replica {
@@ -55,7 +55,7 @@ export class Replica {
   readonly records: RecordKeeper
   readonly #options: ReplicaOptions
   readonly #log: LogView
-  readonly #member: Member
+  readonly #follower: Follower
   readonly #candidacy: Candidacy
   readonly #copies: CopyMarks
   /** The last leader that this copy has refused to follow, because that leader lacks committed records. */
@@ -89,7 +89,7 @@ export class Replica {
     const copies = new CopyMarks({ self, log, records, emit, run })
     this.#copies = copies
     const onRefused = (epoch: Epoch, reason: string) => this.#handleRefusing(epoch, reason)
-    this.#member = new Member({ self, log, records, emit, copies, appliedOffset, onRefused })
+    this.#follower = new Follower({ self, log, records, emit, copies, appliedOffset, onRefused })
     this.#candidacy = new Candidacy({ self, log, records, emit, copies, takeNumber: () => ++this.#numbers })
     // The log does not store its high watermark, but the replica record does (R24).
     const { highWatermark = 0, isFilling = false } = record ?? {}
@@ -128,15 +128,15 @@ export class Replica {
   }
   /** Whether this broker follows a leader, and the two have agreed where this log continues or begins anew. */
   get isFollowing(): boolean {
-    return this.#member.isFollowing
+    return this.#follower.isFollowing
   }
   /** Whether this copy removes deleted values before it follows. */
   get isCompacting(): boolean {
-    return this.#member.isCompacting
+    return this.#follower.isCompacting
   }
   /** Why no publish can commit, according to the leader. */
   get toldOutage(): Outage | undefined {
-    return this.#member.leaderOutage
+    return this.#follower.leaderOutage
   }
   /** Whether this log has never had any records and belongs to no cluster. */
   get isEmpty(): boolean {
@@ -161,7 +161,7 @@ export class Replica {
 
   /**
    * Called about every 250 ms.
-   * @param outage  why no publish can commit; a leader reports it to its members
+   * @param outage  why no publish can commit; a leader reports it to its followers
    */
   handleTick(nowMs: number, outage?: Outage): void {
     if (this.#isOver) return
@@ -176,7 +176,7 @@ export class Replica {
   handleCondition(own: OwnCondition, nowMs: number): void {
     if (this.#isOver || own.fault === undefined) return
     if (this.#view?.leader !== undefined) this.#candidacy.rest(nowMs + this.#options.restMs)
-    this.#member.handleFault()
+    this.#follower.handleFault()
     this.#leadership?.handleFault(own, nowMs)
   }
 
@@ -234,7 +234,7 @@ export class Replica {
   /** Called when the replica record was saved. */
   handlePersisted(nowMs: number): void {
     this.records.handlePersisted()
-    this.#member.handlePersisted()
+    this.#follower.handlePersisted()
     this.#proceed(nowMs)
   }
 
@@ -303,8 +303,8 @@ export class Replica {
     this.#links.delete(link)
     if (reason === 'refused') this.#leadership?.handleLinkRefused(link, nowMs)
     else this.#leadership?.handleLinkClosed(link)
-    if (link !== this.#member.link) return
-    this.#member.leave()
+    if (link !== this.#follower.link) return
+    this.#follower.leave()
     const leader = this.#view?.leader
     if (leader !== undefined && leader.epoch === this.epoch && leader.id !== this.self.id && !this.#isOver)
       this.#probe.suspect(leader)
@@ -314,9 +314,9 @@ export class Replica {
   handleMessage(link: LinkId, message: ReplicaMessage, nowMs: number): void {
     if (this.#isOver) return
     this.#checkLease(nowMs)
-    if (link === this.#member.link) this.#lastLeader.handleMessage(nowMs)
+    if (link === this.#follower.link) this.#lastLeader.handleMessage(nowMs)
     if (message.kind === 'hello' && this.#links.has(link)) this.#handleHello(link, message, nowMs)
-    else if (link === this.#member.link) this.#member.handleMessage(message)
+    else if (link === this.#follower.link) this.#follower.handleMessage(message)
     else if (this.#links.has(link)) this.#ready.push({ kind: 'closeLink', link })
     else if (message.kind === 'refuse') this.#handleRefused(link, message, nowMs)
     else this.#leadership?.handleMessage(link, message, nowMs)
@@ -328,10 +328,10 @@ export class Replica {
    * progress counts as a heartbeat.
    */
   handleProgress(link: LinkId, nowMs: number): void {
-    if (this.#isOver || link !== this.#member.link || nowMs - this.#progressMs < TICK_MS) return
+    if (this.#isOver || link !== this.#follower.link || nowMs - this.#progressMs < TICK_MS) return
     this.#progressMs = nowMs
     this.#lastLeader.handleMessage(nowMs)
-    this.#member.handleProgress()
+    this.#follower.handleProgress()
   }
 
   /**
@@ -339,25 +339,25 @@ export class Replica {
    * unchanged.
    */
   handleLogChanged(isDone: boolean, nowMs: number): void {
-    if (isDone) this.#member.handleLogChanged()
-    else this.#member.handleLogUnchanged()
+    if (isDone) this.#follower.handleLogChanged()
+    else this.#follower.handleLogUnchanged()
     this.#proceed(nowMs)
   }
 
   handleChunkTaken(): void {
-    this.#member.handleChunkTaken()
+    this.#follower.handleChunkTaken()
   }
 
   handleSynced(nowMs: number): void {
     if (this.#isOver) return
     this.#checkLease(nowMs)
     if (this.#leadership !== undefined) this.#leadership.handleSynced(nowMs)
-    else this.#member.handleSynced()
+    else this.#follower.handleSynced()
   }
 
   /**
-   * Gives up leadership as soon as all members in sync have the whole log. This broker does not try to lead again for a
-   * while.
+   * Gives up leadership as soon as all followers in sync have the whole log. This broker does not try to lead again for
+   * a while.
    */
   resign(nowMs: number): void {
     this.#candidacy.rest(nowMs + this.#options.restMs)
@@ -368,7 +368,7 @@ export class Replica {
   leave(nowMs: number): void {
     if (this.#isOver) return
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
-    this.#member.leave()
+    this.#follower.leave()
     this.#isOver = true
   }
 
@@ -378,7 +378,7 @@ export class Replica {
     this.#isOver = true
     this.#leadership?.close()
     this.#leadership = undefined
-    this.#member.leave()
+    this.#follower.leave()
     this.#ready.push({ kind: 'fail', error })
   }
 
@@ -398,12 +398,12 @@ export class Replica {
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
     this.#probe.clear()
     this.#lastLeader.handleHello(hello, nowMs)
-    this.#member.follow(link, hello.epoch)
+    this.#follower.follow(link, hello.epoch)
   }
 
   /**
-   * Called when a member refuses to follow. If the member knows a higher epoch, this leadership is over. A leader that
-   * cannot reach the coordinator learns this only here.
+   * Called when a follower refuses to follow. If the follower knows a higher epoch, this leadership is over. A leader
+   * that cannot reach the coordinator learns this only here.
    */
   #handleRefused(link: LinkId, { epoch, reason }: { epoch: Epoch; reason: string }, nowMs: number): void {
     this.#leadership?.handleRefusal(link, reason)
@@ -452,8 +452,8 @@ export class Replica {
       // This broker is listed as the leader but does not know it: the answer to its request was lost, or the process
       // was restarted.
       if (isOwnKey(view, this.self) && !this.#candidacy.isUnderWay) this.#removeLeader(view.leader!.createRevision)
-      else if (!this.#member.isBusy && this.#candidacy.proceed(view, this.#leaseId, nowMs))
-        this.#member.fence(this.epoch)
+      else if (!this.#follower.isBusy && this.#candidacy.proceed(view, this.#leaseId, nowMs))
+        this.#follower.fence(this.epoch)
     }
     this.#tell()
   }
@@ -461,8 +461,8 @@ export class Replica {
   #lead(key: NonNullable<ClusterView['leader']>, view: ClusterView, nowMs: number): void {
     // This broker accepted a later leader before the answer to its own election arrived (R3).
     if (this.epoch !== key.epoch) return this.#removeLeader(key.createRevision)
-    invariant(!this.#member.isBusy, 'a log that is being changed cannot lead')
-    this.#member.leave()
+    invariant(!this.#follower.isBusy, 'a log that is being changed cannot lead')
+    this.#follower.leave()
     this.lease.handleKeySeen()
     const emit = (ready: Ready) => void this.#ready.push(ready)
     const own = { self: this.self, log: this.#log, lease: this.lease, lastLeader: this.#lastLeader, emit }

@@ -24,7 +24,7 @@ export interface GroupPort {
   write(batches: TakenChanges['batches'], records: readonly ControlRecord[], onCommitted: () => void): void
   /** Appends the pending changes, if there are any. */
   flush(): void
-  /** Keeps to the setting `keep.dead`. It runs with the upkeep of jobs, which follow their dead letters. */
+  /** Keeps to the setting `keep.dead`. It runs with the maintenance of jobs, which follow their dead letters. */
   readonly deadLimits: Timed & {
     start(): void
     handleRecord(record: ControlRecord): void

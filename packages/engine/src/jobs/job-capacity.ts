@@ -12,7 +12,7 @@ import { backlogOf } from '../state/jobs/job-usage.js'
 import { NOTHING, restOf, sumOf, type TableUsage, times, UsageByUser } from '../state/usage-by-user.js'
 import type { JobParents } from './flows/job-parents.js'
 import { FollowUpCapacity, type JobSender } from './follow-up-capacity.js'
-import { SparedJobs } from './upkeep/spared-jobs.js'
+import { SparedJobs } from './maintenance/spared-jobs.js'
 
 /** How deep into the reserve these may go. */
 const DEPTH_MAX = { notes: 1 / 8, smallerBacklogs: 1 / 2 }

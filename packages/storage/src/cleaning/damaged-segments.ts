@@ -48,7 +48,7 @@ export class DamagedSegments {
     return this.#byPath.has(path)
   }
 
-  /** Forgets segments that are no longer in the list, or were mended. */
+  /** Forgets segments that are no longer in the list, or were repaired. */
   keep(segments: readonly SegmentView[]): void {
     for (const [path, { segment }] of this.#byPath)
       if (!segments.some((now) => now.path === path && now.mendings === segment.mendings)) this.#byPath.delete(path)

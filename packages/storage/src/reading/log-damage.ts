@@ -21,7 +21,7 @@ export function unreadableReason(path: string, error: unknown): string {
   return `the log is damaged: ${path} cannot be read (${errorMessage(error)}); ${remedyOf(path)}`
 }
 
-/** The segments in which a read has found damage, until they are mended or leave the log. */
+/** The segments in which a read has found damage, until they are repaired or leave the log. */
 export class LogDamage {
   /** Called for each new damage, before the read that has found it fails. */
   onFound: ((damage: Damage) => void) | undefined

@@ -3,10 +3,10 @@ import type { RemovedTombstones, TombstoneHistory } from '../cleaning/tombstone-
 import type { EpochStart } from '../format/epoch-start.js'
 import type { Log } from '../log.js'
 import { CleanedStretch, type StretchRange } from './cleaned-stretch.js'
+import { type MemberPiece, readForMember } from './follower-read.js'
 import { resetLog } from './log-reset.js'
-import { type MemberPiece, readForMember } from './member-read.js'
 
-/** The log as replication uses it: a leader reads it for other brokers, and a member changes its own copy. */
+/** The log as replication uses it: a leader reads it for other brokers, and a follower changes its own copy. */
 export interface ReplicatedLog {
   readonly storeId: string
   readonly logStartOffset: Offset

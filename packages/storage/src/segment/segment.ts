@@ -45,7 +45,7 @@ export function baseOffsetFromName(name: string): Offset | undefined {
 /** Data about a sealed segment for the cleaner. Plain values, so that they can be sent to a worker. */
 export interface SegmentView extends SegmentName, SegmentSummary {
   readonly path: string
-  /** How often damage in the file was mended by this process; left out if never. */
+  /** How often damage in the file was repaired by this process; left out if never. */
   readonly mendings?: number
 }
 

@@ -1,7 +1,7 @@
 import type { Broker } from '../../broker.js'
 import type { Authentication } from '../../clients/authentication.js'
+import type { PolicyDryRun } from '../../maintenance/policy-dry-run.js'
 import type { StatsHistory } from '../../measuring/stats-history.js'
-import type { PolicyDryRun } from '../../upkeep/policy-dry-run.js'
 import { alertList } from './alerts/alert-list.js'
 import type { AlertMonitor } from './alerts/alert-monitor.js'
 import { archiveStatus } from './archive-status.js'

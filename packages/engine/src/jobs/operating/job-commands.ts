@@ -10,7 +10,7 @@ import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/j
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
 import { allows, type JobRow } from '../../state/jobs/transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
-import type { JobSweep, JobSweepParts } from '../upkeep/job-sweep.js'
+import type { JobSweep, JobSweepParts } from '../maintenance/job-sweep.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'

@@ -3,15 +3,15 @@ import { errorMessage } from '@gomq/protocol/internal'
 import { Mutex } from '../../writing/mutex.js'
 import { listLogs, listObjects } from '../archive-listing.js'
 import { type ArchiveSearch, searchLog } from '../archive-search.js'
+import { ArchiveMaintenance } from './archive-maintenance.js'
 import { ARCHIVE_LIMITS, type ArchiveLimits, type ArchiveSource, wholeFrom } from './archive-source.js'
-import { ArchiveUpkeep } from './archive-upkeep.js'
 import { earlierLogs } from './earlier-logs.js'
 import { LogCopy } from './log-copy.js'
 import { newestLog } from './log-identity.js'
 import { RepeatedWork } from './repeated-work.js'
 
-/** A member asks how far the archive is once in so many intervals. */
-const MEMBER_INTERVALS = 12
+/** A follower asks how far the archive is once in so many intervals. */
+const FOLLOWER_INTERVALS = 12
 
 /** Options and dependencies of an {@link Archiver}. */
 export interface ArchiverOptions extends Omit<ArchiveSource, 'limits'> {
@@ -53,7 +53,7 @@ interface Term {
   readonly beganAtMs: number
   readonly mutex: Mutex
   copy?: LogCopy
-  upkeep?: ArchiveUpkeep
+  upkeep?: ArchiveMaintenance
   /** The last moment up to which all batches are copied, and the last of these that a restore reaches. */
   copied?: { readonly offset: Offset; readonly atMs: number }
   archived?: { readonly offset: Offset; readonly atMs: number }
@@ -62,16 +62,16 @@ interface Term {
 
 /**
  * Copies the committed log to an object store while this broker leads. Nothing waits for it but the cleaner, which
- * reads {@link copiedTo}. It does at most two things at a time: copying new batches, and the upkeep.
+ * reads {@link copiedTo}. It does at most two things at a time: copying new batches, and the maintenance.
  */
 export class Archiver {
   readonly #options: ArchiverOptions
   readonly #source: ArchiveSource
   readonly #copying: RepeatedWork
-  readonly #upkeep: RepeatedWork
+  readonly #maintain: RepeatedWork
   readonly #maintenanceMutex = new Mutex()
   #term: Term | undefined
-  /** End of the archive, as this broker saw it as a member. */
+  /** End of the archive, as this broker saw it as a follower. */
   #seenTo = 0 as Offset
   #nextLookMs = 0
   #grownBytes = 0
@@ -89,7 +89,7 @@ export class Archiver {
     this.#options = options
     this.#source = { ...options, limits }
     this.#copying = new RepeatedWork(schedule, () => this.#reported('copying', this.#copy()))
-    this.#upkeep = new RepeatedWork(schedule, () => this.#reported('upkeep', this.#keepUp()))
+    this.#maintain = new RepeatedWork(schedule, () => this.#reported('upkeep', this.#keepUp()))
   }
 
   /** The archive needs nothing below this offset from the log, as far as this broker knows. */
@@ -120,7 +120,7 @@ export class Archiver {
     }
   }
 
-  /** Copies what has committed soon; a member asks how far the archive is. The first call starts the archiver. */
+  /** Copies what has committed soon; a follower asks how far the archive is. The first call starts the archiver. */
   hurry(): void {
     this.#nextLookMs = 0
     this.#copying.wake()
@@ -189,7 +189,7 @@ export class Archiver {
   async finish(): Promise<void> {
     const term = this.#term
     this.#copying.stop()
-    this.#upkeep.stop()
+    this.#maintain.stop()
     if (term === undefined) return
     const rest = async () => {
       await this.#copyTo(term, this.#source.committed()?.offset ?? (0 as Offset))
@@ -213,7 +213,7 @@ export class Archiver {
   stop(): void {
     this.#isStopped = true
     this.#copying.stop()
-    this.#upkeep.stop()
+    this.#maintain.stop()
     this.#endTerm()
     this.#source.store.close()
   }
@@ -246,7 +246,7 @@ export class Archiver {
       this.#isPurgeWanted = false
       term.upkeep!.hurry()
     }
-    this.#upkeep.wake()
+    this.#maintain.wake()
     return Math.min(intervalMs, atMs + intervalMs - nowMs())
   }
 
@@ -254,7 +254,7 @@ export class Archiver {
     return term.mutex.take(async () => {
       if (term.copy === undefined) {
         term.copy = await LogCopy.open(this.#source)
-        term.upkeep = new ArchiveUpkeep(this.#source, term.copy, (to) => this.#copyTo(term, to))
+        term.upkeep = new ArchiveMaintenance(this.#source, term.copy, (to) => this.#copyTo(term, to))
         if (this.#term !== term) term.copy.end()
       }
       while (await term.copy.copyNext(offset)) this.#errors.copying &&= this.#recovered()
@@ -285,13 +285,13 @@ export class Archiver {
     term.hasGap = hasGap
   }
 
-  /** As a member, finds out how far the leader has copied the log. */
+  /** As a follower, finds out how far the leader has copied the log. */
   async #look(): Promise<void> {
     const { log, nowMs, clusterId, intervalMs } = this.#options
     if (!clusterId() || log.highWatermark <= this.#seenTo || nowMs() < this.#nextLookMs) return
     const objects = await listObjects(await newestLog(this.#source), this.#seenTo)
     this.#seenTo = objects.at(-1)?.to ?? this.#seenTo
-    this.#nextLookMs = nowMs() + MEMBER_INTERVALS * intervalMs
+    this.#nextLookMs = nowMs() + FOLLOWER_INTERVALS * intervalMs
   }
 
   #endTerm(): void {

@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol'
 import { isOfQueue } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
-import type { PolicyDryRun } from '../../../upkeep/policy-dry-run.js'
+import type { PolicyDryRun } from '../../../maintenance/policy-dry-run.js'
 import { givenBy } from '../given-by.js'
 import { lostWork } from '../groups/unfinished-work.js'
 import { type Handlers, StatusError } from '../handler.js'

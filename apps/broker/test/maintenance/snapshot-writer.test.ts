@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { crc32 } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
-import { SnapshotWriter, type SnapshotWriterOptions } from '../../src/upkeep/snapshot-writer.js'
+import { SnapshotWriter, type SnapshotWriterOptions } from '../../src/maintenance/snapshot-writer.js'
 import { memoryDisk } from '../harness/memory-broker.js'
 
 const MIB = 1024 * 1024

@@ -12,20 +12,20 @@ import type { Emit, LinkId } from './ready.js'
 type Welcome = Extract<ReplicaMessage, { kind: 'welcome' }>
 
 /**
- * The state of a link to a member.
+ * The state of a link to a follower.
  *
  *     closed -> opening -> greeting (hello) -> aligning (cut or reset) -> [snapshot ->] streaming
  */
 export type ProgressState = 'closed' | 'opening' | 'greeting' | 'aligning' | 'snapshot' | 'streaming'
 
 /** The leader's knowledge of one copy of the log, and the link over which the leader sends it the missing records. */
-export class MemberProgress {
+export class FollowerProgress {
   readonly replica: Replica
-  /** The member's replication address; undefined if it is not registered. */
+  /** The follower's replication address; undefined if it is not registered. */
   address: string | undefined
   /**
-   * When the member's last answer arrived, in monotonic ms. Initially the time at which this leader first saw the
-   * member; for the previous leader, the time of its last message.
+   * When the follower's last answer arrived, in monotonic ms. Initially the time at which this leader first saw the
+   * follower; for the previous leader, the time of its last message.
    */
   heardAtMs: number
   readonly #log: LogView
@@ -36,18 +36,18 @@ export class MemberProgress {
   #hasConfirmed = false
   #isGone = false
   #isBehind = false
-  /** The reason that the member gave for refusing to follow, such as committed records that this log lacks. */
+  /** The reason that the follower gave for refusing to follow, such as committed records that this log lacks. */
   refusal: string | undefined
-  /** What the member has last said of its disk. */
+  /** What the follower has last said of its disk. */
   disk: DiskCondition | undefined
-  /** What the member has said of its compaction over this link. Releases before 0.8.0 say nothing. */
+  /** What the follower has said of its compaction over this link. Releases before 0.8.0 say nothing. */
   compaction: Compaction | undefined
-  /** Why no publish can commit; sent to the member with each `append`. */
+  /** Why no publish can commit; sent to the follower with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
-  /** The version of the log's removed tombstones when the member's log was last known to need none of them. */
+  /** The version of the log's removed tombstones when the follower's log was last known to need none of them. */
   #tombstonesVersion: number | undefined
-  /** Whether this link only empties the member's log. */
+  /** Whether this link only empties the follower's log. */
   #isEmptying = false
   #next: Offset = 0 as Offset
   #isReading = false
@@ -55,7 +55,7 @@ export class MemberProgress {
   #bytesInFlight = 0
   /** End of the cleaned stretch that is being sent. */
   #cleanedEnd: Offset | undefined
-  /** End of the last cleaned stretch that was sent. The member confirms a stretch only as a whole. */
+  /** End of the last cleaned stretch that was sent. The follower confirms a stretch only as a whole. */
   #cleanedUntil: Offset = 0 as Offset
   #openedAtMs = 0
   /** Begin offset of the snapshot that was sent over this link. */
@@ -77,38 +77,38 @@ export class MemberProgress {
     return this.#link
   }
   /**
-   * The offset that the member has confirmed in this epoch (R4). It does not decrease while the copy counts for
+   * The offset that the follower has confirmed in this epoch (R4). It does not decrease while the copy counts for
    * commits: confirmed records are on its disk, and only a later leader could remove them.
    */
   get syncedOffset(): Offset {
     return this.#synced
   }
-  /** Whether the member has confirmed anything in this epoch. */
+  /** Whether the follower has confirmed anything in this epoch. */
   get hasConfirmed(): boolean {
     return this.#hasConfirmed
   }
 
-  /** Whether the member has answered over the current link. */
+  /** Whether the follower has answered over the current link. */
   get isLinked(): boolean {
     return this.#state !== 'closed' && this.#state !== 'opening' && this.#state !== 'greeting'
   }
 
-  /** Whether the member's process is known to have ended: its host answers, but refuses connections to its port. */
+  /** Whether the follower's process is known to have ended: its host answers, but refuses connections to its port. */
   get isGone(): boolean {
     return this.#isGone
   }
 
   /**
-   * Whether the member lacked records that it had confirmed (R25), according to its last welcome. It does not count as
-   * in sync until it has caught up.
+   * Whether the follower lacked records that it had confirmed (R25), according to its last welcome. It does not count
+   * as in sync until it has caught up.
    */
   get isBehind(): boolean {
     return this.#isBehind
   }
 
   /**
-   * Checks whether a member has committed records that this log lacks, and describes them; undefined if there are none.
-   * This happens only if the leader was elected with an older copy of its data directory (R24).
+   * Checks whether a follower has committed records that this log lacks, and describes them; undefined if there are
+   * none. This happens only if the leader was elected with an older copy of its data directory (R24).
    */
   lackOf(welcome: Welcome, counts: boolean): string | undefined {
     const { highWatermark, id } = welcome
@@ -119,7 +119,7 @@ export class MemberProgress {
   }
 
   /**
-   * Whether an open link has been silent for longer than `lagMs`. A member that is busy with its disk gets more time.
+   * Whether an open link has been silent for longer than `lagMs`. A follower that is busy with its disk gets more time.
    */
   isSilent(lagMs: number, nowMs: number): boolean {
     if (this.#state === 'closed' || this.#state === 'opening') return false
@@ -127,7 +127,7 @@ export class MemberProgress {
     return nowMs - Math.max(this.heardAtMs, this.#openedAtMs) > (isBusy ? Math.max(lagMs, BUSY_MS_MAX) : lagMs)
   }
 
-  /** Whether the member may join the in-sync set: it follows, and has everything below `floor` on its disk (R11). */
+  /** Whether the follower may join the in-sync set: it follows, and has everything below `floor` on its disk (R11). */
   isCaughtUp(floor: Offset): boolean {
     return this.#state === 'streaming' && this.#hasConfirmed && this.#synced >= floor
   }
@@ -156,7 +156,7 @@ export class MemberProgress {
     this.#snapshot = undefined
   }
 
-  /** Called when the link could not be opened because the member's port refuses connections. */
+  /** Called when the link could not be opened because the follower's port refuses connections. */
   handleGone(): void {
     this.#isGone = true
     this.close()
@@ -171,16 +171,16 @@ export class MemberProgress {
   }
 
   /**
-   * Handles the member's description of its log, and tells the member where to continue.
+   * Handles the follower's description of its log, and tells the follower where to continue.
    *
    * An in-sync copy is never emptied. If its log does not match, or is shorter than it had confirmed, its disk has lost
    * records, and it is refused. A copy that is not in sync simply gets lost records again; for example, a restart
    * discards a log that was still being copied. So does an in-sync copy that itself reports missing records, because it
    * will not lead before it has them again.
    *
-   * @param isInSync  whether the member is in the in-sync set, or being added or removed
+   * @param isInSync  whether the follower is in the in-sync set, or being added or removed
    * @param inSyncTombstonesTo  the in-sync copies have removed tombstones below this offset
-   * @returns the reason if the member is refused
+   * @returns the reason if the follower is refused
    */
   handleWelcome(welcome: Welcome, isInSync: boolean, inSyncTombstonesTo = 0): string | undefined {
     this.#isBehind = welcome.isBehind === true
@@ -198,19 +198,19 @@ export class MemberProgress {
     if (counts && (alignment.kind === 'reset' || alignment.offset < this.#log.highWatermark))
       return `the log of ${welcome.id} fits only up to ${alignment.offset}, below what has committed, ${this.#log.highWatermark}, though it is in sync`
     const { kind, offset } = alignment
-    // A member that has committed more than `offset` gets the cut, which it refuses (R24).
+    // A follower that has committed more than `offset` gets the cut, which it refuses (R24).
     const keepsRecords = kind === 'cut' && offset > welcome.logStartOffset && offset >= welcome.highWatermark
     this.#isEmptying = !counts && keepsRecords && this.#missesTombstones(offset)
     if (this.#isEmptying) {
-      // No member empties its log to an offset below its high watermark, unless it is being filled. So the log first
+      // No follower empties its log to an offset below its high watermark, unless it is being filled. So the log first
       // moves up, and the next link moves it to the start.
       this.#state = 'aligning'
       this.send({ kind: 'reset', offset: this.#log.removedTombstones!.to })
       return undefined
     }
     this.#tombstonesVersion = this.#log.removedTombstones?.version
-    // The member can rebuild its state from its own log if it has applied everything below its log start, or if the log
-    // is sent from offset 0. Otherwise it needs a snapshot.
+    // The follower can rebuild its state from its own log if it has applied everything below its log start, or if the
+    // log is sent from offset 0. Otherwise it needs a snapshot.
     const hasState = kind === 'cut' ? welcome.appliedOffset >= welcome.logStartOffset : offset === 0
     this.#needsSnapshot = !counts && (offset < this.#log.snapshotNeededFrom || !hasState)
     this.#state = 'aligning'
@@ -224,7 +224,7 @@ export class MemberProgress {
   }
 
   /**
-   * Handles an offset that the member has confirmed.
+   * Handles an offset that the follower has confirmed.
    * @returns whether its confirmed offset has increased, or it has begun to follow
    */
   handleSynced(offset: Offset, nowMs: number): boolean {
@@ -258,9 +258,9 @@ export class MemberProgress {
   }
 
   /**
-   * Reads more of the log for this member, if more was written and fewer than `WINDOW_BYTES` are unconfirmed. The
-   * batches need not be synced here yet: the member syncs them at the same time (docs/decisions/0026). Calling it again
-   * does nothing.
+   * Reads more of the log for this follower, if more was written and fewer than `WINDOW_BYTES` are unconfirmed. The
+   * batches need not be synced here yet: the follower syncs them at the same time (docs/decisions/0026). Calling it
+   * again does nothing.
    */
   readOn(): void {
     if (this.#state !== 'streaming' || this.#isReading || this.#bytesInFlight >= WINDOW_BYTES) return
@@ -270,8 +270,9 @@ export class MemberProgress {
   }
 
   /**
-   * Sends the member a piece of the log. If the cleaner has meanwhile removed control records that the member needs,
-   * the member needs a snapshot, and the link must be closed. So it must if the member has missed a tombstone.
+   * Sends the follower a piece of the log. If the cleaner has meanwhile removed control records that the follower
+   * needs, the follower needs a snapshot, and the link must be closed. So it must if the follower has missed a
+   * tombstone.
    * @returns whether the link can continue
    */
   handleLogRead(piece: LogPiece): boolean {
@@ -320,8 +321,8 @@ export class MemberProgress {
   }
 
   /**
-   * Sends a heartbeat, which the member answers. While a snapshot is being sent, its parts serve as heartbeats.
-   * @param outage  why no publish can commit; the member passes it on to clients and operators
+   * Sends a heartbeat, which the follower answers. While a snapshot is being sent, its parts serve as heartbeats.
+   * @param outage  why no publish can commit; the follower passes it on to clients and operators
    */
   beat(outage: Outage | undefined): void {
     this.#outage = outage

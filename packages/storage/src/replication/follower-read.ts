@@ -12,7 +12,7 @@ export interface MemberPiece {
   /** Start offset of the next piece. */
   readonly nextOffset: Offset
   /**
-   * Set if this part of the log was cleaned, so that offsets may be missing in `[from, endOffset)`. The member stores
+   * Set if this part of the log was cleaned, so that offsets may be missing in `[from, endOffset)`. The follower stores
    * the whole range as one cleaned segment with these epochs. The next pieces up to `endOffset` belong to it, too.
    */
   readonly cleaned?: { readonly endOffset: Offset; readonly epochStarts: readonly EpochStart[] }
@@ -28,14 +28,14 @@ export interface MemberPiece {
  *
  * Segments may be cleaned or merged between two calls. Then `from` may now be in a cleaned segment, or in one with
  * another end. Every live batch is in the old and in the new segment, and no batch crosses the end of the old one. So a
- * member can continue up to the `endOffset` that it received earlier, and stop there.
+ * follower can continue up to the `endOffset` that it received earlier, and stop there.
  *
- * An atomic unit is always returned as a whole, so that a member never has only a part of it. In a cleaned range this
- * is not necessary: all of it has committed, and the member stores the range as a whole.
+ * An atomic unit is always returned as a whole, so that a follower never has only a part of it. In a cleaned range this
+ * is not necessary: all of it has committed, and the follower stores the range as a whole.
  *
- * @param from      the member's log end offset; a batch of this log begins there, or did before cleaning
+ * @param from      the follower's log end offset; a batch of this log begins there, or did before cleaning
  * @param bytesMax  soft limit; a larger first atomic unit is returned alone
- * @throws GomqError OFFSET_OUT_OF_RANGE  `from` is below the log's start, so the member must reset its log; or it is
+ * @throws GomqError OFFSET_OUT_OF_RANGE  `from` is below the log's start, so the follower must reset its log; or it is
  *   above the written end
  * @throws GomqError CORRUPT_BATCH        a stored batch is damaged
  */

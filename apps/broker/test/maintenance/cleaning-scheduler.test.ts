@@ -3,7 +3,7 @@ import { RETENTION_DEFAULTS } from '@gomq/protocol'
 import type { Cleaner, CleaningRules, Log, SurveyResult } from '@gomq/storage'
 import { expect, test } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
-import { CleaningScheduler, type CleaningSchedulerOptions } from '../../src/upkeep/cleaning-scheduler.js'
+import { CleaningScheduler, type CleaningSchedulerOptions } from '../../src/maintenance/cleaning-scheduler.js'
 
 const policy = { ...RETENTION_DEFAULTS, filter: 'a', maxCount: 10 }
 const LOG = { highWatermark: 100, logStartOffset: 40, sealedSegments: [], timeBefore: () => 0 }

@@ -1,7 +1,7 @@
 import type { Offset } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import { PINNED_SLICE_OFFSETS } from '../../src/limits.js'
-import { gatherPinned } from '../../src/upkeep/pinned-offsets.js'
+import { gatherPinned } from '../../src/maintenance/pinned-offsets.js'
 
 /**
  * Returns the offsets from `count` - 1 down to 0. The clock advances by `stepMs` with each of them. Also records how

@@ -2,7 +2,7 @@ import type { ReplicaMessage } from '@gomq/cluster'
 import { type Epoch, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { CopyMarks } from '../../src/core/copy-marks.js'
-import { Member } from '../../src/core/member.js'
+import { Follower } from '../../src/core/follower.js'
 import type { Ready } from '../../src/core/ready.js'
 import { RecordKeeper } from '../../src/core/record-keeper.js'
 import { testBatch } from '../support/test-batch.js'
@@ -13,7 +13,7 @@ const LINK = 1
 let log: ReturnType<typeof newLog>
 let ready: Ready[]
 let records: RecordKeeper
-let member: Member
+let member: Follower
 let refused: string[]
 
 /** A log with offsets 0 to 29 of epoch 1. All of it is synced, and 10 records have committed. */
@@ -36,7 +36,7 @@ beforeEach(() => {
   const emit = (item: Ready) => void ready.push(item)
   records = new RecordKeeper(undefined, emit)
   refused = []
-  member = new Member({
+  member = new Follower({
     self,
     log,
     records,

@@ -9,8 +9,8 @@ import type { RecordKeeper } from './record-keeper.js'
 
 type Of<K extends ReplicaMessage['kind']> = Extract<ReplicaMessage, { kind: K }>
 
-/** The parts of the replica that a member uses. */
-export interface MemberContext {
+/** The parts of the replica that a follower uses. */
+export interface FollowerContext {
   readonly self: Replica
   readonly log: LogView
   readonly records: RecordKeeper
@@ -29,8 +29,8 @@ export interface MemberContext {
  *
  *     hello -> (persist) welcome -> cut or reset -> (disk) synced -> [snapshot, chunks ->] append, append, ...
  */
-export class Member {
-  readonly #context: MemberContext
+export class Follower {
+  readonly #context: FollowerContext
   #link: LinkId | undefined
   #epoch: Epoch = 0 as Epoch
   #inbox: ReplicaMessage[] = []
@@ -63,7 +63,7 @@ export class Member {
    */
   #fill: { readonly begin: Offset; readonly target: Offset | undefined } | undefined
 
-  constructor(context: MemberContext) {
+  constructor(context: FollowerContext) {
     this.#context = context
   }
 
@@ -71,7 +71,7 @@ export class Member {
   get link(): LinkId | undefined {
     return this.#link
   }
-  /** Whether leader and member have agreed where the member's log continues, or the log is being emptied. */
+  /** Whether leader and follower have agreed where the follower's log continues, or the log is being emptied. */
   get isFollowing(): boolean {
     return this.#isAligned || (this.#link !== undefined && this.#context.records.current.isFilling)
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { silentLog } from '../../src/broker-log.js'
-import { Scrubs } from '../../src/upkeep/scrubs.js'
+import { Scrubs } from '../../src/maintenance/scrubs.js'
 
 const HOUR_MS = 3_600_000
 

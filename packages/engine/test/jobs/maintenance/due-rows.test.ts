@@ -1,6 +1,6 @@
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
-import { DueRows } from '../../../src/jobs/upkeep/due-rows.js'
+import { DueRows } from '../../../src/jobs/maintenance/due-rows.js'
 import { eachSeed } from '../../support/each-seed.js'
 
 test('the first row is an earliest one, whether rows come and leave in order or not', () => {

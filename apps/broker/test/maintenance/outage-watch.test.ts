@@ -1,6 +1,6 @@
 import type { Outage } from '@gomq/cluster'
 import { expect, test } from 'vitest'
-import { OutageWatch } from '../../src/upkeep/outage-watch.js'
+import { OutageWatch } from '../../src/maintenance/outage-watch.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 
 const WAITING: Outage = { publishes: 'waiting', reason: 'b2 is down' }

@@ -1,7 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
 import type { BrokerLog } from '../../src/broker-log.js'
-import { DiskSpace } from '../../src/upkeep/disk-space.js'
+import { DiskSpace } from '../../src/maintenance/disk-space.js'
 import { ManualScheduler } from '../harness/manual-scheduler.js'
 import { memoryDisk, openBroker } from '../harness/memory-broker.js'
 import { MemoryClient } from '../harness/memory-client.js'

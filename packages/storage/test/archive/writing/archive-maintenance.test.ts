@@ -4,8 +4,8 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { erasuresOf } from '../../../src/archive/archived-erasures.js'
 import { MemoryStore } from '../../../src/archive/memory-store.js'
+import { ArchiveMaintenance } from '../../../src/archive/writing/archive-maintenance.js'
 import type { ArchiveSource } from '../../../src/archive/writing/archive-source.js'
-import { ArchiveUpkeep } from '../../../src/archive/writing/archive-upkeep.js'
 import type { LogCopy } from '../../../src/archive/writing/log-copy.js'
 import { rewriteSegments } from '../../../src/cleaning/rewriting.js'
 import { RuleBook } from '../../../src/cleaning/rules.js'
@@ -34,7 +34,7 @@ test('a base reuses the segments of the last one, unless another leader has rebu
     ...{ log, crc32, store, snapshots: snapshotStore(locationOf(disk)), logger: { info: () => undefined } },
     ...{ limits: { objectBytes: 1e6 }, random: new SeededRandom(1), nowMs: () => 0 },
   }
-  const upkeep = new ArchiveUpkeep(source as unknown as ArchiveSource, copy as unknown as LogCopy, async () => {})
+  const upkeep = new ArchiveMaintenance(source as unknown as ArchiveSource, copy as unknown as LogCopy, async () => {})
   const addCleanedSegment = async (topic: string, epoch: number) => {
     log.append(stampedBatch({ baseOffset: log.logEndOffset, topic, epoch }))
     await put([])

@@ -2,9 +2,9 @@ import type { Outage } from '@gomq/cluster'
 import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
-import { type CopySource, type Damage, mendSegment, readCopy } from '@gomq/storage/internal'
+import { type CopySource, type Damage, readCopy, repairFromCopy } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
-import { DISK_STALL_MS, HEALTH_LOOK_MS, MEND_PAUSE_MS_MAX, MEND_WAIT_MS } from '../limits.js'
+import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
 import { DiskWaits } from './disk-waits.js'
 
@@ -21,9 +21,9 @@ export interface LogHealthOptions {
 
 /**
  * Decides whether this broker can write and read its log (R28). Health checks, alerts, metrics and the cluster all ask
- * here. It also mends damaged segments, with batches of other brokers.
+ * here. It also repairs damaged segments, with batches of other brokers.
  *
- *     no progress for 5 s, or a read finds damage -> fault -> a leader hands over -> mended, or the disk answers
+ *     no progress for 5 s, or a read finds damage -> fault -> a leader hands over -> repaired, or the disk answers
  */
 export class LogHealth implements WatchedLog {
   readonly #options: LogHealthOptions
@@ -35,15 +35,15 @@ export class LogHealth implements WatchedLog {
   readonly #logged = new WeakSet<Damage>()
   /** The first look that has seen each damage. */
   readonly #foundMs = new WeakMap<Damage, number>()
-  /** Reads that wait for the next attempt to mend the log, but no longer than `untilMs`. */
+  /** Reads that wait for the next attempt to repair the log, but no longer than `untilMs`. */
   readonly #waiting = new Set<{ readonly untilMs: number; retry(): void }>()
   /** Time counted in looks, so that a paused process does not blame its disk. */
   #nowMs = 0
   #timer: Timer | undefined
   /** Undefined without a cluster. */
   #sources: (() => readonly CopySource[]) | undefined
-  #isMending = false
-  #mendAtMs = 0
+  #isRepairing = false
+  #repairAtMs = 0
   #pauseMs = HEALTH_LOOK_MS
 
   constructor(options: LogHealthOptions) {
@@ -95,14 +95,14 @@ export class LogHealth implements WatchedLog {
    * @param patienceMs  how long after finding the damage a reader still waits
    * @returns undefined if waiting is of no use
    */
-  whenReadable(from: Offset, patienceMs: number = MEND_WAIT_MS): Promise<void> | undefined {
+  whenReadable(from: Offset, patienceMs: number = REPAIR_WAIT_MS): Promise<void> | undefined {
     const damage = this.#parts.damage.at(from)
     if (damage === undefined || this.#sources === undefined) return undefined
     const untilMs = (this.#foundMs.get(damage) ?? this.#nowMs) + patienceMs
     return untilMs <= this.#nowMs ? undefined : new Promise((retry) => this.#waiting.add({ untilMs, retry }))
   }
 
-  /** Like `Log.read`, but in a cluster it waits until damage is mended. For the state, which can skip no batch. */
+  /** Like `Log.read`, but in a cluster it waits until damage is repaired. For the state, which can skip no batch. */
   async read(request: ReadRequest): Promise<ReadResult> {
     for (;;) {
       try {
@@ -167,27 +167,27 @@ export class LogHealth implements WatchedLog {
   #lookAtDamage(): void {
     const { all } = this.#parts.damage
     this.#retryReads(all.length === 0 ? Number.POSITIVE_INFINITY : this.#nowMs)
-    // New damage is mended from the next look on. By then a leader has begun to hand over.
+    // New damage is repaired from the next look on. By then a leader has begun to hand over.
     const known = all.filter((damage) => this.#foundMs.has(damage))
-    if (known.length > 0 && !this.#isMending && this.#nowMs >= this.#mendAtMs) void this.#mend(known)
+    if (known.length > 0 && !this.#isRepairing && this.#nowMs >= this.#repairAtMs) void this.#repair(known)
     for (const damage of all) {
       if (this.#foundMs.has(damage)) continue
       this.#foundMs.set(damage, this.#nowMs)
-      // Damage from before the start is logged only now, when it is known whether other brokers can mend it.
+      // Damage from before the start is logged only now, when it is known whether other brokers can repair it.
       this.#logOnce(damage)
-      this.#mendAtMs = this.#nowMs
+      this.#repairAtMs = this.#nowMs
       this.#pauseMs = HEALTH_LOOK_MS
     }
   }
 
   /** Without other brokers this only reads the segments again, which ends a fault that was not on the disk. */
-  async #mend(damages: readonly Damage[]): Promise<void> {
+  async #repair(damages: readonly Damage[]): Promise<void> {
     const { log, brokerLog, betweenCleanings } = this.#options
-    this.#isMending = true
+    this.#isRepairing = true
     for (const { segment } of damages) {
       const file = segment.path
       try {
-        if (await betweenCleanings((cleanableTo) => mendSegment(log, segment, this.#sources?.() ?? [], cleanableTo)))
+        if (await betweenCleanings((cleanableTo) => repairFromCopy(log, segment, this.#sources?.() ?? [], cleanableTo)))
           brokerLog.info({ file }, 'a damaged segment is intact again')
       } catch (error) {
         if (this.#timer !== undefined)
@@ -195,9 +195,9 @@ export class LogHealth implements WatchedLog {
       }
       if (this.#timer === undefined) return
     }
-    this.#isMending = false
-    this.#pauseMs = Math.min(MEND_PAUSE_MS_MAX, 2 * this.#pauseMs)
-    this.#mendAtMs = this.#nowMs + this.#pauseMs
+    this.#isRepairing = false
+    this.#pauseMs = Math.min(REPAIR_PAUSE_MS_MAX, 2 * this.#pauseMs)
+    this.#repairAtMs = this.#nowMs + this.#pauseMs
     this.#retryReads(Number.POSITIVE_INFINITY)
   }
 

@@ -1,13 +1,13 @@
 import type { CommittedState } from '@gomq/engine'
 import { GomqError, invariant, type Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
-import type { SnapshotState } from '../upkeep/snapshot-writer.js'
+import type { SnapshotState } from '../maintenance/snapshot-writer.js'
 
 /** Bytes replayed at a time; other tasks run in between. */
 const FOLD_BYTES = 256 * 1024
 
-/** Options and dependencies of a member role. */
-export interface MemberRoleOptions {
+/** Options and dependencies of a follower role. */
+export interface FollowerRoleOptions {
   readonly log: Pick<Log, 'read'>
   /** An empty state. */
   readonly state: CommittedState
@@ -28,11 +28,11 @@ export interface MemberRoleOptions {
  * The role of a broker that does not lead. It keeps the state up to date by replaying the log up to the high watermark.
  * So sessions, positions, known producers and all other state are ready when the broker begins to lead.
  */
-export class MemberRole implements SnapshotState {
+export class FollowerRole implements SnapshotState {
   readonly state: CommittedState
   /** Settles when the state is loaded; rejects with the error given to `onFailure`. */
   readonly loaded: Promise<void>
-  readonly #options: MemberRoleOptions
+  readonly #options: FollowerRoleOptions
   #appliedOffset = 0 as Offset
   #wholeFrom = Number.POSITIVE_INFINITY
   #isStopped = false
@@ -43,7 +43,7 @@ export class MemberRole implements SnapshotState {
   /** Whether another replay is queued after the running one. */
   #isQueued = false
 
-  constructor(options: MemberRoleOptions) {
+  constructor(options: FollowerRoleOptions) {
     this.#options = options
     this.state = options.state
     this.loaded = this.#load()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DiskWaits } from '../../src/upkeep/disk-waits.js'
+import { DiskWaits } from '../../src/maintenance/disk-waits.js'
 
 /** The current and the longest wait after each sample of `[asked, done, nowMs]`. */
 function waitsOf(...samples: [number, number, number][]): string {

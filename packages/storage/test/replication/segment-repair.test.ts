@@ -3,7 +3,7 @@ import { crc32, inflate } from '@gomq/protocol/node'
 import { expect, test } from 'vitest'
 import { createCleaner } from '../../src/cleaning/cleaner.js'
 import { DamagedSegmentError, DamagedSegments } from '../../src/cleaning/damaged-segments.js'
-import { type CopySource, mendSegment, readCopy } from '../../src/replication/segment-mending.js'
+import { type CopySource, readCopy, repairFromCopy } from '../../src/replication/segment-repair.js'
 import { cleanSegments, keepOnly } from '../support/clean-segments.js'
 import { many, offsetsOf, type Put, start } from '../support/cleanable-log.js'
 import { coldLog, contentsOf } from '../support/log-contents.js'
@@ -26,7 +26,7 @@ async function copy() {
     /** Lets a read find the damage, and mends it. */
     async mend(sources: CopySource[], cleanableTo = 0) {
       await expect(contentsOf(log)).rejects.toThrow()
-      return mendSegment(log, log.parts.damage.all[0]!.segment, sources, cleanableTo as Offset)
+      return repairFromCopy(log, log.parts.damage.all[0]!.segment, sources, cleanableTo as Offset)
     },
     async afterCrash() {
       disk.crash()
@@ -63,7 +63,7 @@ test('a batch that has not committed here is not replaced', async () => {
   const { log } = await openSimLog(a.disk)
   const segment = log.parts.state.segments[0]!
   a.disk.flipBit(segment.path, 200, 0)
-  expect(await mendSegment(log, segment, [b.source], 0 as Offset)).toBe(false)
+  expect(await repairFromCopy(log, segment, [b.source], 0 as Offset)).toBe(false)
 })
 
 test('a cleaned segment whose file is gone is written again', async () => {
@@ -118,7 +118,7 @@ async function behindCompaction(batches: Put[][]) {
       own.disk.flipBit(segment.path, index.positionAt(index.entryFor(offset as Offset) + 1) - 1, 0)
     },
     mend: (offset: number, from = source) =>
-      mendSegment(own.log, state.segmentFor(offset as Offset), [from], own.log.highWatermark),
+      repairFromCopy(own.log, state.segmentFor(offset as Offset), [from], own.log.highWatermark),
   }
 }
 

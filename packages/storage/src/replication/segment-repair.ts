@@ -54,7 +54,7 @@ export async function readCopy(log: Log, from: Offset, bytesMax: number): Promis
  * @returns whether the segment is intact now
  * @throws the errors of the disk; CORRUPT_LOG if the index is lost too
  */
-export async function mendSegment(
+export async function repairFromCopy(
   log: Log,
   segment: Segment,
   sources: readonly CopySource[],
@@ -69,12 +69,12 @@ export async function mendSegment(
     await fs.syncDirectory(context.folder)
   }
   const index = await coldReads.run(() => indexes.get(segment))
-  const isIntact = await new SegmentMending(log, segment, index, sources).run(cleanableTo)
+  const isIntact = await new SegmentRepair(log, segment, index, sources).run(cleanableTo)
   if (isIntact) damage.handleMended(segment)
   return isIntact
 }
 
-class SegmentMending {
+class SegmentRepair {
   readonly #log: Log
   readonly #segment: Segment
   readonly #index: SegmentIndex
@@ -174,7 +174,7 @@ class SegmentMending {
       for (const segment of state.segments.slice(0, state.segments.indexOf(this.#segment))) {
         const index = await coldReads.run(() => indexes.get(segment))
         if (![...topics].some((topic) => index.holdsFrom(topic, segment.baseOffset))) continue
-        const older = new SegmentMending(this.#log, segment, index, [])
+        const older = new SegmentRepair(this.#log, segment, index, [])
         if (!(await older.#thinLike(source, topics))) return false
         if (older.#thinned.size > 0 && !(await older.#rewrite())) return false
       }

@@ -12,7 +12,7 @@ import { BaseUpload } from './base-upload.js'
 import { earlierLogs } from './earlier-logs.js'
 import type { LogCopy } from './log-copy.js'
 import { purgeLog, unpurgedIn } from './log-purge.js'
-import { coveredObjects, expired, joinedRuns } from './upkeep-plan.js'
+import { coveredObjects, expired, joinedRuns } from './maintenance-plan.js'
 import { purgeVersions } from './version-purge.js'
 
 /** The keys in one answer of S3 to a listing. */
@@ -22,7 +22,7 @@ const KEYS_PER_PAGE = 1000
  * The work on an archive that can wait: bases, joining, and removing what is old or erased. Each step leaves an archive
  * that can be restored, so a crash or a new leader needs no recovery.
  */
-export class ArchiveUpkeep {
+export class ArchiveMaintenance {
   readonly #source: ArchiveSource
   readonly #copy: LogCopy
   readonly #copyTo: (offset: Offset) => Promise<void>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DiskForecast } from '../../src/upkeep/disk-forecast.js'
+import { DiskForecast } from '../../src/maintenance/disk-forecast.js'
 
 const HOUR_SEC = 3_600
 
