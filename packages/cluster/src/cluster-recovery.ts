@@ -1,10 +1,10 @@
 import { type Epoch, GomqError, type Offset } from '@gomq/protocol'
 import type { ClusterView, Replica } from './cluster-view.js'
 import type { Coordinator } from './coordinator.js'
-import { ageOf } from './core/copy-marks.js'
 import { mismatchOf } from './core/election.js'
 import type { LogView } from './core/log-view.js'
 import { includesReplica, isSameReplica } from './core/same-replica.js'
+import { ageOf } from './core/stale-copy-marks.js'
 import type { ReplicaRecord, ReplicaRecordStore } from './replica-log.js'
 
 /** Options of {@link recoverCluster}. */

@@ -13,7 +13,7 @@ import { statusOf } from './cluster-status.js'
 import type { BrokerAddresses } from './cluster-view.js'
 import { CompactionReports } from './compaction-reports.js'
 import type { Coordinator } from './coordinator.js'
-import { CoordinatorRounds } from './coordinator-rounds.js'
+import { CoordinatorPoller } from './coordinator-poller.js'
 import { answerFetch, copySources, type WatchedLog } from './copy-fetch.js'
 import { compactionOf } from './core/compaction.js'
 import type { LinkId, Ready } from './core/ready.js'
@@ -93,7 +93,7 @@ export class ClusterReplication implements Replication {
   /** What the member at each link has said of its scrubs. The replica core does not need it. */
   readonly #scrubbedTo: Map<LinkId, number> = new Map()
   #replica: Replica | undefined
-  #rounds: CoordinatorRounds | undefined
+  #rounds: CoordinatorPoller | undefined
   #tick: ScheduledCall | undefined
   /** Why this broker has not begun the cluster with its log yet. */
   #bootstrapWait: string | undefined
@@ -240,7 +240,7 @@ export class ClusterReplication implements Replication {
       const done = replica.records.saves
       return { done, asked: done + Number(replica.isWaitingForSave) }
     })
-    this.#rounds = new CoordinatorRounds({
+    this.#rounds = new CoordinatorPoller({
       coordinator,
       clock,
       replica,

@@ -1,5 +1,5 @@
 import type { KeyedAnswers } from './calls/keyed-answers.js'
-import type { Deduplicating } from './dedupe/deduplicating.js'
+import type { DedupePublisher } from './dedupe/dedupe-publisher.js'
 import type { DelayedMessages } from './delays/delayed-messages.js'
 import type { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
@@ -7,20 +7,20 @@ import type { GroupQueries } from './groups/operating/group-queries.js'
 import type { JobCommands } from './jobs/operating/job-commands.js'
 import type { JobQueries } from './jobs/operating/job-queries.js'
 import type { JobRequests } from './jobs/operating/job-requests.js'
-import type { JobUpdating } from './jobs/operating/job-updating.js'
+import type { JobUpdater } from './jobs/operating/job-updater.js'
 import type { JobMoves } from './jobs/redriving/job-moves.js'
 import type { LateFinishes } from './jobs/redriving/late-finishes.js'
-import type { FreeKeys } from './jobs/waiting/free-keys.js'
-import type { Erasing } from './requests/erasing.js'
-import type { NamingPublishers } from './requests/naming-publishers.js'
-import type { Publishing } from './requests/publishing.js'
+import type { StartableKeys } from './jobs/waiting/startable-keys.js'
+import type { ErasureCommands } from './requests/erasure-commands.js'
+import type { PublishHandler } from './requests/publish-handler.js'
+import type { PublisherRecorder } from './requests/publisher-recorder.js'
 import type { Retention } from './requests/retention.js'
-import type { SessionKeeper } from './requests/session-keeper.js'
-import type { Subscribing } from './requests/subscribing.js'
-import type { Transacting } from './requests/transacting.js'
-import type { Scheduling } from './schedules/scheduling.js'
+import type { SessionLifecycle } from './requests/session-lifecycle.js'
+import type { SubscribeHandler } from './requests/subscribe-handler.js'
+import type { TransactionHandler } from './requests/transaction-handler.js'
+import type { ScheduleRunner } from './schedules/schedule-runner.js'
 import type { QueueSample } from './state/jobs/queue-charts.js'
-import type { UserKeeper } from './users/user-keeper.js'
+import type { UserCommands } from './users/user-commands.js'
 
 /**
  * Commands that operators, and the broker itself, give to the leader. A command checks everything and appends control
@@ -34,28 +34,28 @@ export interface Commands {
     'put' | 'remove' | 'deleteTopic' | 'doomedBy' | 'handleSurvey' | 'handleForecast' | 'moveOn'
   >
   /** Erasing single messages, and scrubbing the files of all brokers. */
-  readonly erasing: Pick<Erasing, 'erase' | 'scrub'>
-  readonly users: Pick<UserKeeper, 'change'>
+  readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>
+  readonly users: Pick<UserCommands, 'change'>
   readonly groups: GroupCommands
   /** @internal Lists of a group. Each method checks the permissions of its caller. */
   readonly groupQueries?: Pick<GroupQueries, 'listMessages' | 'listTenants'>
   /** Workers without a connection. Each method checks the permissions of its caller. */
   readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle'>
   /** Sessions of disconnected clients. */
-  readonly sessions: Pick<SessionKeeper, 'forget'>
+  readonly sessions: Pick<SessionLifecycle, 'forget'>
   /** Durable subscriptions without a connection. */
-  readonly subscriptions: Pick<Subscribing, 'forget'>
-  readonly publishing: Pick<Publishing, 'publishTogether'>
+  readonly subscriptions: Pick<SubscribeHandler, 'forget'>
+  readonly publishing: Pick<PublishHandler, 'publishTogether'>
   /** Records who has published a batch, for publishers that have no connection of their own. */
-  readonly naming: Pick<NamingPublishers, 'name'>
+  readonly naming: Pick<PublisherRecorder, 'name'>
   /** Messages with a `dedupeId`. Within the deduplication window, only the first one with each id is stored. */
-  readonly deduplicating: Pick<Deduplicating, 'publish'>
+  readonly deduplicating: Pick<DedupePublisher, 'publish'>
   /** Answers to requests that name themselves by a key. */
   readonly answers: KeyedAnswers
-  readonly schedules: Pick<Scheduling, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
+  readonly schedules: Pick<ScheduleRunner, 'afterPassedRuns' | 'put' | 'pause' | 'resume' | 'run' | 'remove'>
   /** Jobs. Each method checks the permissions of its caller, but `add` not the permission to publish. */
   readonly jobs: Pick<JobRequests, 'ask' | 'cancel' | 'idAt' | 'running'> & {
-    readonly add: Transacting['addJobs']
+    readonly add: TransactionHandler['addJobs']
     /** @deprecated  use `running` */
     runningPriority(...given: Parameters<JobRequests['running']>): number | undefined
   }
@@ -69,11 +69,11 @@ export interface Commands {
   /** @internal */
   readonly jobMoves?: JobMoves
   /** @internal */
-  readonly freeKeys?: FreeKeys
+  readonly freeKeys?: StartableKeys
   /** @internal */
   readonly lateFinishes?: LateFinishes
   /** @internal */
-  readonly jobUpdating?: Pick<JobUpdating, 'update' | 'save'>
+  readonly jobUpdating?: Pick<JobUpdater, 'update' | 'save'>
   /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
   whenJobsReviewed?(then: () => void): void
   /**

@@ -4,7 +4,7 @@ import type { Commands } from './commands.js'
 import type { GroupCommands } from './groups/operating/group-commands.js'
 import type { WantedFloor } from './requests/retention.js'
 import { type PinnedOffsets, pinnedOffsetsOf } from './state/retention/retention-rules.js'
-import type { UserChange } from './users/user-keeper.js'
+import type { UserChange } from './users/user-commands.js'
 
 /** @deprecated  use {@link pinnedOffsetsOf} */
 export const retainedOffsetsOf: typeof pinnedOffsetsOf = pinnedOffsetsOf

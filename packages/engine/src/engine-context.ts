@@ -1,6 +1,6 @@
 import type { EngineAnswer, EngineRequest, ErrorCode, GomqError, Packet } from '@gomq/protocol'
 import type { Authorizer } from './authorizer.js'
-import type { Calls } from './calls/calls.js'
+import type { IdempotentCalls } from './calls/idempotent-calls.js'
 import type { CommitQueue } from './commit-queue.js'
 import type { Connection } from './connection.js'
 import type { Connections } from './connections.js'
@@ -8,8 +8,8 @@ import type { Delivery } from './delivery/delivery.js'
 import type { DiskReserve } from './disk-reserve.js'
 import type { EngineOptions } from './engine-options.js'
 import type { EventLoopTurns } from './event-loop-turns.js'
-import type { Charge } from './groups/charge.js'
 import type { JobPort } from './groups/job-port.js'
+import type { RateCharge } from './groups/rate-charge.js'
 import type { JobTable } from './jobs/job-table.js'
 import type { MemoryBudget } from './memory/memory-budget.js'
 import type { CommittedState } from './state/committed-state.js'
@@ -33,7 +33,7 @@ export interface EngineContext {
   /** The jobs as groups know them. */
   readonly jobPort: JobPort
   /** Runs requests that change something once, however often they are sent. */
-  readonly calls: Calls
+  readonly calls: IdempotentCalls
   /**
    * Raises the log's feature level to at least `level`. Call it before appending a record that not every version can
    * read.
@@ -47,7 +47,7 @@ export interface EngineContext {
    */
   isRemoved(topic: string, batch: Uint8Array): boolean
   /** Sends a packet to a connection. Does nothing if it has closed. @param charge  must be stored first */
-  send(connectionId: number, packet: EngineAnswer, charge?: Charge): void
+  send(connectionId: number, packet: EngineAnswer, charge?: RateCharge): void
   /** Passes an unlogged batch to the groups of its topic. */
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */

@@ -12,13 +12,13 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import { RESULTS_PREFIX } from '@gomq/protocol/internal'
-import { Calls } from './calls/calls.js'
+import { IdempotentCalls } from './calls/idempotent-calls.js'
 import { KeyedAnswers } from './calls/keyed-answers.js'
 import type { Commands } from './commands.js'
 import { CommitQueue } from './commit-queue.js'
 import type { Connection, ConnectionPeer } from './connection.js'
 import { Connections } from './connections.js'
-import { Deduplicating } from './dedupe/deduplicating.js'
+import { DedupePublisher } from './dedupe/dedupe-publisher.js'
 import { IdFilter } from './dedupe/id-filter.js'
 import { IdLimit } from './dedupe/id-limit.js'
 import { DelayedMessages, isDelayedTopic } from './delays/delayed-messages.js'
@@ -34,38 +34,38 @@ import { ConsumerGroups } from './groups/consumer-groups.js'
 import { DeferredPackets } from './groups/deferred-packets.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
 import { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
-import { Joining } from './groups/members/joining.js'
-import { mayRecall } from './groups/members/recalls.js'
+import { JoinHandler } from './groups/members/join-handler.js'
+import { mayRecall } from './groups/members/prefetch-recalls.js'
 import { GroupCommands } from './groups/operating/group-commands.js'
 import { GroupQueries } from './groups/operating/group-queries.js'
 import { QueueEvents } from './jobs/events/queue-events.js'
 import { GroupReports } from './jobs/group-reports.js'
 import { JobService } from './jobs/job-service.js'
 import { JobTable } from './jobs/job-table.js'
-import { UpdatedReads } from './jobs/updated-reads.js'
+import { UpdatedPayloads } from './jobs/updated-payloads.js'
 import { ENDED_PER_TURN, LIMITS_VERSION } from './limits.js'
 import { Listing } from './listing.js'
 import { LogReads } from './log-reads.js'
 import { MemoryBudget } from './memory/memory-budget.js'
 import type { EngineReadResult } from './outbox.js'
-import { Acknowledging } from './requests/acknowledging.js'
+import { AckHandler } from './requests/ack-handler.js'
 import { checkInTurns, needsTurns } from './requests/bulk-checks.js'
-import { Erasing } from './requests/erasing.js'
+import { ErasureCommands } from './requests/erasure-commands.js'
 import { Fences } from './requests/fences.js'
-import { LookingBack } from './requests/looking-back.js'
-import { NamingPublishers } from './requests/naming-publishers.js'
+import { OutboxLookback } from './requests/outbox-lookback.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
-import { Publishing } from './requests/publishing.js'
+import { PublishHandler } from './requests/publish-handler.js'
+import { PublisherRecorder } from './requests/publisher-recorder.js'
 import { Retention } from './requests/retention.js'
 import { SessionExpiry } from './requests/session-expiry.js'
-import { SessionKeeper } from './requests/session-keeper.js'
+import { SessionLifecycle } from './requests/session-lifecycle.js'
 import { SessionStore } from './requests/session-store.js'
-import { Subscribing } from './requests/subscribing.js'
-import { Transacting } from './requests/transacting.js'
+import { SubscribeHandler } from './requests/subscribe-handler.js'
+import { TransactionHandler } from './requests/transaction-handler.js'
 import { Uptime } from './requests/uptime.js'
 import { openIn } from './schedules/open-message.js'
 import { ScheduleRequests } from './schedules/schedule-requests.js'
-import { Scheduling } from './schedules/scheduling.js'
+import { ScheduleRunner } from './schedules/schedule-runner.js'
 import { CommittedState } from './state/committed-state.js'
 import {
   type PinnedOffsets,
@@ -76,7 +76,7 @@ import {
 import type { Users } from './state/users/users.js'
 import type { Timed } from './timed.js'
 import { UserAuthorizer } from './users/user-authorizer.js'
-import { UserKeeper } from './users/user-keeper.js'
+import { UserCommands } from './users/user-commands.js'
 
 const NOT_LEADER = 'another broker leads now; connect to it'
 
@@ -95,17 +95,17 @@ export class Engine extends DeprecatedEngineMethods {
   /** Read-only access to state and connections, for lists that people read. */
   readonly listing: Listing
   readonly #context: EngineContext
-  readonly #naming: NamingPublishers
-  readonly #publishing: Publishing
-  readonly #sessions: SessionKeeper
+  readonly #naming: PublisherRecorder
+  readonly #publishing: PublishHandler
+  readonly #sessions: SessionLifecycle
   readonly #expiry: SessionExpiry
   readonly #uptime: Uptime
-  readonly #acknowledging: Acknowledging
-  readonly #subscribing: Subscribing
+  readonly #acknowledging: AckHandler
+  readonly #subscribing: SubscribeHandler
   readonly #retention: Retention
   readonly #consumerGroups: ConsumerGroups
-  readonly #joining: Joining
-  readonly #transacting: Transacting
+  readonly #joining: JoinHandler
+  readonly #transacting: TransactionHandler
   readonly #fences: Fences
   readonly #jobs: JobService
   readonly #httpWorkers: HttpWorkerCommands
@@ -113,16 +113,16 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #groupCommands: GroupCommands
   readonly #groupQueries: GroupQueries
   readonly #commands: Commands
-  readonly #users: UserKeeper
+  readonly #users: UserCommands
   readonly #sessionStore: SessionStore
   readonly #producerSweep: ProducerSweep
   readonly #delayed: DelayedMessages
   /** The parts that need {@link handleTick} while this broker leads, in this order. */
   readonly #timed: readonly Timed[]
-  readonly #deduplicating: Deduplicating
+  readonly #deduplicating: DedupePublisher
   readonly #idLimit: IdLimit
   readonly #idFilter: IdFilter
-  readonly #scheduling: Scheduling
+  readonly #scheduling: ScheduleRunner
   readonly #scheduleRequests: ScheduleRequests
   #role: 'starting' | 'leading' | 'deposed' = 'starting'
 
@@ -137,7 +137,7 @@ export class Engine extends DeprecatedEngineMethods {
     const authorizer = options.authorizer ?? new UserAuthorizer(state.users)
     const events = new QueueEvents(() => this.#context)
     const jobs = new JobTable(state, crc32, () => this.#context.delivery.nowMs, outbox, events)
-    const updatedReads = new UpdatedReads(state, options, this.#reads)
+    const updatedReads = new UpdatedPayloads(state, options, this.#reads)
     const held = new DeferredPackets((connectionId, packet) => {
       if (connections.get(connectionId) !== undefined) outbox.send(connectionId, packet)
     })
@@ -174,7 +174,7 @@ export class Engine extends DeprecatedEngineMethods {
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
         notes: jobs,
       },
-      calls: new Calls({
+      calls: new IdempotentCalls({
         answers: state.answers,
         nowMs: () => this.#context.delivery.nowMs,
         send: (connectionId, packet) => this.#context.send(connectionId, packet),
@@ -192,15 +192,15 @@ export class Engine extends DeprecatedEngineMethods {
       shareUnlogged: (batch, topic) => this.#consumerGroups.handleUnlogged(batch, topic),
       disconnect: (connection, code, message, nowMs) => this.#disconnect(connection, code, message, 'lost', nowMs),
     }
-    this.#naming = new NamingPublishers(this.#context)
-    this.#publishing = new Publishing(this.#context, this.#naming)
+    this.#naming = new PublisherRecorder(this.#context)
+    this.#publishing = new PublishHandler(this.#context, this.#naming)
     this.#expiry = new SessionExpiry(this.#context, this.#reads)
-    this.#sessions = new SessionKeeper(this.#context, this.#publishing, this.#expiry)
-    this.#acknowledging = new Acknowledging(this.#context)
-    this.#subscribing = new Subscribing(this.#context, this.#sessions, this.#acknowledging, this.#reads)
+    this.#sessions = new SessionLifecycle(this.#context, this.#publishing, this.#expiry)
+    this.#acknowledging = new AckHandler(this.#context)
+    this.#subscribing = new SubscribeHandler(this.#context, this.#sessions, this.#acknowledging, this.#reads)
     this.#consumerGroups = new ConsumerGroups(this.#context, this.#reads)
     this.#uptime = new Uptime(this.#context, this.#expiry, this.#consumerGroups.idling)
-    this.#joining = new Joining(this.#context, this.#consumerGroups)
+    this.#joining = new JoinHandler(this.#context, this.#consumerGroups)
     this.#delayed = new DelayedMessages(this.#context, this.#publishing, this.#naming, this.#reads)
     this.#retention = new Retention(this.#context, this.#acknowledging, this.#consumerGroups, this.#delayed)
     this.#idLimit = new IdLimit(this.#context)
@@ -215,7 +215,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#groupCommands = groups
     const groupPort = groupsForJobs(this.#context, this.#consumerGroups, groups)
     this.#jobs = new JobService(this.#context, groupPort, this.#delayed, this.#idFilter, this.#reads)
-    this.#transacting = new Transacting(
+    this.#transacting = new TransactionHandler(
       this.#context,
       this.#publishing,
       this.#acknowledging,
@@ -224,7 +224,7 @@ export class Engine extends DeprecatedEngineMethods {
       this.#idFilter,
       this.#jobs.adding,
     )
-    this.#fences = new Fences(this.#context, new LookingBack(this.#context, this.#consumerGroups, this.#reads))
+    this.#fences = new Fences(this.#context, new OutboxLookback(this.#context, this.#consumerGroups, this.#reads))
     this.listing = new Listing(
       this.#context,
       this.#naming,
@@ -233,14 +233,14 @@ export class Engine extends DeprecatedEngineMethods {
       (name, principal) => this.#jobs.queries.view(name, principal),
     )
     this.#groupQueries = new GroupQueries(this.#context, this.listing, groups, this.#reads)
-    this.#users = new UserKeeper(this.#context, this.#consumerGroups, (nowMs) => {
+    this.#users = new UserCommands(this.#context, this.#consumerGroups, (nowMs) => {
       this.#consumerGroups.handleRightsChanged(nowMs)
       this.#jobs.handleRightsChanged()
     })
     this.#producerSweep = new ProducerSweep(this.#context)
-    this.#deduplicating = new Deduplicating(this.#context, this.#publishing, this.#naming, this.#idFilter)
+    this.#deduplicating = new DedupePublisher(this.#context, this.#publishing, this.#naming, this.#idFilter)
     this.#sessionStore = new SessionStore(this.#context, this.#sessions, this.#publishing, this.#deduplicating)
-    this.#scheduling = new Scheduling(this.#context, {
+    this.#scheduling = new ScheduleRunner(this.#context, {
       publishing: this.#publishing,
       jobs: this.#jobs.adding,
       openIn: (name, batch, offsets) => {
@@ -264,7 +264,7 @@ export class Engine extends DeprecatedEngineMethods {
     this.#httpWorkers = new HttpWorkerCommands(this.#context, this.#consumerGroups, requests)
     this.#commands = {
       policies: this.#retention,
-      erasing: new Erasing(this.#context, this.#consumerGroups, this.#delayed),
+      erasing: new ErasureCommands(this.#context, this.#consumerGroups, this.#delayed),
       users: this.#users,
       groups,
       groupQueries: this.#groupQueries,

@@ -12,7 +12,7 @@ import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
 import type { ConsumerGroups } from './groups/consumer-groups.js'
-import type { GroupWork } from './groups/group-work.js'
+import type { GroupCoordinator } from './groups/group-coordinator.js'
 import { type GroupView, groupView, placesOf } from './groups/operating/group-view.js'
 import { type MessageStanding, messageStanding } from './groups/operating/message-standing.js'
 import type { GroupNow } from './groups/operating/message-state.js'
@@ -24,9 +24,9 @@ import {
 } from './groups/operating/message-views.js'
 import { recentFailuresOf } from './jobs/operating/job-errors.js'
 import type { JobsView } from './jobs/operating/jobs-view.js'
-import type { QueueWaits } from './jobs/waiting/queue-waits.js'
+import type { QueueWaitReasons } from './jobs/waiting/queue-wait-reasons.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
-import type { NamingPublishers } from './requests/naming-publishers.js'
+import type { PublisherRecorder } from './requests/publisher-recorder.js'
 import { type Removal, UnfinishedTally } from './requests/unfinished-tally.js'
 import { type AnsweredSchedule, scheduleWarning } from './schedules/schedule-warning.js'
 import type { ScheduleRun } from './state/delays/schedule-runs.js'
@@ -35,8 +35,8 @@ import type { FailedAttempt } from './state/groups/failed-attempts.js'
 import { unfinishedWithin } from './state/groups/groups.js'
 import { resultOffsetOf } from './state/jobs/job.js'
 import type { QueueCharts } from './state/jobs/queue-charts.js'
-import { Keepers, type Reader, readersOf } from './state/retention/keepers.js'
 import type { PolicyFloor } from './state/retention/policy-floor.js'
+import { type Reader, RetentionReasons, readersOf } from './state/retention/retention-reasons.js'
 import { partsOfSessionKey } from './state/sessions/session-key.js'
 
 /** A client that is connected. */
@@ -138,19 +138,19 @@ export interface PolicyView {
  */
 export class Listing {
   readonly #context: EngineContext
-  readonly #naming: NamingPublishers
-  readonly #workOf: (group: string) => GroupWork | undefined
+  readonly #naming: PublisherRecorder
+  readonly #workOf: (group: string) => GroupCoordinator | undefined
   readonly #groups: ConsumerGroups
   /** The jobs that name a group; undefined if it is no queue and has none. @internal */
   readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
   /** @internal */
-  readonly waits: QueueWaits
+  readonly waits: QueueWaitReasons
 
   constructor(
     context: EngineContext,
-    naming: NamingPublishers,
+    naming: PublisherRecorder,
     groups: ConsumerGroups,
-    waits: QueueWaits,
+    waits: QueueWaitReasons,
     jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined = () => undefined,
   ) {
     this.jobsOf = jobsOf
@@ -396,8 +396,8 @@ export class Listing {
   }
 
   /** Tells why stored batches are kept. Each walk over the log needs its own. */
-  keepers(): Keepers {
-    return new Keepers(this.#context.state)
+  keepers(): RetentionReasons {
+    return new RetentionReasons(this.#context.state)
   }
 
   /** All groups and durable subscriptions. */

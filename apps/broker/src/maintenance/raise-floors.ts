@@ -1,5 +1,5 @@
 import type { Commands, WantedFloor } from '@gomq/engine'
-import type { DoomedBatches } from '@gomq/engine/internal'
+import type { BatchesAtRisk } from '@gomq/engine/internal'
 import { GomqError, type Offset, type RetentionPolicy } from '@gomq/protocol'
 import type { Log, SurveyRules } from '@gomq/storage'
 
@@ -48,7 +48,7 @@ export function halved(policy: RetentionPolicy): RetentionPolicy {
   return { ...policy, maxAgeMs: half(maxAgeMs), maxBytes: half(maxBytes), maxCount: half(maxCount) }
 }
 
-async function search({ log, nowMs, isStopped }: FloorRaising, doomed: DoomedBatches): Promise<void> {
+async function search({ log, nowMs, isStopped }: FloorRaising, doomed: BatchesAtRisk): Promise<void> {
   for (let read = doomed.nextRead; read !== undefined && !isStopped(); read = doomed.nextRead) {
     try {
       const { batches, nextOffset } = await log.read({

@@ -3,7 +3,7 @@ import type { EtcdCoordinator, LinkTls, TcpTransport } from '@gomq/cluster/node'
 import type { BrokerLog } from '../broker-log.js'
 import { NodeScheduler } from './clock/node-scheduler.js'
 import type { Configuration } from './configuration/configuration.js'
-import { formatEndpoint } from './configuration/values.js'
+import { formatEndpoint } from './configuration/option-parsers.js'
 import { CertificateFiles, readCredentials } from './tls/certificate-files.js'
 import type { ServerCertificates } from './tls/server-certificates.js'
 

@@ -1,7 +1,7 @@
 import { localMembers, setImmediate } from '@gomq/protocol/node/internal'
 import { BrokerProcess } from './broker-process.js'
 import { loadConfiguration } from './configuration/load-configuration.js'
-import { type Endpoint, formatEndpoint } from './configuration/values.js'
+import { type Endpoint, formatEndpoint } from './configuration/option-parsers.js'
 import { createStderrLogger } from './logging/logger.js'
 import { memoryLimit } from './memory-limit.js'
 

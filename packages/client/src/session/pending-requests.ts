@@ -27,7 +27,7 @@ import {
   type TenantreqPacket,
   type TenantrespPacket,
 } from '@gomq/protocol/internal'
-import { type Needs, needsOfGroup, refusalOfNeeds } from './broker-needs.js'
+import { type Needs, needsOfGroup, refusalOfNeeds } from './broker-features.js'
 import type { OpenCall } from './open-calls.js'
 import { asRepeatable, repeatAdvice } from './repeatable.js'
 import type { Waiter } from './waiter.js'

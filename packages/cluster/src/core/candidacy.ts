@@ -1,10 +1,10 @@
 import type { Epoch } from '@gomq/protocol'
 import type { ClusterView, LeaderKey, Replica } from '../cluster-view.js'
-import type { CopyMarks } from './copy-marks.js'
 import { isOwnKey, mayCampaign, nextEpoch } from './election.js'
 import type { LogView } from './log-view.js'
 import type { Emit } from './ready.js'
 import type { RecordKeeper } from './record-keeper.js'
+import type { CopyMarks } from './stale-copy-marks.js'
 
 /** The parts of the replica that a candidacy uses. */
 export interface CandidacyContext {

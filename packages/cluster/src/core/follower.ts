@@ -2,10 +2,10 @@ import { baseOffsetOf, continuesUnit, type Epoch, epochOf, nextOffsetOf, type Of
 import type { Replica } from '../cluster-view.js'
 import { INBOX_MESSAGES_MAX } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
-import type { CopyMarks } from './copy-marks.js'
 import type { LogView } from './log-view.js'
 import type { Emit, LinkId } from './ready.js'
 import type { RecordKeeper } from './record-keeper.js'
+import type { CopyMarks } from './stale-copy-marks.js'
 
 type Of<K extends ReplicaMessage['kind']> = Extract<ReplicaMessage, { kind: K }>
 

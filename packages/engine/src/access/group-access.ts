@@ -2,7 +2,7 @@ import { deadLetterTopicOf, differingSetting, GomqError, type GroupSettings, top
 import { isOfQueue, namedGroup, nounsOf, plainName, queueOf } from '@gomq/protocol/internal'
 import { type GroupHistory, type KnownGroup, withoutFormerFilters } from '../state/groups/group-history.js'
 import type { Group } from '../state/groups/groups.js'
-import type { Reader } from '../state/retention/keepers.js'
+import type { Reader } from '../state/retention/retention-reasons.js'
 import type { Principal } from './principal.js'
 
 /** The part of a group that decides who may see and change it. */

@@ -34,8 +34,8 @@ import {
   READ_BYTES_MAX,
 } from '../limits.js'
 import type { LogReads } from '../log-reads.js'
-import type { NamingPublishers } from '../requests/naming-publishers.js'
-import type { Publishing } from '../requests/publishing.js'
+import type { PublishHandler } from '../requests/publish-handler.js'
+import type { PublisherRecorder } from '../requests/publisher-recorder.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import { DOOMED, doomedTopicOf } from '../state/jobs/job.js'
@@ -54,8 +54,8 @@ import { type DueMessage, releasedBatches } from './released-batches.js'
 export class DelayedMessages implements Timed {
   readonly deletedTopics: DeletedTopics
   readonly #context: EngineContext
-  readonly #publishing: Publishing
-  readonly #naming: NamingPublishers
+  readonly #publishing: PublishHandler
+  readonly #naming: PublisherRecorder
   readonly #reads: LogReads
   readonly #ahead: ReadAhead
   readonly #readable: ReadableBatches | undefined
@@ -75,7 +75,7 @@ export class DelayedMessages implements Timed {
   /** When to read ahead next. */
   #readAtMs = 0
 
-  constructor(context: EngineContext, publishing: Publishing, naming: NamingPublishers, reads: LogReads) {
+  constructor(context: EngineContext, publishing: PublishHandler, naming: PublisherRecorder, reads: LogReads) {
     const { outbox, inflate, crc32 } = context.options
     this.#context = context
     this.#publishing = publishing

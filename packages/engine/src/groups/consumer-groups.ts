@@ -29,10 +29,10 @@ import {
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
+import { GroupCoordinator, type GroupWorkPort } from './group-coordinator.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
-import { GroupWork, type GroupWorkPort } from './group-work.js'
-import type { Takeover } from './holders/absent-members.js'
+import type { Takeover } from './holders/inherited-members.js'
 import { Idling } from './idling.js'
 import { ClockEcho } from './members/clock-echo.js'
 import type { Member } from './members/member.js'
@@ -43,17 +43,17 @@ import { RecordBuffers } from './tenants/record-buffer.js'
 /** Largest number of topics whose matching groups are cached. The cache is cleared when a group changes. */
 const MATCHES_MAX = 10_000
 
-const NO_GROUPS: readonly GroupWork[] = []
+const NO_GROUPS: readonly GroupCoordinator[] = []
 
 /** A member with the group that it belongs to. */
 export interface Membership {
   readonly member: Member
-  readonly work: GroupWork
+  readonly work: GroupCoordinator
 }
 
 /**
- * The entry point of consumer groups. Knows the members of each connection and handles their packets. {@link GroupWork}
- * decides which member gets which message.
+ * The entry point of consumer groups. Knows the members of each connection and handles their packets.
+ * {@link GroupCoordinator} decides which member gets which message.
  */
 export class ConsumerGroups {
   readonly records: GroupRecords
@@ -63,25 +63,25 @@ export class ConsumerGroups {
   pendingErasures = 0
   readonly #context: EngineContext
   readonly #port: GroupWorkPort
-  readonly #works = new Map<string, GroupWork>()
+  readonly #works = new Map<string, GroupCoordinator>()
   /** By connection id, then by the subscription id that the client has chosen. */
   readonly #memberships = new Map<number, Map<number, Membership>>()
   /** Groups that have more to do than fits in one turn of the event loop. */
-  readonly #turns = new Set<GroupWork>()
+  readonly #turns = new Set<GroupCoordinator>()
   /** Requests for groups that are still loading their unfinished messages. Tried again in each turn. */
   #nextTurn: (() => void)[] = []
   /** Groups that may have more to hand out at the end of this step. */
-  readonly #marked = new Set<GroupWork>()
+  readonly #marked = new Set<GroupCoordinator>()
   #isInStep = false
   /** Groups that have yet to move past messages that are not for them or are gone. */
-  readonly #passing = new Set<GroupWork>()
-  readonly #trie = new TopicTrie<GroupWork>()
-  readonly #matches = new TopicCache<readonly GroupWork[]>(MATCHES_MAX)
-  readonly #deadlines = new Deadlines<GroupWork>()
+  readonly #passing = new Set<GroupCoordinator>()
+  readonly #trie = new TopicTrie<GroupCoordinator>()
+  readonly #matches = new TopicCache<readonly GroupCoordinator[]>(MATCHES_MAX)
+  readonly #deadlines = new Deadlines<GroupCoordinator>()
   /** Groups that existed under an earlier leader. */
   readonly #inherited = new Set<string>()
   /** Includes all groups that do not know yet what their absent members may hold. */
-  readonly #unsure = new Set<GroupWork>()
+  readonly #unsure = new Set<GroupCoordinator>()
   #takeover: Takeover = { atMs: 0, offset: 0, openMs: 0, returnUntilMs: 0 }
   readonly #reads: LogReads
 
@@ -93,7 +93,7 @@ export class ConsumerGroups {
     this.losses = new RetentionLosses(context, this)
     this.idling = new Idling(context, this)
     // A read for a deleted group may finish after a new group with the same name was created.
-    const isThere = (work: GroupWork) => this.#works.get(work.name) === work
+    const isThere = (work: GroupCoordinator) => this.#works.get(work.name) === work
     const { groupsBufferBytesMax = GROUPS_BUFFER_BYTES_MAX } = context.options.limits
     const shareOfBuffer = () => groupsBufferBytesMax / this.#works.size
     this.#port = {
@@ -137,14 +137,19 @@ export class ConsumerGroups {
     return this.#deadlines.nextMs
   }
 
-  /** The {@link GroupWork} of a group; undefined: this leader has not created it yet, see {@link begin}. */
-  workOf(name: string): GroupWork | undefined {
+  /** The {@link GroupCoordinator} of a group; undefined: this leader has not created it yet, see {@link begin}. */
+  workOf(name: string): GroupCoordinator | undefined {
     return this.#works.get(name)
   }
 
-  /** Creates the {@link GroupWork} of a group that {@link workOf} does not find. */
-  begin(group: Group, nowMs: number): GroupWork {
-    const work = new GroupWork(this.#port, group, nowMs, this.#inherited.has(group.name) ? this.#takeover : undefined)
+  /** Creates the {@link GroupCoordinator} of a group that {@link workOf} does not find. */
+  begin(group: Group, nowMs: number): GroupCoordinator {
+    const work = new GroupCoordinator(
+      this.#port,
+      group,
+      nowMs,
+      this.#inherited.has(group.name) ? this.#takeover : undefined,
+    )
     if (work.holders.absent.isUnsure(nowMs)) this.#unsure.add(work)
     work.emptySinceMs -= this.#context.state.idleGroups.idleMsOf(group.name)
     this.#works.set(group.name, work)
@@ -155,10 +160,10 @@ export class ConsumerGroups {
   }
 
   /**
-   * The group's {@link GroupWork}, if its messages can be changed now; `work` is undefined if there is no such group.
-   * Undefined: a change of the group is pending, or it is loading.
+   * The group's {@link GroupCoordinator}, if its messages can be changed now; `work` is undefined if there is no such
+   * group. Undefined: a change of the group is pending, or it is loading.
    */
-  ifReady(name: string, nowMs: number): { readonly work: GroupWork | undefined } | undefined {
+  ifReady(name: string, nowMs: number): { readonly work: GroupCoordinator | undefined } | undefined {
     if (this.records.changing.has(name)) return undefined
     const group = this.#context.state.groups.get(name)
     const work = group && (this.#works.get(name) ?? this.begin(group, nowMs))
@@ -166,7 +171,7 @@ export class ConsumerGroups {
   }
 
   /** Calls `run` as soon as the group is {@link ifReady ready}, perhaps at once. */
-  whenReady(name: string, run: (work: GroupWork | undefined) => void): void {
+  whenReady(name: string, run: (work: GroupCoordinator | undefined) => void): void {
     const again = () => this.whenReady(name, run)
     const ready = this.ifReady(name, this.#context.delivery.nowMs)
     if (ready !== undefined) run(ready.work)
@@ -177,7 +182,7 @@ export class ConsumerGroups {
    * Like {@link whenReady}, but the members of an earlier leader first get their time to come back. Only they know
    * which messages they hold and have begun.
    */
-  whenMembersAreKnown(name: string, run: (work: GroupWork | undefined) => void): void {
+  whenMembersAreKnown(name: string, run: (work: GroupCoordinator | undefined) => void): void {
     this.whenReady(name, (work) => {
       if (!work?.waitsForReturn(this.#context.delivery.nowMs, () => this.whenMembersAreKnown(name, run))) run(work)
     })
@@ -210,7 +215,7 @@ export class ConsumerGroups {
   }
 
   /** Lets {@link endStep} serve the group. A command that runs outside a step gets one in the next turn. */
-  handOutLater(work: GroupWork): void {
+  handOutLater(work: GroupCoordinator): void {
     this.#marked.add(work)
     if (!this.#isInStep) this.#context.turns.wake()
   }
@@ -370,7 +375,7 @@ export class ConsumerGroups {
     for (const work of [...this.#works.values()]) this.#dismiss(work, nowMs)
   }
 
-  /** Must be called when a connection has ended. @param end  see {@link GroupWork.leave} */
+  /** Must be called when a connection has ended. @param end  see {@link GroupCoordinator.leave} */
   handleClosed(connection: Connection, end: 'left' | 'lost' | 'stopped', nowMs: number): void {
     const memberships = this.#memberships.get(connection.id)
     if (memberships === undefined) return
@@ -391,7 +396,7 @@ export class ConsumerGroups {
   }
 
   /** Called when the progress record of the group has committed. The window may have room for new messages now. */
-  handleWritten(work: GroupWork): void {
+  handleWritten(work: GroupCoordinator): void {
     work.rates.bursts.handleWritten(this.#context.delivery.nowMs)
     work.holders.roster.handleWritten()
     work.noteMemory()
@@ -569,18 +574,18 @@ export class ConsumerGroups {
    * Whether a request must wait for a pending change of the group. If so, `again` is called afterwards, unless the
    * connection has ended.
    */
-  #waits({ name }: GroupWork, connection: Connection, requestId: number, again: () => void): boolean {
+  #waits({ name }: GroupCoordinator, connection: Connection, requestId: number, again: () => void): boolean {
     return this.records.defers(name, () => answerErrors(this.#context, connection.id, requestId, again))
   }
 
   /** Whether nothing waits for the record of an outcome: no program, no caller of a job, and no other message. */
-  #canWait(work: GroupWork, { canWait, outcome }: SettlePacket): boolean {
+  #canWait(work: GroupCoordinator, { canWait, outcome }: SettlePacket): boolean {
     if (!canWait || outcome !== 'done' || work.isWindowFull) return false
     return !this.records.isUrgent && this.#context.budget.waits.count === 0
   }
 
   /** Disconnects the members that may no longer work in the group. */
-  #dismiss({ name, settings, members, takes }: GroupWork, nowMs: number): void {
+  #dismiss({ name, settings, members, takes }: GroupCoordinator, nowMs: number): void {
     const { authorizer, disconnect } = this.#context
     takes.dismiss(nowMs)
     for (const { connection, isRequest } of [...members]) {
@@ -593,7 +598,7 @@ export class ConsumerGroups {
   }
 
   /**
-   * Creates the {@link GroupWork} of a group that can expire, or has leases, absent members or tenants.
+   * Creates the {@link GroupCoordinator} of a group that can expire, or has leases, absent members or tenants.
    */
   #watch(group: Group, nowMs: number): void {
     // The messages without a reason are from an older broker, and may have leases.
@@ -604,7 +609,7 @@ export class ConsumerGroups {
       this.handOutLater(this.#works.get(group.name) ?? this.begin(group, nowMs))
   }
 
-  #matching(topic: string): readonly GroupWork[] {
+  #matching(topic: string): readonly GroupCoordinator[] {
     if (this.#trie.isEmpty) return NO_GROUPS
     let works = this.#matches.get(topic)
     if (works === undefined) {

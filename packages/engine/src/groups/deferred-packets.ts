@@ -1,6 +1,6 @@
 import type { EngineAnswer } from '@gomq/protocol'
 import { PacketType } from '@gomq/protocol'
-import type { Charge } from './charge.js'
+import type { RateCharge } from './rate-charge.js'
 
 /** A member relies on the order of these packets: a recall must follow its handout, and precede a later answer. */
 const ORDERED: ReadonlySet<unknown> = new Set([
@@ -11,19 +11,19 @@ const ORDERED: ReadonlySet<unknown> = new Set([
 ])
 
 /**
- * Defers handouts until their {@link Charge} is stored, and the packets of groups behind them. To a member that is
+ * Defers handouts until their {@link RateCharge} is stored, and the packets of groups behind them. To a member that is
  * the same as a slow network. Its credit limits what is deferred.
  */
 export class DeferredPackets {
   readonly #send: (connectionId: number, packet: EngineAnswer) => void
-  readonly #byConnection = new Map<number, { readonly charge: Charge; readonly packets: EngineAnswer[] }[]>()
+  readonly #byConnection = new Map<number, { readonly charge: RateCharge; readonly packets: EngineAnswer[] }[]>()
 
   constructor(send: (connectionId: number, packet: EngineAnswer) => void) {
     this.#send = send
   }
 
   /** @param charge  one that is not stored yet */
-  send(connectionId: number, packet: EngineAnswer, charge?: Charge): void {
+  send(connectionId: number, packet: EngineAnswer, charge?: RateCharge): void {
     const deferred = this.#byConnection.get(connectionId)
     const last = deferred?.at(-1)
     if (charge !== undefined && charge !== last?.charge) {

@@ -2,9 +2,9 @@ import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf } from '../flat-ranges.js'
 import type { Group } from '../state/groups/groups.js'
-import type { Charge } from './charge.js'
 import type { GroupMemory } from './group-memory.js'
 import { PendingRateUsage } from './pending-rate-usage.js'
+import type { RateCharge } from './rate-charge.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
@@ -56,7 +56,7 @@ export class GroupRates {
   }
 
   /** What must be stored before the current handout may leave the broker. Its tenants must have counted it. */
-  charge(): Charge | undefined {
+  charge(): RateCharge | undefined {
     return isStored(this.#settings.rate) ? this.bursts.note(null, this.ofGroup) : this.bursts.unstored
   }
 

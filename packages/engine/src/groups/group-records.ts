@@ -23,8 +23,8 @@ import {
   type TopicCursors,
 } from '../state/groups/topic-periods.js'
 import { PendingCancellations } from './cancellations.js'
-import type { GroupWork } from './group-work.js'
-import type { SettleAnswer } from './settling.js'
+import type { GroupCoordinator } from './group-coordinator.js'
+import type { SettleAnswer } from './outcome-handler.js'
 
 const NO_MESSAGES = { opened: [], done: [], retries: [], dead: [] }
 
@@ -41,10 +41,10 @@ interface SettingsChange {
 
 /** What {@link GroupRecords} needs from the groups. */
 export interface GroupRecordsPort {
-  /** The {@link GroupWork} of a group; undefined: this leader has not created it yet. */
-  workOf(name: string): GroupWork | undefined
+  /** The {@link GroupCoordinator} of a group; undefined: this leader has not created it yet. */
+  workOf(name: string): GroupCoordinator | undefined
   /** Called when the progress record of the group has committed. */
-  handleWritten(work: GroupWork): void
+  handleWritten(work: GroupCoordinator): void
   /** Called when records that create, change or delete the group have committed. */
   handleChanged(name: string, records: readonly ControlRecord[]): void
 }
@@ -52,7 +52,7 @@ export interface GroupRecordsPort {
 /** Appends the control records of groups: their progress, and changes of the groups themselves. */
 export class GroupRecords {
   /** Groups whose progress is not recorded yet. */
-  readonly dirty: Set<GroupWork> = new Set()
+  readonly dirty: Set<GroupCoordinator> = new Set()
   /**
    * Groups with a pending change, and the requests that wait for it. The progress of these groups is not recorded
    * meanwhile, because that would undo the change.
@@ -62,7 +62,7 @@ export class GroupRecords {
   readonly #context: EngineContext
   readonly #port: GroupRecordsPort
   /** Groups whose progress is not recorded yet either, but can wait for the next record. */
-  readonly #putOff = new Set<GroupWork>()
+  readonly #putOff = new Set<GroupCoordinator>()
   /** Undefined: {@link handleLater} is not asked for. Otherwise whether a record was appended since then. */
   #hasWritten: boolean | undefined
 
@@ -89,7 +89,7 @@ export class GroupRecords {
    * Lets the changes so far, which must all be this group's, wait for the next record of any kind, or for a few
    * milliseconds. So the end of a job needs no sync of its own while more jobs are added.
    */
-  putOff(work: GroupWork): void {
+  putOff(work: GroupCoordinator): void {
     if (this.#context.options.outbox.wakeLater === undefined) return
     this.dirty.delete(work)
     this.#putOff.add(work)
@@ -153,8 +153,8 @@ export class GroupRecords {
     this.#resume()
     if (this.#hasWritten === false) this.#hasWritten = true
     const answers: SettleAnswer[] = []
-    const written: { readonly work: GroupWork; readonly record: ControlRecord & GroupProgress }[] = []
-    const leases: NonNullable<ReturnType<GroupWork['taken']['takeNotes']>>[] = []
+    const written: { readonly work: GroupCoordinator; readonly record: ControlRecord & GroupProgress }[] = []
+    const leases: NonNullable<ReturnType<GroupCoordinator['taken']['takeNotes']>>[] = []
     const beside: ControlRecord[] = []
     /** These come last, because a version that skips a record miscounts the offsets of those after it. */
     const skippable: ControlRecord[] = []

@@ -1,6 +1,6 @@
 import type { EngineContext } from '../engine-context.js'
 import type { ConsumerGroups } from './consumer-groups.js'
-import { DeadLimits } from './failures/dead-limits.js'
+import { DeadLetterLimits } from './failures/dead-letter-limits.js'
 import type { GroupPort } from './group-port.js'
 import type { GroupCommands } from './operating/group-commands.js'
 import { JobMessages } from './operating/job-messages.js'
@@ -24,7 +24,7 @@ export function groupsForJobs(context: EngineContext, groups: ConsumerGroups, co
     jobsHeldBy: (connection) => groups.jobsHeldBy(connection),
     write: (batches, records, onCommitted) => groups.records.write(batches, delivery.nowMs, onCommitted, records),
     flush: () => groups.records.flush(delivery.nowMs),
-    deadLimits: new DeadLimits(context, groups),
+    deadLimits: new DeadLetterLimits(context, groups),
     verify: (pinned, nowMs) => {
       const isDue = (groups.nextDeadlineMs ?? nowMs + 1) <= nowMs
       return isDue ? undefined : verifyGroups(state, groups, pinned)

@@ -2,11 +2,11 @@ import type { EngineContext } from '../engine-context.js'
 import { GROUP_TOPIC_AWAY_MS } from '../limits.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
-import type { GroupWork } from './group-work.js'
+import type { GroupCoordinator } from './group-coordinator.js'
 
 /** What {@link Idling} needs from the groups. */
 export interface IdlingPort {
-  workOf(name: string): GroupWork | undefined
+  workOf(name: string): GroupCoordinator | undefined
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
 }
 

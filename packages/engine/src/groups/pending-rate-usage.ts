@@ -1,5 +1,5 @@
 import type { SpentRate, SpentRates, SpentRecord } from '../state/groups/spent-rates.js'
-import { Charge } from './charge.js'
+import { RateCharge } from './rate-charge.js'
 import type { RateLimiter } from './rate-limiter.js'
 
 /** Stores what a group and its tenants have used of their bursts and quotas, so that no leader grants it again. */
@@ -9,9 +9,9 @@ export class PendingRateUsage {
   readonly #needRecord: () => void
   readonly #noted = new Map<string | null, RateLimiter>()
   /** The charge of the next record, if it has one. */
-  #next: Charge | undefined
+  #next: RateCharge | undefined
   /** The same for each pending record. */
-  readonly #pending: (Charge | undefined)[] = []
+  readonly #pending: (RateCharge | undefined)[] = []
 
   constructor(spent: SpentRates, group: string, needRecord: () => void) {
     this.#spent = spent
@@ -20,7 +20,7 @@ export class PendingRateUsage {
   }
 
   /** The latest charge that is not stored yet. */
-  get unstored(): Charge | undefined {
+  get unstored(): RateCharge | undefined {
     return this.#next ?? this.#pending.findLast(Boolean)
   }
 
@@ -35,10 +35,10 @@ export class PendingRateUsage {
   }
 
   /** Must be called when the limiter counts handouts. @param tenant  null: it is that of the group */
-  note(tenant: string | null, limiter: RateLimiter): Charge {
+  note(tenant: string | null, limiter: RateLimiter): RateCharge {
     this.#noted.set(tenant, limiter)
     this.#needRecord()
-    return (this.#next ??= new Charge())
+    return (this.#next ??= new RateCharge())
   }
 
   /** Must be called for each progress record. @returns the handouts since the last call, if there are any */

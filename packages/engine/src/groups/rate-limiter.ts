@@ -1,6 +1,6 @@
 import type { Rate } from '@gomq/protocol'
 import { isQuota } from '@gomq/protocol/internal'
-import type { Charge } from './charge.js'
+import type { RateCharge } from './rate-charge.js'
 
 const SECOND_MS = 1000
 
@@ -43,7 +43,7 @@ interface Run {
   atMs: number
   count: number
   /** What the last of them waited for. They count from the moment in which they leave the broker. */
-  charge?: Charge | undefined
+  charge?: RateCharge | undefined
 }
 
 /** Limits the messages that are handed out in any stretch of time, and spreads them evenly. */
@@ -125,7 +125,7 @@ export class RateLimiter {
   }
 
   /** Must be called when `count` messages are handed out. @param isCoarse  whether memory is short */
-  take(count: number, nowMs: number, charge?: Charge, isCoarse = false): void {
+  take(count: number, nowMs: number, charge?: RateCharge, isCoarse = false): void {
     if (this.#count === 0 || count === 0) return
     this.#left -= count
     this.#passedCount += count

@@ -7,8 +7,8 @@ import type { Group } from '../state/groups/groups.js'
 import type { Missed, MissedRecord, MissedSpan } from '../state/groups/missed-messages.js'
 import { lowestOf, NO_FLOOR } from '../state/retention/policy-floor.js'
 import { firstNewIn } from './backlogs/first-new.js'
-import { DoomedBatches } from './doomed-batches.js'
-import type { GroupWork } from './group-work.js'
+import { BatchesAtRisk } from './batches-at-risk.js'
+import type { GroupCoordinator } from './group-coordinator.js'
 import type { MessageKey } from './messages/message-key.js'
 
 /** The floor that a survey wants for the policy with this filter. */
@@ -19,7 +19,7 @@ interface Floor {
 
 /** What {@link RetentionLosses} needs from the groups. */
 export interface RetentionLossesPort {
-  workOf(name: string): GroupWork | undefined
+  workOf(name: string): GroupCoordinator | undefined
   keyAt(batch: Uint8Array, index: number): MessageKey
   readonly records: { readonly changing: ReadonlyMap<string, unknown> }
 }
@@ -48,7 +48,7 @@ export class RetentionLosses {
   }
 
   /** Begins the search for the messages below these floors that some group has not reached. */
-  search(wanted: readonly Floor[]): DoomedBatches {
+  search(wanted: readonly Floor[]): BatchesAtRisk {
     const { state } = this.#context
     const { policies } = state
     const behind = [...this.#behind(wanted)]
@@ -64,7 +64,7 @@ export class RetentionLosses {
       keyAt: (batch: Uint8Array, index: number) => this.#port.keyAt(batch, index),
       isNew: (topic: string, key: MessageKey, offset: number) => firstNews.some((of) => offset >= of(topic, key)),
     }
-    return new DoomedBatches(this.#context, {
+    return new BatchesAtRisk(this.#context, {
       ...(needsKeys && { keys }),
       groups: new Set(behind.map(({ group }) => group.name)),
       from: behind.reduce((lowest, { from }) => Math.min(lowest, from), Number.POSITIVE_INFINITY),
@@ -80,7 +80,7 @@ export class RetentionLosses {
    * The records that must be appended together with the floors.
    * @returns undefined if the floors must not rise now, because a group has changed since the search began
    */
-  recordsFor(doomed: DoomedBatches, wanted: readonly Floor[], nowMs: number): MissedRecord[] | undefined {
+  recordsFor(doomed: BatchesAtRisk, wanted: readonly Floor[], nowMs: number): MissedRecord[] | undefined {
     const behind = [...this.#behind(wanted)]
     const isSearched = ({ group, from, to }: (typeof behind)[number]) =>
       doomed.range.groups.has(group.name) && from >= doomed.range.from && to <= doomed.range.to
@@ -139,7 +139,7 @@ export class RetentionLosses {
     return [...this.#context.queue.pendingControl()].some(({ kind }) => kind === 'seekGroup')
   }
 
-  #recordFor(group: Group, doomed: DoomedBatches, nowMs: number): MissedRecord | undefined {
+  #recordFor(group: Group, doomed: BatchesAtRisk, nowMs: number): MissedRecord | undefined {
     const { name } = group
     const { missed, policies } = this.#context.state
     const topics = new GroupTopics(group)

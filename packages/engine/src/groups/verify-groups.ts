@@ -2,7 +2,7 @@ import { offsetsOf } from '../flat-ranges.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
 import type { ConsumerGroups } from './consumer-groups.js'
-import type { GroupWork } from './group-work.js'
+import type { GroupCoordinator } from './group-coordinator.js'
 
 /**
  * Describes where the tables, counts and pins of the groups contradict each other. The engine must be at rest.
@@ -32,7 +32,7 @@ function* verifyStored({ open, waiting, dead, reasons }: Group, pinned: Readonly
   for (const [offset] of reasons) if (!waiting.has(offset)) yield `message ${offset} has a reason, and does not wait`
 }
 
-function* verifyWork({ holders, messages }: GroupWork): Generator<string> {
+function* verifyWork({ holders, messages }: GroupCoordinator): Generator<string> {
   const { all, inWork } = holders
   const held = [
     ...offsetsOf([

@@ -5,9 +5,9 @@ import type { ControlRecord } from '../state/control-record.js'
 import type { FailedDelivery } from '../state/groups/failed-attempts.js'
 import { cancelReasonOf, hasDiedOfChild, type Job, type JobRun, KEYLESS_FINISHER } from '../state/jobs/job.js'
 import { type JobRules, jobRulesOf } from '../state/jobs/job-rules.js'
+import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/job-transition.js'
 import type { GroupJobs } from '../state/jobs/jobs.js'
-import { allows, type JobEvent, type JobRow, ownStateOf } from '../state/jobs/transition.js'
-import { JobAdmission } from './flows/job-admission.js'
+import { JobStartGate } from './flows/job-start-gate.js'
 import type { JobTable } from './job-table.js'
 
 /** Answers a group's questions from the rows of its jobs, and turns its reports into their events. */
@@ -99,7 +99,7 @@ export class GroupReports implements JobsOfGroup {
   }
 
   admission(handleFree: (offset: number) => void): Admission {
-    return new JobAdmission(this.#table, this.#name, handleFree)
+    return new JobStartGate(this.#table, this.#name, handleFree)
   }
 
   dropping(change: 'seek' | 'purge' | 'delete', before: number, by?: string): ControlRecord[] {

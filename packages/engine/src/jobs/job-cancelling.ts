@@ -5,7 +5,7 @@ import type { TakenChanges } from '../groups/job-port.js'
 import type { ControlRecord } from '../state/control-record.js'
 import { endOfWait } from '../state/delays/delays.js'
 import type { CancelReason } from '../state/jobs/job.js'
-import type { JobRow } from '../state/jobs/transition.js'
+import type { JobRow } from '../state/jobs/job-transition.js'
 
 /** Ends jobs, and sees to it that their messages do not run. {@link flush} stores both in one atomic unit. */
 export class JobCancelling {

@@ -13,7 +13,7 @@ import {
 import type { JobRun } from '../state/jobs/job.js'
 import { type Job, resultOffsetOf } from '../state/jobs/job.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
-import type { JobEvent } from '../state/jobs/transition.js'
+import type { JobEvent } from '../state/jobs/job-transition.js'
 
 /** Bytes that a result needs in its batch besides its value and its error. */
 const RESULT_OVERHEAD_BYTES = 1_024

@@ -8,10 +8,10 @@ import type { ControlRecord } from '../state/control-record.js'
 import { verifyJobTable } from '../state/jobs/verify-job-table.js'
 import { pinnedOffsetsOf } from '../state/retention/retention-rules.js'
 import type { Timed } from '../timed.js'
-import { JobAdding } from './adding/job-adding.js'
+import { JobEnqueuer } from './adding/job-enqueuer.js'
 import { JobCancelling } from './job-cancelling.js'
 import { JobCapacity } from './job-capacity.js'
-import { JobSweep } from './maintenance/job-sweep.js'
+import { JobSweeper } from './maintenance/job-sweeper.js'
 import { CommandWaits } from './operating/command-waits.js'
 import { DeathNotices } from './operating/death-notices.js'
 import { JobCommands } from './operating/job-commands.js'
@@ -21,7 +21,7 @@ import { JobPayloads } from './operating/job-payloads.js'
 import { JobQueries, type JobQueryParts } from './operating/job-queries.js'
 import { JobReports } from './operating/job-reports.js'
 import { JobRequests } from './operating/job-requests.js'
-import { JobUpdating } from './operating/job-updating.js'
+import { JobUpdater } from './operating/job-updater.js'
 import { JobWaiters } from './operating/job-waiters.js'
 import { QueueRequests } from './operating/queue-requests.js'
 import { RecordReads } from './operating/record-reads.js'
@@ -30,19 +30,19 @@ import { JobMoves } from './redriving/job-moves.js'
 import { LateFinishes } from './redriving/late-finishes.js'
 import { verifyJobs } from './verify-jobs.js'
 import { ComingStarts } from './waiting/coming-starts.js'
-import { FreeKeys } from './waiting/free-keys.js'
-import { QueueWaits } from './waiting/queue-waits.js'
+import { QueueWaitReasons } from './waiting/queue-wait-reasons.js'
+import { StartableKeys } from './waiting/startable-keys.js'
 
 /** Joins the parts that handle jobs on the leader. */
 export class JobService {
-  readonly adding: JobAdding
+  readonly adding: JobEnqueuer
   readonly requests: JobRequests
   readonly queries: JobQueries
   readonly commands: JobCommands
-  readonly updating: JobUpdating
+  readonly updating: JobUpdater
   readonly queueRequests: QueueRequests
-  readonly queueWaits: QueueWaits
-  readonly freeKeys: FreeKeys
+  readonly queueWaits: QueueWaitReasons
+  readonly freeKeys: StartableKeys
   readonly deaths: DeathNotices
   readonly copies: JobCopies
   readonly moves: JobMoves
@@ -51,7 +51,7 @@ export class JobService {
   readonly #context: EngineContext
   readonly #parts: JobQueryParts
   readonly #capacity: JobCapacity
-  readonly #sweep: JobSweep
+  readonly #sweep: JobSweeper
   readonly #waiters: JobWaiters
   readonly #waits: CommandWaits
   readonly #deadLimits: GroupPort['deadLimits']
@@ -64,7 +64,7 @@ export class JobService {
     const errors = new JobErrors(context, groups, records)
     const reports = new JobReports(context, groups, records, errors)
     const waiters = new JobWaiters(context, reports)
-    const sweep = new JobSweep(context, { groups, delayed, cancelling, parents, ids }, room)
+    const sweep = new JobSweeper(context, { groups, delayed, cancelling, parents, ids }, room)
     this.#capacity = room
     context.jobs.watcher = sweep
     this.#context = context
@@ -72,7 +72,7 @@ export class JobService {
     this.#parts = { groups, reports, errors, payloads: new JobPayloads(context, records), sweep }
     const queries = new JobQueries(context, this.#parts)
     const waits = new CommandWaits(context, this.#parts)
-    const updating = new JobUpdating(context, { groups, delayed, cancelling, waits, reports, room })
+    const updating = new JobUpdater(context, { groups, delayed, cancelling, waits, reports, room })
     const commands = new JobCommands(context, {
       groups,
       delayed,
@@ -87,7 +87,7 @@ export class JobService {
     this.updating = updating
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
-    this.adding = new JobAdding(context, groups, ids, { parents, room, sweep })
+    this.adding = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
     this.copies = new JobCopies(context, groups, this.adding, room)
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)
@@ -95,8 +95,8 @@ export class JobService {
     this.requests = new JobRequests(context, { groups, reports, waiters, cancelling, sweep })
     this.queries = queries
     this.commands = commands
-    this.queueWaits = new QueueWaits(context, groups)
-    this.freeKeys = new FreeKeys(context, records, this.queueWaits)
+    this.queueWaits = new QueueWaitReasons(context, groups)
+    this.freeKeys = new StartableKeys(context, records, this.queueWaits)
     const starts = new ComingStarts(context, this.queueWaits, queries.scans)
     const holds = new JobHolds(context, groups, waits)
     this.queueRequests = new QueueRequests(context, { queries, starts, commands, updating, holds, groups })
@@ -147,7 +147,7 @@ export class JobService {
     this.#waiters.handleRightsChanged()
   }
 
-  /** See {@link JobSweep.whenSwept}. */
+  /** See {@link JobSweeper.whenSwept}. */
   whenSwept(then: () => void): void {
     this.#sweep.whenSwept(then)
   }

@@ -17,8 +17,15 @@ import { afterStep, isOpen, type Job, NO_DETAIL } from '../state/jobs/job.js'
 import type { DropperRecord } from '../state/jobs/job-droppers.js'
 import type { KeptLocation } from '../state/jobs/job-records.js'
 import { attributesOf, type JobChange, type JobsAddedRecord } from '../state/jobs/job-records.js'
+import {
+  allows,
+  type JobEvent,
+  type JobRow,
+  type PassingEvent,
+  rowOf,
+  transition,
+} from '../state/jobs/job-transition.js'
 import type { Jobs } from '../state/jobs/jobs.js'
-import { allows, type JobEvent, type JobRow, type PassingEvent, rowOf, transition } from '../state/jobs/transition.js'
 import { NO_ROW } from '../state/producers/row-index.js'
 import type { QueueEvents } from './events/queue-events.js'
 import { JobParents } from './flows/job-parents.js'

@@ -3,7 +3,7 @@ import { FENCE_RANGES_MAX, type FencereqPacket } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { FENCES_PER_CONNECTION_MAX } from '../limits.js'
-import type { LookingBack } from './looking-back.js'
+import type { OutboxLookback } from './outbox-lookback.js'
 
 /**
  * Handles FENCEREQ: lets one sender at a time act under a name. Nothing is stored, because a token ends with its
@@ -11,10 +11,10 @@ import type { LookingBack } from './looking-back.js'
  */
 export class Fences {
   readonly #context: EngineContext
-  readonly #lookingBack: LookingBack
+  readonly #lookingBack: OutboxLookback
   readonly #holders = new Map<string, { readonly connection: Connection; readonly token: number }>()
 
-  constructor(context: EngineContext, lookingBack: LookingBack) {
+  constructor(context: EngineContext, lookingBack: OutboxLookback) {
     this.#context = context
     this.#lookingBack = lookingBack
   }

@@ -16,8 +16,8 @@ import { NO_PRODUCER } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
+import type { BatchesAtRisk } from '../groups/batches-at-risk.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import type { DoomedBatches } from '../groups/doomed-batches.js'
 import {
   ACKED_CURSOR_OFFSETS,
   DELETION_POLICIES_KEPT,
@@ -40,8 +40,8 @@ import {
   raise,
 } from '../state/retention/policy-floor.js'
 import { KEEP_ACKED_LEVEL, type PolicyRecord } from '../state/retention/policy-records.js'
+import type { AckHandler } from './ack-handler.js'
 import { type AckedCursor, ackedFloor, type LowestCursors, lowestCursors } from './acked-floors.js'
-import type { Acknowledging } from './acknowledging.js'
 
 /** A floor computed by a survey of the log. */
 export interface WantedFloor {
@@ -59,7 +59,7 @@ export interface WantedFloor {
  */
 export class Retention {
   readonly #context: EngineContext
-  readonly #acknowledging: Acknowledging
+  readonly #acknowledging: AckHandler
   readonly #consumerGroups: ConsumerGroups
   readonly #delayed: DelayedMessages
   /** Floors whose records are pending, by filter. */
@@ -69,7 +69,7 @@ export class Retention {
 
   constructor(
     context: EngineContext,
-    acknowledging: Acknowledging,
+    acknowledging: AckHandler,
     consumerGroups: ConsumerGroups,
     delayed: DelayedMessages,
   ) {
@@ -103,7 +103,7 @@ export class Retention {
     wanted: readonly WantedFloor[],
     version: number,
     nowMs: number,
-    doomed?: DoomedBatches,
+    doomed?: BatchesAtRisk,
   ): Offset | undefined {
     const { queue } = this.#context
     const end = queue.logEndOffset
@@ -115,7 +115,7 @@ export class Retention {
   }
 
   /** Begins the search for messages that these floors take from groups. The caller reads the log for it. */
-  doomedBy(wanted: readonly WantedFloor[]): DoomedBatches {
+  doomedBy(wanted: readonly WantedFloor[]): BatchesAtRisk {
     return this.#consumerGroups.losses.search(wanted)
   }
 
@@ -124,7 +124,7 @@ export class Retention {
     this.#consumerGroups.losses.forecast = floors
   }
 
-  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: DoomedBatches): ControlRecord[] {
+  #recordsFor(wanted: readonly WantedFloor[], version: number, nowMs: number, doomed?: BatchesAtRisk): ControlRecord[] {
     // Consumers may work on messages that an earlier leader handed out without recording it.
     if (this.#consumerGroups.awaitsMembers(nowMs)) return []
     const { state, queue, delivery } = this.#context

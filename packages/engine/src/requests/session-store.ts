@@ -7,12 +7,12 @@ import {
   SessionPacketType,
 } from '@gomq/protocol'
 import type { Connection } from '../connection.js'
-import type { Deduplicating } from '../dedupe/deduplicating.js'
+import type { DedupePublisher } from '../dedupe/dedupe-publisher.js'
 import type { EngineContext } from '../engine-context.js'
 import { PACKET_IDS_LEVEL } from '../state/sessions/packet-ids.js'
 import { lastLossEnd } from '../state/skipped-offsets.js'
-import type { Publishing } from './publishing.js'
-import type { SessionKeeper } from './session-keeper.js'
+import type { PublishHandler } from './publish-handler.js'
+import type { SessionLifecycle } from './session-lifecycle.js'
 
 /**
  * Keeps session state for protocols whose clients do not send it again when they reconnect: subscriptions, and packet
@@ -20,11 +20,16 @@ import type { SessionKeeper } from './session-keeper.js'
  */
 export class SessionStore {
   readonly #context: EngineContext
-  readonly #sessions: SessionKeeper
-  readonly #publishing: Publishing
-  readonly #deduplicating: Deduplicating
+  readonly #sessions: SessionLifecycle
+  readonly #publishing: PublishHandler
+  readonly #deduplicating: DedupePublisher
 
-  constructor(context: EngineContext, sessions: SessionKeeper, publishing: Publishing, deduplicating: Deduplicating) {
+  constructor(
+    context: EngineContext,
+    sessions: SessionLifecycle,
+    publishing: PublishHandler,
+    deduplicating: DedupePublisher,
+  ) {
     this.#context = context
     this.#sessions = sessions
     this.#publishing = publishing

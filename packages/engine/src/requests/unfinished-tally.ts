@@ -15,7 +15,7 @@ import type { EngineContext } from '../engine-context.js'
 import { offsetsOf } from '../flat-ranges.js'
 import { firstNewIn } from '../groups/backlogs/first-new.js'
 import type { ConsumerGroups } from '../groups/consumer-groups.js'
-import type { GroupWork } from '../groups/group-work.js'
+import type { GroupCoordinator } from '../groups/group-coordinator.js'
 import { CompactedMessages } from '../groups/operating/compacted-messages.js'
 import { messageState } from '../groups/operating/message-state.js'
 import type { Group } from '../state/groups/groups.js'
@@ -174,10 +174,10 @@ export class UnfinishedTally {
   }
 
   /** Returns {@link messageState} for a group, which asks the members only for the messages that they hold. */
-  #handedOutIn(group: Group, work: GroupWork | undefined): StateAt {
+  #handedOutIn(group: Group, work: GroupCoordinator | undefined): StateAt {
     const { state, delivery } = this.#context
     const now = { state, group, work, nowMs: delivery.nowMs }
-    let held: GroupWork['holders']['held'] | undefined
+    let held: GroupCoordinator['holders']['held'] | undefined
     return (offset) => messageState(now, offset, (held ??= work?.holders.held)?.has(offset) ? undefined : null)
   }
 

@@ -1,5 +1,5 @@
 import { firstNewIn } from '../groups/backlogs/first-new.js'
-import type { GroupWork } from '../groups/group-work.js'
+import type { GroupCoordinator } from '../groups/group-coordinator.js'
 import type { MessageKey } from '../groups/messages/message-key.js'
 import type { CommittedState } from '../state/committed-state.js'
 import type { Group } from '../state/groups/groups.js'
@@ -14,7 +14,7 @@ import { isOpen } from '../state/jobs/job.js'
 export function openIn(
   state: CommittedState,
   group: Group | undefined,
-  work: GroupWork | undefined,
+  work: GroupCoordinator | undefined,
   { topic, key }: { readonly topic: string; readonly key: MessageKey },
   offsets: readonly number[],
 ): number[] {

@@ -16,20 +16,20 @@ import type { Reply } from '../calls/reply.js'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import type { Schedule } from '../state/delays/schedules.js'
+import type { ScheduleRunner } from './schedule-runner.js'
 import { type AnsweredSchedule, scheduleWarning } from './schedule-warning.js'
-import type { Scheduling } from './scheduling.js'
 
 /** Handles the requests of clients about schedules. */
 export class ScheduleRequests {
   readonly #context: EngineContext
-  readonly #scheduling: Scheduling
+  readonly #scheduling: ScheduleRunner
 
-  constructor(context: EngineContext, scheduling: Scheduling) {
+  constructor(context: EngineContext, scheduling: ScheduleRunner) {
     this.#context = context
     this.#scheduling = scheduling
   }
 
-  /** Handles SCHEDULE. Answers with the errors of `Scheduling.put`. */
+  /** Handles SCHEDULE. Answers with the errors of `ScheduleRunner.put`. */
   put(connection: Connection, packet: SchedulePacket, nowMs: number): void {
     this.#inOrder(connection, packet, nowMs, (atMs) =>
       this.#once(connection, packet, (reply) =>

@@ -1,7 +1,7 @@
 import { GomqError, PacketType } from '@gomq/protocol'
 import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { JobAdding } from '../../src/jobs/adding/job-adding.js'
+import { JobEnqueuer } from '../../src/jobs/adding/job-enqueuer.js'
 import { JobBench, type NewJob, textOf } from '../support/job-bench.js'
 
 /** The first is refused until the second is stored. */
@@ -78,7 +78,7 @@ test('a refusal that the client has confirmed is not logged', () => {
 
 test.for([true, false])('only a follow-up job that found no room is stored behind a later call: %s', (isFollowUp) => {
   const { bench, send } = pipeline()
-  const check = vi.spyOn(JobAdding.prototype, 'check').mockImplementationOnce(() => {
+  const check = vi.spyOn(JobEnqueuer.prototype, 'check').mockImplementationOnce(() => {
     throw new GomqError('LIMIT_EXCEEDED', NO_ROOM_FOR_JOBS)
   })
   onTestFinished(() => check.mockRestore())

@@ -1,15 +1,15 @@
 import { PacketType } from '@gomq/protocol'
 import { expect, test } from 'vitest'
-import { Charge } from '../../src/groups/charge.js'
 import { DeferredPackets } from '../../src/groups/deferred-packets.js'
+import { RateCharge } from '../../src/groups/rate-charge.js'
 
 test("the packets of a connection's groups keep their order behind a handout that waits for its charge", () => {
   const sent: unknown[] = []
   const held = new DeferredPackets((_, packet) => sent.push('requestId' in packet && packet.requestId))
   let requestId = 0
-  const send = (to: number, type: keyof typeof PacketType, charge?: Charge) =>
+  const send = (to: number, type: keyof typeof PacketType, charge?: RateCharge) =>
     held.send(to, { type: PacketType[type], requestId: ++requestId } as never, charge)
-  const [first, second] = [new Charge(), new Charge()]
+  const [first, second] = [new RateCharge(), new RateCharge()]
   send(1, 'HANDOUT', first)
   for (const type of ['JOINED', 'SETTLED', 'HANDOUT', 'UNSUBACK', 'PINGRESP'] as const) send(1, type)
   send(1, 'HANDOUT', second)

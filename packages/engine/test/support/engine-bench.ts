@@ -30,14 +30,14 @@ import type { Authorizer } from '../../src/authorizer.js'
 import type { Commands } from '../../src/commands.js'
 import { Engine } from '../../src/engine.js'
 import type { EngineOptions } from '../../src/engine-options.js'
-import type { DoomedBatches } from '../../src/groups/doomed-batches.js'
+import type { BatchesAtRisk } from '../../src/groups/batches-at-risk.js'
 import { type TableLimits, tableLimitsOf } from '../../src/memory/tables.js'
 import type { EngineRead } from '../../src/outbox.js'
 import type { WantedFloor } from '../../src/requests/retention.js'
 import { CommittedState } from '../../src/state/committed-state.js'
 import { type ControlRecord, decodeControlBatch } from '../../src/state/control-record.js'
 import type { SkippedOffsets } from '../../src/state/skipped-offsets.js'
-import type { UserChange } from '../../src/users/user-keeper.js'
+import type { UserChange } from '../../src/users/user-commands.js'
 import { nextRun } from './calendar.js'
 import { type BatchShape, batchOf } from './client-batch.js'
 import { withoutRecords } from './punch.js'
@@ -331,7 +331,7 @@ export class EngineBench {
   }
 
   /** Searches the committed log for the messages that these floors take from groups. */
-  searchDoomed(wanted: readonly WantedFloor[]): DoomedBatches {
+  searchDoomed(wanted: readonly WantedFloor[]): BatchesAtRisk {
     const doomed = this.engine.commands.policies.doomedBy(wanted)
     const read = doomed.nextRead
     const isRead = (batch: Uint8Array) => nextOffsetOf(batch) > read!.from && read!.wants(topicOf(batch))

@@ -2,7 +2,7 @@ import type { Offset } from '@gomq/protocol'
 import type { RemovedTombstones, TombstoneHistory } from '../cleaning/tombstone-history.js'
 import type { EpochStart } from '../format/epoch-start.js'
 import type { Log } from '../log.js'
-import { CleanedStretch, type StretchRange } from './cleaned-stretch.js'
+import { CleanedStretch, type StretchRange } from './cleaned-range-receiver.js'
 import { type MemberPiece, readForMember } from './follower-read.js'
 import { resetLog } from './log-reset.js'
 

@@ -1,6 +1,6 @@
 import { baseOffsetOf, type Offset, type Random } from '@gomq/protocol'
 import { expect } from 'vitest'
-import type { CleanedStretch } from '../../src/replication/cleaned-stretch.js'
+import type { CleanedStretch } from '../../src/replication/cleaned-range-receiver.js'
 import type { ReplicatedLog } from '../../src/replication/replica-log.js'
 import { snapshotStore } from '../../src/replication/snapshot-store.js'
 import { settle } from './open-sim-log.js'

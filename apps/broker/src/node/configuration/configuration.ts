@@ -1,5 +1,5 @@
 import type { GroupRole } from './oidc-values.js'
-import type { Endpoint, OptionalEndpoint, RecoverAt } from './values.js'
+import type { Endpoint, OptionalEndpoint, RecoverAt } from './option-parsers.js'
 
 /** The checked options of the broker, with sizes in bytes. `option-table.ts` says what each of them means. */
 export interface Configuration {

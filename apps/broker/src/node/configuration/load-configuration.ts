@@ -6,8 +6,8 @@ import { CLIENT_VARIABLES } from './client-variables.js'
 import type { CommandLine } from './command-line.js'
 import type { Configuration } from './configuration.js'
 import { isLoopback } from './loopback.js'
+import { formatEndpoint, RefusedValue } from './option-parsers.js'
 import { environmentName, flagOf, OPTION_KEYS, OPTIONS, SECRETS } from './option-table.js'
-import { formatEndpoint, RefusedValue } from './values.js'
 
 /** Sources of the configuration other than the command line. */
 export interface ConfigurationSources {

@@ -1,5 +1,5 @@
 import { isLoopback } from './loopback.js'
-import { entriesOf, refuse, type Schema } from './values.js'
+import { entriesOf, refuse, type Schema } from './option-parsers.js'
 
 /** The members of a group at the OpenID provider get a role. */
 export interface GroupRole {

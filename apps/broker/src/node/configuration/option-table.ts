@@ -33,7 +33,7 @@ import {
   sizeBytesOrAuto,
   topicFilters,
   urls,
-} from './values.js'
+} from './option-parsers.js'
 
 /**
  * An option. Its key `dataDir` is `--data-dir` on the command line, `GOMQ_DATA_DIR` in the environment, and `data-dir`

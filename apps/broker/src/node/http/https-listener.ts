@@ -2,12 +2,12 @@ import type { Server as HttpServer } from 'node:http'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 
 import type { BrokerLog } from '../../broker-log.js'
-import type { Endpoint } from '../configuration/values.js'
+import type { Endpoint } from '../configuration/option-parsers.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
 import type { ServerCertificates } from '../tls/server-certificates.js'
 import { withTls } from '../tls/tls-handshake.js'
+import { refuseOn } from './access/malformed-requests.js'
 import type { UncertifiedClients } from './access/uncertified-clients.js'
-import { refuseOn } from './access/unparsed-requests.js'
 
 /** Options and dependencies of an {@link HttpsListener}. */
 export interface HttpsListenerOptions {

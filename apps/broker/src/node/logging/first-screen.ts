@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { shellOption } from '@gomq/protocol/internal'
 import { withoutControls } from '../../printable.js'
+import { type Endpoint, formatEndpoint } from '../configuration/option-parsers.js'
 import { OPTIONS } from '../configuration/option-table.js'
-import { type Endpoint, formatEndpoint } from '../configuration/values.js'
 
 /** Where a broker that has started listens. */
 interface Addresses {

@@ -1,6 +1,6 @@
 import { GomqError } from '@gomq/protocol'
 import type { BrokerLog } from '../../broker-log.js'
-import type { Endpoint } from '../configuration/values.js'
+import type { Endpoint } from '../configuration/option-parsers.js'
 import type { OpenConnections } from './open-connections.js'
 import { TcpListener, type TcpListenerOptions } from './tcp-listener.js'
 

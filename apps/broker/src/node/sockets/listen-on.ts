@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { type Endpoint, formatEndpoint } from '../configuration/values.js'
+import { type Endpoint, formatEndpoint } from '../configuration/option-parsers.js'
 
 /**
  * Calls `run`, which starts to listen on an address. Adds advice to errors of the operating system.

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import type { BrokerLog } from '../../broker-log.js'
-import type { Endpoint } from '../configuration/values.js'
+import type { Endpoint } from '../configuration/option-parsers.js'
 import type { LoadBalancers } from '../origin/load-balancers.js'
 import { ClientIntake, type ClientIntakeOptions } from './client-intake.js'
 import { listenOn } from './listen-on.js'

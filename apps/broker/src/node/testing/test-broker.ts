@@ -11,7 +11,7 @@ import { nodeFileSystem } from '@gomq/storage/node'
 import { SimDisk } from '@gomq/storage/testing'
 import { BrokerProcess } from '../broker-process.js'
 import { loadConfiguration } from '../configuration/load-configuration.js'
-import { formatEndpoint } from '../configuration/values.js'
+import { formatEndpoint } from '../configuration/option-parsers.js'
 import { createLogger } from '../logging/logger.js'
 import { TestScheduler } from './test-scheduler.js'
 

@@ -17,7 +17,7 @@ import {
   queueOf,
   tenantOf,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-needs.js'
+import { unsupported } from '../../session/broker-features.js'
 import { type HeldMessage, reassigned } from '../../session/groups/membership.js'
 import type { PackedResult, SettleDetails } from '../../session/groups/settlements.js'
 import type { TransactedMessage } from '../../session/publishing/transacted-message.js'

@@ -21,7 +21,7 @@ import {
   type Nouns,
   nounsOf,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-needs.js'
+import { unsupported } from '../../session/broker-features.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import { encodeValue } from '../../session/value-codec.js'
 import type { JobRequest } from '../jobs/job-options.js'

@@ -10,7 +10,7 @@ import {
   queueOf,
   updatedRecord,
 } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-needs.js'
+import { unsupported } from '../../session/broker-features.js'
 import { encodeValue } from '../../session/value-codec.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'

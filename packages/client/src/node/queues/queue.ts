@@ -1,6 +1,6 @@
 import { GomqError, type TenantChange, type TenantInfo } from '@gomq/protocol'
 import { type JobTraits, jobTopicOf, PINNABLE_SETTINGS, validatePinNames } from '@gomq/protocol/internal'
-import { unsupported } from '../../session/broker-needs.js'
+import { unsupported } from '../../session/broker-features.js'
 import { keepFormerNames } from '../former-names.js'
 import { Group, type GroupPort, type TenantListOptions } from '../groups/group.js'
 import type { FoundJob, Job, JobWaitOptions } from '../jobs/job.js'

@@ -1,6 +1,6 @@
 import { bearsNoInterruption, diesOfFailure, diesOfInterruption } from '@gomq/protocol/internal'
 import type { HeldMessage } from '../../session/groups/membership.js'
-import { limitsOf } from '../../session/groups/starts.js'
+import { limitsOf } from '../../session/groups/start-reports.js'
 import type { GroupMessage } from '../groups/group-message.js'
 import { followUps, lacksRoom, quotesRefusal } from '../jobs/follow-ups.js'
 import * as internal from '../member-keys.js'

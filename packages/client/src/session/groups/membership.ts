@@ -39,7 +39,7 @@ import {
   UNBEGUN,
 } from './settlements.js'
 import { StartLine } from './start-line.js'
-import { limitsOf, type Startable, type StartReport, Starts } from './starts.js'
+import { limitsOf, type Startable, type StartReport, StartReports } from './start-reports.js'
 import { TenantShares } from './tenant-shares.js'
 import { WorkSpeed } from './work-speed.js'
 
@@ -154,7 +154,7 @@ export class Membership {
   readonly #listener: MembershipListener
   readonly #onDirty: (membership: Membership) => void
   readonly #settlements = new Settlements()
-  readonly #starts = new Starts<HeldMessage>()
+  readonly #starts = new StartReports<HeldMessage>()
   readonly #times = new HandoutTimes()
   readonly #line = new StartLine<HeldMessage>()
   readonly #shares = new TenantShares<Handout>(() => this.#stopFetchingAhead())
@@ -521,7 +521,7 @@ export class Membership {
   }
 
   /**
-   * Called when the program is about to start on a message that it has taken. See {@link Starts}.
+   * Called when the program is about to start on a message that it has taken. See {@link StartReports}.
    * @param nowMs  may be left out directly after {@link take}
    */
   begin(message: HeldMessage, nowMs: number = this.#nowMs): StartAnswer {

@@ -21,7 +21,7 @@ import {
   PIPELINING_FEATURE,
   TENANTS_FEATURE,
 } from '@gomq/protocol/internal'
-import { needsOfGroup, refusalOfNeeds } from '../broker-needs.js'
+import { needsOfGroup, refusalOfNeeds } from '../broker-features.js'
 import { GROUP_LEAVING_MS_MAX, GROUP_PING_MS_MIN, GROUP_SIGN_MS } from '../limits.js'
 import { earliestDeadlineMs, type SubscriptionsPort } from '../subscribing/subscriptions.js'
 import type { Waiter } from '../waiter.js'
@@ -33,7 +33,7 @@ import {
   reassigned,
 } from './membership.js'
 import { type Settlement, settlePacket } from './settlements.js'
-import type { StartReport } from './starts.js'
+import type { StartReport } from './start-reports.js'
 
 /** Ids of memberships begin here. Ids of subscriptions on the same connection begin at 1. */
 const FIRST_ID = 0x8000_0000

@@ -1,4 +1,4 @@
-import type { Startable } from './starts.js'
+import type { Startable } from './start-reports.js'
 
 /** The array is compacted only if so many of its messages have left. */
 const LEFT_MIN = 256

@@ -8,7 +8,7 @@ import {
   TRANSACTION_CHILDREN_MAX,
   TRANSACTION_JOBS_MAX,
 } from '@gomq/protocol/internal'
-import { type Needs, needsOfGroup } from '../broker-needs.js'
+import { type Needs, needsOfGroup } from '../broker-features.js'
 import { resultBytes } from '../groups/settlements.js'
 import type { TransactedMessage } from './transacted-message.js'
 

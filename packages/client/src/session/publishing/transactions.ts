@@ -16,7 +16,7 @@ import {
   nounsOf,
   PIPELINING_FEATURE,
 } from '@gomq/protocol/internal'
-import { refusalOfNeeds } from '../broker-needs.js'
+import { refusalOfNeeds } from '../broker-features.js'
 import { reassigned } from '../groups/membership.js'
 import { LONG_TOPICS_MS } from '../limits.js'
 import type { OpenCall } from '../open-calls.js'

@@ -9,8 +9,8 @@ import { HeldMessages } from '../members/held-messages.js'
 import { type Claim, claimsOf, Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'
-import type { AbsentMembers } from './absent-members.js'
-import type { AwayMembers } from './away-members.js'
+import type { DisconnectedMembers } from './disconnected-members.js'
+import type { InheritedMembers } from './inherited-members.js'
 import type { LeaseWatch } from './lease-watch.js'
 
 /** What a member that returns says of a message. */
@@ -24,8 +24,8 @@ export interface ClaimsPort {
   readonly context: EngineContext
   readonly memberSet: MemberSet
   readonly leases: LeaseWatch
-  readonly away: AwayMembers
-  readonly absent: AbsentMembers
+  readonly away: DisconnectedMembers
+  readonly absent: InheritedMembers
   group(): Group
   messages(): MessageStates
 }
@@ -86,7 +86,7 @@ export class Claims {
 
   /**
    * Creates a member for a client that joins, or finds its member if it joins again on another connection. Call {@link
-   * GroupWork.join} afterwards.
+   * GroupCoordinator.join} afterwards.
    * @returns `lost`: half-open ranges of the claimed messages that the member no longer has
    */
   admit(

@@ -5,9 +5,9 @@ import type { HttpLeases } from '../http-workers/http-leases.js'
 import { RecentHttpWorkers } from '../http-workers/recent-http-workers.js'
 import type { Member } from '../members/member.js'
 import { rangeSetOf } from '../range-sets.js'
-import { AbsentMembers, type Takeover } from './absent-members.js'
-import { AwayMembers } from './away-members.js'
 import { Claims, type ClaimsPort } from './claims.js'
+import { DisconnectedMembers } from './disconnected-members.js'
+import { InheritedMembers, type Takeover } from './inherited-members.js'
 import { Roster } from './roster.js'
 
 /** Who has a message. */
@@ -48,8 +48,8 @@ export class Holders {
   /** The member that has left last, if it was lost while it had messages. */
   lastLost: { readonly clientId: string; readonly process: string | undefined } | undefined
   readonly recentTakers: RecentHttpWorkers = new RecentHttpWorkers()
-  readonly away: AwayMembers
-  readonly absent: AbsentMembers
+  readonly away: DisconnectedMembers
+  readonly absent: InheritedMembers
   readonly roster: Roster
   readonly claims: Claims
   readonly #port: HoldersPort
@@ -60,7 +60,7 @@ export class Holders {
     const { name, settings } = port.group()
     const stored = context.state.rosters.of(name)
     this.#port = port
-    this.absent = new AbsentMembers(takeover, stored, settings.ackTimeoutMs)
+    this.absent = new InheritedMembers(takeover, stored, settings.ackTimeoutMs)
     const rosterPort = {
       name,
       needRecord,
@@ -73,7 +73,7 @@ export class Holders {
       },
     }
     this.roster = new Roster(rosterPort, this.absent.entries, stored)
-    this.away = new AwayMembers(this.roster)
+    this.away = new DisconnectedMembers(this.roster)
     this.claims = new Claims({ ...port, away: this.away, absent: this.absent })
   }
 

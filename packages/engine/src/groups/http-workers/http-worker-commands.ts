@@ -5,7 +5,7 @@ import type { Principal } from '../../access/principal.js'
 import type { EngineContext } from '../../engine-context.js'
 import { HTTP_WORKERS_LEVEL } from '../../state/groups/taken-messages.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Holder, Verdict } from './http-leases.js'
 import { refusalToWork, type Taken, type TakeRequest, type Worker } from './long-polls.js'
 import { parseReceipt, type Receipt, receiptText } from './receipt.js'
@@ -29,7 +29,12 @@ interface JobNotes {
 }
 
 /** Handles one receipt. Must call `onNoted` when the group's next record has the change. */
-type ReceiptStep = (work: GroupWork, receipt: Receipt, index: number, onNoted: () => void) => GomqError | undefined
+type ReceiptStep = (
+  work: GroupCoordinator,
+  receipt: Receipt,
+  index: number,
+  onNoted: () => void,
+) => GomqError | undefined
 
 const RETURNED = { outcome: 'returned', delayMs: null, reason: null } as const
 

@@ -3,14 +3,14 @@ import type { EngineContext } from '../../engine-context.js'
 import type { Member } from '../members/member.js'
 import type { MemberSet } from '../members/member-set.js'
 import type { MessageStates } from '../messages/message-states.js'
-import type { Settling } from '../settling.js'
+import type { OutcomeHandler } from '../outcome-handler.js'
 
 /** What the requests and leases of HTTP workers need from their group. */
 export interface HttpWorkersPort {
   readonly context: EngineContext
   readonly name: string
   readonly memberSet: MemberSet
-  readonly settling: Settling
+  readonly settling: OutcomeHandler
   readonly counts: { failed: number }
   settings(): GroupSettings
   messages(): MessageStates

@@ -63,7 +63,7 @@ export interface MessageStatesPort
     MessageExpiryPort {
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
-  /** See `AbsentMembers`. */
+  /** See `InheritedMembers`. */
   readonly absent: { readonly aheadMax: number; isUnsure(nowMs: number): boolean; areAwaited(nowMs: number): boolean }
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number

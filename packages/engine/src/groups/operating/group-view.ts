@@ -6,7 +6,7 @@ import type { GroupHistory } from '../../state/groups/group-history.js'
 import { GroupTopics } from '../../state/groups/group-topics.js'
 import { type Group, unfinished } from '../../state/groups/groups.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
-import { type GroupCounts, type GroupWork, NO_COUNTS } from '../group-work.js'
+import { type GroupCoordinator, type GroupCounts, NO_COUNTS } from '../group-coordinator.js'
 
 /** A consumer of a group, as operators see it. */
 export interface MemberView {
@@ -90,7 +90,7 @@ export interface GroupView {
 /** The current state of a group. @param work  undefined: this leader has not created it yet */
 export function groupView(
   group: Group,
-  work: GroupWork | undefined,
+  work: GroupCoordinator | undefined,
   { connections, delivery, state, jobPort }: EngineContext,
 ): GroupView {
   const places = placesOf(state, group, work)
@@ -127,7 +127,7 @@ export function groupView(
 export function placesOf(
   { cancelled, erasures }: EngineContext['state'],
   group: Group,
-  work: Pick<GroupWork, 'positions'> | undefined,
+  work: Pick<GroupCoordinator, 'positions'> | undefined,
 ): GroupCursor[] {
   const cancelledWithin = (from: number, to: number) => {
     let count = 0
@@ -153,7 +153,7 @@ export function placesOf(
 }
 
 /** All HTTP requests of one user and process count as one consumer, while they wait or hold messages. */
-function membersOf(work: GroupWork, connections: EngineContext['connections']): MemberView[] {
+function membersOf(work: GroupCoordinator, connections: EngineContext['connections']): MemberView[] {
   const views = new Map<object | string, MemberView>()
   for (const member of [...work.members, ...work.taken.takers]) {
     const { connection, heldCount, isRequest, process, slots } = member
@@ -173,7 +173,11 @@ function membersOf(work: GroupWork, connections: EngineContext['connections']): 
   return [...views.values()]
 }
 
-function reachedOf(state: EngineContext['state'], group: Group, work: GroupWork | undefined): GroupView['reached'] {
+function reachedOf(
+  state: EngineContext['state'],
+  group: Group,
+  work: GroupCoordinator | undefined,
+): GroupView['reached'] {
   const { backlogs } = state
   const current = work === undefined ? backlogs.of(group.name) : work.backlogPlaces
   const positions = [...(current?.reach ?? work?.positions ?? group.positions)]
@@ -184,7 +188,7 @@ function reachedOf(state: EngineContext['state'], group: Group, work: GroupWork 
   return { places: placesOf(state, group, { positions }), queued, isExact }
 }
 
-function cancelledInWork({ cancelled }: EngineContext['state'], work: GroupWork | undefined): number {
+function cancelledInWork({ cancelled }: EngineContext['state'], work: GroupCoordinator | undefined): number {
   const barred = work && cancelled.of(work.name)
   let count = 0
   for (const [from, to] of pairsOf(barred ? work.holders.held.toArray() : []))

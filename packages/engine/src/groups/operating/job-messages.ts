@@ -9,6 +9,7 @@ import { headerOf } from '../../stored-record.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
 import { CAUSES } from '../failures/causes.js'
 import { DEAD_LETTER_HEADERS } from '../failures/dead-letter.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type {
   HandedState,
   LetterError,
@@ -19,14 +20,13 @@ import type {
   WaitFacts,
   Worker,
 } from '../group-port.js'
-import type { GroupWork } from '../group-work.js'
 import { HTTP_WORKER_CLIENT_ID } from '../http-workers/http-worker.js'
 import type { WorkerRun } from '../job-port.js'
 import type { GroupCommands } from './group-commands.js'
 import { groupView } from './group-view.js'
 import { messageStanding } from './message-standing.js'
 import { type GroupNow, messageState } from './message-state.js'
-import { MessageWaits } from './message-waits.js'
+import { MessageWaitReasons } from './message-wait-reasons.js'
 
 /** Answers the questions of jobs about the messages of a group, and carries out their commands. */
 export class JobMessages implements MessagesOfGroup {
@@ -131,7 +131,7 @@ export class JobMessages implements MessagesOfGroup {
   }
 
   waitsOf(offsets: readonly number[], nowMs: number): WaitFacts {
-    return new MessageWaits(this.#context.jobPort, this.#at(nowMs)!, offsets)
+    return new MessageWaitReasons(this.#context.jobPort, this.#at(nowMs)!, offsets)
   }
 
   whyStranded(topic: string, offset: number, nowMs: number): string | undefined {
@@ -220,7 +220,7 @@ export class JobMessages implements MessagesOfGroup {
     this.#groups.handOutLater(work)
   }
 
-  get #work(): GroupWork | undefined {
+  get #work(): GroupCoordinator | undefined {
     return this.#groups.workOf(this.#name)
   }
 

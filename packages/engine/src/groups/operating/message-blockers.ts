@@ -1,5 +1,5 @@
 import { firstFrom, pairsOf } from '../../flat-ranges.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Member } from '../members/member.js'
 
 /** Which members have some messages, and which keys hold them up. One pass over the group serves all of them. */
@@ -9,7 +9,7 @@ export class MessageBlockers {
   readonly keyHolders: Map<number, number> = new Map()
   readonly #offsets: number[]
 
-  constructor(work: GroupWork | undefined, offsets: readonly number[]) {
+  constructor(work: GroupCoordinator | undefined, offsets: readonly number[]) {
     this.#offsets = offsets.toSorted((a, b) => a - b)
     if (work === undefined || offsets.length === 0) return
     for (const member of [...work.members, ...work.holders.away.members]) this.#note(this.members, member.held, member)

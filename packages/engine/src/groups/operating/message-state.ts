@@ -2,7 +2,7 @@ import type { CommittedState } from '../../state/committed-state.js'
 import type { Group } from '../../state/groups/groups.js'
 import { storedWaitOf } from '../../state/groups/stored-wait.js'
 import type { Wait } from '../../state/groups/waits.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { Member } from '../members/member.js'
 
 /** The state of a message that its group has handed out, and that is neither done nor dead. */
@@ -29,7 +29,7 @@ export interface GroupNow {
   readonly state: CommittedState
   readonly group: Group
   /** Undefined: this leader has not created it yet. */
-  readonly work: GroupWork | undefined
+  readonly work: GroupCoordinator | undefined
   readonly nowMs: number
 }
 

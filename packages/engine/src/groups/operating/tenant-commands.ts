@@ -21,7 +21,7 @@ import type { LogReads } from '../../log-reads.js'
 import { Ranking } from '../../ranking.js'
 import { NO_OWN_LIMITS, type OwnLimits, type TenantRecord } from '../../state/groups/tenant-limits.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'
 import { sampleOffsets, type TenantView, tenantViews, withoutMessages } from './tenant-views.js'
 
@@ -78,7 +78,7 @@ export class TenantCommands {
         ),
       )
     }
-    const list = (work: GroupWork | undefined, jobs?: readonly QueuedOfTopic[]) => {
+    const list = (work: GroupCoordinator | undefined, jobs?: readonly QueuedOfTopic[]) => {
       if (work === undefined) return rank([])
       const { state, delivery } = this.#context
       const views = tenantViews(state, work, delivery.nowMs, only && shortTenant(only), jobs)
@@ -124,7 +124,7 @@ export class TenantCommands {
    */
   #keepVisible(
     principal: Principal,
-    work: GroupWork,
+    work: GroupCoordinator,
     views: readonly TenantView[],
     isNamed: boolean,
     then: (views: TenantView[]) => void,

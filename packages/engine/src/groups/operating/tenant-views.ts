@@ -2,7 +2,7 @@ import type { TenantInfo } from '@gomq/protocol'
 import { tenantOf } from '@gomq/protocol/internal'
 import { countOf } from '../../flat-ranges.js'
 import type { CommittedState } from '../../state/committed-state.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'
 import { tenantOfOrderName } from '../messages/message-key.js'
 import { limitsOf } from '../tenants/tenants.js'
@@ -27,7 +27,7 @@ interface Queued {
  */
 export function* tenantViews(
   { tenantLimits }: Pick<CommittedState, 'tenantLimits'>,
-  work: GroupWork,
+  work: GroupCoordinator,
   nowMs: number,
   only: string | undefined,
   jobs: readonly QueuedOfTopic[] | undefined,
@@ -81,7 +81,7 @@ export function* tenantViews(
 }
 
 /** Some offsets at which these tenants have messages: the first and the last that wait, and one in work. */
-export function sampleOffsets(work: GroupWork, views: readonly TenantView[]): number[] {
+export function sampleOffsets(work: GroupCoordinator, views: readonly TenantView[]): number[] {
   const queues = work.messages.ready.tenantQueues
   const inWork = queues?.inWork.oneOfEach()
   return views.flatMap(({ name, oldestOffset }) => {

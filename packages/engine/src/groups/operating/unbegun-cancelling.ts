@@ -6,7 +6,7 @@ import type { LogReads } from '../../log-reads.js'
 import { CANCELLATIONS_LEVEL } from '../../state/groups/cancelled-messages.js'
 import { firstNewIn } from '../backlogs/first-new.js'
 import type { ConsumerGroups } from '../consumer-groups.js'
-import type { GroupWork } from '../group-work.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
 import type { MessageKey } from '../messages/message-key.js'
 
 const FEATURE = 'cancelling a message that is new or waits in a client'
@@ -53,7 +53,12 @@ export class UnbegunCancelling {
     )
   }
 
-  #cancel(work: GroupWork, offsets: readonly number[], read: ReadonlyMap<number, Stored>, reply: CancelReply): void {
+  #cancel(
+    work: GroupCoordinator,
+    offsets: readonly number[],
+    read: ReadonlyMap<number, Stored>,
+    reply: CancelReply,
+  ): void {
     const { state, delivery, queue } = this.#context
     const { name, messages, holders } = work
     const { unbegun } = holders

@@ -2,7 +2,7 @@ import type { JobState } from '@gomq/protocol/internal'
 import { isJobEnd } from '@gomq/protocol/internal'
 import type { EngineContext } from '../../engine-context.js'
 import { FETCHED_WAIT_MS, JOB_LOOK_MS } from '../../limits.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { Timed } from '../../timed.js'
 import type { JobQueryParts } from './job-queries.js'
 

@@ -5,7 +5,7 @@ import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort, Worker } from '../../groups/group-port.js'
 import { GROUP_SILENCE_MS_MIN } from '../../limits.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { Timed } from '../../timed.js'
 import type { JobReports } from './job-reports.js'
 

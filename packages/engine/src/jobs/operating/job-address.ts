@@ -2,7 +2,7 @@ import { GomqError } from '@gomq/protocol'
 import { type JobreqPacket, queueOf, shown } from '@gomq/protocol/internal'
 import type { Principal } from '../../access/principal.js'
 import type { Job } from '../../state/jobs/job.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobTable } from '../job-table.js'
 import { mayNameJob } from './job-access.js'
 

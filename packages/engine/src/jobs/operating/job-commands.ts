@@ -8,9 +8,9 @@ import type { LogReads } from '../../log-reads.js'
 import type { ControlRecord } from '../../state/control-record.js'
 import { hasDiedOfChild, type Job, type JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import { allows, type JobRow } from '../../state/jobs/transition.js'
+import { allows, type JobRow } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
-import type { JobSweep, JobSweepParts } from '../maintenance/job-sweep.js'
+import type { JobSweeper, JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
 import { checkChangesJob, mayChangeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
@@ -34,7 +34,7 @@ export type ChangeReply = Reply<ChangedJobs | GomqError>
 /** The parts with which {@link JobCommands} works. */
 export interface JobCommandParts extends JobSweepParts {
   readonly queries: JobQueries
-  readonly sweep: JobSweep
+  readonly sweep: JobSweeper
   readonly reads: LogReads
   readonly waits: CommandWaits
 }

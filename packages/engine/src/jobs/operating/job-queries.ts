@@ -10,8 +10,8 @@ import { EXPIRY_SHOWN_MS, JOBS_SCANNED_AT_ONCE } from '../../limits.js'
 import { topicsOf } from '../../state/groups/group-topics.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import { jobRulesOf } from '../../state/jobs/job-rules.js'
-import type { JobRow } from '../../state/jobs/transition.js'
-import type { JobSweep } from '../maintenance/job-sweep.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
+import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { checkSeesJob, mayNameJob, maySeeJob, visibleInQueue } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import type { Child } from './job-children.js'
@@ -58,7 +58,7 @@ export interface JobQueryParts {
   readonly reports: JobReports
   readonly errors: JobErrors
   readonly payloads: JobPayloads
-  readonly sweep: JobSweep
+  readonly sweep: JobSweeper
 }
 
 /**
@@ -290,7 +290,7 @@ export class JobQueries {
   }
 
   /**
-   * Finds the next jobs of a filter. Call it only from {@link JobSweep.whenSwept}.
+   * Finds the next jobs of a filter. Call it only from {@link JobSweeper.whenSwept}.
    * @param then  called at once, unless the log must be read or many jobs are looked at
    */
   select(

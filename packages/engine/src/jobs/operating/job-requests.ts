@@ -16,10 +16,10 @@ import { runFenced } from '../../fenced-request.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { READ_BYTES_MAX } from '../../limits.js'
 import { isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
-import { allows, ownStateOf } from '../../state/jobs/transition.js'
+import { allows, ownStateOf } from '../../state/jobs/job-transition.js'
 import { flowEnding } from '../flows/flow-ending.js'
 import type { JobCancelling } from '../job-cancelling.js'
-import type { JobSweep } from '../maintenance/job-sweep.js'
+import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { checkChangesJob, checkSeesJob, maySeeChild, maySeeJob, refusalToSeeJob } from './job-access.js'
 import { findJob, type JobAddress } from './job-address.js'
 import { HIDDEN_CHILD, type JobReports, MISSING_CHILD } from './job-reports.js'
@@ -38,7 +38,7 @@ export interface JobRequestParts {
   readonly reports: JobReports
   readonly waiters: JobWaiters
   readonly cancelling: JobCancelling
-  readonly sweep: Pick<JobSweep, 'whenSwept'>
+  readonly sweep: Pick<JobSweeper, 'whenSwept'>
 }
 
 /**

@@ -22,7 +22,7 @@ import type { ChangeReply, JobCommands } from './job-commands.js'
 import type { JobHolds } from './job-holds.js'
 import type { JobQueries } from './job-queries.js'
 import { orFail } from './job-refusals.js'
-import type { JobUpdating } from './job-updating.js'
+import type { JobUpdater } from './job-updater.js'
 
 type Outcome = Partial<Omit<QueuerespPacket, 'type' | 'requestId' | 'unapplied'>> & { readonly count?: number }
 
@@ -31,7 +31,7 @@ export interface QueueRequestParts {
   readonly queries: JobQueries
   readonly starts: ComingStarts
   readonly commands: JobCommands
-  readonly updating: JobUpdating
+  readonly updating: JobUpdater
   readonly holds: JobHolds
   readonly groups: GroupPort
 }

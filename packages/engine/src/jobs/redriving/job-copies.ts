@@ -25,9 +25,9 @@ import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobPort, TakenChanges } from '../../groups/job-port.js'
 import type { Job } from '../../state/jobs/job.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
-import type { JobAdding } from '../adding/job-adding.js'
+import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
 import type { JobCapacity } from '../job-capacity.js'
 
@@ -46,10 +46,10 @@ export interface Copy {
 export class JobCopies {
   readonly #context: EngineContext
   readonly #groups: GroupPort
-  readonly #adding: JobAdding
+  readonly #adding: JobEnqueuer
   readonly #capacity: JobCapacity
 
-  constructor(context: EngineContext, groups: GroupPort, adding: JobAdding, room: JobCapacity) {
+  constructor(context: EngineContext, groups: GroupPort, adding: JobEnqueuer, room: JobCapacity) {
     this.#context = context
     this.#groups = groups
     this.#adding = adding

@@ -1,7 +1,7 @@
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import { isOpen, KEYLESS_FINISHER } from '../../state/jobs/job.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { CommandWaits } from '../operating/command-waits.js'
 import type { JobCopies } from './job-copies.js'

@@ -3,15 +3,15 @@ import type { EngineContext } from '../../engine-context.js'
 import { JOB_SAMPLE_MAX } from '../../limits.js'
 import type { JobAttributes } from '../../state/jobs/job.js'
 import type { JobScans } from '../operating/job-scans.js'
-import type { QueueWaits } from './queue-waits.js'
+import type { QueueWaitReasons } from './queue-wait-reasons.js'
 
 /** Tells whether an idle worker can expect another job of its queue. It checks no permissions. */
 export class ComingStarts {
   readonly #context: EngineContext
-  readonly #waits: QueueWaits
+  readonly #waits: QueueWaitReasons
   readonly #scans: JobScans
 
-  constructor(context: EngineContext, waits: QueueWaits, scans: JobScans) {
+  constructor(context: EngineContext, waits: QueueWaitReasons, scans: JobScans) {
     this.#context = context
     this.#waits = waits
     this.#scans = scans

@@ -2,7 +2,7 @@ import { type JobWaitFacts, partsOfProcess, workerText } from '@gomq/protocol/in
 import type { EngineContext } from '../../engine-context.js'
 import type { MessagesOfGroup, WaitFacts, Worker } from '../../groups/group-port.js'
 import type { Job } from '../../state/jobs/job.js'
-import type { JobRow } from '../../state/jobs/transition.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
 import { workerNameOf } from '../../worker-name.js'
 
 /**

@@ -6,7 +6,7 @@ import type { Broker } from '../../../broker.js'
 import type { Authentication, Claim } from '../../../clients/authentication.js'
 import { Requester } from '../../operations/requester.js'
 import { originOf } from '../../origin/client-origin.js'
-import { clientAddressOf, clientRemoteOf, isOnThisMachine, type RequestClients } from './request-clients.js'
+import { clientAddressOf, clientRemoteOf, isOnThisMachine, type RequestClients } from './forwarded-identity.js'
 import { letIn, noteUser } from './requester.js'
 
 /**

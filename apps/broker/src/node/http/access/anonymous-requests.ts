@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import type { BrokerLog } from '../../../broker-log.js'
-import { clientAddressOf } from './request-clients.js'
+import { clientAddressOf } from './forwarded-identity.js'
 import { auditOf, requesterOf } from './requester.js'
 
 /** Largest number of remembered addresses. At this limit all are forgotten, and so are logged again. */

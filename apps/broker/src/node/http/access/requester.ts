@@ -3,7 +3,7 @@ import { invariant } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
 import { printable } from '../../../printable.js'
 import type { Requester } from '../../operations/requester.js'
-import { clientRemoteOf } from './request-clients.js'
+import { clientRemoteOf } from './forwarded-identity.js'
 
 const REQUESTERS = new WeakMap<IncomingMessage, Requester>()
 const USERS = new WeakMap<IncomingMessage, string>()

@@ -15,7 +15,7 @@ import { printable } from '../../../printable.js'
 import { parseBody } from '../../operations/request-body.js'
 import type { SingleSignOn } from '../../users/sign-on/single-sign-on.js'
 import type { Route } from '../route.js'
-import { clientRemoteOf } from './request-clients.js'
+import { clientRemoteOf } from './forwarded-identity.js'
 import { auditOf } from './requester.js'
 
 const TEXT = { type: 'string' }

@@ -5,7 +5,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import { leftUsersText } from '../../users/left-users.js'
 import type { MeasuredGroup } from '../groups/measured-group.js'
 import { unhandledJobs } from '../waits/unhandled-jobs.js'
-import { waitWords } from '../waits/wait-words.js'
+import { waitWords } from '../waits/wait-explanations.js'
 
 const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000]
 

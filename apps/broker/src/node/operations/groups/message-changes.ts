@@ -6,7 +6,7 @@ import { givenBy } from '../given-by.js'
 import type { Caller, Handlers } from '../handler.js'
 import { StoredBatches } from '../messages/stored-batches.js'
 import { storedChange } from '../stored-change.js'
-import { deadChooser } from './dead-causes.js'
+import { deadChooser } from './dead-letter-causes.js'
 import { checkManages, groupViewOf } from './group-lookup.js'
 import { purgedWork } from './unfinished-work.js'
 

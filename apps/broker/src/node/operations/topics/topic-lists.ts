@@ -7,8 +7,8 @@ import type { Handlers } from '../handler.js'
 import { answerPage, nameOf, onlyIf, smallestAbove } from '../listing-page.js'
 import { LongWork } from '../long-work.js'
 import type { Requester } from '../requester.js'
-import { withNumbers } from './level-numbers.js'
 import { type Census, type Censuses, publishedTopicOf } from './topic-census.js'
+import { withNumbers } from './topic-level-counts.js'
 
 /** Time that one request spends on finding topics in old parts of the log. The next request continues there. */
 const LEARNING_MS_MAX = 1000

@@ -3,7 +3,7 @@ import { isDueWait, isJobEnd, isOfQueue, type JobWaitFacts, jobTopicOf, type Que
 import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Requester } from '../requester.js'
-import { faultWords, waitWords } from './wait-words.js'
+import { faultWords, waitWords } from './wait-explanations.js'
 
 /** Why the jobs of a queue wait, and for how many seconds the oldest has been due. */
 export interface MeasuredWaits {

@@ -1,0 +1,213 @@
+import { ACK_RANGES_MAX, BEGIN_STORED_MAX, type CrashHint, type GroupSettings } from '@gomq/protocol'
+import { type AttemptLimits, diesOfInterruption, START_PERMIT_MS } from '@gomq/protocol/internal'
+import { GROUP_DRAIN_MS_MAX, GROUP_KEPT_MS_MAX, GROUP_KEPT_MS_MIN } from '../limits.js'
+import type { NumberedHandout } from './settlements.js'
+
+/** Starts that may be reported at once in a row. One more is allowed for each millisecond that passes. */
+const PROMPT_REPORTS_MAX = 100
+
+/**
+ * A start that is not reported at once takes a part of a report, up to a debt. So a worker stops writing for single
+ * starts while it is too fast to report more than a few of them.
+ */
+const UNREPORTED_COST = 1 / 4
+
+/** Share of the time for which a broker keeps a member's messages that the client relies on. */
+const SURE_SHARE = 3 / 4
+
+/** A process that misses its ticks for this many ms has stalled. */
+const STALL_MS = 200
+
+/** A process that stalls in every turn must still work. After so many stalls it trusts the answer that it just read. */
+const STALLS_MAX = 3
+
+/** A worker on a very slow link must still work. After so many late answers in a row, a permit runs from the answer. */
+const LATE_ANSWERS_MAX = 3
+
+/**
+ * How far the start of a message has come.
+ *
+ *     taken -> begun
+ *       '-> asked -> allowed -> begun
+ */
+export type StartState = 'taken' | 'asked' | 'allowed' | 'begun'
+
+/** The part of a held message that concerns its start. */
+export interface Startable {
+  readonly handout: NumberedHandout & {
+    readonly afterCrash: CrashHint | undefined
+    readonly interruptions?: number
+    readonly arrivedMs: number
+    readonly maxAttempts?: number | undefined
+  }
+  readonly offset: number
+  readonly isSettled: boolean
+  start: StartState
+  /** Whether the start is in the broker's log. */
+  isStartStored: boolean
+}
+
+/** The content of a BEGIN. */
+export interface StartReport<M> {
+  /** Triples as in SETTLE. */
+  readonly messages: number[]
+  readonly isStored: boolean
+  /** The messages that wait for the answer; empty: no answer is wanted. */
+  readonly asked: readonly M[]
+}
+
+/**
+ * Tells the broker which messages the program starts on, so that exactly these count as attempts if the process dies.
+ * Usually the program does not wait for that. It waits for the broker's answer in three cases:
+ *
+ * - The message is dead if it is interrupted. The start must be in the log, or a crash could cause one more attempt.
+ * - The process was blocked or frozen. The news that the message is cancelled may still be unread.
+ * - The latest news from the broker is so old that it may have confirmed a pause without this member, or given the
+ *   message to another. The news of that may be unread, or stuck in the network.
+ */
+export class StartReports<M extends Startable> {
+  #unreported: M[] = []
+  #unasked: M[] = []
+  /**
+   * The earliest time at which the broker can have made its latest answer or handout. It counts the client's silence
+   * from no earlier time, and has told it of all earlier losses.
+   */
+  #reachedMs = Number.NEGATIVE_INFINITY
+  /** Until then messages may start; see {@link START_PERMIT_MS}. */
+  #permitEndMs = Number.NEGATIVE_INFINITY
+  /** The answers to BEGIN in a row that came after the end of their permit. */
+  #lateAnswers = 0
+  #lateMs = Number.NEGATIVE_INFINITY
+  /** The last tick, or the end of a later stall. */
+  #awakeMs = Number.POSITIVE_INFINITY
+  /** The end of the last stall. Answers to earlier requests do not show what the broker has said meanwhile. */
+  #stalledMs = Number.NEGATIVE_INFINITY
+  /** The stalls since a message first had to wait for one; undefined: none has since the last start. */
+  #stalls: number | undefined
+  #promptReports = PROMPT_REPORTS_MAX
+  #promptMs = Number.NEGATIVE_INFINITY
+
+  /** Whether nothing is to be sent. */
+  get isEmpty(): boolean {
+    return this.#unreported.length === 0 && this.#unasked.length === 0
+  }
+
+  /** Called when the broker has answered a request of this member that was sent at `sentMs` or later. */
+  handleAnswer(sentMs: number): void {
+    this.#reachedMs = Math.max(this.#reachedMs, sentMs)
+    this.#permitEndMs = Math.max(this.#permitEndMs, sentMs + START_PERMIT_MS)
+  }
+
+  /** Called when a handout is read that the broker has made at `madeMs` or later. */
+  handleHandout(madeMs: number, nowMs: number): void {
+    this.handleAnswer(madeMs)
+    if (nowMs - madeMs < START_PERMIT_MS) this.#lateAnswers = 0
+  }
+
+  /** Called when the answer to a BEGIN is read. */
+  handleAllowed(nowMs: number): void {
+    this.#noteStall(nowMs)
+    if (nowMs - this.#reachedMs < START_PERMIT_MS) this.#lateAnswers = 0
+    // Answers that were held up together count as one.
+    else if (this.#reachedMs >= this.#lateMs) [this.#lateAnswers, this.#lateMs] = [this.#lateAnswers + 1, nowMs]
+    if (this.#lateAnswers >= LATE_ANSWERS_MAX) this.#permitEndMs = nowMs + START_PERMIT_MS
+    if ((this.#stalls ?? 0) >= STALLS_MAX) this.#stalledMs = Number.NEGATIVE_INFINITY
+  }
+
+  handleTick(nowMs: number): void {
+    this.#noteStall(nowMs)
+    this.#awakeMs = nowMs
+  }
+
+  #noteStall(nowMs: number): void {
+    if (nowMs - this.#awakeMs < STALL_MS) return
+    this.#awakeMs = this.#stalledMs = nowMs
+    if (this.#stalls !== undefined) this.#stalls++
+  }
+
+  /** Called when earlier answers prove nothing any more: the connection is lost, or the machine has slept. */
+  doubt(): void {
+    this.#reachedMs = Number.NEGATIVE_INFINITY
+  }
+
+  /** Whether the program must wait for the broker before it starts on a message of this handout. */
+  mustAsk(handout: Startable['handout'], isStored: boolean, settings: GroupSettings, nowMs: number): boolean {
+    this.#noteStall(nowMs)
+    this.#stalls = this.#reachedMs < this.#stalledMs ? (this.#stalls ?? 1) : undefined
+    if (this.#stalls !== undefined || nowMs >= this.#permitEndMs) return true
+    const keptMs = Math.min(Math.max(settings.ackTimeoutMs, GROUP_KEPT_MS_MIN), GROUP_KEPT_MS_MAX)
+    return (
+      (diesOfInterruption(handout, limitsOf(handout, settings)) && !isStored) ||
+      nowMs - this.#reachedMs >= SURE_SHARE * keptMs
+    )
+  }
+
+  ask(message: M): void {
+    message.start = 'asked'
+    this.#unasked.push(message)
+  }
+
+  /** @returns the number of starts that are not reported yet */
+  report(message: M): number {
+    return this.#unreported.push(message)
+  }
+
+  /** Whether one more report may have a write of its own. A write costs more than a quick handler. */
+  takePromptReport(nowMs: number): boolean {
+    const left = Math.min(PROMPT_REPORTS_MAX, this.#promptReports + nowMs - this.#promptMs)
+    this.#promptMs = nowMs
+    this.#promptReports = left >= 1 ? left - 1 : Math.max(left - UNREPORTED_COST, -PROMPT_REPORTS_MAX)
+    return left >= 1
+  }
+
+  /**
+   * Removes and returns what is to be sent. Messages that are settled by now need no report.
+   * @param heldCount  number of messages that the program has
+   */
+  take(settings: GroupSettings, heldCount: number, nowMs: number): StartReport<M>[] {
+    const isLast = ({ handout }: M) => diesOfInterruption(handout, limitsOf(handout, settings))
+    // A suspect of a crash has its last attempt alone, so that it is not given up for what another message does.
+    const waitsForOthers = (message: M) =>
+      heldCount > 1 &&
+      isLast(message) &&
+      message.handout.afterCrash === 'begun' &&
+      nowMs - message.handout.arrivedMs < GROUP_DRAIN_MS_MAX
+    const unasked = this.#unasked.filter(({ isSettled }) => !isSettled)
+    const asked = unasked.filter((message) => !waitsForOthers(message))
+    const mustStore = (message: M) => isLast(message) && !message.isStartStored
+    const reports = [
+      ...reportsOf(
+        this.#unreported.filter(({ isSettled }) => !isSettled),
+        'told',
+      ),
+      ...reportsOf(asked.filter(mustStore), 'stored'),
+      ...reportsOf(
+        asked.filter((message) => !mustStore(message)),
+        'answered',
+      ),
+    ]
+    this.#unreported = []
+    this.#unasked = unasked.filter(waitsForOthers)
+    return reports
+  }
+}
+
+/** The limits of a handout's messages: those of their group, unless they are jobs with their own. */
+export function limitsOf({ maxAttempts }: Startable['handout'], settings: GroupSettings): AttemptLimits {
+  return maxAttempts === undefined ? settings : { maxAttempts, maxInterruptions: settings.maxInterruptions }
+}
+
+function* reportsOf<M extends Startable>(
+  all: readonly M[],
+  how: 'told' | 'answered' | 'stored',
+): Generator<StartReport<M>> {
+  const countMax = Math.min(BEGIN_STORED_MAX, ACK_RANGES_MAX)
+  for (let first = 0; first < all.length; first += countMax) {
+    const some = all.slice(first, first + countMax)
+    const messages: number[] = []
+    for (const { handout, offset } of some)
+      if (messages.at(-3) === handout.number && messages.at(-1) === offset) messages[messages.length - 1] = offset + 1
+      else messages.push(handout.number, offset, offset + 1)
+    yield { messages, isStored: how === 'stored', asked: how === 'told' ? [] : some }
+  }
+}

@@ -1,0 +1,73 @@
+import { GROUP_AWAY_MS, GROUP_BUSY_MS, GROUP_SILENCE_MS_MIN } from '../../limits.js'
+import type { Member } from '../members/member.js'
+import type { Roster } from './roster.js'
+
+/** A member whose connection has ended. */
+interface AwayMember {
+  readonly member: Member
+  /** When its messages may go to others, in ms. */
+  readonly untilMs: number
+}
+
+/**
+ * Members whose connection has ended. They keep their messages for a while, because their client may still be alive and
+ * connect again.
+ */
+export class DisconnectedMembers {
+  readonly #roster: Roster
+  readonly #byKey = new Map<number, AwayMember>()
+  #nextMs = Number.POSITIVE_INFINITY
+
+  constructor(roster: Roster) {
+    this.#roster = roster
+  }
+
+  get members(): Iterable<Member> {
+    return [...this.#byKey.values()].map(({ member }) => member)
+  }
+
+  /** Lower bound of the time at which {@link takeDue} returns the next member; infinity: never. Cheap to read. */
+  get nextMs(): number {
+    return this.#nextMs
+  }
+
+  /**
+   * Adds a member whose connection has ended without a DISCONNECT. The member must have a `key`.
+   * @param silentMs  for how long the client had sent nothing
+   */
+  add(member: Member, silentMs: number, ackTimeoutMs: number, nowMs: number): void {
+    const awayMs = Math.min(GROUP_AWAY_MS, Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN))
+    // If the client was silent for long, its process is probably busy, and cannot reconnect until that work ends.
+    const untilMs = nowMs + (silentMs >= GROUP_BUSY_MS ? Math.max(awayMs, ackTimeoutMs - silentMs) : awayMs)
+    this.keep(member, untilMs, nowMs)
+  }
+
+  /** Adds a member that keeps its messages until this time, also with the next leader. */
+  keep(member: Member, untilMs: number, nowMs: number): void {
+    const { key, heldCount, firstHandout } = member
+    this.#byKey.set(key!, { member, untilMs })
+    this.#nextMs = Math.min(this.#nextMs, untilMs)
+    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout })
+  }
+
+  /** Takes out the members that were away for too long. */
+  takeDue(nowMs: number): Member[] {
+    const due = [...this.#byKey.values()].filter(({ untilMs }) => untilMs <= nowMs).map(({ member }) => member)
+    for (const { key } of due) this.#byKey.delete(key!)
+    this.#nextMs = Number.POSITIVE_INFINITY
+    for (const { untilMs } of this.#byKey.values()) this.#nextMs = Math.min(this.#nextMs, untilMs)
+    return due
+  }
+
+  has(key: number | null | undefined): boolean {
+    return key != null && this.#byKey.has(key)
+  }
+
+  /** Takes out the member with this key, unless it was away for too long. */
+  take(key: number | null | undefined): Member | undefined {
+    const away = key == null ? undefined : this.#byKey.get(key)
+    if (away !== undefined) this.#byKey.delete(key!)
+    if (this.#byKey.size === 0) this.#nextMs = Number.POSITIVE_INFINITY
+    return away?.member
+  }
+}

@@ -1,0 +1,314 @@
+import {
+  ACK_RANGES_MAX,
+  baseOffsetOf,
+  completeGroupSettings,
+  deadLetterTopicOf,
+  differingSetting,
+  GomqError,
+  type GroupSettings,
+  type GroupSettingsPart,
+  isExpired,
+  type Offset,
+  PacketType,
+  type SessionJoinPacket,
+  type StartPosition,
+  topicOf,
+  validateGroupName,
+} from '@gomq/protocol'
+import { isOfQueue } from '@gomq/protocol/internal'
+import { checkKeepsSettings, checkWorksIn } from '../../access/group-access.js'
+import { Principal } from '../../access/principal.js'
+import { clientNameOf } from '../../client-name.js'
+import type { Connection } from '../../connection.js'
+import type { EngineContext } from '../../engine-context.js'
+import { answerErrors } from '../../late-errors.js'
+import { SPARSE_READ_BYTES_MAX, STORED_READS_MAX } from '../../limits.js'
+import { historyOf } from '../../state/groups/group-history.js'
+import { GROUPS_LEVEL } from '../../state/groups/group-records.js'
+import { GroupTopics, topicsOf } from '../../state/groups/group-topics.js'
+import type { Group } from '../../state/groups/groups.js'
+import { withMergedLimits } from '../../state/groups/merged-limits.js'
+import { withAuthor, withoutAuthor } from '../../state/groups/setting-authors.js'
+import { changeUnderPins, isPinned, pinnedSettingsOf } from '../../state/groups/setting-pins.js'
+import { TOPIC_FLOORS_LEVEL } from '../../state/groups/topic-periods.js'
+import type { ConsumerGroups } from '../consumer-groups.js'
+import { joinedSettings, returnedSettings } from './joined-settings.js'
+import type { Member } from './member.js'
+import { settingsForMembers } from './notices.js'
+
+/** The steps that a deferred JOIN has already completed. */
+interface JoinProgress {
+  /** A stored message before the start of the group; null: there is none; undefined: not searched for yet. */
+  readonly passedOver?: number | null
+  /** Whether the group has already adopted the program's settings. Another program may have changed them since. */
+  readonly isAdopted?: boolean
+  /** The topics that the group had before it adopted these settings. */
+  readonly topicsBefore?: GroupTopics
+}
+
+/**
+ * Handles JOIN: makes clients members of groups. The first member creates the group. A client's program that joins
+ * later may change the group's settings.
+ */
+export class JoinHandler {
+  readonly #context: EngineContext
+  readonly #consumerGroups: ConsumerGroups
+  /**
+   * The groups that each connection has created from the earliest message. The other workers of its program belong to
+   * the same first start, so their topics begin there too.
+   */
+  readonly #madeFromEarliest = new WeakMap<Connection, Set<string>>()
+
+  constructor(context: EngineContext, consumerGroups: ConsumerGroups) {
+    this.#context = context
+    this.#consumerGroups = consumerGroups
+  }
+
+  /**
+   * Handles JOIN. If the program has not been a member before, the group adopts its settings.
+   * @throws GomqError  the client does not become a member
+   */
+  join(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress = {}): void {
+    const { group: name, subscriptionId } = packet
+    validateGroupName(name)
+    const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+    if (membership !== undefined || connection.subscriptions.has(subscriptionId))
+      throw new GomqError(
+        'SUBSCRIPTION_IN_USE',
+        `subscription ${subscriptionId} exists on this connection; choose another number`,
+      )
+    if (this.#consumerGroups.records.defers(name, this.#later(connection, packet, progress))) return
+    const known = this.#context.state.groups.get(name)
+    const whole = packet.ownSettings ? { ...packet, settings: withoutAuthor(known, packet.ownSettings) } : packet
+    if (known === undefined) this.#create(connection, whole, nowMs, progress)
+    else this.#enter(connection, whole, known, nowMs, progress)
+  }
+
+  /** Returns a function that continues the JOIN, if the connection still exists. */
+  #later(connection: Connection, packet: SessionJoinPacket, progress: JoinProgress): () => void {
+    const join = () => this.join(connection, packet, this.#context.delivery.nowMs, progress)
+    return () => answerErrors(this.#context, connection.id, packet.requestId, join)
+  }
+
+  /** Like {@link #later}, for a JOIN that has made or changed its group. */
+  #afterChange(connection: Connection, packet: SessionJoinPacket, progress: JoinProgress): () => void {
+    return () => {
+      this.#context.tellEnded(connection, packet)
+      this.#later(connection, packet, progress)()
+    }
+  }
+
+  #create(connection: Connection, packet: SessionJoinPacket, nowMs: number, progress: JoinProgress): void {
+    const { group: name, requestId, isSubscriber } = packet
+    const { delivery, needFeatureLevel } = this.#context
+    // A queue has no jobs before it exists.
+    const from = this.#context.jobPort.of(name).rules.ownsMessages
+      ? ({ kind: 'offset', offset: delivery.highWatermark } as const)
+      : packet.from
+    const { records } = this.#consumerGroups
+    const settings = completeGroupSettings(name, { ...packet.settings, owner: null, labels: null })
+    this.#checkPermissions(connection, settings, deadLetterTopicOf(name))
+    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), { name, settings })
+    if (from.kind === 'time') {
+      this.#consumerGroups.findOffset(from.timeMs, (result) =>
+        answerErrors(this.#context, connection.id, requestId, () => {
+          if ('error' in result) throw GomqError.from(result.error)
+          this.join(connection, { ...packet, from: { kind: 'offset', offset: result.offset } }, delivery.nowMs)
+        }),
+      )
+      return
+    }
+    needFeatureLevel(GROUPS_LEVEL, isOfQueue(name) ? 'a queue' : 'a consumer group', nowMs)
+    const position = startOffset(from, delivery)
+    // An MQTT subscription always begins with new messages: its client needs no hint about stored ones.
+    if (from.kind === 'new' && !isSubscriber) {
+      const topics = new GroupTopics({ settings, periods: [] })
+      const wants = (topic: string) => topics.levelOf(topic) >= 0
+      const exact: SessionJoinPacket = { ...packet, from: { kind: 'offset', offset: position as Offset } }
+      this.#findStored(name, wants, delivery.logStartOffset as Offset, position as Offset, (passedOver) =>
+        this.#later(connection, exact, { passedOver })(),
+      )
+      return
+    }
+    if (from.kind === 'earliest')
+      this.#madeFromEarliest.set(connection, (this.#madeFromEarliest.get(connection) ?? new Set<string>()).add(name))
+    const made = { settings, isPaused: false }
+    const first = historyOf(undefined, made, { by: clientNameOf(connection), atMs: nowMs }, progress.passedOver)
+    const history = withAuthor(name, undefined, first, 'workers', packet.settings)
+    const join = this.#afterChange(connection, packet, progress)
+    records.create(name, { ...made, history }, packet.settings, position, nowMs, join)
+  }
+
+  #enter(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number, progress: JoinProgress): void {
+    const { group: name, subscriptionId, requestId } = packet
+    const { settings } = group
+    // An MQTT client then tries another name, so it must be able to tell other topics from a missing right.
+    if (packet.isSubscriber && differingSetting(settings, { filters: packet.settings.filters ?? null }))
+      throw new GomqError('INVALID_ARGUMENT', `the group ${JSON.stringify(name)} has other topics; choose another name`)
+    // Checked first, because later errors name the topics of the group.
+    checkWorksIn(new Principal(this.#context.authorizer, connection.identity), group)
+    if (packet.isSubscriber) checkAgreement(name, settings, packet.settings)
+    else if (!progress.isAdopted && this.#adopt(connection, packet, group, nowMs)) return
+    const work = this.#consumerGroups.workOf(name) ?? this.#consumerGroups.begin(group, nowMs)
+    const older = work.connectionOf(packet.member)
+    if (older !== undefined && older !== connection)
+      this.#context.disconnect(older, 'CONNECTION_LOST', 'the client has connected again', nowMs)
+    if (!work.holders.claims.knowsClaimed(packet, this.#later(connection, packet, { ...progress, isAdopted: true })))
+      return
+    this.#consumerGroups.idling.handleJoin(name, nowMs)
+    const { member, lost } = work.holders.claims.admit(connection, packet, nowMs)
+    this.#consumerGroups.enroll(connection, subscriptionId, { member, work })
+    this.#context.send(connection.id, {
+      type: PacketType.JOINED,
+      requestId,
+      subscriptionId,
+      settings: settingsForMembers(name, settings),
+      isKept: member.key !== undefined,
+      expectsBegin: member.reportsStarts || null,
+      lost: lost.length === 0 ? null : lost.slice(0, 2 * ACK_RANGES_MAX),
+      passedOver: (progress.passedOver ?? null) as Offset | null,
+      mayFetchAhead: work.notices.mayFetchAhead,
+      setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
+    })
+    work.join(member, lost.slice(2 * ACK_RANGES_MAX))
+    this.#consumerGroups.losses.tell(name)
+    if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
+  }
+
+  /** Tells a member if the topics that it has added to its group begin after some of their stored messages. */
+  #tellPassedOver(member: Member, group: Group, before: GroupTopics): void {
+    const { connection, id: subscriptionId } = member
+    const after = topicsOf(group)
+    const starts = group.periods
+      .at(-1)
+      ?.spans.flatMap(([filter, , from]) => (before.hasFilter(filter) ? [] : from || []))
+    if (!starts?.length) return
+    const isAdded = (topic: string) =>
+      after.levelOf(topic) >= 0 && before.levelOf(topic) < 0 && before.leftAtMsOf(topic) === undefined
+    const [from, end] = [this.#context.delivery.logStartOffset as Offset, Math.min(...starts) as Offset]
+    this.#findStored(group.name, isAdded, from, end, (offset) => {
+      const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+      if (offset !== null && membership?.member === member)
+        membership.work.notices.send(member, { passedOver: offset as Offset })
+    })
+  }
+
+  /**
+   * Applies the settings of the joining program to the group.
+   * @returns whether the settings change; if so, the program joins when the change has committed
+   */
+  #adopt(connection: Connection, packet: SessionJoinPacket, group: Group, nowMs: number): boolean {
+    const { name, settings, isPaused } = group
+    const { records } = this.#consumerGroups
+    const work = this.#consumerGroups.workOf(name)
+    const { settings: wanted, pins } = changeUnderPins(name, pinnedSettingsOf(group), (covered) => {
+      const own = this.#settingsAfter(packet, { ...group, settings: covered })
+      // The topic gets dead letters once its pin is removed.
+      if (isPinned(group, 'deadLetterTopic')) this.#checkPermissions(connection, own, covered.deadLetterTopic)
+      return own
+    })
+    const changed = historyOf(
+      group,
+      { settings: wanted, isPaused, pins },
+      { by: clientNameOf(connection), atMs: nowMs },
+    )
+    const signed = withAuthor(name, group, changed, 'workers', packet.settings)
+    const { maxAttempts } = packet.settings
+    const history = withMergedLimits(name, group, { settings: wanted, history: signed }, { maxAttempts })
+    if (history === undefined) return false
+    // A move of jobs writes labels without making JOINs wait.
+    const coming = records.coming(name)!.settings
+    if (JSON.stringify(coming.labels) !== JSON.stringify(settings.labels))
+      return this.#adopt(connection, packet, { ...group, settings: coming }, nowMs)
+    this.#checkPermissions(connection, wanted, settings.deadLetterTopic)
+    checkKeepsSettings(new Principal(this.#context.authorizer, connection.identity), group, wanted)
+    // Members of an earlier leader may return and still need these topics.
+    const losesTopics = packet.claims == null && settings.filters.some((filter) => !wanted.filters.includes(filter))
+    const again = this.#later(connection, packet, {})
+    if (losesTopics && (work ?? this.#consumerGroups.begin(group, nowMs)).waitsForReturn(nowMs, again)) return true
+    const isFirstStart = packet.from.kind === 'earliest' && this.#madeFromEarliest.get(connection)?.has(name)
+    const how = { isOperator: false, newFrom: isFirstStart ? this.#context.delivery.logStartOffset : undefined }
+    const join = this.#afterChange(connection, packet, { isAdopted: true, topicsBefore: topicsOf(group) })
+    records.changeSettings(name, { settings: wanted, isPaused, history }, how, nowMs, join)
+    return true
+  }
+
+  /** The settings that the group gets when this client joins. */
+  #settingsAfter({ settings, filters }: SessionJoinPacket, group: Group): GroupSettings {
+    const { options, queue, delivery } = this.#context
+    const work = this.#consumerGroups.workOf(group.name)
+    const said = settings.filters == null ? { ...settings, ...returnedSettings(group, filters ?? []) } : settings
+    const level = Math.max(queue.featureLevel, options.readableLevel?.().level ?? TOPIC_FLOORS_LEVEL)
+    // Workers over HTTP cannot name topics, so they take all, also between their requests. And while a broker that
+    // knows no floors may take the lead, a topic that is dropped might not continue where it was.
+    const keepsAll = work?.holders.hasTakers(delivery.nowMs) || level < TOPIC_FLOORS_LEVEL
+    const others = keepsAll ? [{ filters: undefined }] : [...(work?.members ?? [])]
+    // Only an operator sets the owner and the labels.
+    return joinedSettings(group.name, group, { ...said, owner: null, labels: null }, others)
+  }
+
+  /**
+   * Checks whether the client may create or change a group with these settings.
+   * @param deadLetterTopic  the topic to which the group may always publish
+   * @throws GomqError NOT_AUTHORIZED, or the error of the authorizer
+   */
+  #checkPermissions({ identity }: Connection, settings: GroupSettings, deadLetterTopic: string): void {
+    const principal = new Principal(this.#context.authorizer, identity)
+    for (const filter of settings.filters) principal.reads(filter)
+    // Without this check, the client could use dead letters to publish to a topic for which it has no permission.
+    if (settings.deadLetterTopic !== deadLetterTopic) principal.publishes(settings.deadLetterTopic)
+  }
+
+  /**
+   * Searches for a stored message of the wanted topics in [from, end).
+   * @param then  gets its offset; null: there is none, or the search would take too long
+   */
+  #findStored(
+    group: string,
+    wants: (topic: string) => boolean,
+    from: Offset,
+    end: Offset,
+    then: (offset: number | null) => void,
+    readsLeft: number = STORED_READS_MAX,
+  ): void {
+    if (from >= end || readsLeft === 0) return then(null)
+    const { state, delivery } = this.#context
+    this.#consumerGroups.read(from, SPARSE_READ_BYTES_MAX, wants, (result) => {
+      // The start of the log may have moved. In that case the messages are gone.
+      if ('error' in result) return then(null)
+      const found = result.batches.find(
+        (batch) =>
+          !isExpired(batch, delivery.nowMs) &&
+          !state.isDead(topicOf(batch), batch) &&
+          // A new group gets its jobs, wherever it begins.
+          !this.#context.jobPort.of(group).hasOpen(baseOffsetOf(batch), baseOffsetOf(batch) + 1),
+      )
+      if (found === undefined) this.#findStored(group, wants, result.nextOffset, end, then, readsLeft - 1)
+      else then(baseOffsetOf(found) < end ? baseOffsetOf(found) : null)
+    })
+  }
+}
+
+/** @throws GomqError INVALID_ARGUMENT  the client's settings differ from the group's */
+function checkAgreement(name: string, settings: GroupSettings, said: GroupSettingsPart): void {
+  const differing = differingSetting(settings, said)
+  if (differing !== undefined)
+    throw new GomqError(
+      'INVALID_ARGUMENT',
+      `the group ${JSON.stringify(name)} has the ${differing} ${JSON.stringify(settings[differing])}, and this consumer says ${JSON.stringify(said[differing])}; leave it out, or change the group`,
+    )
+}
+
+/**
+ * The offset at which a new group begins, never below the start of the log.
+ * @throws GomqError OFFSET_OUT_OF_RANGE
+ */
+function startOffset(from: StartPosition, { highWatermark, logStartOffset }: EngineContext['delivery']): number {
+  if (from.kind === 'earliest') return logStartOffset
+  if (from.kind !== 'offset') return highWatermark
+  if (from.offset <= highWatermark) return Math.max(from.offset, logStartOffset)
+  throw new GomqError(
+    'OFFSET_OUT_OF_RANGE',
+    `offset ${from.offset} is outside the log, ${logStartOffset} to ${highWatermark}; start from one in it, from 'earliest' or from 'new'`,
+  )
+}

@@ -1,0 +1,131 @@
+import type { JobTraits } from '@gomq/protocol/internal'
+import { workerNameOf } from '../../worker-name.js'
+import type { GroupCoordinator } from '../group-coordinator.js'
+import type { WaitCause, WaitFacts } from '../group-port.js'
+import type { JobPort } from '../job-port.js'
+import type { Member } from '../members/member.js'
+import { limitsOf, type TenantBlock } from '../tenants/tenants.js'
+import { MessageBlockers } from './message-blockers.js'
+import { currentWaitOf, type GroupNow, type MessageState, messageState } from './message-state.js'
+
+/** The state of the workers that have a kind. */
+type KindWorkers = 'missing' | 'busy' | 'isolating' | 'free'
+
+/** Why some messages of a group wait at one moment. It needs no record and no read. */
+export class MessageWaitReasons implements WaitFacts {
+  readonly #jobs: JobPort
+  readonly #now: GroupNow
+  readonly #blockers: MessageBlockers
+  readonly #away: ReadonlySet<Member>
+  readonly #missingWorkers: WaitCause | undefined
+  readonly #workersByKind = new Map<string, KindWorkers>()
+
+  /** @param offsets  all that will be asked about */
+  constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
+    this.#jobs = jobs
+    this.#now = now
+    this.#blockers = new MessageBlockers(now.work, offsets)
+    this.#away = new Set(now.work?.holders.away.members)
+    this.#missingWorkers = missingWorkers(now)
+  }
+
+  stateOf(offset: number): MessageState | undefined {
+    return messageState(this.#now, offset, this.#blockers.members.get(offset) ?? null)
+  }
+
+  isPostponed(offset: number): boolean {
+    return currentWaitOf(this.#now, offset)?.reason === 'postponed'
+  }
+
+  lacksRoom(offset: number): boolean {
+    return currentWaitOf(this.#now, offset)?.reason === 'noRoom' && this.#jobs.isNearlyFull()
+  }
+
+  lostSinceMs(offset: number): number | undefined {
+    const { state, group, work, nowMs } = this.#now
+    const member = this.#blockers.members.get(offset)
+    if (member !== undefined)
+      return this.#away.has(member) || work!.isFrozen(member, nowMs) ? member.connection.lastHeardMs : undefined
+    // A worker over HTTP has no connection that it could lose.
+    return state.taken.of(group.name)?.leases.has(offset) ? undefined : (work?.inheritedMs ?? nowMs)
+  }
+
+  causeOf(offset: number, { tenant = '', kind = '' }: JobTraits, isNew: boolean): WaitCause {
+    const { group, work } = this.#now
+    const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, kind, isNew)
+    // More workers would not help while handlers are refused.
+    const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
+    return isStalled && this.#jobs.isNearlyFull() ? { reason: 'memory' } : cause
+  }
+
+  #firstCauseOf(offset: number, tenant: string | undefined, kind: string, isNew: boolean): WaitCause {
+    const { state, group, work } = this.#now
+    const { tenants, rate, ratePerSec } = group.settings
+    const limits = tenants && limitsOf(tenants, state.tenantLimits.ownOf(group.name).get(tenant!))
+    const pause = this.#pauseOf(undefined, group.isPaused) ?? (limits && this.#pauseOf(tenant, limits.isPaused))
+    if (pause !== undefined) return pause
+    if (work === undefined) return { reason: 'noWorker' }
+    if (work.holders.of(offset).isAbsent) return { reason: 'lostWorker' }
+    if (this.#missingWorkers !== undefined) return this.#missingWorkers
+    const workers = this.#workersOf(kind, work)
+    if (workers === 'missing') return { reason: 'noWorker', kind }
+    const cause = this.#otherJobOf(offset, work)
+    if (cause !== undefined) return cause
+    if (isNew && work.isWindowFull) return { reason: 'window' }
+    const known = work.messages.ready.tenantQueues?.tenants
+    const own = known?.get(tenant ?? '')
+    const hold = causeOfBlock(own && known!.holdOf(own), tenant) ?? causeOfBlock(work.hold)
+    if (hold !== undefined || workers === 'busy') return hold ?? { reason: 'busy' }
+    if (workers === 'isolating' || work.waitsForSuspects(offset, kind)) return { reason: 'busy', isIsolating: true }
+    if (isNew && own === undefined && work.messages.ready.isFullOfTenants) return { reason: 'memory', tenant }
+    // A rate has quota between two of its ticks, and the backlog of a key knows only its next jobs.
+    if (isNew && work.messages.ready.backlogs.table.sizeOf('key') > 0) return { reason: 'key' }
+    return limits?.rate ? { reason: 'rate', tenant } : { reason: rate || ratePerSec ? 'rate' : 'busy' }
+  }
+
+  #workersOf(kind: string, work: GroupCoordinator): KindWorkers {
+    if (!this.#workersByKind.has(kind)) this.#workersByKind.set(kind, workersOf(kind, work, this.#now.nowMs))
+    return this.#workersByKind.get(kind)!
+  }
+
+  #pauseOf(tenant: string | undefined, isPaused: boolean): WaitCause | undefined {
+    const { state, group, nowMs } = this.#now
+    if (isPaused) return { reason: 'pause', tenant }
+    const until = state.tenantLimits.pausesOf(group.name).get(tenant ?? null) ?? 0
+    return until > nowMs ? { reason: 'pause', tenant, until } : undefined
+  }
+
+  #otherJobOf(offset: number, work: GroupCoordinator): WaitCause | undefined {
+    const holder = this.#blockers.keyHolders.get(offset) ?? offset
+    if (holder !== offset && this.lacksRoom(holder)) return { reason: 'memory' }
+    if (holder !== offset) return { reason: 'key', behind: holder }
+    const other = work.messages.places.otherJobOf(offset)
+    return other && { reason: other === 'name' ? 'name' : 'children' }
+  }
+}
+
+function workersOf(kind: string, work: GroupCoordinator, nowMs: number): KindWorkers {
+  const members = [...work.members].filter((member) => member.hasKind(kind))
+  if (members.some((member) => member.isReady)) return 'free'
+  if (members.some((member) => member.suspects?.isOneAlone && !work.isFrozen(member, nowMs))) return 'isolating'
+  const isAny =
+    members.some((member) => !work.isFrozen(member, nowMs)) ||
+    work.holders.recentTakers.hasKind(kind, nowMs) ||
+    [...work.taken.takers].some((taker) => taker.hasKind(kind))
+  return isAny ? 'busy' : 'missing'
+}
+
+function missingWorkers({ work, nowMs }: GroupNow): WaitCause | undefined {
+  if (work?.holders.absent.isUnsure(nowMs)) return { reason: 'lostWorker', until: work.holders.absent.returnUntilMs }
+  const members = [...(work?.members ?? [])]
+  if (work?.holders.hasTakers(nowMs) || members.some((member) => !work!.isFrozen(member, nowMs))) return undefined
+  if (members.length > 0)
+    return { reason: 'lostWorker', worker: workerNameOf(members[0]!.connection, members[0]!.process) }
+  const lost = work?.holders.lastLost
+  if (lost === undefined) return { reason: 'noWorker' }
+  return { reason: 'lostWorker', worker: workerNameOf(lost, lost.process) }
+}
+
+function causeOfBlock(hold: TenantBlock | undefined, tenant?: string): WaitCause | undefined {
+  return hold && { reason: hold.reason, tenant, until: Number.isFinite(hold.untilMs) ? hold.untilMs : undefined }
+}

@@ -1,0 +1,473 @@
+import {
+  Attribute,
+  attributesOf,
+  GomqError,
+  isDelayed,
+  NO_OFFSET,
+  type Offset,
+  readableBatch,
+  topicOf,
+  ttlMsOf,
+} from '@gomq/protocol'
+import {
+  type BatchJobs,
+  BLOCKED_DUE_MS,
+  batchOfRanges,
+  type Column,
+  columnOf,
+  hasTimeLimit,
+  isJobEnd,
+  isOfQueue,
+  JOB_ROWS_LEVEL,
+  laneOf,
+  nounsOf,
+  plainName,
+  publishedTopicOf,
+  QUEUE_CALLS_LEVEL,
+  QUEUES_LEVEL,
+  shown,
+  TRANSACTION_JOBS_MAX,
+  valueAt,
+} from '@gomq/protocol/internal'
+import type { Principal } from '../../access/principal.js'
+import { dueMsAt, type Filtered, type IdentifiedBatch, type IdFilter } from '../../dedupe/id-filter.js'
+import type { EngineContext } from '../../engine-context.js'
+import { filterRanges } from '../../flat-ranges.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import type { Job } from '../../state/jobs/job.js'
+import { JOBS_LEVEL, type JobsAddedRecord } from '../../state/jobs/job-records.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { allows } from '../../state/jobs/job-transition.js'
+import { bytesOfAttributes, extraBytesOfJob } from '../../state/jobs/job-usage.js'
+import { hashOfMessageKey, KEYLESS_HASH } from '../../state/jobs/message-keys.js'
+import { NOTHING, sumOf, type TableUsage } from '../../state/usage-by-user.js'
+import { storedRecord } from '../../stored-record.js'
+import type { JobParents } from '../flows/job-parents.js'
+import type { JobSender } from '../follow-up-capacity.js'
+import type { JobCapacity } from '../job-capacity.js'
+import type { JobSweeper } from '../maintenance/job-sweeper.js'
+import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
+import { DROPPED_EARLY } from '../operating/job-address.js'
+import { checkForm, type JobBatch, refuse, topicsIn } from './job-batch.js'
+import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
+
+/** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */
+export interface FilteredJobs extends Filtered {
+  readonly knownJobs: string[]
+}
+
+/** The jobs of a request by id, each with what it repeats. */
+export type CheckedJobs = ReadonlyMap<string, NewJob>
+
+/** The jobs of one transaction so far. */
+interface Adding {
+  readonly user: string | null
+  readonly jobs: CheckedJobs
+  /** By the index of each job: its key, or that of the job that it repeats; -1 if that is no job. */
+  readonly keys: number[]
+  readonly knownJobs: string[]
+  /** See {@link Filtered.debounced}. */
+  readonly debounced: ReadonlyMap<number, number>
+  readonly records: ControlRecord[]
+  /** The due times that the batches do not tell, as in the record `delays`. */
+  readonly due: number[]
+  readonly onCommitted: (() => void)[]
+}
+
+/** Turns messages of a transaction into jobs, and takes out those that are duplicates. */
+export class JobEnqueuer {
+  readonly #context: EngineContext
+  readonly #groups: GroupPort
+  readonly #filter: IdFilter
+  readonly #parents: JobParents
+  readonly #capacity: JobCapacity
+  readonly #sweep: JobSweeper
+
+  constructor(
+    context: EngineContext,
+    groups: GroupPort,
+    filter: IdFilter,
+    { parents, room, sweep }: { readonly parents: JobParents; readonly room: JobCapacity; readonly sweep: JobSweeper },
+  ) {
+    this.#sweep = sweep
+    this.#capacity = room
+    this.#context = context
+    this.#groups = groups
+    this.#filter = filter
+    this.#parents = parents
+  }
+
+  /**
+   * Checks the jobs of one request, raises the feature level for them, and makes their queues.
+   * @param heldMs   how long ago the client first sent the request
+   * @param hasAcks  whether the request acknowledges messages. That may free a name before {@link filter} is called
+   * @returns the jobs for {@link filter}; undefined if there are none, or if the acknowledgements may change them
+   * @throws GomqError INVALID_ARGUMENT, NO_SUCH_JOB, NOT_AUTHORIZED, LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  check(
+    principal: Principal,
+    given: readonly JobBatch[],
+    { heldMs, hasAcks, connection, isFollowUp, isUrgent, addedBy }: { heldMs: number; hasAcks: boolean } & JobSender,
+    nowMs: number,
+  ): CheckedJobs | undefined {
+    this.#freeIds(given)
+    const earlier = new Set<string>()
+    for (const each of given) {
+      if (each.jobs === null) continue
+      checkForm(each, nowMs)
+      const { group } = each.jobs
+      const topic = publishedTopicOf(each.batch, each.topic)
+      if (!jobRulesOf(group).ownsMessages) this.#checkGroup(group, topic, nowMs)
+      for (const id of each.jobs.after ?? []) if (!earlier.has(id)) this.#checkChild(principal, id)
+      for (const name of each.jobs.names ?? []) if (name !== null) this.#checkName(principal, group, name, topic, nowMs)
+      for (const id of each.jobs.ids) {
+        if (earlier.has(id)) refuse(`the id ${id} is that of two jobs of the transaction`)
+        earlier.add(id)
+      }
+    }
+    if (earlier.size === 0) return undefined
+    if (earlier.size > TRANSACTION_JOBS_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `the transaction has ${earlier.size} jobs; the limit is ${TRANSACTION_JOBS_MAX}`,
+      )
+    const jobs = findDuplicates(given, this.#known(principal, heldMs, hasAcks, nowMs))
+    let stored = 0
+    for (const job of jobs.values()) {
+      for (const id of job.after) this.#checkRepeatedChild(principal, jobs.get(id))
+      if (job.earlier !== undefined) continue
+      stored++
+      for (const id of job.after) this.#checkNewChild(jobs.get(id))
+    }
+    const byGroup = usageOf(given, stored === jobs.size ? undefined : jobs)
+    if (stored > 0)
+      this.#capacity.book({ user: principal.user ?? null, connection, isFollowUp, isUrgent, addedBy, byGroup })
+    if (this.#context.queue.featureLevel < JOB_ROWS_LEVEL && given.some((each) => topicsIn(each).some(hasTimeLimit)))
+      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    if (given.some((each) => each.jobs?.onChildFailure))
+      this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'onChildFailure', nowMs)
+    if (given.some((each) => each.jobs?.columns))
+      this.#context.needFeatureLevel(JOB_ROWS_LEVEL, 'a batch of jobs with columns', nowMs)
+    for (const { jobs: each } of given)
+      if (each !== null && jobRulesOf(each.group).ownsMessages)
+        this.#groups.of(each.group).makeQueue(each.settings ?? {}, principal, nowMs)
+    if (given.some(({ jobs: each }) => each?.isUniqueWhileWaiting))
+      this.#context.needFeatureLevel(QUEUES_LEVEL, "uniqueWhile: 'waiting'", nowMs)
+    this.#context.needFeatureLevel(JOBS_LEVEL, 'a job', nowMs)
+    return hasAcks ? undefined : jobs
+  }
+
+  /**
+   * Makes a batch of one message, which the broker itself publishes to a queue, a job. The caller must append the batch
+   * at once, and then the record.
+   * @throws GomqError LIMIT_EXCEEDED, UNSUPPORTED_FEATURE
+   */
+  addOwn(batch: Uint8Array, id: string, nowMs: number): { readonly record: ControlRecord; handleCommitted(): void } {
+    const group = laneOf(topicOf(batch))
+    this.#capacity.book({ user: null, byGroup: new Map([[group, { count: 1, extraBytes: 0 }]]) })
+    this.#groups.of(group).makeQueue({}, undefined, nowMs)
+    return this.expectOwn(batch, id, this.#context.queue.logEndOffset, nowMs)
+  }
+
+  /** Like {@link addOwn}, for a batch that will be at `offset`. Its queue must exist, and its room is not checked. */
+  expectOwn(batch: Uint8Array, id: string, offset: number, nowMs: number): ReturnType<JobEnqueuer['addOwn']> {
+    const topic = topicOf(batch)
+    const jobKind = { group: laneOf(topic), topic, user: null, keepMs: 0, ttlMs: ttlMsOf(batch) }
+    const record: JobsAddedRecord = {
+      kind: 'jobsAdded',
+      jobKind,
+      stage: 'queued',
+      offset,
+      atMs: nowMs,
+      ids: [id],
+      names: null,
+      wait: undefined,
+    }
+    return { record, handleCommitted: this.#context.jobs.expect(record) }
+  }
+
+  /**
+   * Forgets the jobs of a deleted queue whose ids come again, as in an import. They would stay for a moment, and a
+   * duplicate would vanish with them. A relay that sends a row again does mean the old job.
+   */
+  #freeIds(given: readonly JobBatch[]): void {
+    const { jobs, state } = this.#context
+    let isAnyFreed = false
+    for (const { jobs: added, isRelayed } of given) {
+      if (added === null || isRelayed || !state.jobs.ofGroup(added.group)?.deletedBefore) continue
+      for (const id of added.ids) {
+        const job = jobs.withId(id)
+        if (job?.kind.group !== added.group || !state.jobs.isOfDeletedQueue(job)) continue
+        if (!jobs.hasEnded(job.key) || this.#parents.isHeld(job.key)) continue
+        this.#sweep.forget(job)
+        isAnyFreed = true
+      }
+    }
+    // The log must never have two jobs with one id.
+    if (isAnyFreed) this.#groups.flush()
+  }
+
+  #known(principal: Principal, heldMs: number, hasAcks: boolean, nowMs: number): KnownJobs {
+    const isEnding = ({ stage, kind }: Job) => hasAcks && stage === 'queued' && maySeeJob(principal, kind)
+    const mayRun = ({ stage, offset, kind }: Job) =>
+      stage === 'queued' && (this.#groups.awaitsMembers || this.#groups.of(kind.group).holderOf(offset).isInWork)
+    const holdersOf = (group: string, name: string, topic: string) =>
+      this.#holdersOf(principal, group, name, topic, nowMs).filter(({ kind }) => mayNameJob(principal, kind))
+    return { jobs: this.#context.jobs, ids: this.#filter, sentMs: nowMs - heldMs, mayRun, holdersOf, isEnding }
+  }
+
+  /**
+   * Like {@link IdFilter.filter}, for batches that have also passed {@link check}.
+   * @param checked  what that has returned
+   */
+  filter(
+    principal: Principal,
+    given: readonly JobBatch[],
+    checked: CheckedJobs | undefined,
+    { heldMs, addedBy }: { heldMs: number } & JobSender,
+    nowMs: number,
+  ): FilteredJobs {
+    const user = principal.user ?? null
+    if (given.every(({ jobs }) => jobs === null))
+      return { ...this.#filter.filter(given, user, heldMs, nowMs), knownJobs: [] }
+    const jobs = checked ?? findDuplicates(given, this.#known(principal, heldMs, false, nowMs))
+    const left = given.map((each) => this.#without(each, (id) => jobs.get(id)!.isLeftOut))
+    const filtered = this.#filter.filter(
+      left.filter((each) => each !== undefined),
+      user,
+      heldMs,
+      nowMs,
+      (kind) => mayChangeJob(principal, kind),
+    )
+    const { debounced } = filtered
+    const adding: Adding = { user, jobs, keys: [], knownJobs: [], debounced, records: [], due: [], onCommitted: [] }
+    const [baseOffsets, duplicates]: [Offset[], number[][]] = [[], []]
+    let at = 0
+    for (const [i, each] of given.entries()) {
+      const [baseOffset, own] = left[i] ? [filtered.baseOffsets[at]!, filtered.duplicates[at++]!] : [NO_OFFSET, []]
+      baseOffsets.push(baseOffset)
+      duplicates.push(each.jobs === null ? own : this.#add(each, each.jobs, { baseOffset, own }, adding, nowMs))
+    }
+    // A duplicate stands for the earlier job, which the handler needs just as much.
+    const isJob = (key: number) => this.#context.jobs.get(key) !== undefined
+    if (addedBy) this.#capacity.spared.handleAdded(addedBy, adding.keys.filter(isJob))
+    for (const [key, dueMs] of debounced) {
+      const replaced = dueMs === 0 ? this.#context.jobs.get(key) : undefined
+      if (replaced && allows(replaced.state, 'cancel'))
+        this.#context.jobs.step(replaced, { type: 'cancel', reason: 'notPublished' })
+    }
+    if (adding.due.length > 0) adding.records.push({ kind: 'delays', due: adding.due })
+    return {
+      batches: filtered.batches,
+      debounced,
+      baseOffsets,
+      duplicates,
+      knownJobs: adding.knownJobs,
+      records: [...filtered.records, ...adding.records],
+      handleCommitted: () => {
+        filtered.handleCommitted()
+        for (const run of adding.onCommitted) run()
+      },
+    }
+  }
+
+  /** The batch without these jobs; undefined if nothing is left. */
+  #without(given: JobBatch, isLeftOut: (id: string) => boolean): IdentifiedBatch | undefined {
+    const { batch, topic, ids, jobs, delays } = given
+    if (!jobs?.ids.some(isLeftOut)) return given
+    const isKept = (_: unknown, i: number) => !isLeftOut(jobs.ids[i]!)
+    const kept = filterRanges([0, jobs.ids.length], (i) => !isLeftOut(jobs.ids[i]!))
+    if (kept.length === 0) return undefined
+    return {
+      topic,
+      batch: batchOfRanges(batch, kept, this.#context.options.crc32),
+      ids: ids && { ...ids, ids: ids.ids.filter(isKept) },
+      delays: delays && [delays[0], delays[1].filter(isKept)],
+    }
+  }
+
+  /**
+   * Makes the record for the stored messages of a batch.
+   * @param own  the duplicates by `dedupeId` among the messages that are not left out
+   * @returns all duplicates of the batch, as in PUBACK
+   */
+  #add(
+    given: JobBatch,
+    { group, ids, keepMs, names, after, columns, laterParent, onChildFailure, borrowed }: BatchJobs,
+    { baseOffset, own }: { baseOffset: number; own: number[] },
+    adding: Adding,
+    nowMs: number,
+  ): number[] {
+    const { batch, topic } = given
+    const changes = this.#context.jobs
+    const keyOf = (id: string) => adding.keys[adding.jobs.get(id)?.index ?? -1] ?? changes.withId(id)?.key ?? -1
+    const earlierOffsets = new Map<number, number>()
+    for (let i = 0; i < own.length; i += 3)
+      for (let n = 0; n < own[i + 1]!; n++) earlierOffsets.set(own[i]! + n, own[i + 2]! + n)
+    const stored: number[] = []
+    const repeated: (readonly [index: number, offset: number])[] = []
+    let passed = 0
+    for (let i = 0; i < ids.length; i++) {
+      const { isLeftOut, earlier: other } = adding.jobs.get(ids[i]!)!
+      const earlier = !isLeftOut ? earlierOffsets.get(passed++) : typeof other === 'object' ? keyOf(other.id) : other
+      adding.keys.push(earlier ?? baseOffset + stored.length)
+      if (earlier === undefined) stored.push(i)
+      else repeated.push([i, earlier])
+    }
+    if (stored.length > 0) {
+      const dueMs = adding.debounced.get(baseOffset)
+      const wait = after?.length
+        ? {
+            after: after.map(keyOf),
+            dueMs: dueMs ?? dueMsAt(given, 0, nowMs),
+            onChildFailure: onChildFailure ?? undefined,
+            borrowed: this.#borrowedAmong(after, new Set(borrowed), keyOf),
+          }
+        : undefined
+      const { ownsMessages } = jobRulesOf(group)
+      // A job that comes over HTTP is alone in its batch, which does not say whether it has a key.
+      const mayHaveKeys = !ownsMessages && (ids.length === 1 || (attributesOf(batch) & Attribute.KEYED) !== 0)
+      const hashes = mayHaveKeys ? this.#keyHashes(batch, stored) : []
+      const hasKeys = hashes.some((hash) => hash !== KEYLESS_HASH)
+      const ofStored = <T>(all: Column<T>) =>
+        stored.length === ids.length ? all : columnOf(stored.map((i) => valueAt(all, i)))
+      const record: JobsAddedRecord = {
+        kind: 'jobsAdded',
+        jobKind: { group, topic: publishedTopicOf(batch, topic), user: adding.user, keepMs, ttlMs: ttlMsOf(batch) },
+        offset: baseOffset,
+        atMs: nowMs,
+        wait,
+        stage: wait !== undefined ? 'blocked' : isDelayed(batch) ? 'delayed' : 'queued',
+        ids: stored.map((i) => ids[i]!),
+        names: names && stored.map((i) => names[i] ?? null),
+        isKeyless: hasKeys || ownsMessages ? undefined : true,
+        columns: columns ? { topics: ofStored(columns.topics), keepMs: ofStored(columns.keepMs) } : undefined,
+        laterParent: laterParent ?? undefined,
+      }
+      adding.records.push(record)
+      if (hasKeys) adding.records.push({ kind: 'messageKeys', offset: baseOffset, hashes })
+      adding.onCommitted.push(changes.expect(record))
+      if (wait !== undefined) {
+        if (dueMs !== 0) adding.due.push(baseOffset, baseOffset + 1, BLOCKED_DUE_MS)
+        this.#parents.hold(baseOffset, wait)
+      } else if (columns && isDelayed(batch))
+        for (const [n, i] of stored.entries())
+          if (!adding.debounced.has(baseOffset + n))
+            adding.due.push(baseOffset + n, baseOffset + n + 1, dueMsAt(given, i, nowMs))
+    }
+    for (const [i, key] of repeated)
+      adding.knownJobs.push(ids[i]!, changes.get(key)?.kind.group === group ? changes.idOf(key)! : '')
+    // The answer has no form for "no earlier message".
+    return repeated.flatMap(([i, offset]) => [i, 1, Math.max(0, offset)])
+  }
+
+  /** The children that the parent names only as duplicates; undefined: none. @param marked  indexes in `after` */
+  #borrowedAmong(
+    after: readonly string[],
+    marked: ReadonlySet<number>,
+    keyOf: (id: string) => number,
+  ): number[] | undefined {
+    const named = new Set<string | undefined>(after.filter((_, i) => !marked.has(i)))
+    const borrowed = after.map(keyOf).filter((key) => key >= 0 && !named.has(this.#context.jobs.idOf(key)))
+    return borrowed.length > 0 ? borrowed : undefined
+  }
+
+  #keyHashes(batch: Uint8Array, indexes: readonly number[]): number[] {
+    const { inflate, crc32 } = this.#context.options
+    const readable = inflate === undefined ? batch : readableBatch(batch, inflate, crc32)
+    return indexes.map((index) => {
+      const { key } = storedRecord(readable, index)
+      return key === null ? KEYLESS_HASH : hashOfMessageKey(key)
+    })
+  }
+
+  /** A topic that has left the group may be back in a moment: its workers are being deployed. */
+  #checkGroup(name: string, topic: string, nowMs: number): void {
+    const topics = this.#groups.of(name).topics
+    if (topics !== undefined && topics.levelOf(topic) < 0 && !topics.isAway(topic, nowMs))
+      refuse(`the group ${shown(name)} does not read the topic ${shown(topic)}; add the job to one of its topics`)
+  }
+
+  /**
+   * The open jobs that hold a name against a new job of `topic`. A job whose topic the group does not read cannot run.
+   * It holds its name only while the group may still get that topic, and not against another team.
+   */
+  #holdersOf(principal: Principal, group: string, name: string, topic: string, nowMs: number): Job[] {
+    return this.#context.jobs.withName(group, name).filter((job) => {
+      const { stage, kind } = job
+      // A caller may hear of a child's death before that of its parent is stored.
+      if (isJobEnd(stage) || this.#parents.isDoomed(job)) return false
+      if (kind.topic === topic || jobRulesOf(group).ownsMessages) return true
+      const topics = this.#groups.of(group).topics
+      if (topics !== undefined && topics.levelOf(kind.topic) >= 0) return true
+      return (topics?.isAway(kind.topic, nowMs) ?? true) && mayNameJob(principal, kind)
+    })
+  }
+
+  /** A job must not count as the duplicate of one with which its user has nothing to do. */
+  #checkName(principal: Principal, group: string, name: string, topic: string, nowMs: number): void {
+    const [holder] = this.#holdersOf(principal, group, name, topic, nowMs)
+    if (holder === undefined || mayNameJob(principal, holder.kind)) return
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      `the name ${shown(name)} belongs to an open job on a ${nounsOf(group).topic} for which you have no right; choose another name`,
+    )
+  }
+
+  #checkChild(principal: Principal, id: string): void {
+    const child = this.#context.jobs.withId(id)
+    if (child !== undefined) return checkSeesJob(principal, child.kind)
+    const early = this.#context.jobs.hasDroppedEarly('')
+      ? `; ${DROPPED_EARLY}, or add a parent and its children in one transaction`
+      : ''
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names the job ${shown(id)}, which is unknown or no longer kept; nothing of the transaction is stored${early}`,
+    )
+  }
+
+  /** A child that is a duplicate stands for the earlier job, whose result its parent would get. */
+  #checkRepeatedChild(principal: Principal, child: NewJob | undefined): void {
+    if (typeof child?.earlier === 'object') return this.#checkRepeatedChild(principal, child.earlier)
+    const kind = this.#context.jobs.get(child?.earlier ?? -1)?.kind
+    if (kind === undefined || maySeeJob(principal, kind)) return
+    throw new GomqError(
+      'NOT_AUTHORIZED',
+      'the flow repeats a job of another user, which you may not read; nothing of the transaction is stored; choose another unique name or dedupeId',
+    )
+  }
+
+  /** A parent must learn the true end of each child. @param child  undefined: it is no job of this transaction */
+  #checkNewChild(child: NewJob | undefined): void {
+    if (typeof child?.earlier !== 'number' || this.#context.jobs.get(child.earlier) !== undefined) return
+    throw new GomqError(
+      'NO_SUCH_JOB',
+      `after names a job on ${shown(plainName(child.topic))} whose dedupeId is that of an earlier ${isOfQueue(child.topic) ? 'job, which is' : 'message, which is no job or'} no longer kept; nothing of the transaction is stored; give such jobs a keepMs that covers their dedupeMs`,
+    )
+  }
+}
+
+/**
+ * The new jobs by group. Names, children and kinds count as if no job were a duplicate or shared its kind.
+ * @param checked  undefined: all jobs are new
+ */
+function usageOf(given: readonly JobBatch[], checked: CheckedJobs | undefined): Map<string, TableUsage> {
+  const byGroup = new Map<string, TableUsage>()
+  for (const each of given) {
+    const { jobs } = each
+    if (jobs === null) continue
+    const { group, ids, columns } = jobs
+    const count = checked ? ids.filter((id) => checked.get(id)!.earlier === undefined).length : ids.length
+    if (count === 0) continue
+    let bytes = 0
+    // Each pair of a topic and a `keepMs` is a kind.
+    const topics = topicsIn(each)
+    const attributesPerTopic = Math.min(columns?.keepMs[0].length ?? 1, Math.ceil(ids.length / topics.length))
+    for (const topic of topics) bytes += attributesPerTopic * bytesOfAttributes({ group, topic })
+    bytes += extraBytesOfJob(null, jobs.after?.length ?? 0)
+    for (const name of jobs.names ?? []) bytes += extraBytesOfJob(name, 0)
+    byGroup.set(group, sumOf(byGroup.get(group) ?? NOTHING, { count, extraBytes: bytes }))
+  }
+  return byGroup
+}

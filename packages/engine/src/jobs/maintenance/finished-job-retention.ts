@@ -1,0 +1,201 @@
+import { JOB_KEEP_MS_MAX, JOB_KEEP_MS_MIN } from '@gomq/protocol/internal'
+import { Deadlines } from '../../deadlines.js'
+import { JOB_LOOK_MS, TABLE_RESERVE_SHARE } from '../../limits.js'
+import type { TableCapacity } from '../../memory/table-capacity.js'
+import type { CommittedState } from '../../state/committed-state.js'
+import type { Job, JobAttributes } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import { ENDED_JOB_BYTES } from '../../state/jobs/job-usage.js'
+import { NOTHING, type TableUsage } from '../../state/usage-by-user.js'
+import type { JobCapacity } from '../job-capacity.js'
+import { DueRows } from './due-rows.js'
+
+/** The largest backlog is searched for again after this many questions, or as many as there are backlogs if fewer. */
+const QUESTIONS_MAX = 100
+
+/** Stands for the backlog of all inherited jobs. No group has this name. */
+const INHERITED = ''
+
+/** A job to forget, and until when it should be kept. */
+interface DueJob {
+  readonly row: number
+  readonly untilMs: number
+}
+
+/** The ended jobs that one user has added to one group. */
+interface KeptOfBacklog {
+  readonly backlog: string
+  readonly user: string | null
+  /** By row: when each job may be forgotten. */
+  readonly until: DueRows
+  /** By row: when each job of a group died whose dead letter is still there. These go only if the table is full. */
+  readonly dead: DueRows
+}
+
+/**
+ * Decides when ended jobs are forgotten: by their time, by the count of their group, or because the table is full. Then
+ * those of the largest backlog go first. Inherited jobs take no room, and give way only at the limit of entries.
+ */
+export class FinishedJobRetention {
+  readonly #state: CommittedState
+  readonly #capacity: TableCapacity
+  readonly #byBacklog = new Map<string, KeptOfBacklog>()
+  /** For each backlog, at or before the time of its first job. */
+  readonly #deadlines = new Deadlines<KeptOfBacklog>()
+  /** By key: the jobs whose forgetting has not committed. */
+  readonly #leaving = new Map<number, TableUsage>()
+  /** For each group that limits their number, by row: the places of its done and cancelled jobs in their order. */
+  readonly #counted = new Map<string, DueRows>()
+  readonly #shares: JobCapacity
+  #largest: KeptOfBacklog | undefined
+  #questionsLeft = 0
+
+  /** @param room  of all jobs, also the ended ones */
+  constructor(state: CommittedState, room: TableCapacity, shares: JobCapacity) {
+    this.#shares = shares
+    this.#state = state
+    this.#capacity = room
+  }
+
+  /** When {@link takeDue} may have a job, if the table does not fill up before. */
+  get nextMs(): number | undefined {
+    return this.#deadlines.nextMs
+  }
+
+  /** Keeps an ended job that is not kept yet. */
+  add(job: Job, row: number): void {
+    const { stage, offset, atMs, kind } = job
+    const group = this.#state.groups.get(kind.group)
+    // The setting `keep.dead` removes dead letters, and their jobs follow. A queue keeps the others whatever happens.
+    if (stage === 'dead' && group?.dead.has(offset))
+      return jobRulesOf(kind.group).keepsDead ? undefined : this.#ofRow(row).dead.set(row, atMs)
+    // The parent may never come, because its row was discarded.
+    if (this.#state.jobs.awaitsParent(job.key) && group !== undefined)
+      return this.#keep(row, atMs, Math.max(JOB_KEEP_MS_MAX, this.#keepMsOf(job)))
+    this.#keep(row, atMs, this.#keepMsOf(job))
+    if (group?.settings.keep?.done?.count === undefined || stage === 'dead') return
+    const counted = this.#counted.get(kind.group) ?? new DueRows()
+    this.#counted.set(kind.group, counted)
+    counted.set(row, atMs)
+    this.#trim(kind.group)
+  }
+
+  /** Lets two surplus jobs go for each that comes or goes. So a lower count is reached, in portions. */
+  #trim(group: string): void {
+    const counted = this.#counted.get(group)
+    const countMax = this.#state.groups.get(group)?.settings.keep?.done?.count
+    if (counted === undefined || countMax === undefined) return
+    for (let left = 2; left > 0 && counted.count > countMax; left--) {
+      const oldest = counted.first!
+      this.#keep(oldest, counted.firstMs!, 0)
+      counted.delete(oldest)
+    }
+  }
+
+  /** Does nothing if the job is not kept. */
+  delete({ key, kind }: Job, row: number): void {
+    const own = this.#byBacklog.get(this.#backlogOf(key, kind))
+    if (own !== undefined) this.#remove(own, row)
+    const counted = this.#counted.get(kind.group)
+    counted?.delete(row)
+    if (counted?.count === 0) this.#counted.delete(kind.group)
+  }
+
+  /** Takes the rows of the jobs to forget now. The caller must call {@link handleLeaving} for each that it forgets. */
+  *takeDue(nowMs: number): Generator<DueJob> {
+    for (let own = this.#deadlines.takeDue(nowMs); own !== undefined; own = this.#deadlines.takeDue(nowMs)) {
+      const due = own.until.firstMs! <= nowMs ? this.#takeFirst(own) : undefined
+      if (own.until.count > 0) this.#deadlines.set(own, own.until.firstMs!)
+      if (due !== undefined) yield due
+    }
+    for (let own = this.#givingWay(); own !== undefined; own = this.#givingWay()) yield this.#takeFirst(own)
+    const countMax = (1 + TABLE_RESERVE_SHARE) * this.#capacity.fixedCountMax
+    while (this.#byBacklog.has(INHERITED) && this.#state.jobs.count - this.#leaving.size > countMax)
+      yield this.#takeFirst(this.#byBacklog.get(INHERITED)!)
+  }
+
+  /** Called when the forgetting of a job is noted. Its room counts as free from now on. */
+  handleLeaving({ key, kind }: Job): void {
+    if (this.#leaving.has(key)) return
+    this.#trim(kind.group)
+    const { jobs } = this.#state
+    const freed = jobs.isInherited(key) ? NOTHING : { count: 1, extraBytes: ENDED_JOB_BYTES + jobs.extraBytesOf(key) }
+    this.#leaving.set(key, freed)
+    this.#capacity.expect(null, -freed.count, -freed.extraBytes)
+  }
+
+  /** Called when the forgetting of these jobs has committed. */
+  handleForgotten(keys: readonly number[]): void {
+    for (const key of keys) {
+      const left = this.#leaving.get(key)
+      if (left !== undefined) this.#capacity.expect(null, left.count, left.extraBytes)
+      this.#leaving.delete(key)
+    }
+  }
+
+  #givingWay(): KeptOfBacklog | undefined {
+    if (!this.#capacity.isFull) return undefined
+    if (--this.#questionsLeft <= 0 || !this.#largest || this.#byBacklog.get(this.#largest.backlog) !== this.#largest) {
+      this.#largest = this.#findLargest()
+      this.#questionsLeft = Math.min(this.#byBacklog.size, QUESTIONS_MAX)
+    }
+    return this.#largest && this.#shares.mustGiveWay(this.#largest.backlog) ? this.#largest : undefined
+  }
+
+  /** Among the backlogs with ended jobs: the largest one of the largest user. */
+  #findLargest(): KeptOfBacklog | undefined {
+    const users = new Map<string | null, { sum: number; fill: number; own: KeptOfBacklog }>()
+    for (const own of this.#byBacklog.values()) {
+      if (own.backlog === INHERITED) continue
+      const fill = this.#capacity.fillOf(this.#state.jobs.kept.backlogs.of(own.backlog))
+      const known = users.get(own.user)
+      if (known === undefined || fill > known.fill) users.set(own.user, { sum: fill + (known?.sum ?? 0), fill, own })
+      else known.sum += fill
+    }
+    return [...users.values()].sort((a, b) => b.sum - a.sum)[0]?.own
+  }
+
+  #takeFirst(own: KeptOfBacklog): DueJob {
+    const { until, dead } = own
+    const due = { row: until.first ?? dead.first!, untilMs: until.firstMs ?? dead.firstMs! + JOB_KEEP_MS_MAX }
+    this.#remove(own, due.row)
+    return due
+  }
+
+  #remove(own: KeptOfBacklog, row: number): void {
+    own.until.delete(row)
+    own.dead.delete(row)
+    if (own.until.count > 0) return
+    this.#deadlines.delete(own)
+    if (own.dead.count === 0) this.#byBacklog.delete(own.backlog)
+  }
+
+  #backlogOf(key: number, kind: JobAttributes): string {
+    return this.#state.jobs.isInherited(key) ? INHERITED : this.#state.jobs.kept.backlogOf(kind)
+  }
+
+  #ofRow(row: number): KeptOfBacklog {
+    const { rows } = this.#state.jobs
+    const kind = rows.kindAt(row)
+    const backlog = this.#backlogOf(rows.keyAt(row), kind)
+    let own = this.#byBacklog.get(backlog)
+    if (own === undefined)
+      this.#byBacklog.set(backlog, (own = { backlog, user: kind.user, until: new DueRows(), dead: new DueRows() }))
+    return own
+  }
+
+  #keepMsOf(job: Job): number {
+    if (this.#state.jobs.isOfDeletedQueue(job)) return 0
+    const { stage, kind } = job
+    const { rules } = this.#state.jobs.ofGroup(kind.group)!
+    return rules.keepMsOf(stage === 'dead', kind.keepMs, this.#state.groups.get(kind.group)?.settings.keep)
+  }
+
+  /** The time is rounded up, so that many jobs share a record. */
+  #keep(row: number, endMs: number, keepMs: number): void {
+    const own = this.#ofRow(row)
+    const untilMs = JOB_LOOK_MS * Math.ceil((endMs + Math.max(keepMs, JOB_KEEP_MS_MIN)) / JOB_LOOK_MS)
+    if (untilMs < (own.until.firstMs ?? Number.POSITIVE_INFINITY)) this.#deadlines.set(own, untilMs)
+    own.until.set(row, untilMs)
+  }
+}

@@ -1,0 +1,555 @@
+import { isJobEnd, JOB_KEEP_MS_MIN, retentionOf } from '@gomq/protocol/internal'
+import type { IdFilter } from '../../dedupe/id-filter.js'
+import type { DelayedMessages } from '../../delays/delayed-messages.js'
+import type { EngineContext } from '../../engine-context.js'
+import { offsetsOf, pairsOf } from '../../flat-ranges.js'
+import type { GroupPort } from '../../groups/group-port.js'
+import { GROUP_MESSAGES_PER_TURN, JOB_LOOK_MS, JOBS_SWEPT_PER_TURN } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import { DueOffsets } from '../../state/delays/due-offsets.js'
+import { topicsOf } from '../../state/groups/group-topics.js'
+import { cancelReasonOf, DOOMED, isOpen, type Job, needsChildren } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { JobRow, PassingEvent } from '../../state/jobs/job-transition.js'
+import type { Jobs } from '../../state/jobs/jobs.js'
+import { NO_ROW } from '../../state/producers/row-index.js'
+import type { Timed } from '../../timed.js'
+import type { JobParents } from '../flows/job-parents.js'
+import type { JobCancelling } from '../job-cancelling.js'
+import type { JobCapacity } from '../job-capacity.js'
+import type { TableWatcher } from '../job-table.js'
+import { FinishedJobRetention } from './finished-job-retention.js'
+import { fateOf, isAhead, type JobFate, nextFateMs, retentionEndMs } from './job-fate.js'
+
+/** The reasons that end a job although a worker has it, or may have it from an earlier leader. */
+const OPERATORS_REASONS: readonly JobFate[] = ['erased', 'topicDeleted', 'groupDeleted', 'skipped', 'withParent']
+
+/** Up to this length, looking up each page of a range is faster than sorting the pages of the index. */
+const SHORT_RANGE = 4_096
+
+/** The parts with which {@link JobSweeper} works. */
+export interface JobSweepParts {
+  readonly groups: GroupPort
+  readonly delayed: DelayedMessages
+  readonly cancelling: JobCancelling
+  readonly parents: JobParents
+}
+
+/**
+ * Takes the steps that no worker reports, in portions: for jobs that their group has passed or an operator has dropped,
+ * and for those whose time or children have ended. It stores nothing of its own, so a new leader sweeps all jobs.
+ */
+export class JobSweeper implements Timed, TableWatcher {
+  /** Whether this leader has filed all jobs that it has found at its start. */
+  hasFiledAll = false
+  /** Number of ended jobs that this leader has forgotten before their time, for lack of room. */
+  droppedEarly = 0
+  readonly #context: EngineContext
+  readonly #parts: JobSweepParts & { readonly ids: IdFilter }
+  readonly #capacity: JobCapacity
+  readonly #kept: FinishedJobRetention
+  /** The keys to sweep. A sweep replaces an earlier one of the same group, or of all jobs. */
+  readonly #sweeps = new Map<unknown, Iterator<number>>()
+  /** By key: when to look at a single job. */
+  readonly #looks = new DueOffsets()
+  /** The setting `keep` of each group that has one, with its retention period, as text. */
+  readonly #keeps = new Map<string, string>()
+  /** Overlooked and doomed jobs that this leader has handed to their group. If that passes one again, it is gone. */
+  readonly #handed = new Set<number>()
+  /** Jobs that an operator has dropped, and that could not be cancelled yet. */
+  readonly #overdue = new Set<number>()
+  /** By blocked job, the position of the last seek for which its children were checked. */
+  readonly #checkedSeeks = new Map<number, number>()
+  /** The jobs of removed flows that this portion has forgotten, with their ids. */
+  readonly #removed = new Map<JobRow, string>()
+  /** The groups for which jobs of ended flows wait. */
+  readonly #awaitedGroups = new Set<string>()
+  /** The callers of {@link whenSwept}. */
+  readonly #waiting: (() => void)[] = []
+  #isLeading = false
+  #ledSinceMs = 0
+  /** The last turn whose portion was used up. */
+  #spentTurn = -1
+  /** The job of the last look, if that has found nothing to do. */
+  #onlyWaiting: number | undefined
+
+  constructor(context: EngineContext, parts: JobSweepParts & { readonly ids: IdFilter }, room: JobCapacity) {
+    this.#capacity = room
+    this.#context = context
+    this.#parts = parts
+    this.#kept = new FinishedJobRetention(context.state, context.budget.keptJobs, room)
+  }
+
+  get nextDeadlineMs(): number | undefined {
+    const never = Number.POSITIVE_INFINITY
+    const nextMs = Math.min(
+      this.#kept.nextMs ?? never,
+      this.#looks.firstMs ?? never,
+      this.#capacity.spared.nextMs ?? never,
+    )
+    return nextMs === never ? undefined : nextMs
+  }
+
+  /** Whether the open job is looked at again at a certain time. */
+  hasDeadline({ key }: Job): boolean {
+    return this.#looks.dueMsOf(key) !== undefined
+  }
+
+  /** Calls `then` when all changes so far have committed, and so have the steps that follow from them here. */
+  whenSwept(then: () => void): void {
+    const { queue, delivery } = this.#context
+    this.#parts.groups.flush()
+    queue.whenCommitted(() => {
+      this.#waiting.push(then)
+      this.handleTick(delivery.nowMs)
+    })
+  }
+
+  /** Called when this broker becomes the leader. */
+  start(): void {
+    const { jobs, groups } = this.#context.state
+    this.#isLeading = true
+    this.#ledSinceMs = this.#context.delivery.nowMs
+    for (const { name } of groups.values()) this.#hasNewKeep(name)
+    // First, so that no child is forgotten before its parent is looked at.
+    for (const key of jobs.parents)
+      if (needsChildren(jobs.get(key)!)) this.#parts.parents.hold(key, jobs.get(key)!.wait!)
+    this.hasFiledAll = jobs.count === 0
+    if (jobs.count > 0) this.#sweeps.set(jobs, allKeys(jobs))
+  }
+
+  /** Called when this broker is no longer the leader. */
+  clear(): void {
+    this.#isLeading = false
+  }
+
+  /** Takes the next portion. Must also be called after each commit, and in each turn that the engine has asked for. */
+  handleTick(nowMs: number): void {
+    const { state, options, turns, queue, budget } = this.#context
+    const freed = this.#capacity.spared.review(nowMs)
+    if (freed !== undefined) this.#sweeps.set(freed, freed)
+    if (!this.#isLeading || state.jobs.count + this.#waiting.length + this.#sweeps.size + this.#looks.count === 0)
+      return
+    const perTurn = options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN
+    const records: ControlRecord[] = []
+    const isLookDue = () => (this.#looks.firstMs ?? Number.POSITIVE_INFINITY) <= nowMs
+    for (let looks = perTurn; looks > 0 && isLookDue(); looks--) this.#look(this.#looks.first!, records, nowMs)
+    // One turn may have many commits and commands, and each calls this.
+    const portion = this.#spentTurn === turns.count ? 0 : Math.min(perTurn, JOBS_SWEPT_PER_TURN)
+    let left = portion
+    for (const [name, keys] of this.#sweeps)
+      while (left > 0 && this.#sweeps.has(name)) {
+        const { done, value } = keys.next()
+        if (done) this.#sweeps.delete(name)
+        else this.#look(value, records, nowMs)
+        // Each turn waits for a timer, and a job that only waits for a worker takes a tenth of the time of others.
+        left -= !done && value === this.#onlyWaiting ? portion / perTurn : 1
+      }
+    if (this.#removed.size > 0) records.push(...this.clearAway(this.#removed, nowMs))
+    this.#removed.clear()
+    // Adds may wait for the room.
+    const expireMax = budget.keptJobs.isFull ? perTurn : portion
+    if ((expireMax > 0 && this.#expire(expireMax, records, nowMs) === 0) || left <= 0) {
+      this.#spentTurn = turns.count
+      turns.wake()
+    }
+    // A parent whose children have ended is due now, and the next tick may come only a tenth of a second later.
+    const publish = () => records.length > 0 && this.#parts.delayed.handleTick(this.#context.delivery.nowMs)
+    this.#parts.cancelling.flush(records, nowMs, publish)
+    if (this.#sweeps.size > 0 || isLookDue()) return turns.wake()
+    this.hasFiledAll = true
+    if (this.#overdue.size === 0) for (const then of this.#waiting.splice(0)) queue.whenCommitted(then)
+  }
+
+  /** Called with each committed record. */
+  handleRecord(record: ControlRecord): void {
+    const { state, jobs } = this.#context
+    switch (record.kind) {
+      case 'jobsAdded':
+        // Children that have ended no longer count for `keep`.
+        for (const child of record.wait?.after ?? [])
+          if (jobs.hasEnded(child)) this.#handleChanged(jobs.committed(child))
+        for (let key = record.offset; key < record.offset + record.ids.length; key++) this.#handleAdded(key)
+        return
+      case 'jobsChanged':
+        for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
+        if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
+        return
+      case 'flowEnded':
+        for (const key of record.keys) jobs.parents.soonEnding.delete(key)
+        return void this.#sweeps.set(record, record.keys.values())
+      case 'jobUpdated':
+        // It may have a new kind.
+        jobs.states.unlist(state.jobs.get(record.key)!)
+        return void jobs.file(jobs.committed(record.key)!)
+      case 'jobsForgotten':
+        if (jobs.parents.heldCount > 0) for (const key of record.keys) this.#lookAtParents(key)
+        return this.#kept.handleForgotten(record.keys)
+      case 'delays':
+        for (let i = 0; i < record.due.length; i += 3)
+          if (record.due[i + 2] === 0) this.#lookSoon(offsetsOf(record.due.slice(i, i + 2)))
+        return
+      case 'erasure':
+        return this.#lookSoon(offsetsOf(record.ranges))
+      case 'groupProgress':
+        return this.#lookSoon(offsetsOf(record.cancelled ?? []))
+      case 'missed':
+        return record.untold === null ? undefined : this.handlePassed(record.name, record.untold)
+      case 'group':
+      case 'seekGroup':
+      case 'forgetGroup':
+        // A seek and a deletion may remove dead letters without naming them.
+        if ((this.#hasNewKeep(record.name) || record.kind !== 'group') && state.jobs.ofGroup(record.name))
+          this.#sweeps.set(state.jobs, allKeys(state.jobs))
+        // Of the settings only the topics change a job's fate, and those of a queue are fixed.
+        return record.kind === 'group' && jobRulesOf(record.name).ownsMessages
+          ? undefined
+          : this.#sweepGroup(record.name)
+      case 'retentionTick':
+        if (record.isDeletion) for (const name of state.jobs.groupNames) this.#sweepGroup(name)
+    }
+  }
+
+  restore({ key, stage, offset, kind }: Job, member?: null): PassingEvent {
+    const { state } = this.#context
+    if (stage === 'delayed') return { type: 'wait', failures: 0, dueMs: state.delays.dueMsOf(key) ?? 0 }
+    const now = this.#parts.groups.of(kind.group).stateOf(offset, member)
+    if (now?.state === 'inWork' && now.isBegun) return { type: 'begin', attempt: now.attempt }
+    return { type: 'wait', failures: now?.failures ?? 0, dueMs: now?.state === 'waiting' ? now.dueMs : 0 }
+  }
+
+  hasRetention(group: string): boolean {
+    return retentionOf(group, this.#context.state.groups.get(group)?.settings.labels) !== undefined
+  }
+
+  isOutlived(job: Job): boolean {
+    return this.#context.delivery.nowMs >= retentionEndMs(this.#context.state, job)
+  }
+
+  admitNotes({ kind }: Job, count: number): boolean {
+    return this.#capacity.admitNotes(kind, count)
+  }
+
+  lookAt(key: number, atMs: number): void {
+    this.#looks.set(key, Math.min(atMs, this.#looks.dueMsOf(key) ?? atMs))
+  }
+
+  handlePassed(group: string, ranges: readonly number[], level?: number): void {
+    const open = this.#context.state.jobs.ofGroup(group)?.open
+    // Mostly the jobs have ended, and need no sweep.
+    for (let i = 0; open !== undefined && i < ranges.length; i += 2)
+      if (ranges[i + 1]! - ranges[i]! > SHORT_RANGE || open.countIn(ranges[i]!, ranges[i + 1]!) > 0)
+        return void this.#sweeps.set(ranges, this.#openKeys(group, ranges, level))
+  }
+
+  /** Forgets a job that has ended, or whose end is noted. */
+  forget(job: Job): void {
+    const { state, jobs } = this.#context
+    this.#kept.delete(job, state.jobs.rows.rowOfKey(job.key))
+    this.#drop(job.key)
+    this.#capacity.spared.forget(job)
+    jobs.forget(job)
+    this.#kept.handleLeaving(job)
+    this.release(job.key)
+  }
+
+  /**
+   * Discards the dead letters of removed jobs, whose groups must be ready.
+   * @param removed  each job as it was before, with its id
+   * @returns the records that free their `dedupeId`s
+   */
+  clearAway(removed: Map<JobRow, string>, nowMs: number): readonly ControlRecord[] {
+    for (const { state, kind, offset } of removed.keys())
+      if (state === 'dead' && this.#context.state.groups.get(kind.group)?.dead.has(offset))
+        this.#parts.groups.of(kind.group).discard([offset])
+    return this.#parts.ids.removing(removed, nowMs)
+  }
+
+  /** Ends the hold on its children of a parent that no longer needs them. */
+  release(parent: number): void {
+    const children = this.#parts.parents.release(parent)
+    // One portion may release many wide parents, so their children get portions of their own.
+    if (children.length > 0) this.#sweeps.set(children, children.values())
+  }
+
+  /** A job that only waits for its time or for a worker needs no look. */
+  #handleAdded(key: number): void {
+    const { state, jobs } = this.#context
+    const job = state.jobs.get(key)!
+    jobs.handleAdded(job)
+    const mayExpire = job.kind.ttlMs > 0 || this.hasRetention(job.kind.group)
+    const waitsForWorker = job.stage === 'queued' && !mayExpire && isAhead(state, job)
+    const waitsForTime = job.stage === 'delayed' && state.delays.has(key)
+    if (!waitsForWorker && !waitsForTime) this.lookAt(key, 0)
+  }
+
+  #handleChanged(job: JobRow | undefined): void {
+    if (job === undefined || !this.#context.jobs.file(job)) return
+    if (isJobEnd(job.state)) this.#handleEnded(job, this.#context.delivery.nowMs)
+    if (isOpen(job) || this.#context.state.jobs.ending.of(job.key)) this.lookAt(job.key, 0)
+  }
+
+  #lookAtParents(child: number): void {
+    for (const key of this.#parts.parents.handleChanged(child))
+      if (isOpen(this.#context.state.jobs.get(key))) this.lookAt(key, 0)
+  }
+
+  /** @param offsets  of messages, or keys */
+  #lookSoon(offsets: Iterable<number>): void {
+    const { jobs } = this.#context.state
+    if (jobs.count === 0) return
+    for (const offset of offsets)
+      if (jobs.rows.rowOfKey(jobs.keyAt(offset)) !== NO_ROW) this.#looks.set(jobs.keyAt(offset), 0)
+  }
+
+  #sweepGroup(name: string): void {
+    if (this.#context.state.jobs.ofGroup(name))
+      this.#sweeps.set(name, this.#openKeys(name, [0, Number.POSITIVE_INFINITY]))
+  }
+
+  /** The open jobs of a group in the order of their messages. They may change meanwhile. */
+  *#openKeys(name: string, ranges: readonly number[], level?: number): Generator<number> {
+    const { jobs, groups } = this.#context.state
+    for (let [from, to] of pairsOf(ranges))
+      while (from < to) {
+        const open = jobs.ofGroup(name)?.open
+        const group = groups.get(name)
+        if (to - from > SHORT_RANGE) from = open?.ascendingFrom(from).next().value?.[0] ?? to
+        const offsets = open?.keysIn(from, Math.min(to, from + SHORT_RANGE)) ?? []
+        from += SHORT_RANGE
+        for (const offset of offsets) {
+          const key = open!.get(offset)
+          if (key === undefined) continue
+          const { topic } = jobs.rows.kindAt(jobs.rows.rowOfKey(key))
+          if (level === undefined || group === undefined || topicsOf(group).levelOf(topic) === level) yield key
+        }
+      }
+  }
+
+  /** Notes `keep` and the retention period of a group. @returns whether either has changed */
+  #hasNewKeep(name: string): boolean {
+    const known = this.#keeps.get(name)
+    const { keep, labels } = this.#context.state.groups.get(name)?.settings ?? {}
+    if (keep === undefined) this.#keeps.delete(name)
+    else this.#keeps.set(name, JSON.stringify([keep, retentionOf(name, labels)]))
+    return known !== this.#keeps.get(name)
+  }
+
+  /** Drops what only an open job needs. */
+  #drop(key: number): void {
+    if (this.#looks.count > 0) this.#looks.delete(key)
+    for (const set of [this.#handed, this.#checkedSeeks, this.#overdue]) if (set.size > 0) set.delete(key)
+  }
+
+  #look(key: number, records: ControlRecord[], nowMs: number): void {
+    const { state, jobs } = this.#context
+    this.#onlyWaiting = undefined
+    this.#overdue.delete(key)
+    this.#looks.delete(key)
+    const job = jobs.committed(key)
+    if (job === undefined || !jobs.file(job)) return
+    const ending = state.jobs.ending.of(key)
+    // A job with a pending change is handled when that has committed.
+    if (jobs.isPending(key)) return void (ending && this.#overdue.add(key))
+    if (ending && !this.#isReadyToEnd(job.kind.group)) return void this.#overdue.add(key)
+    if (ending?.isRemoval && !this.#parts.parents.isHeld(key) && this.#remove(job)) return
+    if (isJobEnd(job.state)) return this.#handleEnded(job, nowMs)
+    this.#kept.delete(job, state.jobs.rows.rowOfKey(key))
+    this.#capacity.spared.release(job)
+    if (job.wait !== undefined) this.#parts.parents.review(job)
+    const fate = fateOf(state, this.#parts.groups, job, this.#ledSinceMs, nowMs)
+    const mustDie = job.stage === 'queued' && job.detail === DOOMED && !this.#handed.has(key)
+    if (mustDie && !OPERATORS_REASONS.includes(fate)) return this.#failByChild(job, nowMs)
+    if (fate === 'open' && job.stage !== 'blocked') return this.#keepOpen(job, nowMs)
+    const isHandled = fate === 'open' ? this.#unblock(job, records, nowMs) : this.#settle(job, fate)
+    if (isHandled) return
+    this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    if (OPERATORS_REASONS.includes(fate)) this.#overdue.add(key)
+  }
+
+  /** Whether the group is ready. If not, the jobs of ended flows are swept again as soon as it is. */
+  #isReadyToEnd(group: string): boolean {
+    const messages = this.#parts.groups.of(group)
+    if (messages.prepare()) return true
+    if (this.#awaitedGroups.has(group)) return false
+    this.#awaitedGroups.add(group)
+    messages.whenReady(() => {
+      const { ending } = this.#context.state.jobs
+      this.#awaitedGroups.delete(group)
+      this.#sweeps.set(ending, ending.byKey.keys())
+      this.#context.turns.wake()
+    })
+    return false
+  }
+
+  /** Removes a job with its flow. @returns false if a worker has it, so that for now it can only be cancelled */
+  #remove(job: JobRow): boolean {
+    if ((isOpen(job) || job.state === 'cancelled') && this.#mayStillRun(job)) return false
+    if (isOpen(job)) this.#settle(job, 'withParent')
+    this.#removed.set(job, this.#context.jobs.idOf(job.key)!)
+    this.forget(job)
+    return true
+  }
+
+  #failByChild({ key, kind, offset }: Job, nowMs: number): void {
+    const messages = this.#parts.groups.of(kind.group)
+    const again = () => {
+      this.lookAt(key, 0)
+      this.#context.turns.wake()
+    }
+    if (this.#parts.groups.isErasing) this.lookAt(key, nowMs + JOB_LOOK_MS)
+    else if (!messages.prepare()) messages.whenReady(again)
+    else {
+      this.#handed.add(key)
+      messages.failByChild(offset)
+    }
+  }
+
+  #keepOpen(job: JobRow, nowMs: number): void {
+    const { state, jobs } = this.#context
+    const nextMs = job.stage === 'queued' ? nextFateMs(state, job, this.#ledSinceMs, nowMs) : Number.POSITIVE_INFINITY
+    if (Number.isFinite(nextMs)) this.lookAt(job.key, nextMs)
+    const mayChange = job.state !== 'queued' || (job.wait !== undefined && job.stage === 'queued')
+    if (!mayChange) this.#onlyWaiting = job.key
+    if (!mayChange || this.#parts.groups.of(job.kind.group).notesOf(job.offset).isDying) return
+    // Its time may have come, a child may have changed, or a seek may have taken its retries and its worker.
+    jobs.step(job, this.restore(job, job.state === 'inWork' ? undefined : null))
+  }
+
+  #handleEnded(job: JobRow, nowMs: number): void {
+    const { key } = job
+    const { state, jobs } = this.#context
+    const { parents } = this.#parts
+    const row = state.jobs.rows.rowOfKey(key)
+    this.#kept.delete(job, row)
+    this.#capacity.spared.release(job)
+    this.#drop(key)
+    if (!needsChildren(job) || state.jobs.isOfDeletedQueue(job)) this.release(key)
+    // The name and the result may quote the message.
+    if (state.isErased(job)) return jobs.hasEnded(key) ? this.forget(job) : undefined
+    if (job.state === 'dead') this.#parts.groups.deadLimits.review(job.kind.group, job.offset)
+    if (parents.isHeld(key)) return
+    // An erasure cancels a retry before its own record. That job must not push another out of `keep`.
+    if (job.state === 'cancelled' && this.#parts.groups.isErasing) return this.lookAt(key, nowMs + JOB_LOOK_MS)
+    // The next leader finds the name of a cancelled job whose handler still runs only in its row.
+    if (job.state === 'cancelled' && this.#mayStillRun(job)) this.#looks.set(key, nowMs + JOB_LOOK_MS)
+    else this.#kept.add(job, row)
+  }
+
+  #mayStillRun({ kind, offset }: Job): boolean {
+    const messages = this.#parts.groups.of(kind.group)
+    const { isLoading, isNoted } = messages.notesOf(offset)
+    return isLoading ? isNoted : messages.holderOf(offset).isInWork
+  }
+
+  /** Lets a blocked job be published unless it waits for a child. @returns false if that must be tried again */
+  #unblock(job: JobRow, records: ControlRecord[], nowMs: number): boolean {
+    const { jobs } = this.#context
+    const { key, wait } = job
+    const waits = this.#parts.parents.waits(job)
+    const isSkipped = this.#hasSkippedChild(job, waits, nowMs)
+    if (waits && !isSkipped) return true
+    if (this.#parts.delayed.isLeaving(key)) return false
+    // The child may be a retry that the erasure has cancelled before its own record.
+    if (this.#parts.groups.isErasing && this.#parts.parents.failedChildOf(key) !== undefined) return false
+    if (isSkipped) return this.#settle(job, 'skipped')
+    // Any other group than a queue gives the parent up when it comes to its message.
+    const isDoomed = this.#parts.parents.isDoomed(job) && jobRulesOf(job.kind.group).ownsMessages
+    jobs.step(job, { type: 'unblock', isDoomed })
+    records.push({ kind: 'delays', due: [key, key + 1, isDoomed ? nowMs : Math.max(nowMs, wait!.dueMs)] })
+    return true
+  }
+
+  /**
+   * Whether a seek has passed both the blocked job and one of its children in the same group.
+   * @param waits  whether a child is open. Then the children are checked once for each seek, as there may be thousands
+   */
+  #hasSkippedChild({ key, kind, wait }: Job, waits: boolean, nowMs: number): boolean {
+    const { state, jobs } = this.#context
+    const { skippedBefore } = state.jobs.ofGroup(kind.group)!
+    const placedAt = state.jobs.updates.byKey.get(key)?.placedAt ?? key
+    if (placedAt >= skippedBefore || (waits && this.#checkedSeeks.get(key) === skippedBefore)) return false
+    this.#checkedSeeks.set(key, skippedBefore)
+    return wait!.after.some((childKey) => {
+      const child = jobs.get(childKey)
+      if (child?.kind.group !== kind.group) return false
+      if (child.stage === 'cancelled') return cancelReasonOf(child) === 'skipped'
+      return child.stage === 'queued' && fateOf(state, this.#parts.groups, child, this.#ledSinceMs, nowMs) === 'skipped'
+    })
+  }
+
+  /** Ends a job that cannot run any more, or hands it to its group. @returns false if that must be tried again */
+  #settle(job: JobRow, fate: Exclude<JobFate, 'open'>): boolean {
+    const { groups, cancelling } = this.#parts
+    const { key, offset, kind } = job
+    const reason = fate === 'overlooked' ? 'gone' : fate === 'outlived' ? 'expired' : fate
+    const { jobs, droppers } = this.#context.state
+    const by = jobs.ending.of(key)?.by || droppers.of(kind, reason)
+    if (job.stage !== 'queued') {
+      cancelling.cancel(job, reason, by)
+      return true
+    }
+    const messages = groups.of(kind.group)
+    if (!messages.prepare()) return false
+    const { isUnrecorded, isNoted } = messages.notesOf(offset)
+    // The group has handed the message out since its last record.
+    if (isUnrecorded && (fate === 'expired' || fate === 'overlooked')) return false
+    if (fate === 'overlooked' && !this.#handed.has(key)) {
+      this.#handed.add(key)
+      messages.revive([offset])
+      return true
+    }
+    if (messages.holderOf(offset).mayBeInWork && !OPERATORS_REASONS.includes(reason)) return false
+    // Otherwise the group has passed the message, or will. One that it has read would keep its key until its turn.
+    const isInGroup =
+      fate === 'outlived' ||
+      (reason === 'expired' && isNoted) ||
+      ['erased', 'topicDeleted', 'topicLeft', 'withParent'].includes(reason) ||
+      (reason === 'skipped' && offset !== key)
+    if (isInGroup) cancelling.cancel(job, reason, by)
+    else this.#context.jobs.step(job, { type: 'cancel', reason, by })
+    return true
+  }
+
+  /**
+   * Forgets ended jobs whose time is over or whose room is needed, unless they were redriven or have got a parent.
+   * @returns what is left of `countMax`
+   */
+  #expire(countMax: number, records: ControlRecord[], nowMs: number): number {
+    const { state, jobs } = this.#context
+    let early: Map<string, number> | undefined
+    let left = countMax
+    for (const { row, untilMs } of this.#kept.takeDue(nowMs)) {
+      const key = state.jobs.rows.keyAt(row)
+      const job = jobs.isPending(key) ? undefined : jobs.get(key)
+      if (
+        job !== undefined &&
+        isJobEnd(job.stage) &&
+        !this.#parts.parents.isHeld(key) &&
+        !this.#spares(job, untilMs, nowMs)
+      ) {
+        this.forget(job)
+        // A job that `keep` no longer wants stays for a moment, too.
+        if (untilMs > Math.max(nowMs, job.atMs + JOB_KEEP_MS_MIN + JOB_LOOK_MS)) {
+          this.droppedEarly++
+          early ??= new Map()
+          early.set(job.kind.group, Math.max(untilMs, early.get(job.kind.group) ?? 0))
+        }
+      }
+      if (--left === 0) break
+    }
+    for (const [group, untilMs] of early ?? []) records.push({ kind: 'jobsDroppedEarly', group, untilMs })
+    return left
+  }
+
+  /** Whether a job that should be kept until `untilMs` stays, although its room is needed. */
+  #spares(job: Job, untilMs: number, nowMs: number): boolean {
+    const lookMs = untilMs > nowMs ? this.#capacity.spared.spare(job, nowMs) : undefined
+    if (lookMs !== undefined) this.lookAt(job.key, Math.min(JOB_LOOK_MS * Math.ceil(lookMs / JOB_LOOK_MS), untilMs))
+    return lookMs !== undefined
+  }
+}
+
+function* allKeys({ rows }: Jobs): Generator<number> {
+  for (const row of rows.rows()) yield rows.keyAt(row)
+}

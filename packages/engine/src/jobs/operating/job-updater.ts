@@ -1,0 +1,373 @@
+import {
+  Attribute,
+  attributesOf,
+  BatchBuilder,
+  baseTimestampMsOf,
+  DELAY_MS_MAX,
+  GomqError,
+  topicOf,
+} from '@gomq/protocol'
+import {
+  BLOCKED_DUE_MS,
+  CANCEL_REASONS,
+  endOfDelay,
+  JOB_ROWS_LEVEL,
+  type JobUpdate,
+  jobErrorText,
+  jobTopicOf,
+  jobTraitsOf,
+  NO_PRODUCER,
+  QUEUE_CALLS_LEVEL,
+  RESULTS_PREFIX,
+  stateWord,
+  updatedRecord,
+} from '@gomq/protocol/internal'
+import { checkWorksIn } from '../../access/group-access.js'
+import type { Principal } from '../../access/principal.js'
+import type { Reply } from '../../calls/reply.js'
+import { recordsOf } from '../../calls/reply.js'
+import type { EngineContext } from '../../engine-context.js'
+import type { Saver } from '../../groups/group-port.js'
+import { JOB_COPIES_MAX, WAITING_UPDATES_MAX } from '../../limits.js'
+import type { ControlRecord } from '../../state/control-record.js'
+import type { JobAttributes } from '../../state/jobs/job.js'
+import { DOOMED, hasDiedOfChild } from '../../state/jobs/job.js'
+import { jobRulesOf } from '../../state/jobs/job-rules.js'
+import type { JobRow } from '../../state/jobs/job-transition.js'
+import { allows } from '../../state/jobs/job-transition.js'
+import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
+import { storedRecord } from '../../stored-record.js'
+import { refuse } from '../adding/job-batch.js'
+import type { JobCapacity } from '../job-capacity.js'
+import { RESULT_TTL_MS } from '../job-results.js'
+import { fateOf } from '../maintenance/job-fate.js'
+import type { JobSweepParts } from '../maintenance/job-sweeper.js'
+import { type CommandWaits, mayBeHeld } from './command-waits.js'
+import { checkChangesJob } from './job-access.js'
+import type { JobAddress } from './job-address.js'
+import { findJob } from './job-address.js'
+import type { ChangedJobs } from './job-filter.js'
+import { ADVICE, noLongerKept, orFail, whyDiscarded } from './job-refusals.js'
+import type { JobReports } from './job-reports.js'
+
+/** The parts with which {@link JobUpdater} works. */
+interface JobUpdatingParts extends Omit<JobSweepParts, 'parents'> {
+  readonly waits: CommandWaits
+  readonly reports: JobReports
+  readonly room: JobCapacity
+}
+
+/** Ends an update. */
+type End = (error?: GomqError) => void
+
+/** What an update changes. */
+interface Change {
+  readonly kind: JobAttributes
+  /** Set if the job is requeued. */
+  readonly dueMs?: number | undefined
+  /** Set if the next attempt of a retrying job is moved. */
+  readonly retryMs?: number | undefined
+  /** The batch with its new value, which must be appended next. */
+  readonly batch?: Uint8Array | undefined
+}
+
+/**
+ * Changes the value, time or priority of a queue's job, in one atomic unit. It checks the permissions of each caller.
+ *
+ *     value             [940 in $results][812 has the copy 940]
+ *     time, priority    [the group must not run 812][812 is due at 12:00][812 is delayed]
+ *     save              [955 in $results][812 has the copy 955, and 940 no more]
+ */
+export class JobUpdater {
+  readonly #context: EngineContext
+  readonly #parts: JobUpdatingParts
+  /** By key: the updates that wait for a running one. */
+  readonly #waiting = new Map<number, (() => void)[]>()
+
+  constructor(context: EngineContext, parts: JobUpdatingParts) {
+    this.#context = context
+    this.#parts = parts
+  }
+
+  /** @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE */
+  update(principal: Principal, address: JobAddress, update: JobUpdate, reply: Reply<ChangedJobs | GomqError>): void {
+    const { jobs } = this.#context
+    const { waits } = this.#parts
+    const { key, kind } = findJob(jobs, principal, address)
+    checkChangesJob(principal, kind, 'update')
+    this.#check(kind, update)
+    if (update.value !== null) principal.publishes(kind.topic)
+    this.#inOrder(key, kind, true, reply, (end) =>
+      waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
+        this.#withBatch(principal, key, update, end, (batch) =>
+          this.#whenFree(key, kind.group, () => orFail(end, () => this.#store(key, update, batch, reply, end))),
+        ),
+      ),
+    )
+  }
+
+  /**
+   * Stores a value for the worker that runs the job. It counts if the worker has the job when it arrives, or has run
+   * it last. The next attempt waits for it.
+   * @throws GomqError  as {@link update}
+   */
+  save(
+    principal: Principal,
+    address: JobAddress,
+    update: JobUpdate,
+    holder: Saver,
+    reply: Reply<ChangedJobs | GomqError>,
+  ): void {
+    const { jobs, state } = this.#context
+    const { key, kind, offset } = findJob(jobs, principal, address)
+    const [stored, group] = [state.groups.get(kind.group), this.#parts.groups.of(kind.group)]
+    if (stored === undefined) throw noLongerKept()
+    checkWorksIn(principal, stored)
+    this.#check(kind, update)
+    if ((update.delay ?? update.priority) !== null)
+      refuse('a running job takes only a new value; to let it wait, postpone it')
+    let isHeld = group.isHeldBy(offset, holder)
+    const isUnknown = () => (isHeld ??= group.isHeldBy(offset, holder)) === undefined
+    const hasRunLast = () => {
+      const [job, run] = [jobs.get(key), jobs.runs.of(key)]
+      if (job === undefined || run === undefined || !isPublished(job) || group.holderOf(offset).isBegun) return false
+      if (job.state === 'dead' && whyDiscarded(state, job) !== undefined) return false
+      return group.wasLastRunBy(offset, holder, run)
+    }
+    // A worker that has only fetched the job gives it back, because it has the old value.
+    const isFetched = () => isHeld === false && hasRunLast() && group.holderOf(offset).isInWork
+    const isUndecided = () => isUnknown() || isFetched()
+    this.#inOrder(key, kind, isFetched(), reply, (end) =>
+      this.#parts.waits.waitWhile(isUndecided, () => {
+        if (!isHeld && (!hasRunLast() || group.holderOf(offset).isInWork)) return end(lost(jobs.get(key)))
+        this.#withBatch(principal, key, update, end, (batch) => this.#storeSaved(key, offset, batch!, reply, end))
+      }),
+    )
+  }
+
+  /** Runs the updates of a job one by one. No worker gets the job meanwhile. @throws GomqError LIMIT_EXCEEDED */
+  #inOrder(
+    key: number,
+    { group }: JobAttributes,
+    recalls: boolean,
+    reply: Reply<ChangedJobs | GomqError>,
+    run: (end: End) => void,
+  ): void {
+    if (this.#waiting.get(key)?.length === WAITING_UPDATES_MAX)
+      throw new GomqError('LIMIT_EXCEEDED', `${WAITING_UPDATES_MAX} updates of the job are waiting; await them first`)
+    const release = this.#parts.waits.withhold(group, [key], recalls)
+    const end: End = (error) => {
+      release()
+      reply(error ?? UPDATED)
+      const next = this.#waiting.get(key)!.shift()
+      if (next === undefined) this.#waiting.delete(key)
+      else next()
+    }
+    if (this.#waiting.get(key)?.push(() => run(end))) return
+    this.#waiting.set(key, [])
+    run(end)
+  }
+
+  /** Calls `then` with the batch for the new value; with undefined if there is none, or the job is forgotten. */
+  #withBatch(
+    principal: Principal,
+    key: number,
+    { value }: JobUpdate,
+    end: End,
+    then: (batch?: Uint8Array) => void,
+  ): void {
+    const job = this.#context.jobs.committed(key)
+    if (job === undefined || value === null) return orFail(end, then)
+    this.#parts.reports.describe(principal, [job], (found) =>
+      found instanceof GomqError
+        ? end(found)
+        : orFail(end, () => then(this.#withValue(job.kind, found[0]!.message, value))),
+    )
+  }
+
+  /**
+   * The value replaces the one before it, which the cleaner removes. The row takes no step. A full table of jobs
+   * refuses no save, because only jobs that end make room in it.
+   * @throws GomqError
+   */
+  #storeSaved(key: number, offset: number, batch: Uint8Array, reply: Reply<ChangedJobs>, end: End): void {
+    const { jobs, state, queue, delivery, reserve, needFeatureLevel } = this.#context
+    const { groups } = this.#parts
+    const job = jobs.get(key)
+    if (job === undefined || state.erasures.has(offset)) throw noLongerKept()
+    if (job.offset !== offset || job.stage === 'delayed' || job.stage === 'cancelled') throw lost(job)
+    if (reserve.noRoom !== undefined) throw reserve.noRoom
+    const { group, topic } = job.kind
+    const { updates } = state.jobs
+    const replaced = updates.sources.get(offset)
+    needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
+    groups.flush()
+    const copies = [...updates.copiesOf(key).filter((copy) => copy !== replaced), queue.logEndOffset]
+    const { placedAt = key } = updates.byKey.get(key) ?? {}
+    const record = { kind: 'jobUpdated', key, topic, copies, placedAt, dueMs: job.wait?.dueMs ?? 0 } as const
+    groups.write([{ batch, topic: topicOf(batch) }], [record, ...recordsOf(reply, UPDATED)], () => {
+      groups.of(group).handleUpdated(offset, { priority: false, value: true })
+      end()
+    })
+  }
+
+  /** Takes the step of a job whose group is ready. @returns the records that the caller must flush at once */
+  #step(job: JobRow, { kind, dueMs, batch }: Change): ControlRecord[] {
+    const { state, jobs, queue } = this.#context
+    const { key, stage, offset } = job
+    const known = state.jobs.updates.byKey.get(key) ?? { copies: [], placedAt: key }
+    const left = dueMs !== undefined && isPublished(job) ? [offset] : []
+    const copies = [...known.copies, ...left, ...(batch ? [queue.logEndOffset] : [])].sort((a, b) => a - b)
+    const record = { kind: 'jobUpdated', key, topic: kind.topic, copies, dueMs: dueMs ?? job.wait?.dueMs ?? 0 } as const
+    if (dueMs === undefined) {
+      jobs.step(job, { type: 'edit', kind })
+      return [{ ...known, ...record }]
+    }
+
+    const blocks = hasDiedOfChild(job)
+    jobs.step(job, { type: blocks ? 'block' : 'requeue', kind, dueMs })
+    if (stage === 'queued') this.#parts.cancelling.withdraw(job)
+    if (stage === 'dead') this.#parts.groups.of(kind.group).discard([offset])
+    const requeued = { ...record, placedAt: queue.logEndOffset }
+    return stage === 'blocked'
+      ? [requeued]
+      : [{ kind: 'delays', due: [key, key + 1, blocks ? BLOCKED_DUE_MS : dueMs] }, requeued]
+  }
+
+  #check({ group }: JobAttributes, { value, delay, priority }: JobUpdate): void {
+    const { nowMs } = this.#context.delivery
+    const { messageBytesMax } = this.#context.options.limits
+    if (!jobRulesOf(group).ownsMessages)
+      refuse('only the job of a queue can be updated; cancel this one, and add a new job')
+    if ((value ?? delay ?? priority) === null) refuse('the update is empty; give a value, a time or a priority')
+    if (endOfDelay(delay ?? 0, nowMs) - nowMs > DELAY_MS_MAX) refuse('a job can be delayed for at most ten years')
+    if (value !== null && value.bytes.byteLength > messageBytesMax)
+      throw new GomqError(
+        'MESSAGE_TOO_LARGE',
+        `the value has ${value.bytes.byteLength} bytes; the limit is ${messageBytesMax}`,
+      )
+  }
+
+  /** A batch for the results, with the key, headers and time of the job's message. */
+  #withValue({ group }: JobAttributes, message: Uint8Array | null, value: NonNullable<JobUpdate['value']>): Uint8Array {
+    if (message === null) throw noLongerKept()
+    const attributes = attributesOf(message) & (Attribute.QOS_MASK | Attribute.KEYED)
+    const builder = new BatchBuilder(RESULTS_PREFIX + group, attributes, RESULT_TTL_MS)
+    builder.append(updatedRecord(storedRecord(message, 0), value))
+    return builder.finish({ baseTimestampMs: baseTimestampMsOf(message), ...NO_PRODUCER }, this.#context.options.crc32)
+  }
+
+  /** A worker that has fetched the job soon starts it, or gives it back. */
+  #whenFree(key: number, group: string, then: () => void): void {
+    const { waits, groups } = this.#parts
+    waits.waitWhile(
+      () => this.#whyBusy(key) !== undefined,
+      () => groups.of(group).whenReady(then),
+    )
+  }
+
+  #whyBusy(key: number): string | undefined {
+    const { jobs } = this.#context
+    const { waits, delayed } = this.#parts
+    const job = jobs.get(key)
+    if (job === undefined) return undefined
+    if (jobs.isPending(key) || delayed.isLeaving(key) || job.detail === DOOMED) return BEING_CHANGED
+    if (waits.fetched([job], job.kind.group).length === 0) return undefined
+    return 'a worker that does not answer has fetched the job, and may have started it; nothing is changed'
+  }
+
+  #refusalOf(job: JobRow): string | undefined {
+    const { state, delivery } = this.#context
+    if (!allows(job.state, 'edit'))
+      return `only a waiting or dead job can be updated, and this one is ${stateWord(job.state)}; ${ADVICE[job.state]}${job.state === 'inWork' ? OWN_UPDATE : ''}`
+    const refusal = this.#whyBusy(job.key)
+    if (refusal !== undefined || job.state === 'dead') return refusal ?? whyDiscarded(state, job)
+    const fate = fateOf(state, this.#parts.groups, job, delivery.nowMs, delivery.nowMs)
+    if (fate === 'open' || fate === 'overlooked') return undefined
+    const error = CANCEL_REASONS[fate === 'outlived' ? 'expired' : fate]
+    return `the job will not run: ${jobErrorText({ group: job.kind.group, state: 'cancelled', error })}`
+  }
+
+  /** @throws GomqError  nothing is changed */
+  #store(
+    key: number,
+    update: JobUpdate,
+    batch: Uint8Array | undefined,
+    reply: Reply<ChangedJobs>,
+    then: () => void,
+  ): void {
+    const { jobs, delivery, needFeatureLevel } = this.#context
+    const { groups, delayed, cancelling, waits } = this.#parts
+    const job = jobs.get(key)
+    if (job === undefined) throw noLongerKept()
+    const refusal = this.#refusalOf(job)
+    if (refusal !== undefined) throw new GomqError('WRONG_JOB_STATE', refusal)
+    const change = { ...placeAfter(job, update, delivery.nowMs), batch }
+    groups.flush()
+    this.#checkCapacity(job, change)
+    needFeatureLevel(JOB_ROWS_LEVEL, 'updating a job', delivery.nowMs)
+    if (change.retryMs !== undefined && !groups.of(job.kind.group).retryAt(job.offset, change.retryMs))
+      throw new GomqError('WRONG_JOB_STATE', BEING_CHANGED)
+
+    const free = delayed.takeOut(key)
+    const isOnItsWay = () => jobs.committed(key)?.stage === 'delayed' && jobs.committed(key)!.state === 'queued'
+    const handleCommitted = () => {
+      delayed.forgetRead([key])
+      free()
+      const changed = { priority: change.kind !== job.kind, value: batch !== undefined }
+      if (isPublished(job)) groups.of(job.kind.group).handleUpdated(job.offset, changed)
+      delayed.handleTick(delivery.nowMs)
+      waits.waitWhile(isOnItsWay, then)
+    }
+    const records = [...this.#step(jobs.get(key)!, change), ...recordsOf(reply, UPDATED)]
+    cancelling.flush(records, delivery.nowMs, handleCommitted, batch && [{ batch, topic: topicOf(batch) }])
+  }
+
+  /** @throws GomqError DISK_FULL, LIMIT_EXCEEDED */
+  #checkCapacity(job: JobRow, { dueMs, batch }: Change): void {
+    const { state, reserve, budget } = this.#context
+    const moves = dueMs !== undefined && isPublished(job)
+    const copies = Number(moves) + Number(batch !== undefined)
+    if (copies === 0) return
+    if (state.jobs.updates.copiesOf(job.key).length + copies > JOB_COPIES_MAX)
+      throw new GomqError(
+        'LIMIT_EXCEEDED',
+        `a job can get a new value or place ${JOB_COPIES_MAX} times, because it keeps the earlier ones; remove it, and add a new job`,
+      )
+    const { user, group } = job.kind
+    const refusal = reserve.noRoom ?? (moves ? budget.rooms.delays.book(user, { count: 1, extraBytes: 0 }) : undefined)
+    if (refusal !== undefined) throw refusal
+    this.#parts.room.book({ user, byGroup: new Map([[group, { count: 0, extraBytes: UPDATED_BYTES * copies }]]) })
+  }
+}
+
+const BEING_CHANGED = 'the job is being changed; try again'
+
+const OWN_UPDATE = '. Its own handler can call update on the job that it has got, or send its receipt'
+
+const UPDATED: ChangedJobs = { count: 1, next: null }
+
+/** A job keeps its place unless its time or its priority changes. A dead one stays dead unless it gets a time. */
+function placeAfter(job: JobRow, { delay, priority }: JobUpdate, nowMs: number): Change {
+  const traits = jobTraitsOf(job.kind.topic)
+  const topic = jobTopicOf(job.kind.group, { ...traits, priority: priority ?? traits.priority })
+  const kind = topic === job.kind.topic ? job.kind : { ...job.kind, topic }
+  const knownMs = Math.max(nowMs, job.stage === 'blocked' ? job.wait!.dueMs : job.dueMs)
+  const dueMs = delay === null ? knownMs : Math.max(nowMs, endOfDelay(delay, nowMs))
+  // Its group counts the attempts by message, so it keeps its message.
+  if (job.state === 'retrying') return { kind, retryMs: dueMs === knownMs ? undefined : dueMs }
+  const stays = job.stage === 'dead' ? delay === null : kind === job.kind && dueMs === knownMs
+  return { kind, dueMs: stays ? undefined : dueMs }
+}
+
+function lost(job: JobRow | undefined): GomqError {
+  if (job?.state === 'cancelled') return new GomqError('JOB_CANCELLED', 'the job was cancelled; stop working on it')
+  return new GomqError(
+    'MESSAGE_REASSIGNED',
+    'the value is not stored, because this worker no longer has the job; stop working on it',
+  )
+}
+
+function isPublished({ stage }: JobRow): boolean {
+  return stage === 'queued' || stage === 'dead'
+}

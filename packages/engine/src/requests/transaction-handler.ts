@@ -1,0 +1,322 @@
+import {
+  GomqError,
+  NO_OFFSET,
+  type Offset,
+  PacketType,
+  TRANSACTION_BATCHES_MAX,
+  type TransactedPacket,
+  type TransactionAck,
+  type TransactPacket,
+} from '@gomq/protocol'
+import { isBulk, JOB_ROWS_LEVEL, nounsOf } from '@gomq/protocol/internal'
+import { Principal } from '../access/principal.js'
+import { RefusedCalls } from '../calls/refused-calls.js'
+import { type Reply, recordsOf } from '../calls/reply.js'
+import type { Connection } from '../connection.js'
+import type { IdFilter } from '../dedupe/id-filter.js'
+import type { Subscription } from '../delivery/subscription.js'
+import type { EngineContext } from '../engine-context.js'
+import { runFenced } from '../fenced-request.js'
+import { countOf } from '../flat-ranges.js'
+import type { ConsumerGroups, Membership } from '../groups/consumer-groups.js'
+import type { GroupCoordinator } from '../groups/group-coordinator.js'
+import type { JobBatch } from '../jobs/adding/job-batch.js'
+import type { CheckedJobs, JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
+import { answerErrors } from '../late-errors.js'
+import { unappliedIn } from '../state/groups/setting-authors.js'
+import type { AckHandler } from './ack-handler.js'
+import type { PublishHandler } from './publish-handler.js'
+import type { PublisherRecorder } from './publisher-recorder.js'
+import { checkTransactionSize } from './transaction-limits.js'
+
+/** Where the messages of a transaction are stored. */
+export type Stored = Pick<TransactedPacket, 'baseOffsets' | 'duplicates' | 'knownJobs'>
+
+/**
+ * Handles TRANSACT. Stores batches atomically with their publisher's acknowledgements, which may be for groups or for
+ * the publisher's own durable subscriptions.
+ */
+export class TransactionHandler {
+  readonly #context: EngineContext
+  readonly #publishing: PublishHandler
+  readonly #acknowledging: AckHandler
+  readonly #consumerGroups: ConsumerGroups
+  readonly #naming: PublisherRecorder
+  readonly #filter: IdFilter
+  readonly #adding: JobEnqueuer
+  readonly #refused: RefusedCalls
+
+  constructor(
+    context: EngineContext,
+    publishing: PublishHandler,
+    acknowledging: AckHandler,
+    consumerGroups: ConsumerGroups,
+    naming: PublisherRecorder,
+    filter: IdFilter,
+    adding: JobEnqueuer,
+  ) {
+    this.#adding = adding
+    this.#refused = new RefusedCalls(context)
+    this.#context = context
+    this.#publishing = publishing
+    this.#acknowledging = acknowledging
+    this.#consumerGroups = consumerGroups
+    this.#naming = naming
+    this.#filter = filter
+  }
+
+  /** @throws GomqError  nothing of the transaction is stored */
+  transact(connection: Connection, packet: TransactPacket, nowMs: number): void {
+    if (packet.batches.length === 0 && packet.acks.every(({ messages }) => messages.length === 0))
+      throw new GomqError('INVALID_ARGUMENT', 'the transaction is empty')
+    // Repeats all checks, because the client may have lost a permission or a subscription meanwhile.
+    const again = () => this.transact(connection, packet, this.#context.delivery.nowMs)
+    if (this.#defers(connection, packet, again)) return
+    const { requestId } = packet
+    const { epoch, durability } = this.#context.options
+    const unapplied = () => (packet.jobs ? unappliedIn(this.#context.state.groups, packet.jobs) : undefined)
+    const answerOf = (stored: Stored) => ({
+      type: PacketType.TRANSACTED,
+      requestId,
+      ...stored,
+      epoch,
+      durability,
+      unapplied: unapplied() ?? null,
+    })
+    this.#context.calls.once(connection, packet, answerOf, (reply) =>
+      this.#refused.watch(connection, packet, () =>
+        runFenced(connection, packet.fence, () => this.#store(connection, packet, nowMs, reply)),
+      ),
+    )
+  }
+
+  /**
+   * Adds the jobs of one batch, for a caller without a connection. The caller has checked the permission to publish.
+   * @param reply  called when they have committed
+   * @throws GomqError  nothing is stored
+   */
+  addJobs(
+    principal: Principal,
+    added: Omit<JobBatch, 'topic'> | readonly Omit<JobBatch, 'topic'>[],
+    nowMs: number,
+    reply: Reply<Stored>,
+    marks: Pick<TransactPacket, 'isFollowUp' | 'isUrgent' | 'addedBy'> = {},
+  ): void {
+    const all = [added].flat()
+    const request = {
+      ...marks,
+      acks: [],
+      batches: all.map(({ batch }) => batch),
+      ids: all.map(({ ids }) => ids),
+      jobs: all.map(({ jobs }) => jobs),
+    }
+    const { given, checked } = this.#check(principal, undefined, request, nowMs)
+    const { records } = this.#consumerGroups
+    records.makeRoomFor(request.batches, nowMs)
+    const { batches, baseOffsets, knownJobs, ...filtered } = this.#adding.filter(
+      principal,
+      given,
+      checked,
+      { ...marks, heldMs: 0 },
+      nowMs,
+    )
+    const stored = { baseOffsets, knownJobs }
+    if (batches.length === 0) return this.#context.queue.whenCommitted(() => reply(stored))
+    const answer = () => {
+      filtered.handleCommitted()
+      reply(stored)
+    }
+    records.write(batches, nowMs, answer, [...filtered.records, ...recordsOf(reply, stored)])
+  }
+
+  /** Checks the batches with their ids and jobs, and the size of the unit. */
+  #check(
+    principal: Principal,
+    connection: Connection | undefined,
+    {
+      acks,
+      batches,
+      ids,
+      jobs,
+      results,
+      call,
+      fence,
+      isFollowUp,
+      isUrgent,
+      addedBy,
+    }: Omit<TransactPacket, 'type' | 'requestId'>,
+    nowMs: number,
+  ): { readonly given: JobBatch[]; readonly checked: CheckedJobs | undefined } {
+    for (const [what, list] of [['ids', ids] as const, ['jobs', jobs] as const])
+      if (list != null && list.length !== batches.length)
+        throw new GomqError(
+          'INVALID_ARGUMENT',
+          `the transaction has ${batches.length} batches and ${what} for ${list.length}`,
+        )
+    // The rows of an outbox may be from an earlier release, so a relay does not raise the level.
+    if (fence != null && this.#context.queue.featureLevel < JOB_ROWS_LEVEL && jobs?.some((each) => each?.columns))
+      throw new GomqError(
+        'UNSUPPORTED_FEATURE',
+        `a relay sends long topics until the log has feature level ${JOB_ROWS_LEVEL}`,
+      )
+    const given = this.#publishing
+      .checkTogether(connection, batches, nowMs, (i) => jobs?.[i] != null, principal.user ?? null)
+      .map(({ batch, topic }, i) => ({
+        batch,
+        topic,
+        ids: ids?.[i] ?? null,
+        jobs: jobs?.[i] ?? null,
+        delays: jobs?.[i]?.columns?.delays,
+        isRelayed: fence != null,
+        isFormChecked: this.#publishing.checkedAhead.delete(batch),
+      }))
+    checkTransactionSize(given, { jobs, results }, this.#context.options.limits)
+    this.#filter.check(given, principal.user ?? null, nowMs, isBulk(jobs))
+    const request = { heldMs: call?.heldMs ?? 0, hasAcks: acks.length > 0, connection, isFollowUp, isUrgent, addedBy }
+    return { given, checked: this.#adding.check(principal, given, request, nowMs) }
+  }
+
+  #store(connection: Connection, packet: TransactPacket, nowMs: number, reply: Reply<Stored>): void {
+    const { ids, call, isRepeated, results, addedBy } = packet
+    const principal = new Principal(this.#context.authorizer, connection.identity)
+    const { given, checked } = this.#check(principal, connection, packet, nowMs)
+    const own = new Map<Subscription, readonly number[]>()
+    const ofGroups: TransactionAck[] = []
+    for (const ack of packet.acks) {
+      const subscription = connection.subscriptions.get(ack.subscriptionId)
+      if (subscription === undefined) ofGroups.push(ack)
+      else own.set(subscription, [...(own.get(subscription) ?? []), ...ack.messages])
+    }
+    if (isRepeated && own.size === 0 && this.#confirm(connection, ofGroups, given.length, reply)) return
+    const done = ofGroups.map((ack) => this.#checkHeld(connection, ack))
+    for (const [subscription, ranges] of own) this.#acknowledging.checkTransacted(subscription, ranges)
+    this.#refused.storeBefore(connection, packet, nowMs)
+    for (const { batch } of given) this.#naming.sign(batch, connection, nowMs)
+    const { records } = this.#consumerGroups
+    // The records of a large bulk leave no room for others in their control batch.
+    if (done.length > 0 || given.length > TRANSACTION_BATCHES_MAX) records.flush(nowMs)
+    else records.makeRoomFor(packet.batches, nowMs)
+    // If the next message of a key went out before the commit, a crash could let its transaction be stored first.
+    const holds = done
+      .filter(({ work }) => work.messages.places.isOrdered)
+      .map(({ work, messages }) => ({
+        work,
+        release: work.messages.places.holdKeys(messages.filter((_, i) => i % 3 > 0)),
+      }))
+    for (const { work, member, messages } of done) {
+      const settled = { outcome: 'done', messages, delayMs: null, reason: null, requestId: 0, results } as const
+      work.settling.settle(member, settled, nowMs)
+      this.#consumerGroups.handOutLater(work)
+    }
+    const cursors = [...own].map(([subscription, ranges]) => this.#acknowledging.takeTransacted(subscription, ranges))
+    const filtered = this.#adding.filter(principal, given, checked, { heldMs: call?.heldMs ?? 0, addedBy }, nowMs)
+    const { baseOffsets, duplicates, knownJobs } = filtered
+    const stored = {
+      baseOffsets,
+      duplicates: ids == null ? null : duplicates,
+      knownJobs: knownJobs.length === 0 ? null : knownJobs,
+    }
+    const more = [...cursors, ...filtered.records, ...recordsOf(reply, stored)]
+    // Only duplicates, of a client that wants no answer remembered.
+    if (filtered.batches.length + more.length + done.length === 0)
+      return this.#context.queue.whenCommitted(() => reply(stored))
+    const answer = () => {
+      filtered.handleCommitted()
+      reply(stored)
+      for (const { work, release } of holds) {
+        release()
+        this.#consumerGroups.handOutLater(work)
+      }
+    }
+    records.write(filtered.batches, nowMs, answer, more)
+  }
+
+  /** Whether the transaction must wait for a pending change or cancellation. If so, `again` is called afterwards. */
+  #defers(connection: Connection, { requestId, acks }: TransactPacket, again: () => void): boolean {
+    const later = () => answerErrors(this.#context, connection.id, requestId, again)
+    const { state, queue } = this.#context
+    return acks.some(({ subscriptionId, messages }) => {
+      const work = this.#consumerGroups.membershipOf(connection, subscriptionId)?.work
+      if (work === undefined) return false
+      // A refusal lets the client give the message up, so the cancellation must be safe first.
+      const cancelled = cancelledAmong(work, messages)
+      if (cancelled === undefined || state.cancelled.of(work.name)?.has(cancelled))
+        return this.#consumerGroups.records.defers(work.name, later)
+      queue.whenCommitted(later)
+      return true
+    })
+  }
+
+  /**
+   * Checks that the connection still holds the messages.
+   * @throws GomqError NO_SUCH_SUBSCRIPTION, MESSAGE_REASSIGNED, JOB_CANCELLED
+   */
+  #checkHeld(connection: Connection, { subscriptionId, messages }: TransactionAck): TransactionAck & Membership {
+    const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+    if (membership === undefined)
+      throw new GomqError(
+        'NO_SUCH_SUBSCRIPTION',
+        `subscription ${subscriptionId} of the connection is not one of a group`,
+      )
+    const { revoked } = membership.work.messages
+    const { message, consumer } = nounsOf(membership.work.name)
+    for (let i = 0; i < messages.length; i += 3)
+      if (
+        !membership.member.holds(messages[i]!, messages[i + 1]!, messages[i + 2]!) ||
+        (!revoked.isEmpty && revoked.among(messages.slice(i + 1, i + 3)).length > 0)
+      )
+        throw new GomqError(
+          'MESSAGE_REASSIGNED',
+          `the ${message} at offset ${messages[i + 1]} is not with this ${consumer} any more; nothing of the transaction is stored`,
+        )
+    const cancelled = cancelledAmong(membership.work, messages)
+    if (cancelled !== undefined)
+      throw new GomqError(
+        'JOB_CANCELLED',
+        `the ${message} at offset ${cancelled} is cancelled; nothing of the transaction is stored`,
+      )
+    return { ...membership, subscriptionId, messages }
+  }
+
+  /**
+   * Answers a repeated TRANSACT without a remembered answer, as from a client or after a leader before 0.4.0. The first
+   * one was stored if the messages that it acknowledges are done, and no other consumer has settled them.
+   * @returns false if the first TRANSACT was not stored
+   * @throws GomqError OUTCOME_UNKNOWN  only an earlier leader knew whether it was stored
+   */
+  #confirm(connection: Connection, acks: readonly TransactionAck[], batchCount: number, reply: Reply<Stored>): boolean {
+    if (acks.length === 0) return false
+    let isSure = true
+    let group: string | undefined
+    for (const { subscriptionId, messages } of acks) {
+      const membership = this.#consumerGroups.membershipOf(connection, subscriptionId)
+      const member = membership?.member
+      group ??= membership?.work.name
+      for (let i = 0; i < messages.length; i += 3) {
+        const [handout, from, to] = messages.slice(i, i + 3) as [number, number, number]
+        if (member === undefined || countOf(member.answeredWithin(handout, from, to)) < to - from) return false
+        isSure &&= member.isAnswerSure(handout)
+      }
+    }
+    if (!isSure)
+      throw new GomqError(
+        'OUTCOME_UNKNOWN',
+        `the ${nounsOf(group).message}s of the transaction are done; only the previous leader knew whether the transaction was stored or another ${nounsOf(group).consumer} finished them`,
+      )
+    this.#context.queue.whenCommitted(() => reply({ baseOffsets: Array<Offset>(batchCount).fill(NO_OFFSET) }))
+    return true
+  }
+}
+
+/** The first cancelled message among these triples of handout, first offset and end. */
+function cancelledAmong(work: GroupCoordinator, triples: readonly number[]): number | undefined {
+  for (let i = 0; i < triples.length; i += 3)
+    // A member holds no longer range, so the rest is refused for that reason.
+    for (
+      let offset = triples[i + 1]!;
+      offset < Math.min(triples[i + 2]!, triples[i + 1]! + work.holders.inWork);
+      offset++
+    )
+      if (work.messages.isCancelled(offset)) return offset
+  return undefined
+}

@@ -1,0 +1,525 @@
+import {
+  completeScheduleSettings,
+  GomqError,
+  isDelayed,
+  type ScheduleSettings,
+  type ScheduleSettingsPart,
+  topicOf,
+  validateScheduleName,
+} from '@gomq/protocol'
+import {
+  hasNextRun,
+  hasTimeLimit,
+  isBounded,
+  isOfQueue,
+  JOB_ROWS_LEVEL,
+  laneOf,
+  QUEUES_LEVEL,
+  validateJobTopic,
+} from '@gomq/protocol/internal'
+import { mappedReply, type Reply, recordsOf } from '../calls/reply.js'
+import type { Connection } from '../connection.js'
+import { Deadlines } from '../deadlines.js'
+import type { EngineContext } from '../engine-context.js'
+import type { ScheduleChanges } from '../groups/operating/group-commands.js'
+import type { JobEnqueuer } from '../jobs/adding/job-enqueuer.js'
+import { newJobId } from '../jobs/adding/job-id.js'
+import { RUN_RETRY_MS, SCHEDULES_PER_TURN } from '../limits.js'
+import type { PublishHandler } from '../requests/publish-handler.js'
+import {
+  levelOfSchedule,
+  SCHEDULES_LEVEL,
+  type ScheduleProgress,
+  type ScheduleRecord,
+} from '../state/delays/schedule-records.js'
+import type { Schedule } from '../state/delays/schedules.js'
+import { extraBytesOfSchedule } from '../state/delays/schedules.js'
+import { CatchUp } from './catch-up.js'
+import { droppedFields } from './dropped-fields.js'
+import { isByWrongClock, type NextRun, RunTimes } from './run-times.js'
+import type { AnsweredSchedule } from './schedule-warning.js'
+import { messageOfRun, type Run, scheduledMessage } from './scheduled-message.js'
+
+/** Checks whether the user may change a schedule with this topic and owner; throws an error if not. */
+export type MayPublish = (topic: string, owner?: string) => void
+
+/** The settings and the message of a schedule that is to be created or changed. */
+export interface WantedSchedule {
+  readonly name: string
+  readonly settings: ScheduleSettingsPart
+  /** A batch of one record. */
+  readonly message: Uint8Array
+  /** Becomes the owner of a queue's schedule that is new, or is unchanged and has none. */
+  readonly user?: string | undefined
+}
+
+/** What {@link ScheduleRunner} needs in addition to the context. */
+export interface SchedulingPort {
+  readonly publishing: PublishHandler
+  readonly jobs: Pick<JobEnqueuer, 'addOwn'>
+  /** The offsets among `offsets` whose messages a group has not finished. */
+  openIn(group: string, message: Uint8Array, offsets: readonly number[]): number[]
+}
+
+/**
+ * Handles changes of schedules, and their runs. The message of a run and the new state of the schedule are stored as
+ * one atomic unit, so that a crash cannot separate them.
+ *
+ * A schedule does not run while one of its records is pending. So if the disk hangs, at most one run is pending, and
+ * the others count as missed.
+ */
+export class ScheduleRunner {
+  readonly #context: EngineContext
+  readonly #port: SchedulingPort
+  /** Times of the next runs, by schedule name. */
+  readonly #due = new Deadlines<string>()
+  /**
+   * Schedules with pending records, in their future state; undefined: removed. Each record has an entry object of its
+   * own, so that two pending removals can be told apart.
+   */
+  readonly #coming = new Map<string, { readonly schedule: Schedule | undefined }>()
+  readonly #catchUp: CatchUp
+  /** Schedules whose runs cannot be published at the moment. */
+  readonly #failing = new Set<string>()
+  /** Schedules whose next run was computed by an earlier leader or a wrong clock and must be computed again. */
+  #inherited: string[] = []
+  /** The pending calls of {@link afterPassedRuns}, in order. */
+  #followers: { readonly atMs: number; readonly run: (nowMs: number) => void }[] = []
+  #lastTickMs: number | undefined
+  /** Whether the clock jumped ahead by more than a day between the last two ticks. */
+  #isDoubtful = false
+
+  constructor(context: EngineContext, port: SchedulingPort) {
+    this.#context = context
+    this.#port = port
+    this.#catchUp = new CatchUp(context.options.isClockMoved === true)
+  }
+
+  /** When {@link handleTick} must be called next; undefined: not before another input. */
+  get nextDeadlineMs(): number | undefined {
+    return this.#isDoubtful ? 0 : this.#due.nextMs
+  }
+
+  /**
+   * Called when this broker becomes the leader, and after its clock was wrong. Missed runs are published as soon as
+   * clients can connect.
+   */
+  start(nowMs: number): void {
+    this.#catchUp.handleOutage(nowMs)
+    this.#inherited = []
+    for (const schedule of this.#context.state.schedules.values()) {
+      if (!hasNextRun(schedule)) continue
+      const { name, nextMs } = schedule
+      this.#due.set(name, nextMs)
+      if (nextMs > nowMs) this.#inherited.push(name)
+    }
+    if (this.#inherited.length > 0) this.#context.turns.wake()
+  }
+
+  /**
+   * Calls `run` when the runs over which a test has moved the clock have committed; at once with a real clock. If the
+   * time had really passed, these runs would have come before a request that arrives now.
+   */
+  afterPassedRuns(nowMs: number, run: (nowMs: number) => void): void {
+    if (this.#followers.length === 0 && !this.#hasPassedRun(nowMs)) run(nowMs)
+    else this.#followers.push({ atMs: nowMs, run })
+  }
+
+  /**
+   * Creates or changes a schedule. Changes nothing if the schedule is already the same, or was set by a newer version
+   * of the program. So each process of a deployment can call this when it starts.
+   *
+   * @param connection   the client; undefined: the caller has already checked the permission to publish
+   * @param onCommitted  called with the current schedule when its records have committed
+   * @throws GomqError  the schedule was refused
+   */
+  put(
+    { name, settings: part, message: batch, user: caller }: WantedSchedule,
+    connection: Connection | undefined,
+    mayPublish: MayPublish,
+    nowMs: number,
+    onCommitted?: Reply<AnsweredSchedule>,
+  ): void {
+    const { options, reserve, needFeatureLevel } = this.#context
+    validateScheduleName(name)
+    const known = this.#find(name)
+    const settings = this.#settingsOf(part, known?.settings)
+    // Only a new schedule needs this value. It is computed anyway, so that invalid settings always cause an error.
+    const firstMs = this.#timesOf(settings).first(nowMs)
+    if (isDelayed(batch))
+      throw new GomqError(
+        'INVALID_ARGUMENT',
+        'the message of a schedule cannot have a delay; choose the time with cron or everyMs',
+      )
+    const topic = this.#port.publishing.checkAllowed(connection, batch, undefined, true)
+    if (isOfQueue(topic)) validateJobTopic(laneOf(topic), topic)
+    const message = scheduledMessage(batch, options.crc32)
+    if (known !== undefined) mayPublish(topicOf(known.message), known.user)
+    this.#checkCapacity(
+      Number(known === undefined),
+      extraBytesOfSchedule({ name, settings, message }) - extraBytesOfSchedule(known),
+    )
+    const isSame = known !== undefined && isLike(known, settings, message)
+    // A user who changes a schedule without an owner must not lock out the program that has set it.
+    const user = isOfQueue(topic) ? (known?.user ?? (known === undefined || isSame ? caller : undefined)) : undefined
+    const isOutdated = known !== undefined && settings.version < known.settings.version
+    if (isOutdated || (isSame && (user === known.user || reserve.noRoom !== undefined)))
+      return this.#whenSettled(name, onCommitted)
+    reserve.bookSchedule(message.byteLength)
+    if (hasTimeLimit(topic)) needFeatureLevel(JOB_ROWS_LEVEL, 'attemptTimeoutMs', nowMs)
+    if (isOfQueue(topic)) needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
+    if (isBounded(settings)) needFeatureLevel(JOB_ROWS_LEVEL, 'a schedule with startAt, endAt or maxRuns', nowMs)
+    const level = levelOfSchedule(settings)
+    needFeatureLevel(level, level === SCHEDULES_LEVEL ? 'a schedule' : 'a cron expression with seconds', nowMs)
+    const { lastMs, nextMs, publishedMs, offset } = known ?? NEW_PROGRESS
+    const isSameTimes = known !== undefined && hasTimesOf(known.settings, settings)
+    // Processes that start together each give their own "now". The second must not take away the first run.
+    const isFirstDue =
+      known !== undefined && publishedMs === null && hasNextRun(known) && Math.max(nextMs, firstMs) <= nowMs
+    // Changing a schedule does not shift its runs. One that had ended has missed none.
+    const next =
+      isSameTimes && hasNextRun({ ...known, isPaused: false })
+        ? { lastMs, nextMs }
+        : !known || isFirstDue
+          ? { lastMs: Math.min(nowMs, firstMs - 1), nextMs: firstMs }
+          : { lastMs, nextMs: this.#timesOf(settings).next(lastMs, nowMs) }
+    const change = known && {
+      dropped: droppedFields(known, { settings, message }, part),
+      expectsRuns: !isSameTimes || !isLike(known, known.settings, message),
+    }
+    const isPaused = known?.isPaused ?? false
+    const runCount = known?.runCount ?? (settings.maxRuns === undefined ? undefined : 0)
+    this.#append(
+      {
+        kind: 'schedule',
+        name,
+        settings,
+        isPaused,
+        message,
+        ...next,
+        publishedMs,
+        offset,
+        ...(user !== undefined && { user }),
+        ...(runCount !== undefined && { runCount }),
+      },
+      nowMs,
+      onCommitted && mappedReply(onCommitted, (schedule: Schedule) => ({ ...schedule, ...change })),
+    )
+  }
+
+  /**
+   * Stops the runs until the schedule is resumed. Runs in the pause do not count as missed. Calling it again does
+   * nothing.
+   * @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED
+   */
+  pause(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<Schedule>): void {
+    const schedule = this.#of(name, mayPublish)
+    if (schedule.isPaused) return this.#whenSettled(name, onCommitted)
+    this.#append({ kind: 'schedule', ...schedule, isPaused: true }, nowMs, onCommitted)
+  }
+
+  /** Continues the schedule with the next run from now on. @throws GomqError  as {@link pause} */
+  resume(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<Schedule>): void {
+    const schedule = this.#of(name, mayPublish)
+    if (!schedule.isPaused) return this.#whenSettled(name, onCommitted)
+    const nextMs = this.#timesOf(schedule.settings).next(schedule.lastMs, nowMs)
+    this.#append({ kind: 'schedule', ...schedule, isPaused: false, nextMs }, nowMs, onCommitted)
+  }
+
+  /**
+   * Publishes the message now, even if the schedule is paused. Does not change the next run.
+   * @throws GomqError  as {@link pause}
+   */
+  run(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<Schedule>): void {
+    const schedule = this.#of(name, mayPublish)
+    this.#publish(schedule, { name, dueMs: nowMs, firstMs: nowMs }, schedule, nowMs, onCommitted)
+  }
+
+  /** Removes a schedule. Its published messages stay. @throws GomqError  as {@link pause} */
+  remove(name: string, mayPublish: MayPublish, nowMs: number, onCommitted?: Reply<Schedule>): void {
+    this.#of(name, mayPublish)
+    this.#append({ kind: 'removeSchedule', name }, nowMs, onCommitted)
+  }
+
+  /** Removes the schedules that add jobs to a queue. The caller must append the records at once. */
+  removeOfQueue(group: string): ScheduleChanges {
+    const names = new Set(this.#coming.keys())
+    for (const { name } of this.#context.state.schedules.values()) names.add(name)
+    const records = [...names].flatMap((name): ScheduleRecord[] => {
+      const schedule = this.#find(name)
+      return schedule && laneOf(topicOf(schedule.message)) === group ? [{ kind: 'removeSchedule', name }] : []
+    })
+    const expected = records.map((record) => this.#expect(record))
+    return {
+      records,
+      handleCommitted: () => {
+        for (const { settle } of expected) settle()
+        this.#runFollowers(this.#context.delivery.nowMs)
+      },
+    }
+  }
+
+  /** Called when the disk has room again. Retries the failed runs at once. */
+  handleRoom(): void {
+    for (const name of this.#failing) this.#due.set(name, 0)
+    if (this.#failing.size > 0) this.#context.turns.wake()
+  }
+
+  /** Runs up to {@link SCHEDULES_PER_TURN} schedules that are due. */
+  handleTick(nowMs: number): void {
+    const lastTickMs = this.#lastTickMs ?? nowMs
+    this.#lastTickMs = nowMs
+    // A clock that has jumped ahead may soon be set back. A deadline that was computed with the wrong time would then
+    // be too far away. So after a jump, `nextDeadlineMs` asks for the next tick at once.
+    this.#isDoubtful = isByWrongClock(nowMs, lastTickMs) && this.#context.state.schedules.count > 0
+    if (isByWrongClock(lastTickMs, nowMs)) this.start(nowMs)
+    for (let left = SCHEDULES_PER_TURN; left > 0; left--) {
+      if (this.#followsPendingRun(nowMs)) return
+      const name = this.#due.takeDue(nowMs)
+      if (name === undefined) return
+      this.#runDue(name, nowMs)
+    }
+    if ((this.nextDeadlineMs ?? Number.POSITIVE_INFINITY) <= nowMs) this.#context.turns.wake()
+  }
+
+  handleWake(nowMs: number): void {
+    this.handleTick(nowMs)
+    for (const name of this.#inherited.splice(0, SCHEDULES_PER_TURN)) this.#computeAnew(name, nowMs)
+    if (this.#inherited.length > 0) this.#context.turns.wake()
+  }
+
+  /** Forgets the pending changes. Called when this broker is no longer the leader. */
+  clear(): void {
+    this.#coming.clear()
+    this.#followers = []
+    this.#inherited = []
+  }
+
+  #runDue(name: string, nowMs: number): void {
+    const schedule = this.#context.state.schedules.get(name)
+    // The next due time is set when the pending record has committed.
+    if (schedule === undefined || this.#coming.has(name)) return
+    const { settings, runCount, nextMs: firstMs } = schedule
+    try {
+      const isOpen = this.#openRuns(schedule).length > 0
+      if (isOpen && this.#catchUp.awaitsHandler(name, firstMs, nowMs)) {
+        this.#due.set(name, nowMs + 1)
+        return this.#context.turns.wake()
+      }
+      const times = this.#timesOf(settings)
+      const isEach = this.#catchUp.isEach(name, settings, firstMs, isOpen)
+      const endMs = this.#catchUp.endMs(firstMs, nowMs)
+      const dueMs = isEach ? firstMs : times.latest(firstMs, Math.min(endMs, settings.endAt ?? endMs))
+      const nextMs = times.next(dueMs, isEach ? dueMs : endMs)
+      this.#catchUp.handleRun(name, nextMs, nowMs)
+      const next = { lastMs: dueMs, nextMs }
+      if (isOpen || this.#catchUp.isDropped(settings, dueMs, endMs))
+        this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), ...next }, nowMs)
+      else {
+        const run = { name, dueMs, firstMs: settings.missed === 'skip' ? dueMs : firstMs }
+        this.#publish(schedule, run, runCount === undefined ? next : { ...next, runCount: runCount + 1 }, nowMs)
+      }
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+      // The disk or the table of jobs is full, or this broker does not know the time zone.
+      this.#due.set(name, nowMs + RUN_RETRY_MS)
+      this.#catchUp.handleOutage(nowMs)
+      if (!this.#failing.has(name)) this.#context.options.outbox.scheduleFailed?.(name, error)
+      this.#failing.add(name)
+      this.#runFollowers(nowMs)
+    }
+  }
+
+  /** Whether the clock is a test's, and a run that was due at `atMs` has not committed although it can. */
+  #hasPassedRun(atMs: number): boolean {
+    if (!this.#catchUp.isPassed(atMs)) return false
+    for (const schedule of this.#context.state.schedules.values())
+      if (hasNextRun(schedule) && schedule.nextMs <= atMs && !this.#failing.has(schedule.name)) return true
+    return false
+  }
+
+  #runFollowers(nowMs: number): void {
+    while (this.#followers.length > 0 && !this.#hasPassedRun(this.#followers[0]!.atMs))
+      this.#followers.shift()!.run(nowMs)
+  }
+
+  /**
+   * Whether the first due run must wait, because a schedule with a pending record has an earlier run. So the runs over
+   * which a test has moved the clock come in the order of their times. That record's commit wakes the engine.
+   */
+  #followsPendingRun(nowMs: number): boolean {
+    const dueMs = this.#due.nextMs
+    if (dueMs === undefined || dueMs > nowMs || !this.#catchUp.isPassed(dueMs)) return false
+    return [...this.#coming.values()].some(
+      ({ schedule }) => schedule && hasNextRun(schedule) && schedule.nextMs < dueMs,
+    )
+  }
+
+  /** Offsets of the runs that the group of `skipWhileOpen` has not finished. */
+  #openRuns({ settings: { skipWhileOpen }, message, runOffsets }: Schedule): number[] {
+    return skipWhileOpen === null ? [] : this.#port.openIn(skipWhileOpen, message, runOffsets)
+  }
+
+  /** Stores the message of a run together with the new state of the schedule. @throws GomqError  it was not stored */
+  #publish(
+    schedule: Schedule,
+    run: Run,
+    next: Pick<ScheduleProgress, 'lastMs' | 'nextMs' | 'runCount'>,
+    nowMs: number,
+    onCommitted?: Reply<Schedule>,
+  ): void {
+    const { options, queue } = this.#context
+    const jobId = isOfQueue(topicOf(schedule.message)) ? newJobId(options.random) : undefined
+    const batch = messageOfRun(schedule.message, { ...run, jobId }, nowMs, options.crc32)
+    this.#port.publishing.check(undefined, batch, undefined, true)
+    const job = jobId === undefined ? undefined : this.#port.jobs.addOwn(batch, jobId, nowMs)
+    const { name } = schedule
+    const progress = progressOf({ ...next, publishedMs: run.dueMs, offset: queue.logEndOffset })
+    const openOffsets = this.#openRuns(schedule)
+    const open = openOffsets.length > 0 && { openOffsets }
+    this.#append({ kind: 'scheduleRun', name, ...progress, ...open }, nowMs, onCommitted, batch, job)
+  }
+
+  /**
+   * Computes the next run again, because the previous leader may have had a wrong clock or other time zone data. Missed
+   * runs are not affected.
+   */
+  #computeAnew(name: string, nowMs: number): void {
+    const schedule = this.#context.state.schedules.get(name)
+    if (schedule === undefined || !hasNextRun(schedule) || schedule.nextMs <= nowMs || this.#coming.has(name)) return
+    const wasWrong = isByWrongClock(schedule.lastMs, nowMs)
+    const lastMs = wasWrong ? nowMs : schedule.lastMs
+    try {
+      const times = this.#timesOf(schedule.settings)
+      const nextMs = wasWrong ? times.next(lastMs, nowMs) : times.nextInstead(schedule.nextMs, lastMs, nowMs)
+      if (nextMs !== schedule.nextMs)
+        this.#append({ kind: 'scheduleRun', name, ...progressOf(schedule), lastMs, nextMs }, nowMs)
+    } catch (error) {
+      if (!(error instanceof GomqError)) throw error
+    }
+  }
+
+  /** Appends a record of a schedule, after the message of its run if there is one. */
+  #append(
+    record: ScheduleRecord,
+    nowMs: number,
+    onCommitted?: Reply<Schedule>,
+    batch?: Uint8Array,
+    job?: ReturnType<JobEnqueuer['addOwn']>,
+  ): void {
+    const { changed, settle } = this.#expect(record)
+    const handleCommitted = () => {
+      job?.handleCommitted()
+      settle()
+      onCommitted?.(changed)
+      this.#runFollowers(this.#context.delivery.nowMs)
+    }
+    const batches = batch === undefined ? [] : [{ batch, topic: topicOf(batch) }]
+    this.#context.queue.appendAtomic(
+      batches,
+      [record, ...(job ? [job.record] : []), ...recordsOf(onCommitted, changed)],
+      nowMs,
+      handleCommitted,
+    )
+  }
+
+  /** Notes a record that is about to be appended. Its schedule does not run until `settle` is called at its commit. */
+  #expect(record: ScheduleRecord): { readonly changed: Schedule; settle(): void } {
+    const { kind, ...change } = record
+    const { name } = change
+    this.#failing.delete(name)
+    const changed = { runOffsets: [], ...this.#find(name), ...change } as Schedule
+    const coming = { schedule: kind === 'removeSchedule' ? undefined : changed }
+    this.#coming.set(name, coming)
+    this.#due.delete(name)
+    const settle = () => {
+      if (this.#coming.get(name) !== coming) return
+      this.#coming.delete(name)
+      const schedule = this.#context.state.schedules.get(name)
+      if (schedule !== undefined && hasNextRun(schedule)) this.#setDue(schedule)
+    }
+    return { changed, settle }
+  }
+
+  #setDue({ name, lastMs, nextMs }: Schedule): void {
+    const { delivery, turns } = this.#context
+    this.#due.set(name, nextMs)
+    if (isByWrongClock(lastMs, delivery.nowMs)) this.#inherited.push(name)
+    // A further missed run need not wait for the next tick.
+    if (nextMs <= delivery.nowMs || this.#inherited.length > 0) turns.wake()
+  }
+
+  /** Calls `run` with the schedule when all its pending records have committed. */
+  #whenSettled(name: string, run: ((schedule: Schedule) => void) | undefined): void {
+    const { queue, state } = this.#context
+    const schedule = this.#find(name)!
+    // A pending record may remove the schedule.
+    const settled = () => run?.(state.schedules.get(name) ?? schedule)
+    if (this.#coming.has(name)) queue.waitFor(queue.logEndOffset, settled)
+    else settled()
+  }
+
+  /** The schedule as it will be when all pending records have committed. */
+  #find(name: string): Schedule | undefined {
+    const coming = this.#coming.get(name)
+    return coming !== undefined ? coming.schedule : this.#context.state.schedules.get(name)
+  }
+
+  /** @throws GomqError NO_SUCH_SCHEDULE, NOT_AUTHORIZED */
+  #of(name: string, mayPublish: MayPublish): Schedule {
+    const schedule = this.#find(name)
+    if (schedule === undefined)
+      throw new GomqError('NO_SUCH_SCHEDULE', `no schedule has the name ${JSON.stringify(name.slice(0, 80))}`)
+    mayPublish(topicOf(schedule.message), schedule.user)
+    return schedule
+  }
+
+  /** Checks the settings that a user has given. @param known  the present settings of the schedule */
+  #settingsOf(part: ScheduleSettingsPart, known: ScheduleSettings | undefined): ScheduleSettings {
+    const settings = completeScheduleSettings(part)
+    const { cron, timeZone, version } = settings
+    if (cron === null) return settings
+    const isZoneKept = known !== undefined && (known.timeZone === timeZone || version < known.version)
+    return {
+      ...settings,
+      ...this.#context.options.readCron?.(cron, part.timeZone == null ? null : timeZone, isZoneKept),
+    }
+  }
+
+  #timesOf(settings: ScheduleSettings): RunTimes {
+    return new RunTimes(settings, this.#context.options.nextRun ?? NO_CALENDAR)
+  }
+
+  #checkCapacity(count: number, extraBytes: number): void {
+    if (count === 0 && extraBytes <= 0) return
+    // Schedules whose removal is pending have made room already.
+    let leaving = 0
+    for (const [name, { schedule }] of this.#coming)
+      if (schedule === undefined && this.#context.state.schedules.get(name) !== undefined) leaving++
+    const refusal = this.#context.budget.rooms.schedules.book(null, { count, extraBytes }, -leaving)
+    if (refusal !== undefined) throw refusal
+  }
+}
+
+const NEW_PROGRESS = { publishedMs: null, offset: null, lastMs: 0, nextMs: 0 }
+
+const NO_CALENDAR: NextRun = () => {
+  throw new GomqError('UNSUPPORTED_FEATURE', 'this broker has no calendar; give everyMs in place of cron')
+}
+
+function progressOf({ lastMs, nextMs, publishedMs, offset, runCount }: ScheduleProgress): ScheduleProgress {
+  return { lastMs, nextMs, publishedMs, offset, ...(runCount !== undefined && { runCount }) }
+}
+
+function hasTimesOf(known: ScheduleSettings, { cron, timeZone, everyMs, startAt }: ScheduleSettings): boolean {
+  return known.cron === cron && known.timeZone === timeZone && known.everyMs === everyMs && known.startAt === startAt
+}
+
+function isLike({ settings, message }: Schedule, otherSettings: ScheduleSettings, otherMessage: Uint8Array): boolean {
+  const fields = Object.keys({ ...settings, ...otherSettings }) as (keyof ScheduleSettings)[]
+  return (
+    fields.every((field) => settings[field] === otherSettings[field]) &&
+    message.byteLength === otherMessage.byteLength &&
+    message.every((byte, i) => byte === otherMessage[i])
+  )
+}
