@@ -28,7 +28,7 @@ export interface MemberView {
 }
 
 /** The position of a group in some of its topics. */
-export interface GroupCursor {
+export interface GroupPlace {
   /** All messages of these topics below this offset were handed out. */
   readonly position: Offset
   /** All filters of the group. Some of their topics may have another position; see {@link wants}. */
@@ -52,13 +52,13 @@ export interface GroupView {
    */
   readonly position: Offset
   /** Each topic of the group belongs to one of them. */
-  readonly places: readonly GroupCursor[]
+  readonly places: readonly GroupPlace[]
   /**
    * Set if the group has handed out messages above its cursors. Its lag is then the messages from `places` on that are
    * here, and `queued`. Without `isExact` that is an upper bound.
    */
   readonly reached?:
-    | { readonly places: readonly GroupCursor[]; readonly queued: number; readonly isExact: boolean }
+    | { readonly places: readonly GroupPlace[]; readonly queued: number; readonly isExact: boolean }
     | undefined
   /** When the pause ends that a consumer has asked for, ms since 1970; undefined: there is none. */
   readonly pausedUntilMs?: number | undefined
@@ -128,7 +128,7 @@ export function placesOf(
   { cancelled, erasures }: EngineContext['state'],
   group: Group,
   work: Pick<GroupCoordinator, 'positions'> | undefined,
-): GroupCursor[] {
+): GroupPlace[] {
   const cancelledWithin = (from: number, to: number) => {
     let count = 0
     for (const [first, end] of pairsOf(cancelled.of(group.name)?.within(from, to) ?? []))
