@@ -161,7 +161,7 @@ test.each([
   ['"padded" ', ' t '],
 ])('each command that the advice for a wait names works for the queue %j and the tenant %j', async (name, tenant) => {
   // Real jobs would need a full disk or a full broker for some of the reasons.
-  const { waitWords } = await import(new URL('dist/node/operations/waits/wait-words.js', BROKER).href)
+  const { waitWords } = await import(new URL('dist/node/operations/waits/wait-explanations.js', BROKER).href)
   const queue = mq.queue(name, { tenants: true })
   const [dead, delayed] = await queue.addAll([{ value: 1 }, { value: 2, delayMs: HOUR_MS }])
   const worker = queue.work((job) => job.fail('no'))

@@ -7,7 +7,7 @@ const BYPASSES = [
   /\b(?:stdout|stderr|stream)\.(?:write|end)\b/g,
   /\bconsole\.\w+/g,
   // A stream that is handed to anything but these users of `output.ts`, or the progress bar.
-  /(?<!\b(?:say|explain|onWriteFailure|new (?:Output|Notes|Progress))\(.*)\bprocess\.std(?:out|err)\b(?!\.(?:isTTY|columns|fd|on)\b)/g,
+  /(?<!\b(?:say|explain|onWriteFailure|new (?:Output|Reporter|Progress))\(.*)\bprocess\.std(?:out|err)\b(?!\.(?:isTTY|columns|fd|on)\b)/g,
   /\bstd(?:out|err)\b(?=[^{}]*\} (?:= process|from)\b)/g,
 ]
 

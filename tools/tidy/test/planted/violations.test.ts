@@ -199,10 +199,10 @@ describe('planted violations', () => {
   })
 
   test.for([
-    ['jobs/x', 'group-work', 1],
-    ['groups/group-port', 'group-work', 1],
+    ['jobs/x', 'group-coordinator', 1],
+    ['groups/group-port', 'group-coordinator', 1],
     ['jobs/x', 'group-port', 0],
-    ['requests/x', 'group-work', 0],
+    ['requests/x', 'group-coordinator', 0],
   ] as const)('%s goes past the port if it imports %s: %i', ([from, to, count]) => {
     const texts = {
       [`packages/engine/src/${from}.ts`]: `import type { X } from '../groups/${to}.js'`,
