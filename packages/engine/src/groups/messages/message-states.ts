@@ -1,5 +1,5 @@
-import { baseOffsetOf, Compression, compressionOf, isExpired, nextOffsetOf } from '@gomq/protocol'
-import { diesOfFailure, redrivePolicyOf } from '@gomq/protocol/internal'
+import { baseOffsetOf, Compression, compressionOf } from '@gomq/protocol'
+import { diesOfFailure } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { countOf, filterRanges, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
@@ -37,9 +37,9 @@ import type { Pauses } from '../tenants/pauses.js'
 import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
 import { BackOfQueue, FAILURES_TO_BACK } from './back-of-queue.js'
-import type { BatchSlice } from './batch-slice.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
+import { DeliveryChecks } from './delivery-checks.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
 import { MessageLocks, type MessageLocksPort } from './message-locks.js'
 import { MessageProgress } from './message-progress.js'
@@ -138,6 +138,7 @@ export class MessageStates {
   readonly #failed = new FailureQueue()
   readonly #pending = new PendingProgress()
   readonly #expiry: MessageExpiry
+  readonly #checks: DeliveryChecks
   readonly #deleted: DeletedRetries
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
@@ -162,6 +163,18 @@ export class MessageStates {
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     this.#expiry = new MessageExpiry(port, this.jobs)
+    this.#checks = new DeliveryChecks(this, {
+      ...port,
+      group,
+      expiry: this.#expiry,
+      handleTaken: (from, to, isNew) => {
+        this.leases.end(from, to, delivery.nowMs)
+        deleteOffsets(this.#givenBack, from, to)
+        if (isNew) this.#pending.open(from, to)
+      },
+      handleDue: (offset) => this.#handleDue(offset),
+      giveUp: (offset, cause) => this.#giveUp(offset, cause),
+    })
     const hasUnfinished = (topic: string) =>
       port.topics().levelOf(topic) >= 0 || port.topics().isAway(topic, delivery.nowMs)
     this.leases = new Leases({
@@ -200,7 +213,7 @@ export class MessageStates {
         handleKeyFilled: (name) => this.places.handleBacklogFilled(name),
         handleInherited: (...range) => {
           const open = port.hasCancelled(...range)
-            ? filterRanges(this.#withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
+            ? filterRanges(this.#checks.withoutAdopted(0, range), (offset) => !this.jobs.isObsolete(offset, true))
             : range
           for (const [from, to] of pairsOf(open)) {
             this.ready.addGivenBack(from, to)
@@ -221,7 +234,7 @@ export class MessageStates {
         isGone: (batch) => this.#expiry.isGone(batch),
         watch: (batch) => this.#expiry.watch(batch),
         isEnding: (batch) => this.#expiry.isEnding(batch, delivery.nowMs),
-        endIfGone: (slice) => this.#endIfGone(slice, delivery.nowMs),
+        endIfGone: (slice) => this.#checks.endIfGone(slice, delivery.nowMs),
         handleGone: (ranges) => this.finish(ranges),
         jobs: this.jobs,
       },
@@ -346,12 +359,12 @@ export class MessageStates {
     const slice = source.slices[0]!
     if (source instanceof TenantTurn) {
       const admit = (found: TopicBatch, index: number) =>
-        this.#admit(found, [index, index + 1], source.isNew, hidden).length > 0
+        this.#checks.admit(found, [index, index + 1], source.isNew, hidden).length > 0
       return shifted(this.ready.tenantQueues!.take(source, messagesMax, bytesMax, admit), -baseOffsetOf(slice.batch))
     }
     const taken = slice.take(messagesMax, bytesMax)
     source.handleTaken(countOf(taken))
-    return this.#admit(slice, taken, source instanceof PriorityLevel, hidden)
+    return this.#checks.admit(slice, taken, source instanceof PriorityLevel, hidden)
   }
 
   /**
@@ -366,7 +379,7 @@ export class MessageStates {
     maySee: (batch: Uint8Array) => boolean,
   ): number[] {
     const admit = (found: TopicBatch, index: number) => {
-      const isAdmitted = this.#admit(found, [index, index + 1], turn.isNew).length > 0
+      const isAdmitted = this.#checks.admit(found, [index, index + 1], turn.isNew).length > 0
       if (isAdmitted) round.add(found, index)
       return isAdmitted
     }
@@ -376,78 +389,6 @@ export class MessageStates {
       !this.#port.roster.waitsForRecord(found.batch) &&
       !(turn.isNew ? this.#expiry.isGone(found) : this.#expiry.isEnding(found, this.#port.context.delivery.nowMs))
     return this.ready.tenantQueues!.take(turn, messagesMax, bytesMax, admit, isFit)
-  }
-
-  /** @returns those of the record positions that can go to a member now */
-  #admit(found: TopicBatch, given: number[], isNew: boolean, hidden?: HiddenRecords): number[] {
-    const { batch } = found
-    const base = baseOffsetOf(batch)
-    if (isNew) this.#port.roster.handleTaken(countOf(given))
-    const hasCancelled = this.#hasCancelled(batch)
-    const ranges = isNew && hasCancelled ? this.#withoutAdopted(base, given) : given
-    const taken = isNew ? this.places.divert(found, ranges) : ranges
-    for (let i = 0; i < taken.length; i += 2) {
-      const from = base + taken[i]!
-      const to = base + taken[i + 1]!
-      this.leases.end(from, to, this.#port.context.delivery.nowMs)
-      deleteOffsets(this.#givenBack, from, to)
-      if (isNew) this.#pending.open(from, to)
-    }
-    const free = this.revoked.withhold(base, taken)
-    const left = hasCancelled ? filterRanges(free, (at) => !this.finishIfCancelled(base + at)) : free
-    const admitted = this.places.admitByKey(
-      batch,
-      this.#withoutExpired(batch, isNew ? left : this.#withoutSpent(base, left)),
-    )
-    const inOrder = hidden === undefined ? admitted : this.#giveUpHidden(base, admitted, hidden)
-    return this.places.admitByJob(base, inOrder, (offset) => {
-      const cause = this.jobs.childFailureAt(offset)
-      if (cause === undefined) this.finish([offset, offset + 1])
-      else this.#giveUp(offset, cause)
-    })
-  }
-
-  /** A redrive policy also holds for the jobs that were ready when it was set. @returns the other record positions */
-  #withoutSpent(base: number, positions: number[]): number[] {
-    if (!redrivePolicyOf(this.#group.name, this.#port.settings().labels)) return positions
-    return filterRanges(positions, (position) => {
-      const wait = this.attempts.waitOf(base + position)
-      if (wait === undefined || !isSpent(wait, this.policy.limitsOf(base + position))) return true
-      this.#handleDue(base + position)
-      return false
-    })
-  }
-
-  /** @returns the other record positions */
-  #giveUpHidden(base: number, positions: readonly number[], isHidden: HiddenRecords): number[] {
-    return filterRanges(positions, (position) => {
-      if (!isHidden(position)) return true
-      this.#giveUp(base + position, { cause: CAUSES.denied })
-      return false
-    })
-  }
-
-  /** Ends the expired messages of a batch that is handed out only for its tombstones. */
-  #withoutExpired(batch: Uint8Array, positions: number[]): number[] {
-    const lasting = this.#expiry.lastingIn(batch, this.#port.context.delivery.nowMs)
-    if (lasting === undefined || lasting.size === 0) return positions
-    return filterRanges(positions, (position) => {
-      if (!lasting.has(position)) this.#expire(baseOffsetOf(batch) + position)
-      return lasting.has(position)
-    })
-  }
-
-  #expire(offset: number): void {
-    if (this.attempts.endsInLetter(offset)) this.#giveUp(offset, { cause: CAUSES.expired })
-    else this.finish([offset, offset + 1])
-  }
-
-  /** After a seek back the group comes to the messages that it has {@link adopt adopted}. Their members end them. */
-  #withoutAdopted(base: number, positions: readonly number[]): number[] {
-    return filterRanges(
-      positions,
-      (position) => !this.attempts.has(base + position) || !this.isCancelled(base + position),
-    )
   }
 
   /** Tells their jobs that a member holds these messages, which it has not just reported as begun. */
@@ -462,16 +403,11 @@ export class MessageStates {
 
   /** Whether {@link take} may leave out messages of the batch. Then it is not handed out as a whole. */
   mayLeaveOut(batch: Uint8Array): boolean {
-    if (this.#expiry.lastingIn(batch, this.#port.context.delivery.nowMs) !== undefined) return true
-    return !this.places.admitsAll(batch) || !this.revoked.isEmpty || this.#hasCancelled(batch)
+    return this.#checks.mayLeaveOut(batch)
   }
 
   isCancelled(offset: number): boolean {
     return this.#port.hasCancelled(offset, offset + 1)
-  }
-
-  #hasCancelled(batch: Uint8Array): boolean {
-    return this.#port.hasCancelled(baseOffsetOf(batch), nextOffsetOf(batch))
   }
 
   /** Ready -> set aside, or parked. Takes the first messages of `source`, because no member is fit for them now. */
@@ -486,7 +422,7 @@ export class MessageStates {
     if (source instanceof TenantTurn) this.ready.tenantQueues!.skip(source)
     const taken =
       source instanceof TenantTurn
-        ? this.#admit(slice, slice.take(1, all), source.isNew)
+        ? this.#checks.admit(slice, slice.take(1, all), source.isNew)
         : this.take(source, count, all)
     const ranges = shifted(taken, baseOffsetOf(batch))
     if (ranges.length === 0) return
@@ -1018,25 +954,6 @@ export class MessageStates {
     for (const offset of offsets) this.#pending.cancel(offset)
     for (const offset of this.jobs.rules.ownsMessages ? [] : offsets.slice(-GROUP_ERRORS_MAX))
       this.#pending.fail({ offset, attempt: 0, atMs, clientId: '', error: '', isWithheld: false, isCancelled: true })
-  }
-
-  /**
-   * Ready -> done or dying, for messages that cannot be redelivered. Messages of a deleted topic are done. So are
-   * expired messages, unless {@link Attempts.endsInLetter} is true for them. Those, and those of a former topic that a
-   * member may not read, become dead letters.
-   * @returns whether they were ended
-   */
-  #endIfGone(slice: BatchSlice, nowMs: number): boolean {
-    if (!this.#expiry.isEnding(slice, nowMs)) return false
-    const { batch, topic, offsets } = slice
-    const isDeleted = this.#port.context.state.isDeleted(topic, batch)
-    const hasExpired = isExpired(batch, nowMs)
-    for (const [from, to] of pairsOf(offsets)) this.leases.end(from, to, nowMs)
-    for (const offset of offsetsOf(offsets))
-      if (isDeleted) this.finish([offset, offset + 1])
-      else if (hasExpired) this.#expire(offset)
-      else this.#giveUp(offset, { cause: CAUSES.notReadable })
-    return true
   }
 
   /** Any state -> dying. It must have been taken out of that state. @param last  if an attempt has just ended */
