@@ -7,7 +7,7 @@ import type { Rule, Violation } from '../violation.js'
  * (`golden/`, `fuzz/`). Tests in `e2e` are named after failures.
  */
 export const mirror: Rule = (tree) => {
-  const sources = [...tree.keys()]
+  const paths = [...tree.keys()]
   const violations: Violation[] = []
   for (const file of tree.values()) {
     const name = /^test\/(.*)\.test\.ts$/.exec(file.inner)?.[1]
@@ -15,8 +15,9 @@ export const mirror: Rule = (tree) => {
     const folder = posix.dirname(name)
     const stem = posix.basename(name)
     const place = posix.join(file.home, 'src', folder)
-    const isTheme =
-      folder !== '.' && !sources.some((path) => path.startsWith(`${file.home}/src/${folder.split('/')[0]}/`))
+    const sources = paths.filter((path) => path.startsWith(place))
+    const topFolder = `${file.home}/src/${folder.split('/')[0]}/`
+    const isTheme = folder !== '.' && !paths.some((path) => path.startsWith(topFolder))
     const namesSource = sources.some((path) => {
       const source = posix.basename(path, '.ts')
       return posix.dirname(path) === place && (stem === source || stem.startsWith(`${source}-`))
