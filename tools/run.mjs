@@ -8,7 +8,9 @@ import { constants, tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
+import { buildStamp } from './build-stamp.mjs'
 import { needsBuild } from './needs-build.mjs'
+import { copyProgram } from './program-copy.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 // Unlike npm, pnpm passes `--` on, and Vitest ignores all that follows it.
@@ -36,6 +38,7 @@ const TOOLS = {
   // npm installs the dependencies of the root package for everybody who installs GoMQ from its git address.
   knip: 'tools/tidy/node_modules/knip/bin/knip.js',
   'install-programs': 'tools/test-support/dist/install-programs.js',
+  rolldown: 'apps/broker/node_modules/rolldown/bin/cli.mjs',
   tsc: 'node_modules/typescript/bin/tsc',
   turbo: 'node_modules/turbo/bin/turbo',
   vitest: 'node_modules/vitest/vitest.mjs',
@@ -44,6 +47,23 @@ const TOOLS = {
 /** npm downloads these once. As dependencies they would slow down every first `npm start`. */
 const STRYKER_PACKAGES = ['@stryker-mutator/core@9.6.1', '@stryker-mutator/vitest-runner@9.6.1', 'vitest@4']
 
+/** Selects the packages that `start` and `demo` need. Users call gomqctl next, in a second terminal. */
+const PROGRAM_FILTERS = ['gomq', '@gomq/broker...', 'gomqctl...', '@gomq/example-orders'].map(
+  (name) => `--filter=${name}`,
+)
+
+/** The bundles of these packages. Each stage needs those before it. */
+const BUNDLE_STAGES = [
+  ['packages/protocol', 'packages/api'],
+  ['packages/client', 'apps/console'],
+  ['apps/broker', 'apps/gomqctl'],
+]
+
+const BROKER_FILES = ['apps/broker/package.json', 'apps/broker/bin', 'apps/broker/dist/program']
+
+/** With the root's manifest, the copy of the demo imports `gomq` from the copy. */
+const DEMO_FILES = [...BROKER_FILES, 'package.json', 'packages/client/dist/commonjs', 'examples/orders/dist']
+
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 /** What this command has installed outside the checkout, for the summary of the tests. */
@@ -51,26 +71,29 @@ const installed = []
 
 const commands = {
   start: async () => {
-    // Also builds gomqctl, which users call next in a second terminal.
-    build(['--filter=@gomq/broker', '--filter=gomqctl'])
+    await buildPrograms()
+    const copy = copyProgram(root, 'apps/broker', BROKER_FILES)
     const { NODE_FLAGS } = await import('../apps/broker/dist/node/node-flags.js')
-    become([...NODE_FLAGS, join(root, 'apps/broker/bin/gomq.js'), ...args], env)
+    become([...NODE_FLAGS, join(copy, 'apps/broker/bin/gomq.js'), ...args], env)
   },
   dev: () => {
     if (args.length > 0) fail("'npm run dev' takes no arguments; set options as variables, such as GOMQ_TCP for --tcp")
     install()
     become([fileOf('turbo'), 'watch', 'dev', '--filter=@gomq/broker', '--ui=stream'], env)
   },
-  demo: () => {
-    build(['--filter=@gomq/example-orders', '--filter=gomqctl'])
-    become([join(root, 'examples/orders/dist/demo/main.js'), ...args], env)
+  demo: async () => {
+    await buildPrograms()
+    const copy = copyProgram(root, 'examples/orders', DEMO_FILES)
+    become([join(copy, 'examples/orders/dist/demo/main.js'), ...args], env)
   },
   build: () => build([]),
   // npm and pnpm run this after an install. npm also runs it before it packs the repository for an install from a git
   // address.
   prepare: () => {
-    if (env.GOMQ_INSTALLING === undefined)
-      build(['--filter=@gomq/nestjs', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
+    if (env.GOMQ_INSTALLING !== undefined) return
+    // `npx gomqctl` runs this script too.
+    if (env.npm_command === 'exec' && buildStamp(root).isCurrent()) return
+    build(['--filter=@gomq/nestjs', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
   },
   check: () => {
     build([])
@@ -133,14 +156,19 @@ if (!isSupported) {
 if (!Object.hasOwn(commands, command)) fail(`unknown command '${command}'; one of: ${Object.keys(commands).join(', ')}`)
 await commands[command]()
 
-/** Installs the locked dependencies, unless the last install succeeded with the same lockfile and is still complete. */
-function install() {
+/**
+ * Installs the locked dependencies, unless the last install succeeded with the same lockfile and is still complete.
+ * @param wanted  filters of pnpm; without any, the whole workspace
+ */
+function install(wanted = []) {
+  // A checkout that has had a full install keeps it.
+  const filters = existsSync(join(root, 'e2e/node_modules')) ? [] : wanted
   const stampFile = join(root, 'node_modules', '.gomq-installed')
   const hash = createHash('sha256').update(`${process.platform} ${process.arch}`)
   for (const file of ['package.json', 'pnpm-lock.yaml', 'pnpm-workspace.yaml'])
     hash.update(readFileSync(join(root, file)))
-  const stamp = hash.digest('hex')
-  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp && workspaceIsLinked()) return
+  const stamp = [hash.digest('hex'), ...filters].join(' ')
+  if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp && isLinked(filters)) return
   process.stderr.write('gomq: installing dependencies\n')
   // An interrupted install leaves no stamp, so the next command installs again.
   rmSync(stampFile, { force: true })
@@ -159,7 +187,7 @@ function install() {
   // terminal.
   const pnpmArgs = ['install', '--frozen-lockfile', '--reporter=append-only', '--config.confirmModulesPurge=false']
   const hint = 'is the network there? The command can be run again at any time; it goes on where this one stopped'
-  finish('npx', hint, npx(['--yes', packageManager, ...pnpmArgs], { env: installEnv, stdio: shownOutput }))
+  finish('npx', hint, npx(['--yes', packageManager, ...pnpmArgs, ...filters], { env: installEnv, stdio: shownOutput }))
   writeFileSync(stampFile, stamp)
   installed.push('the dependencies, in the caches of npm and pnpm')
 }
@@ -182,11 +210,12 @@ function nodeOfImage() {
   return result.stdout.trim()
 }
 
-/** Whether every folder of the workspace that has dependencies still has its node_modules. */
-function workspaceIsLinked() {
-  const folders = ['packages', 'apps'].flatMap((parent) =>
-    readdirSync(join(root, parent)).map((name) => join(root, parent, name)),
+/** Whether the installed packages still have their node_modules. With filters, looks only at those with bundles. */
+function isLinked(filters) {
+  const all = ['packages', 'apps'].flatMap((parent) =>
+    readdirSync(join(root, parent)).map((name) => join(parent, name)),
   )
+  const folders = (filters.length > 0 ? BUNDLE_STAGES.flat() : all).map((folder) => join(root, folder))
   return [root, ...folders].every((folder) => {
     if (!existsSync(join(folder, 'package.json'))) return true
     const { dependencies, devDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
@@ -200,7 +229,30 @@ function workspaceIsLinked() {
 function build(filters) {
   install()
   if (!existsSync(join(root, 'packages/protocol/dist'))) process.stderr.write('gomq: building\n')
+  const stamp = buildStamp(root)
   runQuietly('turbo', ['run', 'build', '--output-logs=errors-only', '--ui=stream', ...filters], 'the errors are above')
+  if (filters.length === 0) stamp.write()
+}
+
+/**
+ * Builds the broker, gomqctl and the demo without checking types. The compiler records that, so the next
+ * {@link build} checks them.
+ */
+async function buildPrograms() {
+  install(PROGRAM_FILTERS)
+  const stamp = buildStamp(root)
+  if (stamp.isCurrent()) return
+  process.stderr.write('gomq: building\n')
+  const hint = 'the errors are above'
+  // Without `--force`, the compiler would not replace output that is missing or half written.
+  run('tsc', ['-b', '--noCheck', '--force', 'apps/broker', 'apps/gomqctl', 'apps/console'], hint)
+  const rolldown = [fileOf('rolldown'), '-c', '--log-level=warn']
+  const stdio = ['ignore', 'ignore', 'inherit']
+  const bundle = (folder) => endOf(spawn(process.execPath, rolldown, { cwd: join(root, folder), env, stdio }))
+  for (const stage of BUNDLE_STAGES)
+    for (const result of await Promise.all(stage.map(bundle))) finish('rolldown', hint, result)
+  run('tsc', ['-p', 'examples/orders', '--noCheck'], hint)
+  stamp.write()
 }
 
 /** Checks style, types of the tests and unused code at the same time. */

@@ -1,0 +1,1 @@
+export function copyProgram(root: string, home: string, paths: readonly string[]): string
