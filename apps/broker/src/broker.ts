@@ -104,13 +104,13 @@ export class Broker extends ReleasedCommands {
     return { publishes: 'refused', reason: `the broker is ${this.state} and takes no clients` }
   }
 
-  /** @internal Why this broker cannot write or read its log, and what to do; undefined if it can. */
+  /** @unstable Why this broker cannot write or read its log, and what to do; undefined if it can. */
   get logFault(): string | undefined {
     return this.#hosted.health.condition.fault
   }
 
   /**
-   * @internal Whether clients should stay away because of {@link logFault}. A leader with a damaged log that could not
+   * @unstable Whether clients should stay away because of {@link logFault}. A leader with a damaged log that could not
    * hand over is still the best place for them.
    */
   get isUnfit(): boolean {
@@ -139,7 +139,7 @@ export class Broker extends ReleasedCommands {
     return this.#roles.stats['featureLevel']
   }
 
-  /** @internal Whether answers to calls from before this broker began to lead may be forgotten. */
+  /** @unstable Whether answers to calls from before this broker began to lead may be forgotten. */
   get hasLostAnswers(): boolean {
     return this.#roles.committedState?.hasLostAnswers === true
   }
@@ -317,7 +317,7 @@ export class Broker extends ReleasedCommands {
     return await this.#serving().command(run)
   }
 
-  /** Settles as `answer` does, or fails like {@link command} if the broker stops serving first. @internal */
+  /** Settles as `answer` does, or fails like {@link command} if the broker stops serving first. @unstable */
   whileServing<T>(answer: Promise<T>): Promise<T> {
     return this.#roles.leaderRole?.whileLeading(answer) ?? answer
   }
@@ -367,7 +367,7 @@ export class Broker extends ReleasedCommands {
     return (this.#roles.committedState ?? before)?.erasures.hiddenIn(result, this.#options) ?? result
   }
 
-  /** @internal The erasures that are under way, and the last ones that have ended. */
+  /** @unstable The erasures that are under way, and the last ones that have ended. */
   get storedErasures(): readonly StoredErasure[] {
     return this.#roles.committedState?.erasureTasks.all ?? []
   }
@@ -393,7 +393,7 @@ export class Broker extends ReleasedCommands {
     return { requestAt, scrubbedTo: this.#hosted.cleaning?.scrubs.scrubbedTo ?? 0 }
   }
 
-  /** @internal Undefined if the log is not archived. */
+  /** @unstable Undefined if the log is not archived. */
   get archive(): Pick<Archiver, 'progress' | 'search' | 'foreignLogs' | 'purgeNow'> | undefined {
     return this.#hosted.archiver
   }

@@ -37,7 +37,7 @@ export interface Commands {
   readonly erasing: Pick<ErasureCommands, 'erase' | 'scrub'>
   readonly users: Pick<UserCommands, 'change'>
   readonly groups: GroupCommands
-  /** @internal Lists of a group. Each method checks the permissions of its caller. */
+  /** @unstable Lists of a group. Each method checks the permissions of its caller. */
   readonly groupQueries?: Pick<GroupQueries, 'listMessages' | 'listTenants'>
   /** Workers without a connection. Each method checks the permissions of its caller. */
   readonly taking: Pick<HttpWorkerCommands, 'take' | 'extend' | 'settle'>
@@ -59,35 +59,35 @@ export interface Commands {
     /** @deprecated  use `running` */
     runningPriority(...given: Parameters<JobRequests['running']>): number | undefined
   }
-  /** @internal Counts and lists of jobs. Each method checks the permissions of its caller. */
+  /** @unstable Counts and lists of jobs. Each method checks the permissions of its caller. */
   readonly jobQueries?: Pick<
     JobQueries,
     'counts' | 'list' | 'get' | 'countChildren' | 'listChildren' | 'idsNamed' | 'failuresOf' | 'linesOf' | 'parentsOf'
   >
-  /** @internal Changes of jobs. Each method checks the permissions of its caller. */
+  /** @unstable Changes of jobs. Each method checks the permissions of its caller. */
   readonly jobCommands?: Pick<JobCommands, 'retry' | 'runNow' | 'remove' | 'changeAll'>
-  /** @internal */
+  /** @unstable */
   readonly jobMoves?: JobMoves
-  /** @internal */
+  /** @unstable */
   readonly freeKeys?: StartableKeys
-  /** @internal */
+  /** @unstable */
   readonly lateFinishes?: LateFinishes
-  /** @internal */
+  /** @unstable */
   readonly jobUpdating?: Pick<JobUpdater, 'update' | 'save'>
-  /** @internal Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
+  /** @unstable Calls `then` when the jobs that committed changes have dropped, such as a purge, are cancelled. */
   whenJobsReviewed?(then: () => void): void
   /**
-   * @internal For tests and the simulator: compares the tables, lists, counts and pins of all groups and jobs, and
+   * @unstable For tests and the simulator: compares the tables, lists, counts and pins of all groups and jobs, and
    * looks for jobs that nothing will move. Each returned text is a bug. Undefined: the engine is not at rest.
    */
   verify?(nowMs: number): string[] | undefined
-  /** @internal Adds to the charts of queues, unless the disk is nearly full. */
+  /** @unstable Adds to the charts of queues, unless the disk is nearly full. */
   readonly storeSamples?: (samples: readonly QueueSample[], nowMs: number) => void
   /** Delayed messages that are not due yet. */
   readonly delayed: Pick<DelayedMessages, 'settle'>
-  /** @internal */
+  /** @unstable */
   readonly checkSettlesDelayed?: DelayedMessages['checkSettles']
-  /** @internal Checks the permissions of its caller. */
+  /** @unstable Checks the permissions of its caller. */
   readonly listDelayed?: DelayedMessages['listWaiting']
   /**
    * Raises the log's feature level to at least `level`, before the broker stores something that needs it. This cannot

@@ -411,7 +411,7 @@ export class Engine extends DeprecatedEngineMethods {
 
   /**
    * Checks that shorten the step of a large packet; undefined for other packets. The driver may run them, one part in
-   * each turn, before {@link handlePacket}. They neither read nor change the state. @internal
+   * each turn, before {@link handlePacket}. They neither read nor change the state. @unstable
    */
   checksAhead(packet: EngineRequest, nowMs: number): Iterator<void> | undefined {
     if (packet.type !== PacketType.TRANSACT || !needsTurns(packet)) return undefined
@@ -599,7 +599,7 @@ export class Engine extends DeprecatedEngineMethods {
     return this.#commands
   }
 
-  /** @internal Runs {@link commands} as one step, and tells the engine the time, which an idle one does not know. */
+  /** @unstable Runs {@link commands} as one step, and tells the engine the time, which an idle one does not know. */
   command<T>(nowMs: number, run: (commands: Commands) => T): T {
     return this.#step(nowMs, () => run(this.commands))
   }

@@ -141,9 +141,9 @@ export class Listing {
   readonly #naming: PublisherRecorder
   readonly #workOf: (group: string) => GroupCoordinator | undefined
   readonly #groups: ConsumerGroups
-  /** The jobs that name a group; undefined if it is no queue and has none. @internal */
+  /** The jobs that name a group; undefined if it is no queue and has none. @unstable */
   readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
-  /** @internal */
+  /** @unstable */
   readonly waits: QueueWaitReasons
 
   constructor(
@@ -175,18 +175,18 @@ export class Listing {
     return scheduleWarning(schedule, this.#context.state.groups)
   }
 
-  /** Undefined: no job has this id. @internal */
+  /** Undefined: no job has this id. @unstable */
   groupOfJob(id: string): string | undefined {
     const { jobs } = this.#context.state
     return jobs.get(jobs.keyOfId(id) ?? -1)?.kind.group
   }
 
-  /** The number of a group's open and kept jobs. @internal */
+  /** The number of a group's open and kept jobs. @unstable */
   jobCountOf(group: string): number {
     return this.#context.state.jobs.ofGroup(group)?.count ?? 0
   }
 
-  /** The last runs of a schedule, the newest first. Only a job that is still kept has a `jobId`. @internal */
+  /** The last runs of a schedule, the newest first. Only a job that is still kept has a `jobId`. @unstable */
   scheduleRuns(name: string): (ScheduleRun & { readonly jobId: string | undefined })[] {
     const { schedules, jobs } = this.#context.state
     return schedules.runs
@@ -287,7 +287,7 @@ export class Listing {
     return job && resultOffsetOf(job)
   }
 
-  /** Like {@link resultOf}, with all else that the log has of the job. @internal */
+  /** Like {@link resultOf}, with all else that the log has of the job. @unstable */
   outcomesOf(offset: number): (number | undefined)[] {
     const { jobs } = this.#context.state
     const key = jobs.updates.owners.get(offset) ?? jobs.keyAt(offset)
@@ -295,12 +295,12 @@ export class Listing {
     return [this.resultOf(key), ...jobs.extrasOf(key), ...messages]
   }
 
-  /** Whether a kept job has its result or a failed attempt at this offset. @internal */
+  /** Whether a kept job has its result or a failed attempt at this offset. @unstable */
   keepsResult(offset: number): boolean {
     return this.#context.state.jobs.resultsIn(offset, offset + 1) > 0
   }
 
-  /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @internal */
+  /** The jobs outside queues whose message key has one of these hashes, and undefined for each other. @unstable */
   *jobsWithKey(hashes: readonly number[]): Generator<{ key: number; offset: number; topic: string } | undefined> {
     const { jobs } = this.#context.state
     for (const [key, hash] of jobs.messageKeys.entries()) {
@@ -311,7 +311,7 @@ export class Listing {
 
   /**
    * The jobs outside queues that have no hash of their key, but a name, a result, progress or errors. Yields undefined
-   * for each other job. @internal
+   * for each other job. @unstable
    */
   *jobsWithoutHash(): Generator<{ key: number; offset: number; topic: string } | undefined> {
     const { jobs, groups } = this.#context.state
@@ -326,17 +326,17 @@ export class Listing {
     }
   }
 
-  /** The filters of a group; undefined if there is none. @internal */
+  /** The filters of a group; undefined if there is none. @unstable */
   filtersOf(group: string): readonly string[] | undefined {
     return this.#context.state.groups.get(group)?.settings.filters
   }
 
-  /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. @internal */
+  /** The topic of the message at `offset`. For a job it is in the row, and may be longer than `ofBatch`. @unstable */
   topicAt(offset: number, ofBatch: string): string {
     return this.#context.state.jobs.kindAt(offset)?.topic ?? ofBatch
   }
 
-  /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. @internal */
+  /** Where the value of the message at `offset` is now. Undefined: an updated job has left the message. @unstable */
   sourceOf(offset: Offset): Offset | undefined {
     const { jobs } = this.#context.state
     const owner = jobs.updates.owners.get(offset)
@@ -345,7 +345,7 @@ export class Listing {
       : undefined
   }
 
-  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. @internal */
+  /** The job whose message is, or was, at `offset`; undefined if there is none. It checks no permissions. @unstable */
   jobAt(offset: number): JobPlace | undefined {
     const { jobs } = this.#context.state
     const job = jobs.get(jobs.keyAt(offset))
@@ -355,19 +355,19 @@ export class Listing {
     return { id: jobs.idOf(key)!, group: kind.group, topic: kind.topic, letterOffset }
   }
 
-  /** The state of the job whose present message is at `offset`. It checks no permissions. @internal */
+  /** The state of the job whose present message is at `offset`. It checks no permissions. @unstable */
   jobStateAt(offset: number): JobState | undefined {
     const { jobs, state } = this.#context
     const job = jobs.committed(state.jobs.keyAt(offset))
     return job?.offset === offset ? job.state : undefined
   }
 
-  /** @internal */
+  /** @unstable */
   get charts(): QueueCharts {
     return this.#context.state.charts
   }
 
-  /** The `counts` of {@link group}, without the cost of the rest. Undefined: all are 0. @internal */
+  /** The `counts` of {@link group}, without the cost of the rest. Undefined: all are 0. @unstable */
   countsOfGroup(name: string): GroupView['counts'] | undefined {
     return this.#workOf(name)?.counts
   }
@@ -410,17 +410,17 @@ export class Listing {
     return names(this.#context.state.groups.values())
   }
 
-  /** The names that jobs have as their group, whether it exists or not. @internal */
+  /** The names that jobs have as their group, whether it exists or not. @unstable */
   groupNamesOfJobs(): Iterable<string> {
     return this.#context.state.jobs.groupNames
   }
 
-  /** Whether a group has the name, or a job names it. @internal */
+  /** Whether a group has the name, or a job names it. @unstable */
   knowsGroup(name: string): boolean {
     return this.#context.state.groups.get(name) !== undefined || this.#context.jobs.mayName(name)
   }
 
-  /** Defined if open jobs wait for a group which does not exist. @internal */
+  /** Defined if open jobs wait for a group which does not exist. @unstable */
   jobsWithoutGroup(name: string): { readonly someTopic: string } | undefined {
     const { groups, jobs } = this.#context.state
     const open = groups.get(name) === undefined ? jobs.ofGroup(name)?.open : undefined
@@ -433,22 +433,22 @@ export class Listing {
     return group && groupView(group, this.#workOf(name), this.#context)
   }
 
-  /** The settings of a group, without the cost of its view. @internal */
+  /** The settings of a group, without the cost of its view. @unstable */
   settingsOf(name: string): GroupView['settings'] | undefined {
     return this.#context.state.groups.get(name)?.settings
   }
 
-  /** Whether an operator has paused the group. @internal */
+  /** Whether an operator has paused the group. @unstable */
   isPaused(name: string): boolean {
     return this.#context.state.groups.get(name)?.isPaused === true
   }
 
-  /** Begins to count the unfinished work that a removal would take. @internal */
+  /** Begins to count the unfinished work that a removal would take. @unstable */
   tallyOf(removal: Removal): UnfinishedTally {
     return new UnfinishedTally(this.#context, this.#groups, removal)
   }
 
-  /** Number of the messages of a group that consumers have begun. @internal */
+  /** Number of the messages of a group that consumers have begun. @unstable */
   runningIn(name: string): number {
     const work = this.#workOf(name)
     return work === undefined ? 0 : work.holders.inWork - countOf(work.holders.unbegun.toArray())
@@ -499,7 +499,7 @@ export class Listing {
       .map(({ settings }) => settings.filters)
   }
 
-  /** The messages with recorded errors in the groups whose filters are meant, except jobs and dead ones. @internal */
+  /** The messages with recorded errors in the groups whose filters are meant, except jobs and dead ones. @unstable */
   *failedMessages(isMeant: (filters: readonly string[]) => boolean): Generator<number> {
     for (const { settings, failed, dead } of [...this.#context.state.groups.values()])
       for (const { offset, isCancelled } of isMeant(settings.filters) ? failed.values() : [])
@@ -632,7 +632,7 @@ export class Listing {
     return views
   }
 
-  /** A group's places, moved back to the oldest message that waits for its key; none if no message does. @internal */
+  /** A group's places, moved back to the oldest message that waits for its key; none if no message does. @unstable */
   placesBehindKeys(name: string): GroupView['places'] {
     const { state } = this.#context
     const [group, work] = [state.groups.get(name), this.#workOf(name)]

@@ -82,7 +82,7 @@ export class GomqModule extends Configurable implements OnApplicationShutdown {
   readonly #options: GomqModuleOptions
   readonly #workers: GomqWorkers | undefined
 
-  /** @internal */
+  /** @unstable */
   constructor(
     @Optional() @Inject(CLIENT) client: GomqClient | undefined,
     @Optional() @Inject(OPTIONS) options: GomqModuleOptions,

@@ -23,7 +23,7 @@ export class TrackedJob<Result = unknown, Progress = unknown> {
   readonly #mq: GomqClient
   readonly #address: JobCancellation
 
-  /** @internal */
+  /** @unstable */
   constructor(run: Run, tables: Tables, mq: GomqClient, address: JobCancellation) {
     this.#run = run
     this.#tables = tables

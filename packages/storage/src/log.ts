@@ -67,7 +67,7 @@ export class Log {
   #isHurried = false
   #closing: Promise<void> | undefined
 
-  /** @internal */
+  /** @unstable */
   constructor(context: LogContext, lock: DirectoryLock, recovered: RecoveredLog, checkpoint?: Checkpoint) {
     const { fs, folder, crc32 } = context
     this.#lock = lock
@@ -263,7 +263,7 @@ export class Log {
 
   /**
    * Writes the checkpoint after recovery. On a full disk the old one stays, or the call fails if `isNeeded`.
-   * @internal
+   * @unstable
    */
   async start(isNeeded: boolean): Promise<void> {
     if (isNeeded) return this.#writer.checkpoint()
@@ -274,7 +274,7 @@ export class Log {
     context.runs = context.runs.slice(0, -1)
   }
 
-  /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @internal */
+  /** Called when another process has taken over the directory. Nothing is acknowledged from now on. @unstable */
   handleLockLost(error: GomqError): void {
     void this.#writer.fail(error)
   }
@@ -428,7 +428,7 @@ export class Log {
    * Runs `work` while nothing else changes the log or reads it from disk. First, queued batches below `endOffset` are
    * written and the other queued batches are dropped. Nothing may be appended until the promise settles. If `work`
    * fails with anything but an InvariantError, the log has failed. Only one call at a time.
-   * @internal
+   * @unstable
    */
   rebuild(endOffset: Offset, work: (parts: LogParts) => Promise<void>): Promise<void> {
     this.#checkAlive()
@@ -437,7 +437,7 @@ export class Log {
     return this.#rebuilding
   }
 
-  /** @internal */
+  /** @unstable */
   get parts(): LogParts {
     this.#checkAlive()
     return this.#parts

@@ -7,8 +7,8 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-  type UnionOrIntersectionType,
 } from 'typescript/unstable/sync'
+import { isForeign, nameOf, partsOf, plainName } from './type-facts.js'
 
 /** The problem of a lost member that a release declared, but marked as internal. */
 export const INTERNAL_IS_GONE = 'was published as internal, and is gone'
@@ -41,7 +41,7 @@ export interface Break {
  * methods narrow their parameters.
  *
  * A union that the library returns may gain alternatives of a kind that it had, such as a new error code. Members
- * that the release marked as internal may change their types.
+ * that the release marked as internal or unstable may change their types.
  */
 export class Comparison {
   readonly breaks: Break[] = []
@@ -119,9 +119,9 @@ export class Comparison {
   #compareAlike(place: string, was: Type, is: Type, maker: Maker): void {
     if (was.id === is.id || !isObject(was) || !isObject(is)) return
     const checker = this.#checker
-    const name = this.#nameOf(was)
-    if (this.#isTrial && place !== '' && name !== undefined && name === this.#nameOf(is)) return
-    if (this.#isForeign(was) || this.#isForeign(is)) {
+    const name = nameOf(was)
+    if (this.#isTrial && place !== '' && name !== undefined && name === nameOf(is)) return
+    if (isForeign(was) || isForeign(is)) {
       const [olds, news] = [was, is].map((type) => (type.isTypeReference() ? checker.getTypeArguments(type) : []))
       for (const [at, each] of olds!.entries()) if (news![at]) this.#compare(place, each, news![at], maker)
       return
@@ -187,8 +187,8 @@ export class Comparison {
     if (alternatives.includes(made)) return made
     if (!isObject(made)) return alternatives.find((each) => this.#takesPlain(each, made))
     const objects = alternatives.filter((each) => isObject(each) && this.#mayTakeObject(each, made))
-    const name = this.#nameOf(made)
-    const namesakes = objects.filter((each) => name !== undefined && this.#nameOf(each) === name)
+    const name = nameOf(made)
+    const namesakes = objects.filter((each) => name !== undefined && nameOf(each) === name)
     return this.#best(namesakes.length > 0 ? namesakes : objects, (trial, each) =>
       maker === 'library' ? trial.#compareAlike('', each, made, maker) : trial.#compareAlike('', made, each, maker),
     )
@@ -202,13 +202,13 @@ export class Comparison {
   }
 
   #mayTakeObject(taken: Type, made: Type): boolean {
-    if (this.#isForeign(taken) && this.#isForeign(made)) {
+    if (isForeign(taken) && isForeign(made)) {
       const [takenName, madeName] = [taken.getSymbol()?.name, made.getSymbol()?.name]
       const isWider =
         takenName === `Readonly${madeName}` || (takenName === 'Iterable' && /Array|Set|Gen/.test(madeName!))
       return takenName === madeName || isWider || this.#checker.isTypeAssignableTo(made, taken)
     }
-    if (this.#isForeign(taken) !== this.#isForeign(made)) return this.#checker.isTypeAssignableTo(made, taken)
+    if (isForeign(taken) !== isForeign(made)) return this.#checker.isTypeAssignableTo(made, taken)
     const members = this.#membersOf(made)
     return [...this.#membersOf(taken)].every(([name, member]) => {
       if (!['kind', 'type'].includes(name) || !members.has(name)) return true
@@ -219,7 +219,7 @@ export class Comparison {
 
   /** Whether `made` is one more of what `known` is: another literal of its kind, or an object with another tag. */
   #isSibling(known: Type, made: Type): boolean {
-    if (isObject(known)) return isObject(made) && !this.#isForeign(known) && !this.#isForeign(made)
+    if (isObject(known)) return isObject(made) && !isForeign(known) && !isForeign(made)
     return made.isLiteralType() && PRIMITIVES.some((kind) => known.flags & kind && made.flags & kind)
   }
 
@@ -253,13 +253,11 @@ export class Comparison {
   #membersOf(type: Type): Map<string, Member> {
     const known = this.#members.get(type.id)
     if (known !== undefined) return known
-    // The compiler numbers the names of private fields and of symbols: `__#12@#private`, `__@iterator@34`.
-    const plain = (name: string) => name.replace(/^__#\d+@|@\d+$/g, '')
     const symbols = this.#checker.getPropertiesOfType(type)
     const types = symbols.length === 0 ? [] : this.#checker.getTypeOfSymbol(symbols)
     const members = new Map(
       symbols.map((symbol, at) => [
-        plain(symbol.name),
+        plainName(symbol),
         { symbol, type: types[at]!, isOptional: (symbol.flags & SymbolFlags.Optional) !== 0 },
       ]),
     )
@@ -269,23 +267,7 @@ export class Comparison {
 
   #isInternal({ symbol }: Member): boolean {
     if (this.#isTrial || !mentionsInternal(symbol.declarations[0]?.path)) return false
-    return this.#checker.getJsDocTagsOfSymbol(symbol).some(({ name }) => name === 'internal')
-  }
-
-  #nameOf(type: Type): string | undefined {
-    const symbol = type.getAliasSymbol() ?? type.getSymbol()
-    const isNamed =
-      symbol !== undefined && symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface | SymbolFlags.TypeAlias)
-    // A bundle of declarations tells equal names apart as `Message$1`.
-    return isNamed && isOurs(symbol) ? symbol.name.replace(/\$\d+$/, '') : undefined
-  }
-
-  /** Whether the type is a tuple, or a class or interface of the language or of a library. */
-  #isForeign(type: Type): boolean {
-    const symbol = type.getSymbol()
-    if (symbol === undefined) return type.isTypeReference()
-    const isNominal = (symbol.flags & (SymbolFlags.Class | SymbolFlags.Interface)) !== 0
-    return isNominal && !isOurs(symbol)
+    return this.#checker.getJsDocTagsOfSymbol(symbol).some(({ name }) => name === 'internal' || name === 'unstable')
   }
 
   /** A generic type, such as `T` or `Events[E]`, stands for its constraint. */
@@ -309,17 +291,13 @@ export class Comparison {
   }
 }
 
-/** Whether GoMQ declares it, and not the language or a library. */
-function isOurs({ declarations }: Declared): boolean {
-  return !/node_modules\/(?!@gomq\/|gomq\/)|^bundled:/.test(declarations[0]?.path ?? '')
-}
-
 const internalByPath = new Map<string, boolean>()
 
 /** Spares most questions to the compiler about tags. */
 function mentionsInternal(path: string | undefined): boolean {
   if (path === undefined) return false
-  if (!internalByPath.has(path)) internalByPath.set(path, existsSync(path) && readFileSync(path).includes('@internal'))
+  if (!internalByPath.has(path))
+    internalByPath.set(path, existsSync(path) && /@(internal|unstable)/.test(readFileSync(path, 'utf8')))
   return internalByPath.get(path)!
 }
 
@@ -333,12 +311,4 @@ function alternativesOf(type: Type): readonly Type[] {
 
 function isObject(type: Type): boolean {
   return type.isIntersectionType() ? partsOf(type).every(isObject) : type.isObjectType()
-}
-
-const parts = new WeakMap<Type, readonly Type[]>()
-
-/** Remembers the answer, because each question to the compiler is a call to another process. */
-function partsOf(type: UnionOrIntersectionType): readonly Type[] {
-  if (!parts.has(type)) parts.set(type, type.getTypes())
-  return parts.get(type)!
 }

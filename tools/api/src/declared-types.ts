@@ -16,6 +16,7 @@ import { fileURLToPath } from 'node:url'
 import { API, type Checker, type Symbol as Declared, type Project } from 'typescript/unstable/sync'
 import { type Break, Comparison } from './comparison.js'
 import { entryPointsOf, packagesOfCheckout, packagesOfRelease } from './entry-points.js'
+import { ReachableMembers } from './reachable-members.js'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const stored = join(root, 'e2e/releases')
@@ -84,6 +85,25 @@ export class DeclaredTypes {
     return Object.fromEntries(entries.filter(([entry, names]) => entry.startsWith('@') && names.length > 0))
   }
 
+  /**
+   * The members that programs can reach only today, and only in the last release.
+   * @param only  an entry point; without it, all
+   */
+  changedMembers(only?: string): { added: string[]; lost: string[] } {
+    const modulesOf = (entries: Map<string, string>) =>
+      [...entries]
+        .filter(([entry]) => (only ? entry === only : entry.startsWith('@')))
+        .map(([, file]) => this.#moduleOf(file)!)
+    const released = new ReachableMembers(this.#checker, modulesOf(this.#released.get(RELEASES.at(-1)!)!))
+    // A renamed type may lead to another.
+    for (let oldNames = new Map<string, string>(); ; ) {
+      const today = new ReachableMembers(this.#checker, modulesOf(this.#today), oldNames)
+      const found = today.renamesSince(released)
+      if (found.size === oldNames.size) return { added: onlyIn(today, released), lost: onlyIn(released, today) }
+      oldNames = found
+    }
+  }
+
   close(): void {
     this.#api.close()
     rmSync(this.#directory, { recursive: true })
@@ -109,6 +129,10 @@ export class DeclaredTypes {
       }
     }
   }
+}
+
+function onlyIn(these: ReachableMembers, others: ReachableMembers): string[] {
+  return [...these.names].filter((name) => !others.names.has(name)).sort()
 }
 
 /** Asks each question about types, symbols and signatures once, because each is a call to another process. */

@@ -64,7 +64,9 @@ export function compileWrappers(releases: readonly string[]): Map<string, Wrappe
 /** The exported names of a release's client, and lines for their members. Many of the lines never compiled. */
 function programOf(folder: string): { names: string[]; lines: WrapperLine[] } {
   const read = (file: string) =>
-    readFileSync(join(folder, file), 'utf8').replace(/\/\*\*.*?\*\//gs, (doc) => (doc.includes('@internal') ? '@' : ''))
+    readFileSync(join(folder, file), 'utf8').replace(/\/\*\*.*?\*\//gs, (doc) =>
+      /@(internal|unstable)/.test(doc) ? '@' : '',
+    )
   const lists = [...read('index.d.ts').matchAll(/\{(.*?)\}/gs)].map(([, list]) => list!.replace(/\w+ as |type /g, ''))
   const names = lists.join().match(/\w+/g)!
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })

@@ -28,7 +28,7 @@ export interface Declaration {
 
 /** An export of a module. */
 export interface Exported extends Declaration {
-  /** The instance members of a class or interface, also inherited ones, unless marked `@internal` or `@ignore`. */
+  /** The instance members of a class or interface, also inherited ones, unless a tag hides them. */
   readonly members: readonly Declaration[]
 }
 
@@ -62,7 +62,7 @@ function exportedOf(symbol: Declared, checker: Checker): Exported {
     ...declarationsOf(symbol)[0]!,
     members: members
       .flatMap(declarationsOf)
-      .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@ignore/.test(comment)),
+      .filter(({ name, comment }) => !name.startsWith('#') && !/@internal|@unstable|@ignore/.test(comment)),
   }
 }
 

@@ -353,7 +353,7 @@ export class ClientSession {
     return this.#memberships.isWorking
   }
 
-  /** @internal Whether the client is in a group, so that a new leader waits for it. */
+  /** @unstable Whether the client is in a group, so that a new leader waits for it. */
   get isMember(): boolean {
     return !this.#memberships.isEmpty
   }

@@ -107,7 +107,7 @@ export class CommittedState extends Features {
     return this.#featureLevel
   }
 
-  /** @internal Whether the state comes from a snapshot of feature level 1, which has no remembered answers. */
+  /** @unstable Whether the state comes from a snapshot of feature level 1, which has no remembered answers. */
   get hasLostAnswers(): boolean {
     return this.#hasLostAnswers
   }

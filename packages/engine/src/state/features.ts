@@ -41,7 +41,7 @@ export class Features {
   readonly #pins = new Pins()
 
   // The order of the fields is also their order in a snapshot.
-  /** @internal First, because the others ask it while they are restored. */
+  /** @unstable First, because the others ask it while they are restored. */
   readonly inheritance: Inheritance = new Inheritance()
   readonly producers: Producers = new Producers(this.inheritance, (id) => this.producerOwners.of(id))
   readonly producerOwners: ProducerOwners = new ProducerOwners(this.producers)
@@ -68,13 +68,13 @@ export class Features {
   // After the jobs, so that a snapshot has the cancellation of a job that is forgotten while it is written.
   readonly cancelled: CancelledMessages = new CancelledMessages(this.groups)
   readonly droppers: JobDroppers = new JobDroppers()
-  /** @internal */
+  /** @unstable */
   readonly earlyDrops: EarlyDrops = new EarlyDrops()
-  /** @internal */
+  /** @unstable */
   readonly backlogSizes: BacklogSizes = new BacklogSizes()
-  /** @internal */
+  /** @unstable */
   readonly unheardDeaths: UnheardDeaths = new UnheardDeaths()
-  /** @internal */
+  /** @unstable */
   readonly charts: QueueCharts = new QueueCharts((name) => this.groups.get(name) !== undefined)
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()

@@ -29,7 +29,7 @@ export class UsageByUser implements SharedUsage {
     return this.#byUser.keys()
   }
 
-  /** @internal */
+  /** @unstable */
   clear(): void {
     this.count = this.extraBytes = 0
     this.#byUser.clear()

@@ -20,14 +20,14 @@ import { TEST_URL } from '../tokens.js'
 export class GomqTestingModule implements OnApplicationShutdown {
   readonly #broker: TestBroker
 
-  /** @internal */
+  /** @unstable */
   constructor(@Inject(TestBroker) broker: TestBroker, @Inject(ModulesContainer) modules: ModulesContainer) {
     this.#broker = broker
     // The broker must stop after the clients. See GomqWorkers for how the distance sets this order.
     for (const module of modules.values()) if (module.metatype === GomqTestingModule) module.distance = Infinity
   }
 
-  /** @internal */
+  /** @unstable */
   onApplicationShutdown(): Promise<void> {
     return this.#broker.stop()
   }

@@ -18,7 +18,7 @@ import { GroupMethods } from './group-methods.js'
 import { Scopes } from './scopes.js'
 import { StartChecks } from './start-checks.js'
 
-/** A handler and the function that handles its messages. @internal */
+/** A handler and the function that handles its messages. @unstable */
 export interface Job extends NamedHandler {
   readonly handle: WorkHandler
   /** The object that has the decorated method. */
@@ -27,7 +27,7 @@ export interface Job extends NamedHandler {
   readonly owner?: JobOwner
 }
 
-/** @internal */
+/** @unstable */
 export interface JobOwner {
   /** Called when the owner's workers have ended. Resolves within `timeoutMs`. */
   handleEnded(timeoutMs: number): Promise<void>
@@ -39,7 +39,7 @@ export interface JobOwner {
  */
 @Injectable()
 export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
-  /** The clients close in the time that the workers have left. @internal */
+  /** The clients close in the time that the workers have left. @unstable */
   readonly closeTime: CloseTime = new CloseTime()
   readonly #discovery: DiscoveryService
   readonly #scanner: MetadataScanner
@@ -56,7 +56,7 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
   #isInitialised = false
   #isStartedByHand = false
 
-  /** @internal */
+  /** @unstable */
   constructor(
     @Inject(DiscoveryService) discovery: DiscoveryService,
     @Inject(MetadataScanner) scanner: MetadataScanner,
@@ -74,12 +74,12 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     for (const module of modules.values()) if (module.providers.has(GomqWorkers)) module.distance = -1
   }
 
-  /** @internal */
+  /** @unstable */
   get isInitialised(): boolean {
     return this.#isInitialised
   }
 
-  /** @internal */
+  /** @unstable */
   async onApplicationBootstrap(): Promise<void> {
     this.#finding ??= this.#find()
     await this.#finding
@@ -107,28 +107,28 @@ export class GomqWorkers implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#run({ filters, options, handle: handler })
   }
 
-  /** Makes a job of a transporter known before {@link add}: another worker of its group may start earlier. @internal */
+  /** Makes a job of a transporter known before {@link add}: another worker of its group may start earlier. @unstable */
   announce(job: Job): void {
     this.#groupMethods.add(job)
   }
 
-  /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @internal */
+  /** Starts the jobs of a transporter when the decorated methods start, or now if they have started. @unstable */
   async add(jobs: readonly Job[]): Promise<void> {
     this.#enqueue(jobs)
     await this.#startDue()
   }
 
-  /** Ends the jobs of a transporter. @internal */
+  /** Ends the jobs of a transporter. @unstable */
   remove(owner: JobOwner): Promise<void> {
     return this.#end((each) => each.owner === owner)
   }
 
-  /** @internal */
+  /** @unstable */
   clientOf(name: string | undefined): GomqClient {
     return this.#moduleRef.get(getGomqToken(name) as string, { strict: false })
   }
 
-  /** @internal */
+  /** @unstable */
   onModuleDestroy(): Promise<void> {
     return this.#end(() => true)
   }

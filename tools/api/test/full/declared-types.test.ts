@@ -25,13 +25,40 @@ test.each(RELEASES)('every entry point declares what it did in release %s', (rel
   expect(breaksOf(types, release), 'keep the old form as a deprecated alias, in deprecated.ts').toEqual([])
 })
 
-test('a new public export is listed', async () => {
+test('a new public export or member is listed', async () => {
+  const exports = Object.entries(types.newExports()).flatMap(([entry, names]) =>
+    names.map((name) => `${entry} ${name}`),
+  )
   await expect(
-    Object.entries(types.newExports())
-      .flatMap(([entry, names]) => names.map((name) => `${entry} ${name}\n`))
-      .join(''),
-    'the next release promises it for good: export it from an entry ./internal, or add it to the file',
+    [...exports, ...types.changedMembers().added].map((line) => `${line}\n`).join(''),
+    'the next release promises it for good: add it to the file, or else tag the member @internal or move the export to ./internal',
   ).toMatchFileSnapshot('../../../../e2e/releases/new-exports.txt')
+})
+
+test('every member of the last release stays, also behind one that is marked as internal', () => {
+  expect(types.changedMembers().lost).toEqual([])
+})
+
+test('planted members are found with all that they lead to, and so is a lost one', () => {
+  const planted = new DeclaredTypes((path, text) =>
+    path.includes('packages/engine/dist/')
+      ? text
+          .replace('export interface GroupHistory {', 'interface Planted { deep: 1 }\n$& planted?: Planted[];')
+          .replace('class JobMoves {', '$&\n/** @unstable */\nplanted(options: { flag: true }): void;')
+          .replace(/(class LateFinishes .*?) finish\([^\n]*/s, '$1')
+          .replaceAll(/\bMoveRequest\b/g, 'OnlyRenamed')
+      : text,
+  )
+  onTestFinished(() => planted.close())
+  const known = types.changedMembers('@gomq/engine').added
+  const { added, lost } = planted.changedMembers('@gomq/engine')
+  expect(lost).toContain('LateFinishes.finish')
+  expect(added.filter((name) => !known.includes(name))).toEqual([
+    'GroupHistory.planted',
+    'JobMoves.planted',
+    'JobMoves.planted(0).flag',
+    'Planted.deep',
+  ])
 })
 
 test('the comparison finds planted faults', () => {

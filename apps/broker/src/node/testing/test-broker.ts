@@ -68,7 +68,7 @@ export class TestBroker {
   #tcp = '127.0.0.1:0'
   #http: string
 
-  /** @internal */
+  /** @unstable */
   constructor(options: TestBrokerOptions) {
     this.#options = options
     this.#disk = options.store === 'disk' ? undefined : new SimDisk(new SeededRandom(options.seed ?? 1))

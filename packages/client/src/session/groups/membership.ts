@@ -534,7 +534,7 @@ export class Membership {
     return this.#starts.takePromptReport(nowMs) ? 'after a flush' : 'now'
   }
 
-  /** Like {@link begin}, but only gets the broker's permission. For messages that start together. @internal */
+  /** Like {@link begin}, but only gets the broker's permission. For messages that start together. @unstable */
   prepare(message: HeldMessage, nowMs: number): Exclude<StartAnswer, 'after a flush'> {
     this.#nowMs = nowMs
     if (message.isSettled || !this.#isHere(message)) return 'never'
@@ -551,7 +551,7 @@ export class Membership {
     if (!message.isSettled) this.#putBack([message, ...this.#line.takeBehind(message)])
   }
 
-  /** The number of recalls to confirm, after the outcomes and starts. @internal */
+  /** The number of recalls to confirm, after the outcomes and starts. @unstable */
   takeObeyedRecalls(): number {
     const count = this.#obeyedRecalls
     this.#obeyedRecalls = 0
@@ -654,7 +654,7 @@ export class Membership {
     return this.#settlements.take()
   }
 
-  /** See {@link HandoutTimes.takeReading}. @internal */
+  /** See {@link HandoutTimes.takeReading}. @unstable */
   takeReading(nowMs: number): number {
     return this.#times.takeReading(nowMs)
   }

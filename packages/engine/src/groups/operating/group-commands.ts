@@ -125,7 +125,7 @@ export class GroupCommands {
     this.#consumerGroups.whenMembersAreKnown(name, () => then())
   }
 
-  /** Calls `then` when no member can start a message that this leader or an earlier one has recalled. @internal */
+  /** Calls `then` when no member can start a message that this leader or an earlier one has recalled. @unstable */
   afterAllRecalls(name: string, then: () => void): void {
     this.#consumerGroups.afterAllRecalls(name, then)
   }
@@ -152,7 +152,7 @@ export class GroupCommands {
     this.put(name, { ...settings, owner: null, by, isImplicit: true }, undefined, nowMs)
   }
 
-  /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. @internal */
+  /** Corrects the queues of earlier releases. In 0.5.0 a change could turn off the order of keys. @unstable */
   upgradeQueues(nowMs: number): void {
     const { state, queue } = this.#context
     for (const { name, settings } of state.groups.values()) {
@@ -226,7 +226,7 @@ export class GroupCommands {
     this.#consumerGroups.records.change(name, records, nowMs, onCommitted)
   }
 
-  /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @internal */
+  /** The check of {@link remove} that no purge can satisfy. @throws GomqError SUBSCRIPTION_IN_USE @unstable */
   checkHasNoMembers(name: string): void {
     const members = this.#consumerGroups.workOf(name)?.members.size ?? 0
     const { group, consumer } = nounsOf(name)

@@ -59,7 +59,7 @@ export class CallAnswers implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }

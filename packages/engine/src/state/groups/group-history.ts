@@ -33,7 +33,7 @@ export interface GroupHistory {
   readonly pins?: readonly SettingPin[] | undefined
   /** Whether only readers of events have used the queue, so that its first producer still gives it its settings. */
   readonly isProvisional?: true
-  /** Only for a queue with a redrive policy. Read it with `mergedLimitsOf`. */
+  /** @internal Only for a queue with a redrive policy. Read it with `mergedLimitsOf`. */
   readonly mergedLimits?: readonly LimitName[]
 }
 

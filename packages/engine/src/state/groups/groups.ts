@@ -153,7 +153,7 @@ export class Groups implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     for (const { failed } of this.#byName.values()) failed.handleInheritance()
   }

@@ -94,7 +94,7 @@ export class JobRows {
     return this.#attributes.get(row)!
   }
 
-  /** @internal */
+  /** @unstable */
   setKind(row: number, kind: JobAttributes): void {
     this.#attributes.set(row, kind)
   }

@@ -21,7 +21,7 @@ export class JobRuns {
     entries: () => this.#snapshotRows(),
     restore: (rows) => this.#restore(rows),
   }
-  /** The fields that the released row lacks. They must follow {@link snapshot}. @internal */
+  /** The fields that the released row lacks. They must follow {@link snapshot}. @unstable */
   readonly laterSnapshots: readonly SnapshotPart[] = [
     this.#partFor(247, 'process', (rows) => rows.text()),
     this.#partFor(248, 'postponements', (rows) => rows.number()),
@@ -43,7 +43,7 @@ export class JobRuns {
     this.#isInherited = isInherited
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }

@@ -29,11 +29,11 @@ export function bytesOfAttributes({ group, topic }: Pick<JobAttributes, 'group' 
 
 /** How many of some jobs each user has added, and their memory. What jobs share counts once. */
 export class JobUsage extends UsageByUser {
-  /** @internal The same jobs by {@link backlogOf}. */
+  /** @unstable The same jobs by {@link backlogOf}. */
   readonly backlogs: UsageByUser = new UsageByUser()
   readonly #attributes = new Map<JobAttributes, { count: number; readonly backlog: string }>()
 
-  /** @internal */
+  /** @unstable */
   override clear(): void {
     super.clear()
     this.#attributes.clear()
@@ -58,13 +58,13 @@ export class JobUsage extends UsageByUser {
     this.backlogs.add(use.backlog, by, change)
   }
 
-  /** @internal Adds to the memory of a counted job. */
+  /** @unstable Adds to the memory of a counted job. */
   grow(kind: JobAttributes, bytes: number): void {
     this.add(kind.user, 0, bytes)
     this.backlogs.add(this.backlogOf(kind), 0, bytes)
   }
 
-  /** @internal Makes no new text for a kind that is counted. */
+  /** @unstable Makes no new text for a kind that is counted. */
   backlogOf(kind: JobAttributes): string {
     return this.#attributes.get(kind)?.backlog ?? backlogOf(kind)
   }

@@ -57,11 +57,11 @@ export interface GroupJobs extends Pick<JobNames, 'byName' | 'namesakes' | 'outl
   readonly queuedCounts: number[] | undefined
   /** The key of each open job, by the offset of its message. */
   readonly open: OffsetNumbers
-  /** @internal */
+  /** @unstable */
   readonly names: JobNames
-  /** @internal */
+  /** @unstable */
   readonly rules: JobRules
-  /** @internal Its part of {@link Jobs.scatteredBytes}. */
+  /** @unstable Its part of {@link Jobs.scatteredBytes}. */
   scatteredBytes: number
   /** A seek has dropped the unfinished messages below this offset. */
   skippedBefore: number
@@ -77,9 +77,9 @@ export class Jobs implements Feature {
   readonly rows: JobRows = new JobRows()
   readonly runs: JobRuns = new JobRuns(this.rows, (atMs) => this.#inheritance.hasTime(atMs))
   readonly messageKeys: MessageKeys = new MessageKeys((key) => this.rows.rowOfKey(key) !== NO_ROW)
-  /** @internal */
+  /** @unstable */
   readonly updates: JobUpdates = new JobUpdates()
-  /** @internal */
+  /** @unstable */
   readonly ending: EndingJobs = new EndingJobs((key) => this.rows.rowOfKey(key) !== NO_ROW)
   /** The jobs that are not inherited, open or ended. */
   readonly kept: JobUsage = new JobUsage()
@@ -132,7 +132,7 @@ export class Jobs implements Feature {
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
-  /** @internal Further memory for open jobs that lie far apart in the log, as when many queues fill side by side. */
+  /** @unstable Further memory for open jobs that lie far apart in the log, as when many queues fill side by side. */
   scatteredBytes = 0
   readonly #groups = new Map<string, GroupJobs>()
   readonly #names = new Map<number, string>()
@@ -145,7 +145,7 @@ export class Jobs implements Feature {
   readonly #lines = new Map<number, readonly number[]>()
   /** The offsets of the results, the failed attempts and the lines. The values are not used. */
   readonly #results = new OffsetNumbers()
-  /** @internal */
+  /** @unstable */
   readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
   readonly #inheritance: Inheritance
@@ -217,7 +217,7 @@ export class Jobs implements Feature {
     return this.#moved.get(offset) ?? offset
   }
 
-  /** The kind of the job whose message is, or was, at this offset. @internal */
+  /** The kind of the job whose message is, or was, at this offset. @unstable */
   kindAt(offset: number): JobAttributes | undefined {
     const row = this.rows.rowOfKey(this.keyAt(offset))
     return row === NO_ROW ? undefined : this.rows.kindAt(row)
@@ -294,7 +294,7 @@ export class Jobs implements Feature {
     this.watcher?.(record)
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     this.runs.handleInheritance()
     this.kept.clear()
@@ -305,7 +305,7 @@ export class Jobs implements Feature {
     }
   }
 
-  /** @internal Whether an earlier release has added the job. */
+  /** @unstable Whether an earlier release has added the job. */
   isInherited(key: number): boolean {
     return this.#inheritance.hasOffset(key)
   }
@@ -327,7 +327,7 @@ export class Jobs implements Feature {
       if (this.#laterParents.get(child) === ids[0]) this.#resize(child, () => this.#laterParents.delete(child))
   }
 
-  /** @internal Whether the job was added for a parent that is not stored yet. */
+  /** @unstable Whether the job was added for a parent that is not stored yet. */
   awaitsParent(key: number): boolean {
     return this.#laterParents.has(key)
   }
@@ -446,7 +446,7 @@ export class Jobs implements Feature {
     return this.#names.size === 0 ? undefined : this.#names.get(key)
   }
 
-  /** @internal The memory that a job takes besides its row. */
+  /** @unstable The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
     const placed = this.#failures.size + this.#lines.size + this.updates.byKey.size
     if (this.#names.size + this.#waits.size + this.#laterParents.size + placed === 0) return 0
@@ -455,17 +455,17 @@ export class Jobs implements Feature {
     return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + more
   }
 
-  /** @internal Where the log has the newest failed attempts of a job, ascending. */
+  /** @unstable Where the log has the newest failed attempts of a job, ascending. */
   failuresOf(key: number): readonly number[] {
     return this.#failures.get(key) ?? NO_PLACES
   }
 
-  /** @internal The same for the lines of its log. */
+  /** @unstable The same for the lines of its log. */
   linesOf(key: number): readonly number[] {
     return this.#lines.get(key) ?? NO_PLACES
   }
 
-  /** @internal All that the log keeps for a job besides its message and its end. */
+  /** @unstable All that the log keeps for a job besides its message and its end. */
   extrasOf(key: number): number[] {
     return [...this.failuresOf(key), ...this.linesOf(key), ...this.updates.copiesOf(key)]
   }

@@ -112,12 +112,12 @@ export class Producers implements Feature {
    * otherwise use up the limit of producers.
    */
   readonly #wills = new PublishedWills()
-  /** @internal The entries that count towards the limit of each table. */
+  /** @unstable The entries that count towards the limit of each table. */
   readonly held: Readonly<Record<ProducerTable, UsageByUser>> = {
     producers: new UsageByUser(),
     keys: new UsageByUser(),
   }
-  /** @internal The others, which have not published since an earlier release stored them. */
+  /** @unstable The others, which have not published since an earlier release stored them. */
   readonly inherited: Readonly<Record<ProducerTable, UsageByUser>> = {
     producers: new UsageByUser(),
     keys: new UsageByUser(),
@@ -247,7 +247,7 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @internal Called when the log names the user of a producer. */
+  /** @unstable Called when the log names the user of a producer. */
   handleOwner(id: number, user: string): void {
     const producer = this.#producers.get(id)
     if (producer === undefined) return
@@ -257,7 +257,7 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @internal Called when the log names the client of a producer, which is therefore no key. */
+  /** @unstable Called when the log names the client of a producer, which is therefore no key. */
   handleClient(id: number): void {
     const producer = this.#producers.get(id)
     if (producer?.table !== 'keys') return
@@ -266,7 +266,7 @@ export class Producers implements Feature {
     this.#count(producer, 1)
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     for (const holdings of this.#usage) holdings.clear()
     for (const producer of this.#producers.values()) this.#count(producer, 1)

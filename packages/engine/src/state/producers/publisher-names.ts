@@ -68,7 +68,7 @@ export class PublisherNames implements Feature {
     this.#inheritance = inheritance
   }
 
-  /** @internal */
+  /** @unstable */
   handleInheritance(): void {
     this.#evictable.clear()
   }
