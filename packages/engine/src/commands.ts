@@ -97,3 +97,6 @@ export interface Commands {
    */
   needFeatureLevel(level: number, what: string, nowMs: number): void
 }
+
+/** The commands as our own packages see them: none is missing. Add a command that users do not need here. */
+export interface InternalCommands extends Required<Commands> {}

@@ -14,7 +14,7 @@ import {
 import { RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { IdempotentCalls } from './calls/idempotent-calls.js'
 import { KeyedAnswers } from './calls/keyed-answers.js'
-import type { Commands } from './commands.js'
+import type { Commands, InternalCommands } from './commands.js'
 import { CommitQueue } from './commit-queue.js'
 import type { Connection, ConnectionPeer } from './connection.js'
 import { Connections } from './connections.js'
@@ -112,7 +112,7 @@ export class Engine extends DeprecatedEngineMethods {
   readonly #reads: LogReads
   readonly #groupCommands: GroupCommands
   readonly #groupQueries: GroupQueries
-  readonly #commands: Commands
+  readonly #commands: InternalCommands
   readonly #users: UserCommands
   readonly #sessionStore: SessionStore
   readonly #producerSweep: ProducerSweep
@@ -599,9 +599,12 @@ export class Engine extends DeprecatedEngineMethods {
     return this.#commands
   }
 
+  /** @internal */
+  command<T>(nowMs: number, run: (commands: InternalCommands) => T): T
   /** @unstable Runs {@link commands} as one step, and tells the engine the time, which an idle one does not know. */
-  command<T>(nowMs: number, run: (commands: Commands) => T): T {
-    return this.#step(nowMs, () => run(this.commands))
+  command<T>(nowMs: number, run: (commands: Commands) => T): T
+  command<T>(nowMs: number, run: (commands: InternalCommands) => T): T {
+    return this.#step(nowMs, () => run(this.commands as InternalCommands))
   }
 
   /** Handles everything that is due: keep-alives, wills, expiries. */

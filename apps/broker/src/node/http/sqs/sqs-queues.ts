@@ -142,7 +142,7 @@ export class SqsQueues implements QueuePort {
     if (group !== groupOfQueue(queue)) return false
     return this.#broker.whileServing(
       commandAnswer<boolean>(this.#broker, ({ lateFinishes }, _, then) =>
-        lateFinishes!.finish(group, offset, evenIfHeld, then),
+        lateFinishes.finish(group, offset, evenIfHeld, then),
       ),
     )
   }
@@ -157,7 +157,7 @@ export class SqsQueues implements QueuePort {
     const request = { principal: this.#caller.requester, group: groupOfQueue(queue), countMax, route, labelsAfter }
     request.principal.staysKnown()
     const count = await this.#broker.whileServing(
-      commandAnswer<number>(this.#broker, ({ jobMoves }, _, then) => jobMoves!.move(request, then)),
+      commandAnswer<number>(this.#broker, ({ jobMoves }, _, then) => jobMoves.move(request, then)),
     )
     this.#audit('move', queue, { count })
     return count

@@ -35,7 +35,7 @@ export function messageListHandlers(
         const { requester, remote } = caller
         const found = await broker.whileServing(
           commandAnswer<ListedMessage[]>(broker, ({ groupQueries }, _, then) =>
-            groupQueries!.listMessages(requester, { group: input.name, state, from, countMax }, remote, then),
+            groupQueries.listMessages(requester, { group: input.name, state, from, countMax }, remote, then),
           ),
         )
         const stored = new StoredBatches(broker)

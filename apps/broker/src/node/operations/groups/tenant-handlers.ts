@@ -18,7 +18,7 @@ export function tenantHandlers(broker: Broker): Pick<Handlers, 'listTenants' | '
       const query = { group: name, tenant, countMax: limit, isWanted }
       return broker.whileServing(
         commandAnswer(broker, ({ groupQueries }, _nowMs, then) =>
-          groupQueries!.listTenants(requester, query, (items, total) => then({ items, total })),
+          groupQueries.listTenants(requester, query, (items, total) => then({ items, total })),
         ),
       )
     },

@@ -8,7 +8,7 @@ type Failures = ReturnType<Broker['listing']['failedOf']>
 /** The failed attempts of a group's message, the oldest first. */
 export function readFailures(broker: Broker, group: string, offset: number): Promise<Failures> {
   return broker.whileServing(
-    commandAnswer<Failures>(broker, ({ jobQueries }, _, then) => jobQueries!.failuresOf(group, offset, then)),
+    commandAnswer<Failures>(broker, ({ jobQueries }, _, then) => jobQueries.failuresOf(group, offset, then)),
   )
 }
 

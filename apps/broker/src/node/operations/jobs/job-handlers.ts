@@ -98,7 +98,7 @@ export async function describeJob(broker: Broker, requester: Requester, id: stri
   try {
     return await broker.whileServing(
       commandAnswer<JobDetails>(broker, ({ jobQueries }, _, then) =>
-        jobQueries!.get(requester, addressOf({ id }), then),
+        jobQueries.get(requester, addressOf({ id }), then),
       ),
     )
   } catch (error) {
@@ -109,14 +109,14 @@ export async function describeJob(broker: Broker, requester: Requester, id: stri
 
 async function parentsOf(broker: Broker, requester: Requester, { id }: ListedJob): Promise<Pick<JobInfo, 'parents'>> {
   const parents = await commandAnswer<string[]>(broker, ({ jobQueries }, _, then) =>
-    then(jobQueries!.parentsOf(requester, id, PARENTS_MAX)),
+    then(jobQueries.parentsOf(requester, id, PARENTS_MAX)),
   )
   return parents.length === 0 ? {} : { parents }
 }
 
 async function logsOf(broker: Broker, { id }: ListedJob): Promise<Pick<JobInfo, 'logs'>> {
   const lines = await broker.whileServing(
-    commandAnswer<LoggedLine[]>(broker, ({ jobQueries }, _, then) => jobQueries!.linesOf(id, then)),
+    commandAnswer<LoggedLine[]>(broker, ({ jobQueries }, _, then) => jobQueries.linesOf(id, then)),
   )
   return lines.length === 0 ? {} : { logs: lines.map(({ attempt, atMs, text }) => ({ attempt, at: atMs, text })) }
 }

@@ -15,5 +15,5 @@ export const DROPPING_JOBS: ReadonlySet<OperationName> = new Set<OperationName>(
  * Until then such a job would still hold its `unique` name, and a seek back would let it run.
  */
 export function jobsReviewed(broker: Broker): Promise<void> {
-  return broker.whileServing(commandAnswer<void>(broker, ({ whenJobsReviewed }, _, then) => whenJobsReviewed!(then)))
+  return broker.whileServing(commandAnswer<void>(broker, ({ whenJobsReviewed }, _, then) => whenJobsReviewed(then)))
 }

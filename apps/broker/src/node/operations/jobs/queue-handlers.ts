@@ -87,7 +87,7 @@ export function queueHandlers(
         caller.memory,
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
         ({ jobCommands }, _, reply) =>
-          jobCommands![command](caller.requester, addressOf(choice), givenBy(caller, reply), children),
+          jobCommands[command](caller.requester, addressOf(choice), givenBy(caller, reply), children),
       )
       return answer
     }
@@ -156,8 +156,8 @@ export function queueHandlers(
         const { jobs, next, ...page } = await broker.whileServing(
           commandAnswer<JobPage>(broker, ({ jobQueries }, _, then) =>
             'parent' in owner
-              ? jobQueries!.listChildren(requester, owner.parent, filter, then)
-              : jobQueries!.list(requester, owner.group, filter, then),
+              ? jobQueries.listChildren(requester, owner.parent, filter, then)
+              : jobQueries.list(requester, owner.group, filter, then),
           ),
         )
         hold(jobs.reduce((bytes, { job, message }) => bytes + (job.result?.length ?? 0) + (message?.length ?? 0), 0))
@@ -182,8 +182,8 @@ export function queueHandlers(
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
         ({ jobUpdating }, _, reply) =>
           receipt === undefined
-            ? jobUpdating!.update(requester, addressOf(input), updateOf(input), reply)
-            : jobUpdating!.save(requester, addressOf(input), updateOf(input), receipt, reply),
+            ? jobUpdating.update(requester, addressOf(input), updateOf(input), reply)
+            : jobUpdating.save(requester, addressOf(input), updateOf(input), receipt, reply),
       )
       return answer
     },
@@ -224,7 +224,7 @@ async function changeAll(broker: Broker, action: BulkChange['action'], input: Jo
       broker,
       memory,
       ({ count, next }: ChangedJobs) => ({ progress: { ...last, count: last.count + count, next } }),
-      ({ jobCommands }, _, reply) => jobCommands!.changeAll(caller.requester, group, change, givenBy(caller, reply)),
+      ({ jobCommands }, _, reply) => jobCommands.changeAll(caller.requester, group, change, givenBy(caller, reply)),
     )
     progress = outcome.progress
   }
@@ -268,8 +268,8 @@ export async function countsOf(
   const counts = await broker.whileServing(
     commandAnswer<number[]>(broker, ({ jobQueries }, _, then) =>
       'parent' in owner
-        ? jobQueries!.countChildren(requester, owner.parent, then, filterOf(query, null, requester))
-        : jobQueries!.counts(requester, owner.group, then, filterOf(query, null, requester)),
+        ? jobQueries.countChildren(requester, owner.parent, then, filterOf(query, null, requester))
+        : jobQueries.counts(requester, owner.group, then, filterOf(query, null, requester)),
     ),
   )
   return Object.fromEntries(JOB_STATES.map((state, i) => [state, counts[i]])) as JobCounts

@@ -19,7 +19,7 @@ export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 
         memory,
         (count: number) => ({ answer: { count } }),
         ({ delayed, checkSettlesDelayed }, nowMs, reply) => {
-          checkSettlesDelayed!(requester, topic, [offset], isCancelled)
+          checkSettlesDelayed(requester, topic, [offset], isCancelled)
           delayed.settle(topic, [offset], isCancelled, givenBy(caller, reply), nowMs)
         },
       )
@@ -30,7 +30,7 @@ export function delayedHandlers(broker: Broker): Pick<Handlers, 'listDelayed' | 
       answerPage(limit, hold, cursorOfOffset, async (countMax) => {
         const found = await broker.whileServing(
           commandAnswer<ListedMessage[]>(broker, ({ listDelayed }, _, then) =>
-            listDelayed!(requester, topic, after + 1, countMax, then),
+            listDelayed(requester, topic, after + 1, countMax, then),
           ),
         )
         return found.map(({ offset, atMs }) => ({ offset, deliverAt: atMs, ...jobIdAt(broker, offset) }))

@@ -83,6 +83,6 @@ export async function startableJobs(broker: Broker, group: string, inWork: numbe
   const allowed = inWorkMax ? Math.min(count, Math.max(0, inWorkMax - inWork)) : count
   if (allowed === 0) return 0
   // The waits name a key only after a worker with a free slot has made the broker read the job.
-  const keys = commandAnswer<number>(broker, ({ freeKeys }, _, then) => freeKeys!.count(group, allowed, then))
+  const keys = commandAnswer<number>(broker, ({ freeKeys }, _, then) => freeKeys.count(group, allowed, then))
   return Math.min(allowed, await broker.whileServing(keys))
 }
