@@ -112,6 +112,21 @@ export class Connection {
     this.lastHeardMs = nowMs
   }
 
+  /** @internal Whether the client has named the feature `jobs`. */
+  get knowsJobs(): boolean {
+    return this.knowsLevel4 === true
+  }
+
+  /** @internal Whether the client has named the feature `queues`. */
+  get knowsQueues(): boolean {
+    return this.knowsLevel5 === true
+  }
+
+  /** @internal Whether the client has named the feature `job-rows`. */
+  get knowsJobRows(): boolean {
+    return this.knowsLevel6 === true
+  }
+
   /** Makes later unlogged messages of the client wait for the batch that was just appended. */
   follow(queue: Pick<CommitQueue, 'logEndOffset' | 'followersOfNewest'>): void {
     this.followsTo = queue.logEndOffset

@@ -104,7 +104,7 @@ export class Dispatcher {
     const afterCrash = member.reportsStarts ? hint : undefined
     const interruptions = slice.interruptions || undefined
     const own = longTopicsOf(messages.jobs, offsets, slice.topic)
-    const topics = own && member.connection.knowsLevel6 ? columnOf(own) : undefined
+    const topics = own && member.connection.knowsJobRows ? columnOf(own) : undefined
     const whole = { header: null, ranges: null, payload: batch }
     const parts = own && !topics ? partsByTopic(batch, ranges, own) : [isWhole ? whole : partOfBatch(batch, ranges)]
     for (const part of parts) {
@@ -156,7 +156,7 @@ export class Dispatcher {
 
   #send(member: Member, handout: Omit<HandoutPacket, 'type' | 'subscriptionId'>): void {
     if (member instanceof HttpWorker) return member.receive(handout)
-    const isNearlyFull = (member.connection.knowsLevel6 && this.#isNearlyFull()) || undefined
+    const isNearlyFull = (member.connection.knowsJobRows && this.#isNearlyFull()) || undefined
     this.#outbox.send(member.connection.id, {
       type: PacketType.HANDOUT,
       subscriptionId: member.id,

@@ -722,7 +722,7 @@ export class GroupCoordinator {
     const rangesMin = context.options.limits.groupCrowdedRanges ?? CROWDED_RANGES
     if (this.#openRanges < rangesMin || this.#backlogsFill() >= 1) return false
     if (context.queue.featureLevel >= TENANTS_LEVEL) return true
-    if (![...this.members].some(({ connection }) => connection.knowsLevel4)) return false
+    if (![...this.members].some(({ connection }) => connection.knowsJobs)) return false
     return tryFeatureLevel(context, TENANTS_LEVEL, 'the backlog of a key', context.delivery.nowMs)
   }
 

@@ -421,7 +421,7 @@ export class SessionLifecycle {
       sessionExpirySec: connection.sessionExpirySec,
       ...(options.logRuns !== undefined && { logRuns: options.logRuns }),
       filtersMax: FILTERS_PER_SUBSCRIBE_MAX,
-      ...(connection.knowsLevel6 && { bulkBytesMax: bulkBytesMaxOf(options.limits) }),
+      ...(connection.knowsJobRows && { bulkBytesMax: bulkBytesMaxOf(options.limits) }),
     })
   }
 

@@ -160,7 +160,7 @@ export class Member {
 
   /** Whether the member understands `HandoutPacket.turns`. */
   get takesRounds(): boolean {
-    return this.#consumer === 'worker' && this.connection.knowsLevel6 === true
+    return this.#consumer === 'worker' && this.connection.knowsJobRows
   }
 
   /** Whether the limit of a suspect applies. A loop may wait for more messages before it settles any. */

@@ -135,7 +135,7 @@ export class GroupQueries {
     this.#context.calls.once(connection, packet, answerOf, (reply) => {
       const principal = new Principal(this.#context.authorizer, connection.identity)
       checkManagesGroup(principal, this.#groupOf(principal, name))
-      if (isCancelled && (connection.knowsLevel4 || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
+      if (isCancelled && (connection.knowsJobs || this.#context.queue.featureLevel >= CANCELLATIONS_LEVEL)) {
         const handleUnsupported = (error: GomqError) => {
           reply(error)
           return false
@@ -155,7 +155,7 @@ export class GroupQueries {
     const type = PacketType.TENANTRESP
     if (change === null)
       return this.listTenants(principal, { group: name, tenant: tenant ?? undefined, countMax }, (tenants) =>
-        send(connection.id, { type, requestId, tenants: connection.knowsLevel5 ? tenants : tenants.map(withoutBurst) }),
+        send(connection.id, { type, requestId, tenants: connection.knowsQueues ? tenants : tenants.map(withoutBurst) }),
       )
     calls.once(
       connection,
