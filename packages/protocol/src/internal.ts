@@ -87,6 +87,7 @@ export {
   BULK_BYTES_MAX,
   isBulk,
   isJobEnd,
+  isNoRoomForJobs,
   JOB_AFTER_MAX,
   JOB_HEADER,
   JOB_ID_PATTERN,
@@ -129,6 +130,7 @@ export {
   type QueuerespPacket,
 } from './packets/queue.js'
 export { TENANTS_FEATURE, type TenantreqPacket, type TenantrespPacket } from './packets/tenant.js'
+export { refuse } from './refuse.js'
 export { dedupeFor } from './settings/dedupe-options.js'
 export type { RemovableSetting } from './settings/group-setting-table.js'
 export {

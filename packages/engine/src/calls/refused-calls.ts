@@ -1,5 +1,5 @@
 import { type Call, GomqError, PacketType, type TransactPacket } from '@gomq/protocol'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { isNoRoomForJobs } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import type { EngineContext } from '../engine-context.js'
 import { REFUSALS_PER_CONNECTION_MAX } from '../limits.js'
@@ -55,5 +55,5 @@ export class RefusedCalls {
 
 /** After other refusals a client sends the same call again, and holds later ones back itself. */
 function isFinal({ isFollowUp }: TransactPacket, { code, message }: GomqError): boolean {
-  return code !== 'UNSUPPORTED_FEATURE' && !(isFollowUp && message.startsWith(NO_ROOM_FOR_JOBS))
+  return code !== 'UNSUPPORTED_FEATURE' && !(isFollowUp && isNoRoomForJobs(message))
 }

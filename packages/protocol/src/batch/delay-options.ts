@@ -1,5 +1,5 @@
-import { GomqError } from '../errors.js'
 import { GROUP_NOUNS, type Nouns } from '../jobs/queue-words.js'
+import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
 import { DELAY_MS_MAX, DELIVER_AT_MIN } from './delay.js'
 
@@ -111,8 +111,4 @@ function timeOfText(name: string, text: string): number {
 
 function fromNowHint(name: string): string {
   return name === 'deliverAt' ? '; for a time from now, use delayMs' : ''
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

@@ -56,6 +56,11 @@ export const TRANSACTION_JOBS_MAX = 20_000
  */
 export const NO_ROOM_FOR_JOBS = 'there is no room for more jobs now'
 
+/** Whether this is the message of a refusal of jobs that fit later. One that only quotes such a refusal is not. */
+export function isNoRoomForJobs(message: string): boolean {
+  return message.startsWith(NO_ROOM_FOR_JOBS)
+}
+
 /**
  * The most bytes of a _bulk_, a transaction whose messages are all jobs of queues: 32 MiB of values, and 800 bytes for
  * the options of each job. With its control records it must fit into a frame between brokers.

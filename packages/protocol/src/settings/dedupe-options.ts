@@ -1,7 +1,7 @@
-import { GomqError } from '../errors.js'
 import { GROUP_NOUNS, type Nouns } from '../jobs/queue-words.js'
 import { DEDUPE_MS_DEFAULT, DEDUPE_MS_MAX } from '../limits.js'
 import type { PubidPacket } from '../packets/dedupe.js'
+import { refuse } from '../refuse.js'
 
 /** A publisher's options for deduplicating a message that may be published several times. */
 export interface DedupeOptions {
@@ -40,8 +40,4 @@ export function dedupeFor({ message }: Nouns, options: DedupeOptions): ReturnTyp
   if (!isReplacing && (maxWaitMs ?? null) !== null) refuse('maxWaitMs belongs to replace: true')
   const windowMs = isReplacing ? (maxWaitMs ?? DEDUPE_MS_MAX) : (dedupeMs ?? DEDUPE_MS_DEFAULT)
   return { dedupeId: dedupeId!, dedupeMs: windowMs, isReplacing }
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

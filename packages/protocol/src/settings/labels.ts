@@ -1,4 +1,4 @@
-import { GomqError } from '../errors.js'
+import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
 
 /** Texts by name that are stored with a group's settings. A few are rules of queues: see `sqs-labels.ts`. */
@@ -42,8 +42,4 @@ export function labelsField(labels: LabelChanges): (string | null)[] {
 /** Decodes the output of {@link labelsField} without checking it. */
 export function fromLabelsField(values: readonly unknown[]): LabelChanges {
   return Object.fromEntries(values.flatMap((name, at) => (at % 2 === 0 ? [[name, values[at + 1]]] : [])))
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

@@ -1,10 +1,10 @@
-import { GomqError } from '../errors.js'
 import {
   SCHEDULE_EVERY_MS_MAX,
   SCHEDULE_EVERY_MS_MIN,
   SCHEDULE_NAME_BYTES_MAX,
   SCHEDULE_TEXT_LENGTH_MAX,
 } from '../limits.js'
+import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
 import { isUnicode, utf8Bytes } from '../wire/utf8.js'
 
@@ -172,10 +172,6 @@ function checkText(name: string, text: string): void {
 
 function isWithin(value: unknown, min: number, max: number): boolean {
   return Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }
 
 /** What may become of a run of a schedule. The order gives their numbers on disk. */

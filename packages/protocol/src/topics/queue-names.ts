@@ -1,5 +1,5 @@
-import { GomqError } from '../errors.js'
 import { GROUP_PRIORITY_MAX } from '../limits.js'
+import { refuse } from '../refuse.js'
 import { shown } from '../text/shown-value.js'
 import { utf8Bytes } from '../wire/utf8.js'
 
@@ -89,8 +89,4 @@ export function queueTopics(group: string): { readonly filters: string[]; readon
 /** The level of a queue's topics that names the tenant. It follows the priority. */
 export function tenantLevelOf(group: string): number {
   return group.split('/').length + 2
-}
-
-function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

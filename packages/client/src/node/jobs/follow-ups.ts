@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { performance } from 'node:perf_hooks'
-import { NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
+import { isNoRoomForJobs, NO_ROOM_FOR_JOBS } from '@gomq/protocol/internal'
 import { setTimeout } from '@gomq/protocol/node/internal'
 import { causesOf, fieldOf, messageOf, reasonOf } from '../thrown-value.js'
 import { handlerThread, type TrackedJob } from './tracked-job.js'
@@ -70,6 +70,6 @@ function isRefusal(error: unknown): boolean {
   return (
     fieldOf(error, 'name') === 'GomqError' &&
     fieldOf(error, 'code') === 'LIMIT_EXCEEDED' &&
-    messageOf(error).startsWith(NO_ROOM_FOR_JOBS)
+    isNoRoomForJobs(messageOf(error))
   )
 }

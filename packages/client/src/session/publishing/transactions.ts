@@ -9,9 +9,9 @@ import {
   topicOf,
 } from '@gomq/protocol'
 import {
+  isNoRoomForJobs,
   JOB_ROWS_FEATURE,
   laneOf,
-  NO_ROOM_FOR_JOBS,
   type Nouns,
   nounsOf,
   PIPELINING_FEATURE,
@@ -286,7 +286,7 @@ export class Transactions {
 
   #waitsForRoom(transaction: Pending, { message }: GomqError): boolean {
     const { roomWait, form } = transaction
-    if (roomWait === undefined || !message.startsWith(NO_ROOM_FOR_JOBS)) return false
+    if (roomWait === undefined || !isNoRoomForJobs(message)) return false
     const next = roomWait.next(form, this.#port.nowMs())
     if (next !== 'promote') transaction.retryMs = next
     else {

@@ -4,7 +4,6 @@ import {
   Compression,
   compressionOf,
   DELAY_MS_MAX,
-  GomqError,
   isDelayed,
   recordCountOf,
   utf8Bytes,
@@ -18,6 +17,7 @@ import {
   JOB_KEEP_MS_MIN,
   JOB_NAME_BYTES_MAX,
   publishedTopicOf,
+  refuse,
   shortTopicOf,
   validateJobTopic,
 } from '@gomq/protocol/internal'
@@ -69,9 +69,4 @@ export function checkForm(given: JobBatch, nowMs: number): void {
     refuse('the broker takes duplicates out of a batch of jobs; send it uncompressed')
   if (after?.length && (ids.length > 1 || !isDelayed(batch)))
     refuse('a job with after needs a delayed batch of its own')
-}
-
-/** @throws GomqError INVALID_ARGUMENT */
-export function refuse(message: string): never {
-  throw new GomqError('INVALID_ARGUMENT', message)
 }

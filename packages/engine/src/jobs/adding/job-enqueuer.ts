@@ -25,6 +25,7 @@ import {
   publishedTopicOf,
   QUEUE_CALLS_LEVEL,
   QUEUES_LEVEL,
+  refuse,
   shown,
   TRANSACTION_JOBS_MAX,
   valueAt,
@@ -49,7 +50,7 @@ import type { JobCapacity } from '../job-capacity.js'
 import type { JobSweeper } from '../maintenance/job-sweeper.js'
 import { checkSeesJob, mayChangeJob, mayNameJob, maySeeJob } from '../operating/job-access.js'
 import { DROPPED_EARLY } from '../operating/job-address.js'
-import { checkForm, type JobBatch, refuse, topicsIn } from './job-batch.js'
+import { checkForm, type JobBatch, topicsIn } from './job-batch.js'
 import { findDuplicates, type KnownJobs, type NewJob } from './job-duplicates.js'
 
 /** {@link Filtered} with the jobs that were duplicates, as in TRANSACTED. */

@@ -19,6 +19,7 @@ import {
   NO_PRODUCER,
   QUEUE_CALLS_LEVEL,
   RESULTS_PREFIX,
+  refuse,
   stateWord,
   updatedRecord,
 } from '@gomq/protocol/internal'
@@ -37,7 +38,6 @@ import type { JobRow } from '../../state/jobs/job-transition.js'
 import { allows } from '../../state/jobs/job-transition.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
 import { storedRecord } from '../../stored-record.js'
-import { refuse } from '../adding/job-batch.js'
 import type { JobCapacity } from '../job-capacity.js'
 import { RESULT_TTL_MS } from '../job-results.js'
 import { fateOf } from '../maintenance/job-fate.js'

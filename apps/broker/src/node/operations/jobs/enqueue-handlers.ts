@@ -3,13 +3,13 @@ import { type AddedJob, type CheckedInputOf, mapJobs, refuse } from '@gomq/api/i
 import type { Commands } from '@gomq/engine'
 import { RECORD_HEADERS_MAX } from '@gomq/protocol'
 import {
+  isNoRoomForJobs,
   isOfQueue,
   JOB_HEADER,
   JOB_KEEP_MS_DEFAULT,
   type JobTraits,
   jobTopicOf,
   NO_PRODUCER,
-  NO_ROOM_FOR_JOBS,
   promotedTopicOf,
   queueNameWarning,
   queueOf,
@@ -114,7 +114,7 @@ export function addingHandlers(broker: Broker, messageBytesMax: number): Pick<Ha
       try {
         jobs.add(requester, batches, nowMs, reply, { isFollowUp: addedBy !== undefined, addedBy })
       } catch (error) {
-        if (addedBy === undefined || !(error as Error).message.startsWith(NO_ROOM_FOR_JOBS)) throw error
+        if (addedBy === undefined || !isNoRoomForJobs((error as Error).message)) throw error
         const promoted = batches.map((each) => ({ ...each, batch: each.promoted(addedBy.priority) }))
         jobs.add(requester, promoted, nowMs, reply, { isFollowUp: true, isUrgent: true, addedBy })
       }
