@@ -25,10 +25,15 @@ export async function confirmRemoval(globals: GlobalOptions, question: string, i
   const { environment } = await ask(globals, 'getVersion', {})
   if (environment === undefined && !isAlwaysAsked) return
   say(process.stderr, printable(`${environment ? `This broker is in ${environment}. ` : ''}${question} [y/N] `))
-  const lines = createInterface({ input: process.stdin })
-  const { value = '' } = await lines[Symbol.asyncIterator]().next()
-  lines.close()
-  if (/^y(es)?$/i.test(value.trim())) return
+  if (await readsYes(process.stdin)) return
   say(process.stderr, 'nothing is changed\n')
   throw new Exit(ExitCode.INTERRUPTED)
+}
+
+/** Reads one line. An empty line and the end of the input mean no. */
+export async function readsYes(input: NodeJS.ReadableStream): Promise<boolean> {
+  const lines = createInterface({ input })
+  const { value = '' } = await lines[Symbol.asyncIterator]().next()
+  lines.close()
+  return /^y(es)?$/i.test(value.trim())
 }

@@ -511,7 +511,7 @@ test.for(['drained', 'given room'])('a queue that was full and is %s counts from
     bench.run(2, 31)
   } else {
     bench.ask(({ jobCommands }, reply) =>
-      jobCommands!.changeAll(OPERATOR, groupOf(2), { ...ALL_JOBS, states: ['done'], action: 'remove' }, reply),
+      jobCommands.changeAll(OPERATOR, groupOf(2), { ...ALL_JOBS, states: ['done'], action: 'remove' }, reply),
     )
     bench.run(2, 50)
   }

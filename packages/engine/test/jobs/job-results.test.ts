@@ -19,7 +19,7 @@ function failing(attempts: number) {
 
 test('a job keeps its last attempts with their stacks, although its group has forgotten them', () => {
   const { bench, offset } = failing(ATTEMPTS_MAX + 2)
-  const [failed] = bench.ask<FailedAttempt[]>(({ jobQueries }, reply) => jobQueries!.failuresOf(QUEUE, offset, reply))
+  const [failed] = bench.ask<FailedAttempt[]>(({ jobQueries }, reply) => jobQueries.failuresOf(QUEUE, offset, reply))
   expect(failed).toMatchObject(
     Array.from({ length: ATTEMPTS_MAX }, (_, i) => ({ attempt: i + 3, details: { stack: `stack ${i + 3}` } })),
   )
@@ -62,6 +62,6 @@ test('an attempt whose worker does not return to the next leader is kept, with t
     bench.pass(5_000)
     bench.commitAll()
   }
-  const [failed] = bench.ask<FailedAttempt[]>(({ jobQueries }, reply) => jobQueries!.failuresOf(QUEUE, offset, reply))
+  const [failed] = bench.ask<FailedAttempt[]>(({ jobQueries }, reply) => jobQueries.failuresOf(QUEUE, offset, reply))
   expect(failed).toMatchObject([{ attempt: 1, clientId, error: expect.stringContaining('worker was lost') }])
 })

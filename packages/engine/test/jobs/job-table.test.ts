@@ -36,7 +36,7 @@ test('a job that becomes due while its removal is being stored is not published'
   bench.add(queueJob(1, { delay: 200 }))
   bench.pass(100)
   bench.engine.command(bench.nowMs, ({ jobCommands }) =>
-    jobCommands!.remove(OPERATOR, { group: QUEUE, id: idOf(1), name: null }, () => {}),
+    jobCommands.remove(OPERATOR, { group: QUEUE, id: idOf(1), name: null }, () => {}),
   )
   bench.nowMs += 200
   bench.engine.handleTick(bench.nowMs)

@@ -25,7 +25,7 @@ import {
   type QueuereqPacket,
   tenantLevelOf,
 } from '@gomq/protocol/internal'
-import type { Commands } from '../../src/commands.js'
+import type { InternalCommands } from '../../src/commands.js'
 import type { ReceiptErrors } from '../../src/groups/http-workers/http-worker-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobPage } from '../../src/jobs/operating/job-queries.js'
@@ -191,7 +191,7 @@ export class EngineQueue implements QueueCalls {
       const selection = selectionOf(filter, true, after)
       if (dryRun || action === 'cancel' || needsHttp(filter))
         return this.#command(({ jobCommands }, reply) =>
-          jobCommands!.changeAll(OPERATOR, QUEUE, { ...selection, action, dryRun }, reply),
+          jobCommands.changeAll(OPERATOR, QUEUE, { ...selection, action, dryRun }, reply),
         )
       const { counts, next } = this.#askQueue(action, { selection })
       return { count: counts[0]!, next }
@@ -322,7 +322,7 @@ export class EngineQueue implements QueueCalls {
   deleteLate(id: number): void {
     const { receipt, offset } = this.receipts.get(id)!.at(-1)!
     if (this.#settleReceipt(receipt, { is: 'done', result: null })?.code === 'MESSAGE_REASSIGNED')
-      assert(this.#command(({ lateFinishes }, reply) => lateFinishes!.finish(QUEUE, offset, true, reply)))
+      assert(this.#command(({ lateFinishes }, reply) => lateFinishes.finish(QUEUE, offset, true, reply)))
   }
 
   #settleReceipt(receipt: string, outcome: Outcome): GomqError | undefined {
@@ -443,7 +443,7 @@ export class EngineQueue implements QueueCalls {
     const pages = everyPage((after) => {
       const selection = { ...selectionOf(filter, isNewestFirst, after), skip: after === null ? skip : 0 }
       if (!needsHttp(filter)) return this.#askQueue('list', { selection })
-      return this.#command<JobPage>(({ jobQueries }, reply) => jobQueries!.list(OPERATOR, QUEUE, selection, reply))
+      return this.#command<JobPage>(({ jobQueries }, reply) => jobQueries.list(OPERATOR, QUEUE, selection, reply))
     })
     assert(pages.every(({ jobs }) => jobs.length <= PAGE_JOBS))
     return pages.flatMap(({ jobs }) => jobs.map((job) => this.#detailsOf(job)))
@@ -580,7 +580,7 @@ export class EngineQueue implements QueueCalls {
     }
   }
 
-  #command<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): Result {
+  #command<Result>(run: (commands: InternalCommands, reply: (result: Result | GomqError) => void) => void): Result {
     let answer: [Result | GomqError] | undefined
     this.bench.engine.command(this.bench.nowMs, (commands) => run(commands, (result) => (answer = [result])))
     const [result] = this.#until(() => answer)

@@ -27,7 +27,7 @@ import { isOfQueue, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32, inflate } from '@gomq/protocol/node'
 import { connectPacket, SeededRandom } from '@gomq/protocol/testing'
 import type { Authorizer } from '../../src/authorizer.js'
-import type { Commands } from '../../src/commands.js'
+import type { InternalCommands } from '../../src/commands.js'
 import { Engine } from '../../src/engine.js'
 import type { EngineOptions } from '../../src/engine-options.js'
 import type { BatchesAtRisk } from '../../src/groups/batches-at-risk.js'
@@ -251,8 +251,8 @@ export class EngineBench {
   }
 
   /** Runs a command of an operator. Everything commits. */
-  command(run: (commands: Commands, nowMs: number) => unknown): void {
-    run(this.engine.commands, this.nowMs)
+  command(run: (commands: InternalCommands, nowMs: number) => unknown): void {
+    run(this.engine.commands as InternalCommands, this.nowMs)
     this.commitAll()
   }
 

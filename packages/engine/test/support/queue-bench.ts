@@ -9,7 +9,7 @@ import {
 } from '@gomq/protocol/internal'
 import { Principal } from '../../src/access/principal.js'
 import { allowAll } from '../../src/authorizer.js'
-import type { Commands } from '../../src/commands.js'
+import type { InternalCommands } from '../../src/commands.js'
 import type { BulkChange } from '../../src/jobs/operating/job-commands.js'
 import type { ChangedJobs, JobFilter } from '../../src/jobs/operating/job-filter.js'
 import type { JobDetails } from '../../src/jobs/operating/job-reports.js'
@@ -55,7 +55,9 @@ export class QueueBench extends JobBench {
   }
 
   /** Runs a command. Everything commits. @returns a list that has its answer or its refusal, as soon as there is one */
-  ask<Result>(run: (commands: Commands, reply: (result: Result | GomqError) => void) => void): (Result | GomqError)[] {
+  ask<Result>(
+    run: (commands: InternalCommands, reply: (result: Result | GomqError) => void) => void,
+  ): (Result | GomqError)[] {
     const answers: (Result | GomqError)[] = []
     try {
       this.command((commands) => run(commands, (result) => void answers.push(result)))
@@ -67,7 +69,7 @@ export class QueueBench extends JobBench {
   }
 
   get(number: number, user: Principal = OPERATOR): JobDetails {
-    return this.ask(({ jobQueries }, reply) => jobQueries!.get(user, addressOf(number), reply))[0] as JobDetails
+    return this.ask(({ jobQueries }, reply) => jobQueries.get(user, addressOf(number), reply))[0] as JobDetails
   }
 
   change(
@@ -75,7 +77,7 @@ export class QueueBench extends JobBench {
     number: number,
     user: Principal = OPERATOR,
   ): (ChangedJobs | GomqError)[] {
-    return this.ask(({ jobCommands }, reply) => jobCommands![action](user, addressOf(number), reply))
+    return this.ask(({ jobCommands }, reply) => jobCommands[action](user, addressOf(number), reply))
   }
 
   update(
@@ -89,12 +91,12 @@ export class QueueBench extends JobBench {
       ...rest,
       value: value === undefined ? null : ({ bytes: new TextEncoder().encode(value), format: 'text' } as const),
     }
-    return this.ask(({ jobUpdating }, reply) => jobUpdating!.update(user, addressOf(number), update, reply))
+    return this.ask(({ jobUpdating }, reply) => jobUpdating.update(user, addressOf(number), update, reply))
   }
 
   changeAll(action: BulkChange['action'], ...states: JobState[]): (ChangedJobs | GomqError)[] {
     return this.ask(({ jobCommands }, reply) =>
-      jobCommands!.changeAll(OPERATOR, QUEUE, { ...ALL_JOBS, states, action }, reply),
+      jobCommands.changeAll(OPERATOR, QUEUE, { ...ALL_JOBS, states, action }, reply),
     )
   }
 }

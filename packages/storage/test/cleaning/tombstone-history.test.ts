@@ -35,3 +35,11 @@ test('a range that another broker or an earlier release has cleaned may lack any
   await replicaLog(reopened).reset(offset(0))
   expect(reopened.tombstones.stored).toEqual([0, []])
 })
+
+test('a removal of earlier tombstones raises the version, and does not lower the offset', () => {
+  const history = new TombstoneHistory()
+  history.handleTombstonesRemoved(offset(20))
+  history.handleTombstonesRemoved(offset(10))
+  expect(history.removed).toEqual({ to: 20, version: 2 })
+  expect(new TombstoneHistory(history.stored).removed.to).toBe(20)
+})

@@ -25,7 +25,7 @@ test.each([
   bench.engine.command(bench.nowMs, ({ jobs, jobCommands }) =>
     action === 'cancel'
       ? jobs.cancel(OPERATOR, address, reply, { refuse: reply })
-      : jobCommands!.remove(OPERATOR, address, reply, true),
+      : jobCommands.remove(OPERATOR, address, reply, true),
   )
   while (bench.state.jobs.openCount > 38) {
     bench.commit(bench.log.length)

@@ -16,7 +16,7 @@ const statesOf = (bench: QueueBench, ...numbers: number[]) => numbers.map((numbe
 
 function retryByFilter(bench: QueueBench, number: number): void {
   const change = { ...ALL_JOBS, action: 'retry', ids: [idOf(number)] } as const
-  bench.ask(({ jobCommands }, reply) => jobCommands!.changeAll(OPERATOR, QUEUE, change, reply))
+  bench.ask(({ jobCommands }, reply) => jobCommands.changeAll(OPERATOR, QUEUE, change, reply))
 }
 
 function restart(bench: QueueBench, snaps: boolean): void {
@@ -119,7 +119,7 @@ test('a new time does not save a parent that is about to die', () => {
     { group: QUEUE, id: idOf(2), name: null },
     { delay: 60_000, priority: null, value: null },
   ]
-  bench.engine.command(bench.nowMs, ({ jobUpdating }) => jobUpdating!.update(OPERATOR, parent, update, () => {}))
+  bench.engine.command(bench.nowMs, ({ jobUpdating }) => jobUpdating.update(OPERATOR, parent, update, () => {}))
   bench.commitAll()
   bench.pass(1_000)
   expect(statesOf(bench, 2)).toEqual(['dead'])
@@ -167,7 +167,7 @@ test('a parent that is published before its time dies, even if its child is remo
   bench.sendAdd([queueJob(2, { after: [1], onChildFailure: 'fail', delay: 5_000 })])
   bench.commit(bench.log.length)
   const child = { group: QUEUE, id: idOf(1), name: null }
-  bench.engine.command(bench.nowMs, ({ jobCommands }) => jobCommands!.remove(OPERATOR, child, () => {}))
+  bench.engine.command(bench.nowMs, ({ jobCommands }) => jobCommands.remove(OPERATOR, child, () => {}))
   bench.commitAll()
   expect(bench.get(2).job).toMatchObject({ state: 'dead', error: 'one of its children had failed' })
 })

@@ -59,7 +59,7 @@ function changeAll(bench: JobBench, change: Pick<BulkChange, 'action'> & Partial
   do {
     const steps = counts.length
     bench.command(({ jobCommands }) =>
-      jobCommands!.changeAll(new Principal(allowAll, { user: null }), 'g', { ...all, after, ...change }, (result) => {
+      jobCommands.changeAll(new Principal(allowAll, { user: null }), 'g', { ...all, after, ...change }, (result) => {
         if (result instanceof GomqError) throw result
         counts.push(result.count)
         after = result.next

@@ -12,8 +12,8 @@ function pagesOf(bench: QueueBench, given: Partial<JobFilter>, parent?: number):
   const filter = { ...ALL_JOBS, ...given }
   const [page] = bench.ask(({ jobQueries }, reply) =>
     parent === undefined
-      ? jobQueries!.list(OPERATOR, QUEUE, filter, reply)
-      : jobQueries!.listChildren(OPERATOR, idOf(parent), filter, reply),
+      ? jobQueries.list(OPERATOR, QUEUE, filter, reply)
+      : jobQueries.listChildren(OPERATOR, idOf(parent), filter, reply),
   ) as [JobPage]
   const rest = page.next === null ? [] : pagesOf(bench, { ...given, after: page.next }, parent)
   return [page.jobs.map(({ job }) => job.state), ...rest]
@@ -33,7 +33,7 @@ test('the children of a job are counted and listed once each, first those for wh
   expect(pagesOf(bench, { kind: 'k' }, 9)).toEqual([['queued']])
   expect(pagesOf(bench, { hasError: isDown, limit: 2 }, 9)).toEqual([['inWork', 'retrying'], ['dead']])
   expect(pagesOf(bench, {}, 1)).toEqual([[]])
-  expect(bench.ask(({ jobQueries }, reply) => jobQueries!.countChildren(OPERATOR, idOf(10), reply))).toEqual([
+  expect(bench.ask(({ jobQueries }, reply) => jobQueries.countChildren(OPERATOR, idOf(10), reply))).toEqual([
     JOB_STATES.map((state) => Number(state === 'done' || state === 'dead')),
   ])
 })

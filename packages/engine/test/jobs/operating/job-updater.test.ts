@@ -59,7 +59,7 @@ function logged(bench: QueueBench, lines: string[]): string[] {
   if (lines.length > 0)
     bench.packet(1, { type: PacketType.PROGRESS, subscriptionId: 1, offset, value: new Uint8Array(), lines })
   bench.commitAll()
-  const [all] = bench.ask<{ text: string }[]>(({ jobQueries }, then) => jobQueries!.linesOf(idOf(JOB_IN.inWork), then))
+  const [all] = bench.ask<{ text: string }[]>(({ jobQueries }, then) => jobQueries.linesOf(idOf(JOB_IN.inWork), then))
   return (all as { text: string }[]).map(({ text }) => text)
 }
 
@@ -146,7 +146,7 @@ function save(bench: QueueBench, value: string, member: number, handout: number,
   } as const
   const address = { group: QUEUE, id: idOf(1), name: null }
   return bench.ask(({ jobUpdating }, reply) =>
-    jobUpdating!.save(OPERATOR, address, update, { member, handout, worker }, reply),
+    jobUpdating.save(OPERATOR, address, update, { member, handout, worker }, reply),
   )
 }
 

@@ -18,7 +18,7 @@ test('pages by end are in order over many chunks and after a long skip, and read
   bench.commitAll()
   const list = (more: Partial<JobFilter>) => {
     const filter: JobFilter = { ...ALL_JOBS, states: ['cancelled'], isByEnd: true, limit: 7, ...more }
-    return bench.ask(({ jobQueries }, reply) => jobQueries!.list(OPERATOR, QUEUE, filter, reply))[0] as JobPage
+    return bench.ask(({ jobQueries }, reply) => jobQueries.list(OPERATOR, QUEUE, filter, reply))[0] as JobPage
   }
   for (const isNewestFirst of [true, false])
     for (const skip of [0, 300, 745, 1_900]) {

@@ -65,11 +65,11 @@ export class SingleSignOn {
     const secret = secretOfSubject(claims.iss, claims.sub)
     const name = claims[oidcNameClaim]
     const who = `"${printable(typeof name === 'string' ? name : claims.sub)}"`
-    const groups: unknown[] = [claims[oidcGroupsClaim] ?? []].flat()
-    const roles = new Set(oidcRoles.filter(({ group }) => groups.includes(group)).map(({ role }) => role))
-    if (roles.size === 0) {
+    const groups = claims[oidcGroupsClaim] ?? []
+    const roles = rolesOfClaim(groups, oidcRoles)
+    if (roles.length === 0) {
       await this.#broker.command(({ users }, nowMs) => users.change({ kind: 'revokeTokens', secret }, nowMs))
-      const lack = groups.length === 0 ? 'is missing or empty' : 'has no group of --oidc-roles'
+      const lack = [groups].flat().length === 0 ? 'is missing or empty' : 'has no group of --oidc-roles'
       refuse(`${who} has no role, because the claim "${oidcGroupsClaim}" ${lack}; ask an administrator`)
     }
     // Some providers send this claim as text.
@@ -77,7 +77,7 @@ export class SingleSignOn {
       refuse(`the email address of ${who} is not verified; verify it at the provider`)
     if (typeof name !== 'string')
       refuse(`the provider gives no name in the claim "${oidcNameClaim}"; check --oidc-name-claim and --oidc-scopes`)
-    return this.#addSession(fitName(name), secret, [...roles])
+    return this.#addSession(fitName(name), secret, roles)
   }
 
   #addSession(claimedName: string, secret: string, roles: readonly string[]): Promise<FinishedSignIn> {
@@ -110,6 +110,12 @@ export class SingleSignOn {
     this.#loaded ??= new OpenIdProvider({ issuer: oidcIssuer!, clientId: oidcClientId!, clientSecret, scopes })
     return this.#loaded
   }
+}
+
+/** The roles that a claim gives, each once. The claim has the exact name of a group, or a list of such names. */
+export function rolesOfClaim(claim: unknown, groupRoles: Configuration['oidcRoles']): string[] {
+  const groups = [claim].flat()
+  return [...new Set(groupRoles.filter(({ group }) => groups.includes(group)).map(({ role }) => role))]
 }
 
 function refuse(message: string): never {
