@@ -1,5 +1,5 @@
 import { GomqError, isUnicode, utf8Bytes } from '@gomq/protocol'
-import { secondsWarning, shown } from '@gomq/protocol/internal'
+import { editDistance, secondsWarning, shown } from '@gomq/protocol/internal'
 import { FOREIGN_OPTIONS } from './foreign-options.js'
 
 /** What an option accepts. An option that is undefined or null counts as left out and is not checked. */
@@ -253,7 +253,7 @@ export function closest(name: string, names: readonly string[]): string | undefi
   // In short names only one letter may differ. With two, unrelated words would match.
   let bestDistance = name.length < 6 ? Math.min(1, name.length - 1) : 2
   for (const each of names) {
-    const distance = distanceOf(name.toLowerCase(), each.toLowerCase())
+    const distance = Math.abs(name.length - each.length) > 2 ? 3 : editDistance(name.toLowerCase(), each.toLowerCase())
     if (distance > bestDistance || (distance === bestDistance && best !== undefined)) continue
     best = each
     bestDistance = distance
@@ -346,27 +346,6 @@ export function warnOfUndefined(call: string, filter: object, names: readonly st
 /** Emits a process warning. */
 export function warn(message: string): void {
   process.emitWarning(message, 'GomqWarning')
-}
-
-/**
- * The edit distance: how many letters must be added, removed, changed or swapped with a neighbour to turn one word into
- * the other. Returns 3 at once if the lengths differ by more than 2.
- */
-function distanceOf(from: string, to: string): number {
-  if (Math.abs(from.length - to.length) > 2) return 3
-  let before: number[] = []
-  let row = Array.from({ length: to.length + 1 }, (_, i) => i)
-  for (let i = 1; i <= from.length; i++) {
-    const next = [i]
-    for (let j = 1; j <= to.length; j++) {
-      const changed = row[j - 1]! + (from[i - 1] === to[j - 1] ? 0 : 1)
-      const isSwapped = j > 1 && from[i - 1] === to[j - 2] && from[i - 2] === to[j - 1]
-      next.push(Math.min(changed, row[j]! + 1, next[j - 1]! + 1, isSwapped ? before[j - 2]! + 1 : changed))
-    }
-    before = row
-    row = next
-  }
-  return row[to.length]!
 }
 
 /** A short description of a value, safe to print. */
