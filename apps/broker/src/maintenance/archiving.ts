@@ -13,14 +13,14 @@ export function archiverOf(
   roles: Roles,
   replication: Replication,
 ): Archiver | undefined {
-  const { archive, brokerId, crc32, inflate, random, scheduler, cluster, log: logger } = options
+  const { archive, brokerId, crc32, inflate, random, scheduler, cluster, log: notes } = options
   return archive?.({
     log,
     brokerId,
     crc32,
     inflate,
     random,
-    logger,
+    notes,
     redact: redactedBatch,
     redactEntry: redactedEntry,
     snapshots: snapshotStore(options),

@@ -90,7 +90,7 @@ export class ArchiveMaintenance {
     copy.bytesSinceBase = 0
     this.#upload = undefined
     this.#tidiedTo = undefined
-    this.#source.logger.info({ logId: copy.archived.logId, endOffset }, 'the archive has a new base')
+    this.#source.notes.info({ logId: copy.archived.logId, endOffset }, 'the archive has a new base')
   }
 
   /**
@@ -114,10 +114,10 @@ export class ArchiveMaintenance {
       problems.push(...(all instanceof GomqError ? [all.message] : await purgeLog(source, log, all, checkGoesOn)))
     }
     for (const log of earlier.branches) problems.push(...(await unpurgedIn(log, erasures)))
-    if (problems.length > 0) source.logger.warn({ problems }, 'erased messages may still be in the archive')
+    if (problems.length > 0) source.notes.warn({ problems }, 'erased messages may still be in the archive')
     else {
       this.#purgedAt = erasedAt
-      source.logger.info({ erasedAt }, 'all erased messages are out of the archive')
+      source.notes.info({ erasedAt }, 'all erased messages are out of the archive')
     }
     return problems
   }
@@ -242,7 +242,7 @@ export class ArchiveMaintenance {
       return await read
     } catch (error) {
       if (!(error instanceof GomqError && error.code === 'CORRUPT_LOG')) throw error
-      this.#source.logger.warn({ reason: error.message }, "the archive is damaged; 'gomqctl log verify' says where")
+      this.#source.notes.warn({ reason: error.message }, "the archive is damaged; 'gomqctl log verify' says where")
       return undefined
     }
   }

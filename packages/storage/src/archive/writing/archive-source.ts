@@ -62,7 +62,7 @@ export interface ArchiveSource {
   /** Ms since 1970, from the clock that sets append times. */
   nowMs(): number
   /** The log for the operator. */
-  readonly logger: Readonly<Record<'info' | 'warn', (fields: object, message: string) => void>>
+  readonly notes: Readonly<Record<'info' | 'warn', (fields: object, message: string) => void>>
 }
 
 /** The end of the last cleaned segment, or the log's start. From there on the log has every batch. */

@@ -200,10 +200,10 @@ export class Archiver {
 
   /** Tells the operator if the disk has what the archive lacks; for a shutdown. */
   warnIfBehind(): void {
-    const { log, logger } = this.#source
+    const { log, notes } = this.#source
     const { archivedTo = 0 } = this.progress
     if (this.#term !== undefined && archivedTo < log.highWatermark)
-      logger.warn(
+      notes.warn(
         { archivedTo, highWatermark: log.highWatermark },
         'the broker stops before the archive has all messages; keep its disk, the next leader copies the rest',
       )
@@ -277,7 +277,7 @@ export class Archiver {
     const hasGap = copy.base !== undefined && upkeep.lacksBase
     if (hasGap && term.hasGap !== true) {
       this.#gaps++
-      this.#source.logger.warn(
+      this.#source.notes.warn(
         { from: copy.replayableTo(copy.base!.batchesFrom) },
         'the archive has a gap: the log was cleaned before it was copied, or an object is lost; a new base is made, and the moments in between cannot be restored',
       )
@@ -311,13 +311,13 @@ export class Archiver {
       const reason = errorMessage(error)
       this.#failures++
       if (reason !== this.#errors[kind])
-        this.#source.logger.warn({ reason }, 'the archive cannot be written; the broker serves, and tries again')
+        this.#source.notes.warn({ reason }, 'the archive cannot be written; the broker serves, and tries again')
       this.#errors[kind] = reason
       throw error
     }
   }
 
   #recovered(): undefined {
-    this.#source.logger.info({}, 'the archive works again')
+    this.#source.notes.info({}, 'the archive works again')
   }
 }

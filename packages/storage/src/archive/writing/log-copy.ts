@@ -106,7 +106,7 @@ export class LogCopy {
       await putErasures(archived, erasures)
     }
     if ((this.restorableTo ?? -1) < restorableTo)
-      this.#source.logger.warn({}, 'the archive has lost objects; what the disk still has is stored again')
+      this.#source.notes.warn({}, 'the archive has lost objects; what the disk still has is stored again')
     return { objects, bases, keyCount: objects.length + bases.length + partCount }
   }
 

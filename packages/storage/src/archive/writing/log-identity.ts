@@ -26,7 +26,7 @@ export async function continuedLog(source: ArchiveSource): Promise<[ArchivedLog,
   if (objects.length === 0 || (await continues(source, objects.at(-1)!))) return [archived, objects]
   const [id, number = 1] = archived.logId.split('.')
   const logId = `${id}.${Number(number) + 1}`
-  source.logger.warn(
+  source.notes.warn(
     { before: archived.logId, logId },
     'the archive has messages that this log has lost; they stay there, and this log is archived under a new id',
   )
@@ -34,10 +34,10 @@ export async function continuedLog(source: ArchiveSource): Promise<[ArchivedLog,
 }
 
 /** A broker that has lost its disk looks like a new one. A restored log has skipped offsets, and is meant to be new. */
-async function warnOfOtherLogs({ log, store, logger }: ArchiveSource): Promise<void> {
+async function warnOfOtherLogs({ log, store, notes }: ArchiveSource): Promise<void> {
   const logs = log.highWatermark < SKIPPED_OFFSETS_MIN ? await listLogs(store) : []
   if (logs.length > 0)
-    logger.warn(
+    notes.warn(
       { address: store.address, logs },
       "the archive already has a log, and this broker begins another one without its messages; if the disk was lost, stop the broker, empty its data directory, and run 'gomqctl log restore' with one of these logs",
     )

@@ -31,7 +31,7 @@ test('a base reuses the segments of the last one, unless another leader has rebu
     },
   }
   const source = {
-    ...{ log, crc32, store, snapshots: snapshotStore(locationOf(disk)), logger: { info: () => undefined } },
+    ...{ log, crc32, store, snapshots: snapshotStore(locationOf(disk)), notes: { info: () => undefined } },
     ...{ limits: { objectBytes: 1e6 }, random: new SeededRandom(1), nowMs: () => 0 },
   }
   const upkeep = new ArchiveMaintenance(source as unknown as ArchiveSource, copy as unknown as LogCopy, async () => {})

@@ -28,7 +28,7 @@ async function start(store = new MemoryStore(), more: Partial<ArchiverOptions> =
   const archiver = new Archiver({
     ...{ log, store, crc32, brokerId: 'b', random: new SeededRandom(1), intervalMs: HOUR_MS / 4, keepMs: undefined },
     snapshots: snapshotStore(locationOf(disk)),
-    logger: { info: () => undefined, warn: (_, message) => void warnings.push(message) },
+    notes: { info: () => undefined, warn: (_, message) => void warnings.push(message) },
     nowMs: () => nowMs,
     clusterId: () => undefined,
     leadingEpoch: () => 1,
