@@ -172,6 +172,7 @@ export {
   validateTenantChange,
   validateTenants,
 } from './settings/tenants.js'
+export { STANDARD_FEATURES } from './standard-features.js'
 export { editDistance } from './text/edit-distance.js'
 export { errorMessage } from './text/error-message.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'

@@ -1,33 +1,15 @@
 import {
-  BATCH_IDS_FEATURE,
   BatchBuilder,
-  CALLS_FEATURE,
   type ConnectPacket,
   type Crc32,
   connectPacketWith,
-  DEDUPE_FEATURE,
   DEFLATE_FEATURE,
-  DELAY_FEATURE,
-  GROUP_MESSAGES_FEATURE,
-  GROUPS_FEATURE,
   type Inflate,
   type ProducerId,
   type Random,
   randomIdentity,
-  SCHEDULES_FEATURE,
 } from '@gomq/protocol'
-import {
-  CREDIT_RESET_FEATURE,
-  FENCES_FEATURE,
-  JOB_HOLDS_FEATURE,
-  JOB_ROWS_FEATURE,
-  JOBS_FEATURE,
-  PINNED_SETTINGS_FEATURE,
-  PIPELINING_FEATURE,
-  QUEUE_CALLS_FEATURE,
-  QUEUES_FEATURE,
-  TENANTS_FEATURE,
-} from '@gomq/protocol/internal'
+import { STANDARD_FEATURES } from '@gomq/protocol/internal'
 import type { PublishRequest } from './publishing/publish-request.js'
 
 /** A message that the broker publishes when the client is lost. */
@@ -90,26 +72,7 @@ export class ConnectRequest {
     return connectPacketWith({
       requestId,
       // The client offers DEFLATE even if it does not compress, so the broker need not decompress batches for it.
-      features: [
-        ...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]),
-        GROUPS_FEATURE,
-        GROUP_MESSAGES_FEATURE,
-        SCHEDULES_FEATURE,
-        DEDUPE_FEATURE,
-        DELAY_FEATURE,
-        BATCH_IDS_FEATURE,
-        CALLS_FEATURE,
-        JOBS_FEATURE,
-        TENANTS_FEATURE,
-        CREDIT_RESET_FEATURE,
-        QUEUES_FEATURE,
-        FENCES_FEATURE,
-        JOB_ROWS_FEATURE,
-        QUEUE_CALLS_FEATURE,
-        PIPELINING_FEATURE,
-        PINNED_SETTINGS_FEATURE,
-        JOB_HOLDS_FEATURE,
-      ],
+      features: [...(this.#options.inflate === undefined ? [] : [DEFLATE_FEATURE]), ...STANDARD_FEATURES],
       clientId,
       authMethod,
       authData,

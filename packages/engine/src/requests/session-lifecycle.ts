@@ -1,42 +1,30 @@
 import {
-  BATCH_IDS_FEATURE,
-  CALLS_FEATURE,
   CLIENT_ID_BYTES_MAX,
   Compression,
   type ConnectPacket,
   checkBatch,
   compressionOf,
-  DEDUPE_FEATURE,
   DEFLATE_FEATURE,
-  DELAY_FEATURE,
   decodeRecord,
   FILTERS_PER_SUBSCRIBE_MAX,
   frameBytesMaxFor,
   GomqError,
-  GROUP_MESSAGES_FEATURE,
-  GROUPS_FEATURE,
   MESSAGE_BYTES_LIMIT,
   PacketType,
   PROTOCOL_VERSION,
   randomIdentity,
   recordCountOf,
   recordsStartOf,
-  SCHEDULES_FEATURE,
   topicOf,
   utf8Bytes,
 } from '@gomq/protocol'
 import {
-  CREDIT_RESET_FEATURE,
-  FENCES_FEATURE,
-  JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
-  PINNED_SETTINGS_FEATURE,
   PIPELINING_FEATURE,
-  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   SESSION_NEVER_EXPIRES,
-  TENANTS_FEATURE,
+  STANDARD_FEATURES,
 } from '@gomq/protocol/internal'
 import type { Connection } from '../connection.js'
 import { Deadlines } from '../deadlines.js'
@@ -60,27 +48,6 @@ import { Openings } from './openings.js'
 import type { PublishHandler } from './publish-handler.js'
 import type { SessionExpiry } from './session-expiry.js'
 import { bulkBytesMaxOf } from './transaction-limits.js'
-
-/** Features that every client gets if it asks for them. */
-const OWN_FEATURES: readonly string[] = [
-  GROUPS_FEATURE,
-  GROUP_MESSAGES_FEATURE,
-  SCHEDULES_FEATURE,
-  DEDUPE_FEATURE,
-  DELAY_FEATURE,
-  BATCH_IDS_FEATURE,
-  CALLS_FEATURE,
-  JOBS_FEATURE,
-  TENANTS_FEATURE,
-  CREDIT_RESET_FEATURE,
-  QUEUES_FEATURE,
-  FENCES_FEATURE,
-  JOB_ROWS_FEATURE,
-  QUEUE_CALLS_FEATURE,
-  PIPELINING_FEATURE,
-  PINNED_SETTINGS_FEATURE,
-  JOB_HOLDS_FEATURE,
-]
 
 /** Milliseconds after which a session is checked again, if its records are pending or its client is reconnecting. */
 const UNSETTLED_RETRY_MS = 100
@@ -406,7 +373,7 @@ export class SessionLifecycle {
       requestId: packet.requestId,
       version: PROTOCOL_VERSION,
       features: packet.features.filter(
-        (feature) => OWN_FEATURES.includes(feature) || (feature === DEFLATE_FEATURE && connection.readsDeflate),
+        (feature) => STANDARD_FEATURES.includes(feature) || (feature === DEFLATE_FEATURE && connection.readsDeflate),
       ),
       clientId: partsOfSessionKey(connection.clientId).clientId,
       sessionPresent,

@@ -1,0 +1,39 @@
+import { DELAY_FEATURE } from './batch/delay.js'
+import {
+  JOB_HOLDS_FEATURE,
+  JOB_ROWS_FEATURE,
+  PINNED_SETTINGS_FEATURE,
+  PIPELINING_FEATURE,
+  QUEUE_CALLS_FEATURE,
+} from './feature-level.js'
+import { BATCH_IDS_FEATURE } from './packets/batch-ids.js'
+import { CALLS_FEATURE } from './packets/call.js'
+import { DEDUPE_FEATURE } from './packets/dedupe.js'
+import { FENCES_FEATURE } from './packets/fence.js'
+import { CREDIT_RESET_FEATURE, GROUPS_FEATURE } from './packets/group.js'
+import { GROUP_MESSAGES_FEATURE } from './packets/group-messages.js'
+import { JOBS_FEATURE } from './packets/job.js'
+import { QUEUES_FEATURE } from './packets/queue.js'
+import { SCHEDULES_FEATURE } from './packets/schedule.js'
+import { TENANTS_FEATURE } from './packets/tenant.js'
+
+/** The features that every client of this release asks for, and that every broker of it grants. */
+export const STANDARD_FEATURES: readonly string[] = [
+  GROUPS_FEATURE,
+  GROUP_MESSAGES_FEATURE,
+  SCHEDULES_FEATURE,
+  DEDUPE_FEATURE,
+  DELAY_FEATURE,
+  BATCH_IDS_FEATURE,
+  CALLS_FEATURE,
+  JOBS_FEATURE,
+  TENANTS_FEATURE,
+  CREDIT_RESET_FEATURE,
+  QUEUES_FEATURE,
+  FENCES_FEATURE,
+  JOB_ROWS_FEATURE,
+  QUEUE_CALLS_FEATURE,
+  PIPELINING_FEATURE,
+  PINNED_SETTINGS_FEATURE,
+  JOB_HOLDS_FEATURE,
+]
