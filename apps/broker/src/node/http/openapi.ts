@@ -11,15 +11,19 @@ const PROBLEMS: readonly number[] = [400, 403, 429, 503]
 
 /** `GET /v1/openapi.json`: the OpenAPI document of `routes` and of this route. */
 export function openApiRoute(routes: readonly Route[]): Route {
+  let text: string | undefined
   const route: Route = {
     method: 'GET',
     paths: ['/v1/openapi.json'],
     right: 'user',
     summary: 'This document.',
     answers: { 200: { description: 'An OpenAPI 3.1 document.', schema: { type: 'object' } } },
-    handle: (_request, reply) => reply.type('application/json; charset=utf-8').send(text),
+    handle: (_request, reply) => {
+      text ??= JSON.stringify(openApiDocument(described))
+      return reply.type('application/json; charset=utf-8').send(text)
+    },
   }
-  const text = JSON.stringify(openApiDocument([...routes, route]))
+  const described = [...routes, route]
   return route
 }
 
