@@ -152,7 +152,7 @@ export class GroupCoordinator {
   readonly #leases: LeaseWatch
   readonly #dispatcher: Dispatcher
   readonly #deadLetterWriter: DeadLetterWriter
-  readonly #window = new Window()
+  readonly #window: Window
   readonly #reads: GroupReads
   readonly #cancellations: Cancellations
 
@@ -174,6 +174,7 @@ export class GroupCoordinator {
       port.wake(this)
     }
     this.rates = new GroupRates(context, group, this.inheritedMs, this.memory, needRecord)
+    this.#window = new Window(context.options.limits.groupOpenRangesMax)
     this.pauses = new Pauses(context, group.name)
     this.#watch = new MemberWatch(context, this.#memberSet, (atMs) => this.holders.hasTakers(atMs))
     const perTurn = context.options.limits.groupMessagesPerTurn ?? GROUP_MESSAGES_PER_TURN

@@ -8,7 +8,12 @@ export const CROWDED_RANGES: number = (1 - FREE_SHARE) * GROUP_OPEN_RANGES_MAX
 
 /** Limits the unfinished messages of a group. When the window is full, no new messages are handed out. */
 export class Window {
+  readonly #openRangesMax: number
   #isFull = false
+
+  constructor(openRangesMax: number = GROUP_OPEN_RANGES_MAX) {
+    this.#openRangesMax = openRangesMax
+  }
 
   get isFull(): boolean {
     return this.#isFull
@@ -23,7 +28,7 @@ export class Window {
   update(openRanges: number, waiting: number, memoryFill = 0): boolean {
     const share = this.#isFull ? 1 - FREE_SHARE : 1
     const isFull =
-      openRanges >= share * GROUP_OPEN_RANGES_MAX || waiting >= share * GROUP_WAITING_MAX || memoryFill >= share
+      openRanges >= share * this.#openRangesMax || waiting >= share * GROUP_WAITING_MAX || memoryFill >= share
     const hasChanged = isFull !== this.#isFull
     this.#isFull = isFull
     return hasChanged

@@ -62,7 +62,10 @@ export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
   return state
 }
 
-type BacklogLimits = Pick<EngineOptions['limits'], 'groupQueueRangesMax' | 'groupCrowdedRanges'>
+type BacklogLimits = Pick<
+  EngineOptions['limits'],
+  'groupQueueRangesMax' | 'groupCrowdedRanges' | 'groupOpenRangesMax' | 'groupTenantsMax'
+>
 
 interface Snapshot {
   readonly offset: number

@@ -51,15 +51,19 @@ export class JobBench extends GroupBench {
     this.packet(connectionId, {
       ...{ type: PacketType.TRANSACT, requestId, acks: [], ...marks },
       batches: jobs.map(({ number, topic = 'jobs/a', after, ...shape }) =>
-        batchOf(topic, [`job ${number}`], { ...(after && { delay: 1 }), ...shape }),
+        batchOf(topic, [`job ${number}`], after ? { delay: 1, ...shape } : shape),
       ),
       ids: jobs.map(({ dedupeId, isReplacing = false }) =>
         dedupeId === undefined ? null : { ids: [dedupeId], dedupeMs: 60_000, isReplacing, callId: 1 },
       ),
       jobs: jobs.map(({ number, group = 'g', keepMs = 60_000, name, after, laterParent, onChildFailure }) => ({
+        group,
+        keepMs,
+        onChildFailure,
+        ids: [idOf(number)],
+        names: name === undefined ? null : [name],
+        after: after?.map(idOf) ?? null,
         ...(laterParent && { laterParent: idOf(laterParent) }),
-        ...{ group, keepMs, onChildFailure, ids: [idOf(number)] },
-        ...{ names: name === undefined ? null : [name], after: after?.map(idOf) ?? null },
       })),
     })
     return requestId

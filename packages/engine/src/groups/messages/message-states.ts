@@ -3,7 +3,7 @@ import { diesOfFailure } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { countOf, filterRanges, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
-import { BACKLOG_QUEUE_RANGES_MAX, GROUP_ERRORS_MAX, JOB_BACKLOG_RANGES_MAX } from '../../limits.js'
+import { BACKLOG_QUEUE_RANGES_MAX, GROUP_BACKLOGS_MAX, GROUP_ERRORS_MAX, JOB_BACKLOG_RANGES_MAX } from '../../limits.js'
 import type { FailedDelivery } from '../../state/groups/failed-attempts.js'
 import { deleteOffsets, type Group } from '../../state/groups/groups.js'
 import {
@@ -204,6 +204,7 @@ export class MessageStates {
         queueRangesMax:
           context.options.limits.groupQueueRangesMax ??
           (this.jobs.rules.ownsMessages ? JOB_BACKLOG_RANGES_MAX : BACKLOG_QUEUE_RANGES_MAX),
+        tenantsMax: context.options.limits.groupTenantsMax ?? GROUP_BACKLOGS_MAX,
         nowMs: () => delivery.nowMs,
         former: () => context.state.backlogs.formerOf(group.name),
         ownLimitsOf: (tenant) => context.state.tenantLimits.ownOf(group.name).get(tenant),

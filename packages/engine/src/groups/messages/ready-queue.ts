@@ -1,6 +1,6 @@
 import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_BACKLOGS_MAX, GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../../limits.js'
+import { GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
@@ -20,6 +20,8 @@ export interface ReadyQueuePort extends Omit<BacklogReaderPort, 'handleBatches' 
   readonly highWatermark: number
   /** Most ranges of offsets in the queue of a backlog. */
   readonly queueRangesMax: number
+  /** Most tenants that have a backlog at one time. */
+  readonly tenantsMax: number
   /** Whether the topic is one of the group's, or has left it and may return. */
   hasUnfinished(topic: string): boolean
   /** Whether a record, committed or pending, says that the message is to be handed out again. */
@@ -413,7 +415,7 @@ export class ReadyQueue {
     const waiting = this.#backlogs.table.sizeOf('tenant')
     // Members that return must get their messages, so a forced read ignores the memory.
     if (!isForced && this.#port.backlogsFill() >= 1) return true
-    return waiting >= share * GROUP_BACKLOGS_MAX
+    return waiting >= share * this.#port.tenantsMax
   }
 
   #readAgain(level: PriorityLevel): void {

@@ -1,9 +1,15 @@
 import { type GroupSettingsPart, type Offset, PacketType, type TenantSettings } from '@gomq/protocol'
 import { describe, expect, test } from 'vitest'
-import { GROUP_BACKLOGS_MAX } from '../../../src/limits.js'
 import { GroupBench, type Handed, texts } from '../../support/group-bench.js'
 
 type Init = ConstructorParameters<typeof GroupBench>[0]
+
+const TENANTS_MAX = 10_000
+
+/** A tenth of the real limits, so that a test fills them quickly. */
+const SMALL: Init = {
+  backlogLimits: { groupOpenRangesMax: 10_000, groupCrowdedRanges: 7500, groupTenantsMax: TENANTS_MAX },
+}
 
 /** A group `g` with tenants by key, and one member on connection 1 that has `places` free. */
 function withTenants(limits: Omit<TenantSettings, 'by'>, places: number, more: GroupSettingsPart = {}, init?: Init) {
@@ -85,31 +91,31 @@ describe('fair shares', () => {
   })
 
   test('4, 5. a stuck tenant between the messages of others fills no window, and costs no more as it grows', () => {
-    const bench = withTenants({}, 0)
+    const bench = withTenants({}, 0, {}, SMALL)
     bench.setTenant('stuck', { isPaused: true })
-    const sizes = [1000, 110_000].map((count) => {
+    const sizes = [1000, 11_000].map((count) => {
       publish(bench, mixed(['stuck', 'other'], count))
       expect(drain(bench)).toEqual({ other: count })
       return snapshotBytes(bench)
     })
     expect(sizes[1]! - sizes[0]!).toBeLessThan(100)
-    expect(bench.engine.listing.group('g')).toMatchObject({ isWindowFull: false, reached: { queued: 111_000 } })
+    expect(bench.engine.listing.group('g')).toMatchObject({ isWindowFull: false, reached: { queued: 12_000 } })
     bench.crash()
     bench.join(1, 'g', { settings: {}, member: 1, messages: 0 })
     bench.setTenant('stuck', { isPaused: false })
-    expect(drain(bench)).toEqual({ stuck: 111_000 })
+    expect(drain(bench)).toEqual({ stuck: 12_000 })
   })
 
   test('4. a stuck key of a group without tenants fills no window, and keeps its order', () => {
-    const bench = new GroupBench()
+    const bench = new GroupBench(SMALL)
     bench.join(1, 'g', { settings: { filters: ['jobs/#'], orderBy: 'key' }, messages: 1 })
     publish(bench, ['stuck'])
     const [first] = take(bench)
     publish(
       bench,
-      Array.from({ length: 220_000 }, (_, i) => (i % 2 === 0 ? 'stuck' : `k${i}`)),
+      Array.from({ length: 22_000 }, (_, i) => (i % 2 === 0 ? 'stuck' : `k${i}`)),
     )
-    expect(Object.keys(drain(bench))).toHaveLength(110_000)
+    expect(Object.keys(drain(bench))).toHaveLength(11_000)
     expect(bench.engine.listing.group('g')).toMatchObject({ isWindowFull: false })
     bench.settle(1, [first!])
     const [second] = take(bench)
@@ -129,14 +135,14 @@ describe('fair shares', () => {
   })
 
   test('7. more tenants than a group holds at a time pass with one job each, and leave no state', () => {
-    const bench = withTenants({}, 0)
+    const bench = withTenants({}, 0, {}, SMALL)
     const before = snapshotBytes(bench)
     publish(
       bench,
-      Array.from({ length: GROUP_BACKLOGS_MAX + 5000 }, (_, i) => `t${i}`),
+      Array.from({ length: TENANTS_MAX + 500 }, (_, i) => `t${i}`),
     )
-    expect(bench.engine.listing.group('g')!.reached!.queued).toBe(GROUP_BACKLOGS_MAX)
-    expect(Object.keys(drain(bench))).toHaveLength(GROUP_BACKLOGS_MAX + 5000)
+    expect(bench.engine.listing.group('g')!.reached!.queued).toBe(TENANTS_MAX)
+    expect(Object.keys(drain(bench))).toHaveLength(TENANTS_MAX + 500)
     expect(bench.tenants()).toEqual([])
     expect(snapshotBytes(bench) - before).toBeLessThan(100)
   })
