@@ -1,13 +1,12 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { defineConfig, type Plugin } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { PROGRAMS_PATH } from './tools/test-support/src/programs.js'
 import { summaryReporter } from './tools/test-support/src/summary-reporter.js'
-import { TIERS, tierOf } from './tools/test-support/src/tiers.js'
+import { runsInMode, TIERS } from './tools/test-support/src/tiers.js'
 
-// A mode that names a tier has the files of that tier. The mode `package` has those of the quick tier, and any
-// other mode has all files. Outside a tier, unit and contract tests run from source.
+// The mode selects the files: see `runsInMode`. Outside a tier, unit and contract tests run from source.
 
 process.env['PATH'] = PROGRAMS_PATH
 
@@ -110,13 +109,28 @@ const isLinux = process.platform === 'linux'
 const isContract = (path: string) => path.startsWith('e2e/test/contract/')
 const runsHere = (path: string) => isLinux || EVERYWHERE.some((name) => path.split('/').at(-1)!.startsWith(name))
 
+/** Whether the system has a file system in memory with plenty of space. That of a container is often tiny. */
+function hasMemoryDisk(): boolean {
+  if (!isLinux || !existsSync('/dev/shm')) return false
+  const { bavail, bsize } = statfsSync('/dev/shm')
+  return bavail * bsize > 2 * 1024 ** 3
+}
+
+/** For the unit and contract tests of the quick tier, which measure neither memory nor disks. */
+const quickOptions = {
+  // With a larger young generation, most of a test's objects die before the collector has to copy them.
+  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32', '--no-parallel-scavenge'],
+  // A broker in a test spends much of its time waiting for syncs.
+  env: hasMemoryDisk() ? { TMPDIR: '/dev/shm' } : {},
+}
+
 export default defineConfig(({ mode }) => {
   const tier = TIERS.find((each) => each === mode)
-  const selected = mode === 'package' ? 'quick' : tier
+  const isQuick = tier === 'quick'
   const testsOf = (...homes: string[]) =>
     homes
       .flatMap((home) => pathsIn(`${home}/test`, true))
-      .filter((path) => path.endsWith('.test.ts') && (selected === undefined || tierOf(path) === selected))
+      .filter((path) => path.endsWith('.test.ts') && runsInMode(path, mode))
   /** Patterns in place of a list let watch mode find new files. */
   const filesOf = (include: string[], folders: string[]) => {
     if (tier !== undefined) return { include }
@@ -134,7 +148,7 @@ export default defineConfig(({ mode }) => {
       experimental,
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       // Turbo already tests several packages at once.
-      maxWorkers: process.env['TURBO_HASH'] === undefined ? 4 : 1,
+      maxWorkers: process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 6 : 4,
       sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [
@@ -145,6 +159,7 @@ export default defineConfig(({ mode }) => {
           oxc: { decorator: { legacy: true, emitDecoratorMetadata: true } },
           test: {
             ...shared,
+            ...(isQuick && quickOptions),
             name: 'unit',
             experimental,
             ...filesOf(
@@ -159,6 +174,7 @@ export default defineConfig(({ mode }) => {
           ...(tier === undefined && FROM_SOURCE),
           test: {
             ...shared,
+            ...(isQuick && quickOptions),
             name: 'contract',
             experimental,
             ...filesOf(testsOf('e2e').filter(isContract), ['e2e/test/contract']),

@@ -1,6 +1,6 @@
 /**
- * Test files that take about two seconds of CPU time or more. They run in the full tier, and stay beside the other
- * tests of their subject. The only quick test of a guarantee does not belong here.
+ * Test files that take about two seconds of CPU time or more. They run in the full tier and in their package's own
+ * `test`, and stay beside the other tests of their subject. The only quick test of a guarantee does not belong here.
  */
 export const SLOW_FILES: readonly string[] = [
   'apps/gomqctl/test/program/program.test.ts',

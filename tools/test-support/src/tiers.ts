@@ -16,6 +16,18 @@ const FOLDERS: readonly (readonly [RegExp, Tier])[] = [
 
 /** @param path  of a test file, from the root of the repository */
 export function tierOf(path: string): Tier {
-  if (SLOW_FILES.includes(path)) return 'full'
+  return SLOW_FILES.includes(path) ? 'full' : tierOfFolder(path)
+}
+
+/**
+ * Whether Vitest runs a test file in this mode. A tier has its own files. The mode `package` has the quick tier and
+ * the slow files, and any other mode has all files.
+ */
+export function runsInMode(path: string, mode: string): boolean {
+  if (mode === 'package') return tierOfFolder(path) === 'quick'
+  return tierOf(path) === mode || !TIERS.some((tier) => tier === mode)
+}
+
+function tierOfFolder(path: string): Tier {
   return FOLDERS.find(([folder]) => folder.test(path))?.[1] ?? 'quick'
 }

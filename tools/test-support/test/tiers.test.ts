@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { SLOW_FILES } from '../src/slow-files.js'
-import { tierOf } from '../src/tiers.js'
+import { runsInMode, tierOf } from '../src/tiers.js'
 
 test.for([
   ['packages/storage/test/writing/full-disk.test.ts', 'quick'],
@@ -14,6 +14,14 @@ test.for([
   ['e2e/test/released/released-data.test.ts', 'full'],
   ['e2e/test/nightly/installing/bundles.test.ts', 'nightly'],
 ])('%s is in the tier %s', ([path, tier]) => expect(tierOf(path!)).toBe(tier))
+
+test.for<[string, string[]]>([
+  ['packages/storage/test/writing/full-disk.test.ts', ['quick', 'package', 'test']],
+  [SLOW_FILES[0]!, ['full', 'package', 'test']],
+  ['packages/storage/test/fuzz/opfuzz.test.ts', ['full', 'test']],
+])('%s runs in the modes %j', ([path, modes]) => {
+  expect(['quick', 'full', 'nightly', 'package', 'test'].filter((mode) => runsInMode(path, mode))).toEqual(modes)
+})
 
 test('each slow file exists, and runs in the full tier', () => {
   const exists = (path: string) => existsSync(new URL(`../../../${path}`, import.meta.url))

@@ -8,11 +8,13 @@ test.each(pages)('every link of %s has an existing target', (path) => {
   const targets = [...text.matchAll(/\]\(([^)\s]+)\)/g)]
     .map((match) => match[1]!)
     .filter((target) => !/^(https?:|mailto:)/.test(target))
+  const anchorsByFile = new Map<string, Set<string>>()
   const lost = targets.filter((target) => {
     const [file = '', anchor] = target.split('#')
     if (file !== '' && !existsSync(new URL(file, page))) return true
     if (anchor === undefined) return false
-    return !anchorsOf(readFileSync(file === '' ? page : new URL(file, page), 'utf8')).has(anchor)
+    if (!anchorsByFile.has(file)) anchorsByFile.set(file, anchorsOf(readFileSync(new URL(file, page), 'utf8')))
+    return !anchorsByFile.get(file)!.has(anchor)
   })
   expect(lost).toEqual([])
 })
