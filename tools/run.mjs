@@ -44,6 +44,13 @@ const TOOLS = {
   vitest: 'node_modules/vitest/vitest.mjs',
 }
 
+/** The tools that check style, types and unused code. */
+const CHECKS = {
+  biome: { args: ['ci', '--error-on-warnings', '.'], hint: "'npm run format' mends most of it" },
+  tsc: { args: ['-p', 'tsconfig.tests.json'], hint: 'the types do not fit' },
+  knip: { args: ['--no-progress'], hint: 'remove what is not used, or tell knip.json where it is used' },
+}
+
 /** npm downloads these once. As dependencies they would slow down every first `npm start`. */
 const STRYKER_PACKAGES = ['@stryker-mutator/core@9.6.1', '@stryker-mutator/vitest-runner@9.6.1', 'vitest@4']
 
@@ -97,7 +104,7 @@ const commands = {
   },
   check: () => {
     build([])
-    return check()
+    return check(Object.keys(CHECKS))
   },
   test: async () => {
     // Runs only the files that the arguments name, of any tier, without the other checks.
@@ -105,11 +112,12 @@ const commands = {
       prepareNamedTests()
       return runTests([], [])
     }
-    build([])
-    await Promise.all([check(), installPrograms('quick')])
+    // This build leaves out the types that `tsconfig.tests.json` checks.
+    build([], 'build:quick')
+    await Promise.all([check(['biome', 'tsc']), installPrograms('quick')])
     await runTests(
       ['--mode=quick'],
-      ['passed: style, types, unused code', "not run: 'npm run test:full' and 'npm run test:nightly'"],
+      ['passed: style, types', "not run: 'npm run test:full' and 'npm run test:nightly'"],
     )
   },
   'test:watch': () => {
@@ -117,8 +125,8 @@ const commands = {
     const files = args.length > 0 ? args : ['--mode=package', '--changed']
     become([fileOf('vitest'), 'watch', '--project=unit', '--project=contract', ...files], env)
   },
-  'test:full': () => runTier('full'),
-  'test:nightly': () => runTier('nightly'),
+  'test:full': () => runTier('full', ['knip']),
+  'test:nightly': () => runTier('nightly', []),
   bench: () => {
     build([])
     become([join(root, 'bench/dist/main.js'), ...args], env, nodeOfImage())
@@ -226,11 +234,11 @@ function isLinked(filters) {
 }
 
 /** Builds what has changed. If nothing has, the cache of turbo makes this take about a second. */
-function build(filters) {
+function build(filters, task = 'build') {
   install()
   if (!existsSync(join(root, 'packages/protocol/dist'))) process.stderr.write('gomq: building\n')
   const stamp = buildStamp(root)
-  runQuietly('turbo', ['run', 'build', '--output-logs=errors-only', '--ui=stream', ...filters], 'the errors are above')
+  runQuietly('turbo', ['run', task, '--output-logs=errors-only', '--ui=stream', ...filters], 'the errors are above')
   if (filters.length === 0) stamp.write()
 }
 
@@ -255,14 +263,9 @@ async function buildPrograms() {
   stamp.write()
 }
 
-/** Checks style, types of the tests and unused code at the same time. */
-async function check() {
-  install()
-  const tools = [
-    ['biome', ['ci', '--error-on-warnings', '.'], "'npm run format' mends most of it"],
-    ['tsc', ['-p', 'tsconfig.tests.json'], 'the types of the tests do not fit'],
-    ['knip', ['--no-progress'], 'remove what is not used, or tell knip.json where it is used'],
-  ].map(([file, toolArgs, hint]) => ({ file, hint, ...startHeld(file, toolArgs) }))
+/** Runs some of the {@link CHECKS} at the same time. */
+async function check(names) {
+  const tools = names.map((file) => ({ file, hint: CHECKS[file].hint, ...startHeld(file, CHECKS[file].args) }))
   for (const { file, hint, show, ended } of tools) {
     show()
     finish(file, hint, await ended)
@@ -273,13 +276,13 @@ async function check() {
 function prepareNamedTests() {
   // Turbo has built the dependencies of its task, and other tasks are reading them.
   if (env.TURBO_HASH !== undefined) return
-  if (needsBuild(args, root)) build([])
+  if (needsBuild(args, root)) build([], 'build:quick')
   else install()
 }
 
-async function runTier(tier) {
+async function runTier(tier, checks) {
   build([])
-  await installPrograms(tier)
+  await Promise.all([check(checks), installPrograms(tier)])
   await runTests([`--mode=${tier}`], [])
 }
 
