@@ -116,10 +116,10 @@ function hasMemoryDisk(): boolean {
   return bavail * bsize > 2 * 1024 ** 3
 }
 
-/** For the unit and contract tests of the quick tier, which measure neither memory nor disks. */
+/** For the unit and contract tests of the quick tier, which measure neither speed nor disks. */
 const quickOptions = {
-  // With a larger young generation, most of a test's objects die before the collector has to copy them.
-  execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32', '--no-parallel-scavenge'],
+  // These tests are too short to win back the time that V8 spends on inlining.
+  execArgv: ['--no-turbo-inlining'],
   // A broker in a test spends much of its time waiting for syncs.
   env: hasMemoryDisk() ? { TMPDIR: '/dev/shm' } : {},
 }
@@ -148,7 +148,7 @@ export default defineConfig(({ mode }) => {
       experimental,
       // Many tests wait for other processes most of the time. `freePort` has a range of ports for each worker.
       // Turbo already tests several packages at once.
-      maxWorkers: process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 6 : 4,
+      maxWorkers: process.env['TURBO_HASH'] !== undefined ? 1 : isQuick ? 5 : 4,
       sequence: { sequencer: LongFirst },
       reporters: ['default', summaryReporter(isLinux && tier !== undefined && tier !== 'quick')],
       projects: [

@@ -4,7 +4,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { constants, tmpdir } from 'node:os'
+import { availableParallelism, constants, tmpdir, totalmem } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
@@ -26,6 +26,10 @@ const env = {
 /** With `start`, only the broker may write to stdout, so the output of tools goes to stderr. */
 const shownOutput = ['ignore', command === 'start' ? 2 : 1, 2]
 
+/** The compiler is a Go program. With plenty of memory, it collects its garbage less often. */
+const hasMuchMemory = Math.min(totalmem(), process.constrainedMemory() || Infinity) > 12 * 1024 ** 3
+const compilerEnv = hasMuchMemory ? { GOGC: '400', ...env } : env
+
 // Tells the script `prepare` not to build during this install, because the command builds what it needs itself.
 const installEnv = { ...env, GOMQ_INSTALLING: '1' }
 
@@ -44,10 +48,13 @@ const TOOLS = {
   vitest: 'node_modules/vitest/vitest.mjs',
 }
 
+/** Each checker of the compiler works out shared types again, so more checkers than cores only cost time. */
+const CHECKERS = String(Math.min(availableParallelism(), 4))
+
 /** The tools that check style, types and unused code. */
 const CHECKS = {
   biome: { args: ['ci', '--error-on-warnings', '.'], hint: "'npm run format' mends most of it" },
-  tsc: { args: ['-p', 'tsconfig.tests.json'], hint: 'the types do not fit' },
+  tsc: { args: ['-p', 'tsconfig.tests.json', '--checkers', CHECKERS], hint: 'the types do not fit' },
   knip: { args: ['--no-progress'], hint: 'remove what is not used, or tell knip.json where it is used' },
 }
 
@@ -307,7 +314,7 @@ async function runTests(options, notes) {
 /** Starts a tool, and holds back its output until `show` is called. */
 function startHeld(tool, toolArgs) {
   const colors = process.stdout.isTTY ? { FORCE_COLOR: '1' } : {}
-  const options = { cwd: root, env: { ...env, ...colors }, stdio: ['ignore', 'pipe', 'pipe'] }
+  const options = { cwd: root, env: { ...envOf(tool), ...colors }, stdio: ['ignore', 'pipe', 'pipe'] }
   const child = spawn(process.execPath, [fileOf(tool), ...toolArgs], options)
   for (const signal of STOP_SIGNALS) process.on(signal, () => child.kill(signal))
   let held = []
@@ -330,19 +337,27 @@ function endOf(child) {
 
 /** Runs a tool until it ends. If it fails, this process exits with the same code. */
 function run(tool, toolArgs, hint) {
-  finish(tool, hint, spawnSync(process.execPath, [fileOf(tool), ...toolArgs], { cwd: root, env, stdio: shownOutput }))
+  finish(
+    tool,
+    hint,
+    spawnSync(process.execPath, [fileOf(tool), ...toolArgs], { cwd: root, env: envOf(tool), stdio: shownOutput }),
+  )
 }
 
 /** Does the same as {@link run}, but shows the output only if the tool fails. */
 function runQuietly(tool, toolArgs, hint) {
   const result = spawnSync(process.execPath, [fileOf(tool), ...toolArgs], {
     cwd: root,
-    env,
+    env: envOf(tool),
     stdio: ['ignore', 'pipe', 'pipe'],
     maxBuffer: 256 * 1024 * 1024,
   })
   if (result.status !== 0) process.stderr.write(`${result.stdout}${result.stderr}`)
   finish(tool, hint, result)
+}
+
+function envOf(tool) {
+  return tool === 'tsc' || tool === 'turbo' ? compilerEnv : env
 }
 
 function fileOf(tool) {

@@ -7,7 +7,7 @@ import { createServer } from 'node:net'
  */
 const [RANGE_MIN = 0, RANGE_END = 0] = (process.env['TEST_PORTS'] ?? '12000-32000').split('-').map(Number)
 /** Each vitest process uses its own part of the range. */
-const PARTS = 6
+const PARTS = 5
 const PART_PORTS = Math.floor((RANGE_END - RANGE_MIN) / PARTS)
 const PORT_MIN = RANGE_MIN + (Number(process.env['VITEST_POOL_ID'] ?? 0) % PARTS) * PART_PORTS
 const given = new Set<number>()

@@ -1,5 +1,5 @@
 import { execSync, spawn } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
@@ -45,6 +45,7 @@ test('in a fresh clone `npm start` runs a broker that `npx gomqctl` reaches, and
   const pub = ['--no-install', 'gomqctl', '--connect', tcp, '--topic', 'A', '--qos', '1', 'pub', 'hello']
   expect(await finish('npx', pub, clone)).toMatchObject({ code: 0 })
   expect(await readAll(`gomq://${tcp}`, 'A')).toEqual(['hello'])
+  expect(existsSync(join(clone, 'e2e/node_modules')), 'the libraries of tests are installed').toBe(false)
   npm.kill('SIGTERM')
   // The broker keeps this pipe open until it has ended.
   await exited

@@ -264,7 +264,7 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
   vi.spyOn(process, 'emitWarning').mockReturnValue()
   let clock = 0
   /** Each deployment has other defaults. */
-  const deployed = (size: number) => {
+  const schemaOf = (size: number) => {
     const bank = z.object({ country: z.string() })
     const payee = z.object({ id: z.number(), amount: cents, tries: z.number().default(size), bank })
     const shared = { next: payee, later: z.array(payee), fee: cents.prefault(3) }
@@ -275,6 +275,8 @@ test('the next attempt gets the saved value, under defaults, unions, and compute
       ])
       .transform((value) => ({ ...value, now: clock++ }))
   }
+  const schemas: ReturnType<typeof schemaOf>[] = []
+  const deployed = (size: number) => (schemas[size] ??= schemaOf(size))
   type Value = z.output<ReturnType<typeof deployed>>
   const changes: ((value: Value) => object)[] = [
     () => ({}),
