@@ -1,6 +1,6 @@
 export { BatchBuilder } from './batch/batch-builder.js'
+export { type BatchBounds, checkBatch, checkShape, isBatchIntact, isHeaderIntact } from './batch/batch-checks.js'
 export { type BatchPart, partOfBatch, recordBytesOf, recordsBytesOf, recordsWithin } from './batch/batch-part.js'
-export { type BatchBounds, checkBatch, checkShape, isBatchIntact, isHeaderIntact } from './batch/check.js'
 export {
   Compression,
   compressionOf,

@@ -46,7 +46,7 @@ export const SLOW_FILES: readonly string[] = [
   'packages/nestjs/test/transporter/answers.test.ts',
   'packages/nestjs/test/transporter/gomq-server.test.ts',
   'packages/nestjs/test/workers/scopes.test.ts',
-  'packages/protocol/test/batch/check.test.ts',
+  'packages/protocol/test/batch/batch-checks.test.ts',
   'packages/protocol/test/batch/compression.test.ts',
   'packages/protocol/test/batch/holes.test.ts',
   'packages/protocol/test/value/value-writer.test.ts',

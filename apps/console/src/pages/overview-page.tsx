@@ -3,7 +3,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { call, HEALTH } from '../broker.js'
-import { RecentLines, useRecent } from '../charts/recent-lines.js'
+import { OverviewCharts, useRecent } from '../charts/overview-charts.js'
 import { headlineOf } from '../headline.js'
 import { Failure, Heading } from '../parts.js'
 import { usePolled } from '../poll.js'
@@ -61,7 +61,7 @@ export function OverviewPage(): JSX.Element {
       </div>
       <RefusedMessages />
       {known.answer?.isLimited === false && groups.answer?.items.length === 0 && <FirstMessage />}
-      <RecentLines recent={recent}>
+      <OverviewCharts recent={recent}>
         {known.answer !== undefined && queues.length > 0 && (
           <>
             <div class="title">
@@ -88,7 +88,7 @@ export function OverviewPage(): JSX.Element {
             )}
           </>
         )}
-      </RecentLines>
+      </OverviewCharts>
     </>
   )
 }

@@ -46,7 +46,7 @@ import { rangeSetOf } from './range-sets.js'
 import { Pauses } from './tenants/pauses.js'
 import type { RecordBuffers } from './tenants/record-buffer.js'
 import { TenantTurn } from './tenants/tenant-queues.js'
-import type { TenantBlock } from './tenants/tenants.js'
+import type { TenantBlock } from './tenants/tenant-scheduler.js'
 import { CROWDED_RANGES, Window } from './window.js'
 
 /** The functions and values that a group needs from its surroundings. */

@@ -9,7 +9,7 @@ import { IdleGroups } from './groups/idle-groups.js'
 import { MissedMessages } from './groups/missed-messages.js'
 import { Rosters } from './groups/rosters.js'
 import { SpentRates } from './groups/spent-rates.js'
-import { TakenMessages } from './groups/taken-messages.js'
+import { StoredHttpLeases } from './groups/stored-http-leases.js'
 import { TenantLimits } from './groups/tenant-limits.js'
 import { UnheardDeaths } from './groups/unheard-deaths.js'
 import { Inheritance } from './inheritance.js'
@@ -78,7 +78,7 @@ export class Features {
   readonly charts: QueueCharts = new QueueCharts((name) => this.groups.get(name) !== undefined)
   readonly backlogs: GroupBacklogs = new GroupBacklogs()
   readonly tenantLimits: TenantLimits = new TenantLimits()
-  readonly taken: TakenMessages = new TakenMessages()
+  readonly taken: StoredHttpLeases = new StoredHttpLeases()
   readonly rosters: Rosters = new Rosters()
   readonly spentRates: SpentRates = new SpentRates()
 

@@ -4,7 +4,7 @@ import { type Column, valueAt } from '../packets/column.js'
 import type { HandoutPacket } from '../packets/group.js'
 import { readU32 } from '../wire/bytes.js'
 import type { Crc32 } from '../wire/crc32.js'
-import { checkShape } from './check.js'
+import { checkShape } from './batch-checks.js'
 import { Compression, compressionOf, type Inflate, inflatedRecords, whyNotInflated } from './compression.js'
 import {
   Attribute,

@@ -18,9 +18,9 @@ import {
   writeU32,
 } from '@gomq/protocol'
 import { INDEX_PIECE_BYTES, STEPS_COUNTED_AT_ONCE } from '../limits.js'
+import { EncodedTopicNames } from './encoded-topic-names.js'
 import { type EpochStart, epochStartsOf, flatEpochStarts } from './epoch-start.js'
 import { encodeSealed, readSealed } from './sealed-record.js'
-import { StoredNames } from './stored-names.js'
 import { TopicEntries } from './topic-entries.js'
 import { GrowingNames, type TopicNames } from './topic-names.js'
 
@@ -159,7 +159,7 @@ export class SegmentIndex {
    * file.
    */
   #expiresAtMs: Float64Array<ArrayBuffer> | undefined
-  #names: GrowingNames | StoredNames = new GrowingNames()
+  #names: GrowingNames | EncodedTopicNames = new GrowingNames()
   /** Created when entries are first searched by topic. */
   #byTopic: TopicEntries | undefined
   #firstTimeMs = 0
@@ -509,7 +509,7 @@ export class SegmentIndex {
     index.#topics = column(2)
     index.#times = column(3)
     if (cleaned !== undefined) index.#deltas = column(4)
-    index.#names = new StoredNames(body.subarray(4 * columns * count))
+    index.#names = new EncodedTopicNames(body.subarray(4 * columns * count))
     index.#firstTimeMs = summary.firstTimeMs
     index.#lastTimeMs = summary.lastTimeMs
     index.#nextOffset =
@@ -528,7 +528,7 @@ export class SegmentIndex {
   }
 
   #growingNames(): GrowingNames {
-    if (this.#names instanceof StoredNames) this.#names = new GrowingNames(this.#names)
+    if (this.#names instanceof EncodedTopicNames) this.#names = new GrowingNames(this.#names)
     return this.#names
   }
 

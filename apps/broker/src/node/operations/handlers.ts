@@ -11,10 +11,10 @@ import { erasureHandlers } from './erasing/erasure-handlers.js'
 import type { ErasureRuns } from './erasing/erasure-runs.js'
 import { deadCauses } from './groups/dead-letter-causes.js'
 import { groupHandlers } from './groups/group-handlers.js'
+import { httpWorkerHandlers } from './groups/http-worker-handlers.js'
 import { messageChangeHandlers } from './groups/message-changes.js'
 import { messageListHandlers } from './groups/message-lists.js'
 import { tenantHandlers } from './groups/tenant-handlers.js'
-import { workerHandlers } from './groups/worker-handlers.js'
 import type { Handlers } from './handler.js'
 import { addingHandlers } from './jobs/enqueue-handlers.js'
 import { jobHandlers } from './jobs/job-handlers.js'
@@ -88,7 +88,7 @@ export function adminHandlers({
     ...groupHandlers(broker, history?.groups),
     ...messageListHandlers(broker),
     ...messageChangeHandlers(broker),
-    ...workerHandlers(broker, messageBytesMax),
+    ...httpWorkerHandlers(broker, messageBytesMax),
     ...clientHandlers(broker),
     ...userHandlers(broker, authentication, sqsSecret),
     ...brokerHandlers(broker, history, environment),

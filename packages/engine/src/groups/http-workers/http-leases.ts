@@ -4,7 +4,12 @@ import type { Identity } from '../../authorizer.js'
 import { Deadlines } from '../../deadlines.js'
 import { offsetsOf } from '../../flat-ranges.js'
 import { TAKE_POLL_MS } from '../../limits.js'
-import { keyOfLease, type LeaseEnd, type LeasesRecord, type TakenDelivery } from '../../state/groups/taken-messages.js'
+import {
+  keyOfLease,
+  type LeaseEnd,
+  type LeasesRecord,
+  type TakenDelivery,
+} from '../../state/groups/stored-http-leases.js'
 import { partsOfSessionKey } from '../../state/sessions/session-key.js'
 import { CAUSES } from '../failures/causes.js'
 import { HttpWorker } from './http-worker.js'

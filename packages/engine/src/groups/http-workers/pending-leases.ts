@@ -1,4 +1,4 @@
-import type { LeaseEnd, LeasesRecord, TakenDelivery } from '../../state/groups/taken-messages.js'
+import type { LeaseEnd, LeasesRecord, TakenDelivery } from '../../state/groups/stored-http-leases.js'
 
 /** What is to be appended for the pending leases, after the group's progress record. */
 export interface LeaseRecords {

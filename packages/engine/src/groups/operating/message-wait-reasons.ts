@@ -4,7 +4,7 @@ import type { GroupCoordinator } from '../group-coordinator.js'
 import type { WaitCause, WaitFacts } from '../group-port.js'
 import type { JobPort } from '../job-port.js'
 import type { Member } from '../members/member.js'
-import { limitsOf, type TenantBlock } from '../tenants/tenants.js'
+import { limitsOf, type TenantBlock } from '../tenants/tenant-scheduler.js'
 import { MessageBlockers } from './message-blockers.js'
 import { currentWaitOf, type GroupNow, type MessageState, messageState } from './message-state.js'
 

@@ -5,7 +5,7 @@ import type { CommittedState } from '../../state/committed-state.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
 import type { QueuedOfTopic } from '../job-port.js'
 import { tenantOfOrderName } from '../messages/message-key.js'
-import { limitsOf } from '../tenants/tenants.js'
+import { limitsOf } from '../tenants/tenant-scheduler.js'
 
 /** A tenant of a group, as operators see it. */
 export interface TenantView extends Omit<TenantInfo, 'oldestAt'> {

@@ -1,6 +1,6 @@
 import type { Need } from '../messages/need.js'
 import type { Wants } from '../messages/set-aside.js'
-import { Lane, type Tenant, type TenantQueue, type Tenants } from './tenants.js'
+import { Lane, type Tenant, type TenantQueue, type TenantScheduler } from './tenant-scheduler.js'
 
 /** What the members of a group can take now. */
 export interface Demand extends Pick<Wants, 'kinds'> {
@@ -33,11 +33,11 @@ export class AsideLane extends Lane {
  */
 export class AsideLanes {
   readonly awake: Set<AsideLane> = new Set()
-  readonly #tenants: Tenants
+  readonly #tenants: TenantScheduler
   /** By kind, and then by name. */
   readonly #lanes = new Map<string | undefined, Map<string, AsideLane>>()
 
-  constructor(tenants: Tenants) {
+  constructor(tenants: TenantScheduler) {
     this.#tenants = tenants
   }
 

@@ -11,7 +11,7 @@ import type { Need } from '../messages/need.js'
 import type { EarlierDeliveries } from '../messages/redeliveries.js'
 import { AsideLane, AsideLanes, type Demand } from './aside-lanes.js'
 import { TenantReads, type TenantReadsPort } from './tenant-reads.js'
-import { firstOf, Lane, type Tenant, type TenantQueue, Tenants, type TenantsPort } from './tenants.js'
+import { firstOf, Lane, type Tenant, type TenantQueue, TenantScheduler, type TenantsPort } from './tenant-scheduler.js'
 import { TenantsInWork } from './tenants-in-work.js'
 
 /** What {@link TenantQueues} needs from the group. */
@@ -54,7 +54,7 @@ export class TenantTurn {
  * a message is read when its turn comes, and a member's slot is kept for it meanwhile.
  */
 export class TenantQueues {
-  readonly tenants: Tenants
+  readonly tenants: TenantScheduler
   readonly inWork: TenantsInWork
   readonly reads: TenantReads
   /** Number of messages that are {@link setAside set aside}. */
@@ -72,7 +72,7 @@ export class TenantQueues {
     this.#backlogs = backlogs
     this.#reader = reader
     this.#port = port
-    this.tenants = new Tenants(port, (queue) => this.#isOpen(queue))
+    this.tenants = new TenantScheduler(port, (queue) => this.#isOpen(queue))
     this.#asideLanes = new AsideLanes(this.tenants)
     const tenantAt = (batch: TopicBatch, index: number) => this.#tenantAt(batch, index)
     this.inWork = new TenantsInWork(this.tenants, { reads: port.reads, tenantAt, pause: port.pause })

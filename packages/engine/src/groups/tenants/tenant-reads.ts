@@ -4,7 +4,7 @@ import type { BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlogs } from '../backlogs/backlogs.js'
 import type { TopicBatch } from '../group-reads.js'
 import { RecordBuffer, type RecordBuffers } from './record-buffer.js'
-import { firstOf, type TenantQueue, type Tenants } from './tenants.js'
+import { firstOf, type TenantQueue, type TenantScheduler } from './tenant-scheduler.js'
 
 /** Reads grow while at least this part of the offsets that they cover is needed, and shrink otherwise. */
 const DENSE_SHARE = 1 / 16
@@ -21,7 +21,7 @@ export interface TenantReadsPort extends Pick<BacklogReaderPort, 'reads' | 'open
 
 /** The messages that wait for their turn. */
 interface Queues {
-  readonly tenants: Tenants
+  readonly tenants: TenantScheduler
   readonly table: Backlogs['table']
   /** The queue of each redelivery. */
   readonly again: ReadonlyMap<number, TenantQueue>

@@ -3,7 +3,7 @@ import { offsetsOf } from '../../flat-ranges.js'
 import { KEYS_READ_BYTES_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { type GroupReads, IN_ALL_TOPICS, type TopicBatch } from '../group-reads.js'
-import type { Tenant, Tenants } from './tenants.js'
+import type { Tenant, TenantScheduler } from './tenant-scheduler.js'
 
 /** What {@link TenantsInWork} needs from the group. */
 export interface TenantsInWorkPort {
@@ -19,7 +19,7 @@ export interface TenantsInWorkPort {
 export class TenantsInWork {
   /** Messages whose tenant must be read before anything is handed out. */
   readonly unread: ScatteredOffsets = new ScatteredOffsets()
-  readonly #tenants: Tenants
+  readonly #tenants: TenantScheduler
   readonly #port: TenantsInWorkPort
   readonly #known = new Map<number, Tenant>()
   /** The messages in work that are not in `#known`. */
@@ -29,7 +29,7 @@ export class TenantsInWork {
   /** When the pauses end that were asked for with unread messages. */
   readonly #pauses = new Map<number, number>()
 
-  constructor(tenants: Tenants, port: TenantsInWorkPort) {
+  constructor(tenants: TenantScheduler, port: TenantsInWorkPort) {
     this.#tenants = tenants
     this.#port = port
   }

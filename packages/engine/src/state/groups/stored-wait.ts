@@ -1,6 +1,6 @@
 import { GROUP_AWAY_MS, GROUP_ERRORS_MAX, leaseMsFor } from '../../limits.js'
 import type { Group } from './groups.js'
-import type { TakenMessages } from './taken-messages.js'
+import type { StoredHttpLeases } from './stored-http-leases.js'
 import { FIXED_DUE_MS, NO_CRASHES, unpackedWait, type Wait, type WaitReason, waitFrom } from './waits.js'
 
 /** The beginnings of the errors that releases before 0.5.0 record for a lost member. */
@@ -14,7 +14,7 @@ const LAPSE_ERROR = 'its lease ended before the consumer settled or extended it'
  * @param sinceMs  a time at which no older broker led any more
  */
 export function storedWaitOf(
-  { taken }: { readonly taken: TakenMessages },
+  { taken }: { readonly taken: StoredHttpLeases },
   group: Group,
   offset: number,
   sinceMs: number,

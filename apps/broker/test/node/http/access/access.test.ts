@@ -143,7 +143,7 @@ const OF_ANOTHER =
 /** A group, and a job that is asked for by its name, look missing to users who may not see their topics. */
 const HIDDEN =
   /^(DELETE \/v1\/groups|(GET|DELETE) \/v1\/jobs|\w+ \/v1\/jobs\/(children|run|update|retry|remove)|\w+ \/v1\/groups\/[\w/-]+)$/
-/** These check the right for each item, and answer for each; see `worker-handlers.test.ts`. */
+/** These check the right for each item, and answer for each; see `http-worker-handlers.test.ts`. */
 const BY_ITEM = /^POST \/v1\/groups\/(extend|settle)$/
 const NOTHING_THERE = /^DELETE \/v1\/(sessions|subscriptions)$/
 

@@ -74,7 +74,7 @@ const NO_MEMORY: TenantBlock = { reason: 'memory', untilMs: Number.POSITIVE_INFI
 /** Any group may free the memory for rates. It is checked at this interval, for so many waiting tenants at a time. */
 const [MEMORY_LOOK_MS, ADMITTED_AT_ONCE] = [100, 100]
 
-/** What {@link Tenants} needs from the group. */
+/** What {@link TenantScheduler} needs from the group. */
 export interface TenantsPort {
   nowMs(): number
   readonly rates: TenantRates
@@ -94,7 +94,7 @@ export function limitsOf(settings: TenantSettings, own: OwnLimits = NO_OWN_LIMIT
  * The tenants of a group. Chooses the one that gets the next member: within its limits, with the fewest messages in
  * work, and in a tie the one that has waited longest. The choice looks at no message, and at no tenant that is held.
  */
-export class Tenants {
+export class TenantScheduler {
   readonly #port: TenantsPort
   readonly #isOpen: (queue: TenantQueue) => boolean
   readonly #byName = new Map<string, Tenant>()

@@ -1,10 +1,10 @@
 import { concatBytes, encodeUtf8 } from '@gomq/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { StoredNames } from '../../src/format/stored-names.js'
+import { EncodedTopicNames } from '../../src/format/encoded-topic-names.js'
 import { GrowingNames } from '../../src/format/topic-names.js'
 
-const stored = (names: Iterable<string>) => new StoredNames(concatBytes([...new GrowingNames(names).encode()]))
+const stored = (names: Iterable<string>) => new EncodedTopicNames(concatBytes([...new GrowingNames(names).encode()]))
 
 const numberOf = (names: GrowingNames, name: string) => {
   const bytes = encodeUtf8(`<${name}>`)
@@ -20,7 +20,7 @@ test('stored names are the same after encoding and decoding, with any length, an
       expect(known.count).toBe(names.length)
       expect([...known]).toEqual(names)
       expect(names.map((_, number) => known.at(number))).toEqual(names)
-      expect(new StoredNames(concatBytes([...known.encode()])).count).toBe(names.length)
+      expect(new EncodedTopicNames(concatBytes([...known.encode()])).count).toBe(names.length)
     }),
     { numRuns: 30 },
   )

@@ -63,7 +63,7 @@ export function keyOfLease(delivery: number, offset: number): string {
 }
 
 /** The messages that were taken over HTTP, and the receipts that are valid for them. Committed state. */
-export class TakenMessages implements Feature {
+export class StoredHttpLeases implements Feature {
   readonly records: RecordFormats<LeasesRecord> = {
     leases: {
       type: 67,

@@ -6,7 +6,10 @@ interface Piece {
   /** Number of the first name in this piece. */
   readonly first: number
   readonly count: number
-  /** Positions in the bytes of {@link StoredNames}: of the piece's length field, of its first name, and of its end. */
+  /**
+   * Positions in the bytes of {@link EncodedTopicNames}: of the piece's length field, of its first name, and of its
+   * end.
+   */
   readonly from: number
   readonly namesFrom: number
   readonly to: number
@@ -19,7 +22,7 @@ interface Piece {
  * decoding all of them would block the event loop for a second. The first read of a name in a piece finds the positions
  * of all names in that piece.
  */
-export class StoredNames implements TopicNames {
+export class EncodedTopicNames implements TopicNames {
   readonly count: number
   readonly #bytes: Uint8Array
   readonly #pieces: readonly Piece[]

@@ -54,7 +54,7 @@ function joined(known: BrokerStats, added: BrokerStats, valuesMax: number): Brok
 }
 
 /** Charts of the load above the children, and of the lag and the disk below them. */
-export function RecentLines(props: {
+export function OverviewCharts(props: {
   readonly recent: BrokerStats | undefined
   readonly children: ComponentChildren
 }): JSX.Element {

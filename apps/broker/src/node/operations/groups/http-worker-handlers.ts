@@ -22,7 +22,7 @@ import { storedRecords } from '../messages/stored-records.js'
 type Worker = Parameters<Commands['taking']['settle']>[0]
 
 /** The operations of workers in other languages. The engine checks their permissions to each group. */
-export function workerHandlers(
+export function httpWorkerHandlers(
   broker: Broker,
   messageBytesMax: number,
 ): Pick<Handlers, 'takeMessages' | 'extendLeases' | 'settleMessages'> {
