@@ -27,7 +27,7 @@ export const INDEX_PIECE_BYTES: number = 256 * 1024
 /** Segment files open for readers by default. Stops a long log from using up the process's file descriptors. */
 export const OPEN_FILES_MAX = 64
 
-/** Reads from disk at the same time. libuv has four threads, and a sync must never have to wait for reads. */
+/** Readers that the disk serves at the same time. Bounds the memory for results and for indexes that are loading. */
 export const COLD_READS_MAX = 2
 
 /**
@@ -100,10 +100,20 @@ export const READ_RUN_BYTES_MAX: number = 1024 * 1024
  */
 export const NEAR_BYTES_MAX: number = 32 * 1024
 
-/**
- * Number of simultaneous reads for batches that are far apart. Together they count as one of {@link COLD_READS_MAX}.
- */
-export const SCATTERED_READS_AT_ONCE = 2
+/** Reads of segment files at the same time. libuv has four threads, and a sync must never have to wait for reads. */
+export const FILE_READS_MAX = 3
+
+/** Reads of a file for one request. On a slow disk, more would delay its first message and all other readers. */
+export const READ_STRETCHES_MAX = 48
+
+/** Memory for batches that were read from disk, as a share of that for the newest batches. */
+export const BATCH_CACHE_SHARE: number = 1 / 2
+
+/** Batches from disk stay in memory if they have at most this size on average: 16 KiB. */
+export const CACHED_BATCH_BYTES_MAX: number = 16 * 1024
+
+/** A reader that asks for at least 64 KiB is taken to read on, so its next batches are read ahead. */
+export const READ_AHEAD_BYTES_MIN: number = 64 * 1024
 
 /** Bytes of one step of a replay: 4 MiB. */
 export const REPLAY_BYTES: number = 4 * 1024 * 1024

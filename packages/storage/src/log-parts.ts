@@ -20,3 +20,11 @@ export interface LogParts {
   readonly damage: LogDamage
   readonly reader: LogReader
 }
+
+/**
+ * Batches wait for the disk while `done` is below `asked`. Each operation that ends raises both, because a round may
+ * need many, as when it begins a segment.
+ */
+export function writeProgressOf({ state, writer }: LogParts): { readonly asked: number; readonly done: number } {
+  return { asked: state.logEndOffset + writer.operationCount, done: state.syncedOffset + writer.operationCount }
+}

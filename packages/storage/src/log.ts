@@ -19,13 +19,14 @@ import type { EpochEnd } from './epoch-starts.js'
 import type { DirectoryLock, Fence } from './file-system.js'
 import type { EpochStart } from './format/epoch-start.js'
 import type { CountedOffsets, IndexedBatches, WantedOffsets } from './format/segment-index.js'
-import { COLD_READS_MAX } from './limits.js'
+import { BATCH_CACHE_SHARE, COLD_READS_MAX } from './limits.js'
 import { advanceStart, replaceSegments, requireSnapshotFrom } from './log-cleaning.js'
 import type { LogContext } from './log-options.js'
 import type { LogParts } from './log-parts.js'
 import type { RecoveredLog, TornTail } from './log-recovery.js'
 import { LogState } from './log-state.js'
 import { truncateLog } from './log-truncation.js'
+import { BatchCache } from './reading/batch-cache.js'
 import { ColdReads } from './reading/cold-reads.js'
 import { ColdTopics } from './reading/cold-topics.js'
 import { LogDamage } from './reading/log-damage.js'
@@ -38,6 +39,7 @@ import { loadIndex } from './segment/index-file.js'
 import type { SegmentView } from './segment/segment.js'
 import { SegmentFiles } from './segment/segment-files.js'
 import { type SkippedOffsets, skippedOffsetsOf } from './skipped-offsets.js'
+import { watched } from './watched-files.js'
 import { LogWriter } from './writing/log-writer.js'
 import { Mutex } from './writing/mutex.js'
 
@@ -69,11 +71,14 @@ export class Log {
 
   /** @unstable */
   constructor(context: LogContext, lock: DirectoryLock, recovered: RecoveredLog, checkpoint?: Checkpoint) {
-    const { fs, folder, crc32 } = context
+    const { folder, crc32 } = context
     this.#lock = lock
     this.#tornTail = recovered.tornTail
     const state = new LogState(recovered.segments, checkpoint)
     const tail = new TailCache(context.tailCacheBytes)
+    const cache = new BatchCache(context.tailCacheBytes * BATCH_CACHE_SHARE)
+    const coldReads = new ColdReads(COLD_READS_MAX, () => cache.clear())
+    const fs = watched(context.fs, (operation) => coldReads.watch(operation))
     const files = new SegmentFiles(fs, context.openFilesMax)
     const damage = new LogDamage(state)
     const indexes = new IndexCache(context.indexCacheBytes, (segment) =>
@@ -81,14 +86,13 @@ export class Log {
         .use(segment.path, (file) => loadIndex(fs, folder, segment, file, crc32))
         .catch((error) => damage.rethrow(segment, error)),
     )
-    const coldReads = new ColdReads(COLD_READS_MAX)
     const forgetReaders = (path: string) => coldReads.alone(() => files.forget(path))
     const writer = new LogWriter(context, lock, state, tail, indexes, recovered.activeFile, forgetReaders)
     this.#state = state
     this.#writer = writer
     this.#coldTopics = new ColdTopics(state, indexes)
     const shared = { state, tail, indexes, files, coldReads, damage }
-    const reader = new LogReader({ ...shared, crc32, checkAlive: () => this.#checkAlive() })
+    const reader = new LogReader({ ...shared, cache, crc32, checkAlive: () => this.#checkAlive() })
     this.#parts = { ...shared, context, writer, reader }
   }
 

@@ -2,7 +2,7 @@ import type { Outage } from '@gomq/cluster'
 import type { OwnCondition, WatchedLog } from '@gomq/cluster/internal'
 import type { Offset } from '@gomq/protocol'
 import type { Log, ReadRequest, ReadResult, SegmentDamage } from '@gomq/storage'
-import { type CopySource, type Damage, readCopy, repairFromCopy } from '@gomq/storage/internal'
+import { type CopySource, type Damage, readCopy, repairFromCopy, writeProgressOf } from '@gomq/storage/internal'
 import type { BrokerLog } from '../broker-log.js'
 import { DISK_STALL_MS, HEALTH_LOOK_MS, REPAIR_PAUSE_MS_MAX, REPAIR_WAIT_MS } from '../limits.js'
 import type { Scheduler, Timer } from '../scheduler.js'
@@ -153,10 +153,10 @@ export class LogHealth implements WatchedLog {
   }
 
   #lookAtWaits(): void {
-    const { log, brokerLog, scheduler, isExcused } = this.#options
+    const { brokerLog, scheduler, isExcused } = this.#options
     const wasStalled = this.#stalledMs > 0
     const excuse = (scheduler.isMoved || isExcused()) && { asked: 0 }
-    this.#writes.look({ asked: log.logEndOffset, done: log.syncedOffset, ...excuse }, this.#nowMs)
+    this.#writes.look({ ...writeProgressOf(this.#parts), ...excuse }, this.#nowMs)
     this.#reads.look({ ...this.#parts.coldReads.progress, ...excuse }, this.#nowMs)
     this.#saves.look({ ...this.#saveProgress(), ...excuse }, this.#nowMs)
     const reason = this.#stall

@@ -5,34 +5,49 @@
 export class ColdReads {
   readonly #atOnce: number
   #running = 0
-  /** The numbers of the reads that are at the disk, oldest first. */
+  /** The numbers of the operations that are at the disk, oldest first. */
   readonly #unfinished = new Set<number>()
   #begun = 0
   readonly #waiting: (() => void)[] = []
   /** Called when the last running read has ended. Set while {@link alone} waits or runs. */
   #onIdle: (() => void) | undefined
+  readonly #beforeChange: (() => void) | undefined
 
-  /** @param atOnce  how many reads may run at the same time, at least 1 */
-  constructor(atOnce: number) {
+  /**
+   * @param atOnce  how many reads may run at the same time, at least 1
+   * @param beforeChange  called before the work of each {@link alone}
+   */
+  constructor(atOnce: number, beforeChange?: () => void) {
     this.#atOnce = atOnce
+    this.#beforeChange = beforeChange
   }
 
-  /** How many reads have begun, and how many of them came before the oldest unfinished one. */
+  /** Whether {@link run} would start a read at once. @internal */
+  get hasFreeSlot(): boolean {
+    return this.#onIdle === undefined && this.#running < this.#atOnce
+  }
+
+  /** How many watched operations have begun, and how many of them came before the oldest unfinished one. */
   get progress(): { readonly asked: number; readonly done: number } {
     const [done = this.#begun] = this.#unfinished
     return { asked: this.#begun, done }
   }
 
-  /** Runs `read` when there is a free slot. Reads start in the order of the calls. */
-  async run<T>(read: () => Promise<T>): Promise<T> {
-    if (this.#onIdle === undefined && this.#running < this.#atOnce) this.#running++
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+  /** Counts a single operation on a file in {@link progress}. One read may need many. @internal */
+  watch(operation: Promise<unknown>): void {
     const number = this.#begun++
     this.#unfinished.add(number)
+    const handleEnded = () => this.#unfinished.delete(number)
+    operation.then(handleEnded, handleEnded)
+  }
+
+  /** Runs `read` when there is a free slot. Reads start in the order of the calls. */
+  async run<T>(read: () => Promise<T>): Promise<T> {
+    if (this.hasFreeSlot) this.#running++
+    else await new Promise<void>((resolve) => this.#waiting.push(resolve))
     try {
       return await read()
     } finally {
-      this.#unfinished.delete(number)
       this.#running--
       this.#admit()
     }
@@ -48,6 +63,7 @@ export class ColdReads {
       if (this.#running === 0) resolve()
     })
     try {
+      this.#beforeChange?.()
       return await work()
     } finally {
       this.#onIdle = undefined

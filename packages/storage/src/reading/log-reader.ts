@@ -3,22 +3,23 @@ import {
   type Crc32,
   GomqError,
   invariant,
-  isBatchIntact,
   isControl,
   nextOffsetOf,
   type Offset,
   topicOf,
 } from '@gomq/protocol'
-import { CONTROL_TOPIC, type SegmentIndex } from '../format/segment-index.js'
-import { BATCHES_PASSED_MAX, READ_RUN_BYTES_MAX } from '../limits.js'
+import type { SegmentIndex } from '../format/segment-index.js'
+import { BATCHES_PASSED_MAX, READ_AHEAD_BYTES_MIN } from '../limits.js'
 import type { LogState } from '../log-state.js'
 import type { IndexCache } from '../segment/index-cache.js'
-import { corruptAt, type Segment, type SegmentView } from '../segment/segment.js'
+import type { Segment, SegmentView } from '../segment/segment.js'
 import type { SegmentFiles } from '../segment/segment-files.js'
+import type { BatchCache } from './batch-cache.js'
 import type { ColdReads } from './cold-reads.js'
+import { DiskReader, isWorthCaching } from './disk-reader.js'
 import type { LogDamage } from './log-damage.js'
 import type { ReadBuffer } from './read-buffer.js'
-import { entriesWith, readStretches, stretchesOf } from './scattered-read.js'
+import { findEntries, planRead } from './read-plan.js'
 import { type TailCache, unpinned } from './tail-cache.js'
 
 /** What to read. */
@@ -73,17 +74,20 @@ export class LogReader {
   readonly #state: LogState
   readonly #tail: TailCache
   readonly #indexes: IndexCache
-  readonly #files: SegmentFiles
+  readonly #disk: DiskReader
+  readonly #cache: BatchCache
   readonly #coldReads: ColdReads
   readonly #damage: LogDamage
-  readonly #crc32: Crc32
   readonly #checkAlive: () => void
+  /** The offsets that are being read ahead. */
+  #ahead: { readonly from: Offset; readonly to: Offset; readonly done: Promise<void> } | undefined
 
   constructor(parts: {
     readonly state: LogState
     readonly tail: TailCache
     readonly indexes: IndexCache
     readonly files: SegmentFiles
+    readonly cache: BatchCache
     readonly coldReads: ColdReads
     readonly damage: LogDamage
     readonly crc32: Crc32
@@ -93,10 +97,10 @@ export class LogReader {
     this.#state = parts.state
     this.#tail = parts.tail
     this.#indexes = parts.indexes
-    this.#files = parts.files
+    this.#disk = new DiskReader(parts.files, parts.crc32)
+    this.#cache = parts.cache
     this.#coldReads = parts.coldReads
     this.#damage = parts.damage
-    this.#crc32 = parts.crc32
     this.#checkAlive = parts.checkAlive
   }
 
@@ -209,184 +213,35 @@ export class LogReader {
 
   async #readDisk(segment: Segment, request: ReadRequest, to: Offset): Promise<ReadResult> {
     const index = await this.#indexes.get(segment)
-    const found = findEntries(index, request, to)
-    if (found !== undefined && request.offsets !== undefined)
-      return this.#readScattered(segment, index, found, request, to)
-    const wanted = found === undefined ? wantedEntries(index, request.wants) : foundEntries(found, index.entryFor(to))
-    const isWanted = (entry: number) => wanted(entry) === entry
-    const isOver = (entry: number) => entry >= index.count || index.offsetAt(entry) >= to
-    const runs: Run[] = []
-    let entry = index.entryFor(request.from)
-    let bytes = 0
-    let passed = 0
-    while (!isOver(entry) && passed < BATCHES_PASSED_MAX) {
-      if (!isWanted(entry)) {
-        entry = wanted(entry)
-        passed++
-        continue
-      }
-      const start = index.positionAt(entry)
-      let end = entry
-      while (!isOver(end) && isWanted(end)) {
-        const runBytes = index.positionAt(end + 1) - start
-        const isFirst = runs.length === 0 && end === entry
-        if (!isFirst && bytes + runBytes > request.bytesMax) break
-        if (end > entry && runBytes > READ_RUN_BYTES_MAX) break
-        end++
-      }
-      if (end === entry) break
-      runs.push({ from: entry, to: end })
-      bytes += index.positionAt(end) - start
-      entry = end
-      if (bytes >= request.bytesMax) break
-    }
-    const batches = await this.#readRuns(segment, index, runs, request.buffer)
-    // In a cleaned segment the next read skips the gap after the last batch, but only up to `to`.
-    const lookedTo = entry === 0 ? segment.baseOffset : index.endAt(entry - 1)
-    const nextOffset = Math.max(lookedTo, Math.min(index.offsetAt(entry), to)) as Offset
-    return { batches, nextOffset, ...cleanedView(segment) }
+    const { from, bytesMax, wants, filters, offsets, buffer } = request
+    // Readers of the whole log come by once, and must see what the disk has.
+    const cache = (wants ?? filters ?? offsets) === undefined || buffer !== undefined ? undefined : this.#cache
+    if (this.#ahead !== undefined && this.#ahead.from <= from && from < this.#ahead.to) await this.#ahead.done
+    const plan = planRead(index, request, to, cache)
+    const { nextOffset } = plan
+    const batches = await this.#disk.read(segment, plan, { buffer, cache })
+    if (cache !== undefined && offsets === undefined && bytesMax >= READ_AHEAD_BYTES_MIN)
+      this.#readAhead(segment, index, { ...request, from: nextOffset }, to)
+    // Readers of single offsets may keep one batch for long.
+    return { batches: offsets === undefined ? batches : batches.map(unpinned), nextOffset, ...cleanedView(segment) }
   }
 
-  /** Reads entries that may be far apart. */
-  async #readScattered(
-    segment: Segment,
-    index: SegmentIndex,
-    found: readonly number[],
-    { bytesMax }: ReadRequest,
-    to: Offset,
-  ): Promise<ReadResult> {
-    let bytes = 0
-    const end = found.findIndex((entry, i) => {
-      bytes += index.positionAt(entry + 1) - index.positionAt(entry)
-      return i > 0 && bytes > bytesMax
-    })
-    const entries = end < 0 ? found : found.slice(0, end)
-    const batches = await readStretches(stretchesOf(index, entries), async ({ start, end, entries }) => {
-      const stretch = new Uint8Array(end - start)
-      const count = await this.#files.use(segment.path, (file) => file.read(stretch, start))
-      return entries.map((entry) => {
-        const [from, to] = [index.positionAt(entry) - start, index.positionAt(entry + 1) - start]
-        const batch = stretch.subarray(from, Math.min(to, count))
-        verify(segment, index, entry, batch, this.#crc32)
-        return unpinned(batch)
-      })
-    })
-    const nextOffset = end < 0 ? Math.min(index.endOffset, to) : index.offsetAt(found[end]!)
-    return { batches: batches.flat(), nextOffset: nextOffset as Offset, ...cleanedView(segment) }
+  /** Brings the batches of a reader's next request into the cache, unless another read would have to wait for that. */
+  #readAhead(segment: Segment, index: SegmentIndex, request: ReadRequest, to: Offset): void {
+    const { from } = request
+    const end = Math.min(to, index.endOffset, this.#tail.startOffset ?? to)
+    if (from >= end || this.#ahead !== undefined || !this.#coldReads.hasFreeSlot) return
+    const cache = this.#cache
+    const plan = planRead(index, request, to, cache)
+    const count = plan.stretches.reduce((sum, { entries }) => sum + entries.length, 0)
+    if (count === 0 || !cache.fits(count, request.bytesMax) || !plan.stretches.every(isWorthCaching)) return
+    const handleEnded = () => void (this.#ahead = undefined)
+    // The reader meets an error again if it comes.
+    const done = this.#coldReads.run(() => this.#disk.read(segment, plan, { cache })).then(handleEnded, handleEnded)
+    this.#ahead = { from, to: plan.nextOffset, done }
   }
-
-  /** Reads runs of neighbouring entries. Each run is one read, and is verified while the next one is being read. */
-  async #readRuns(
-    segment: Segment,
-    index: SegmentIndex,
-    runs: readonly Run[],
-    buffer: ReadBuffer | undefined,
-  ): Promise<Uint8Array[]> {
-    const read = ({ from, to }: Run): Promise<Uint8Array> => {
-      const start = index.positionAt(from)
-      const bytes = index.positionAt(to) - start
-      const run = buffer?.take(bytes) ?? new Uint8Array(bytes)
-      const reading = this.#files
-        .use(segment.path, (file) => file.read(run, start))
-        .then((count) => run.subarray(0, count))
-      // Prevents an unhandled rejection: the promise may be awaited late, or never.
-      reading.catch(() => undefined)
-      return reading
-    }
-    const batches: Uint8Array[] = []
-    let next = runs[0] && read(runs[0])
-    try {
-      for (let i = 0; next !== undefined; i++) {
-        const bytes: Uint8Array = await next
-        next = runs[i + 1] && read(runs[i + 1]!)
-        takeVerified(segment, index, runs[i]!, bytes, this.#crc32, batches)
-      }
-    } finally {
-      await next?.catch(() => undefined)
-    }
-    return batches
-  }
-}
-
-/** Neighbouring entries, from `from` up to, not including, `to`. */
-interface Run {
-  readonly from: number
-  readonly to: number
-}
-
-/**
- * Verifies the batches of a run and adds them to `batches`.
- * @throws GomqError CORRUPT_BATCH
- */
-function takeVerified(
-  segment: Segment,
-  index: SegmentIndex,
-  { from, to }: Run,
-  run: Uint8Array,
-  crc32: Crc32,
-  batches: Uint8Array[],
-): void {
-  const start = index.positionAt(from)
-  for (let entry = from; entry < to; entry++) {
-    const batch = run.subarray(index.positionAt(entry) - start, index.positionAt(entry + 1) - start)
-    verify(segment, index, entry, batch, crc32)
-    batches.push(batch)
-  }
-}
-
-/** @throws GomqError CORRUPT_BATCH  these bytes are not the batch of the entry */
-function verify(segment: Segment, index: SegmentIndex, entry: number, batch: Uint8Array, crc32: Crc32): void {
-  if (isBatchIntact(batch, crc32) && baseOffsetOf(batch) === index.offsetAt(entry)) return
-  const { message } = corruptAt(segment.path, index.positionAt(entry), index.offsetAt(entry))
-  throw new GomqError('CORRUPT_BATCH', message)
 }
 
 function cleanedView(segment: Segment): Pick<ReadResult, 'isThinned' | 'cleanedSegment'> {
   return segment.generation === 0 ? { isThinned: false } : { isThinned: true, cleanedSegment: segment.view }
-}
-
-/**
- * The wanted entries before `to`, ascending. Undefined if the index cannot find them quickly; each entry must be
- * checked then.
- */
-function findEntries(
-  index: SegmentIndex,
-  { filters, from, offsets }: ReadRequest,
-  to: Offset,
-): readonly number[] | undefined {
-  if (offsets !== undefined) return entriesWith(index, offsets, to)
-  const found = filters && index.find(filters, index.entryFor(from))
-  while (found !== undefined && found.length > 0 && index.offsetAt(found.at(-1)!) >= to) found.pop()
-  return found
-}
-
-/**
- * Returns a function that maps an entry to the first found entry at or after it. Its calls must have ascending
- * arguments.
- * @param end  returned if no found entry is left; the first entry after the range of the read
- */
-function foundEntries(found: readonly number[], end: number): (entry: number) => number {
-  let at = 0
-  return (entry) => {
-    while (at < found.length && found[at]! < entry) at++
-    return found[at] ?? end
-  }
-}
-
-/**
- * Returns a function that maps an entry to itself if its topic is wanted, and to the next entry if not. `wants` is
- * called once for each topic.
- */
-function wantedEntries(index: SegmentIndex, wants: ReadRequest['wants']): (entry: number) => number {
-  if (wants === undefined) return (entry) => entry
-  const answers = new Map<number, boolean>([[CONTROL_TOPIC, false]])
-  return (entry) => {
-    const topic = index.topicAt(entry)
-    let answer = answers.get(topic)
-    if (answer === undefined) {
-      answer = wants(index.names.at(topic))
-      answers.set(topic, answer)
-    }
-    return answer ? entry : entry + 1
-  }
 }

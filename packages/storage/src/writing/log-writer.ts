@@ -19,6 +19,7 @@ import { writeActiveIndex } from '../segment/active-index.js'
 import type { IndexCache } from '../segment/index-cache.js'
 import { writeIndex } from '../segment/index-file.js'
 import { type Segment, segmentName } from '../segment/segment.js'
+import { watched } from '../watched-files.js'
 import { ActiveFileCheck } from './active-file-check.js'
 import { FullDisk, isOutOfSpace } from './full-disk.js'
 import { Mutex } from './mutex.js'
@@ -51,6 +52,7 @@ export class LogWriter {
   readonly #indexes: IndexCache
   /** The active segment's file. */
   #file: FileHandle
+  #operationCount = 0
   readonly #fileCheck: ActiveFileCheck
   readonly #zeroed: ZeroedAhead
   readonly #full: FullDisk
@@ -82,17 +84,24 @@ export class LogWriter {
     file: FileHandle,
     forgetReaders: (path: string) => Promise<void>,
   ) {
-    this.#context = context
+    const count = () => this.#operationCount++
+    const watch = (operation: Promise<unknown>) => void operation.then(count, count)
+    this.#context = { ...context, fs: watched(context.fs, watch) }
     this.#lock = lock
     this.#state = state
     this.#tail = tail
     this.#indexes = indexes
-    this.#file = file
+    this.#file = watched(file, watch)
     this.#fileCheck = new ActiveFileCheck(context, lock, forgetReaders)
     this.#fileCheck.watch(file, state.active.path)
     this.#zeroed = new ZeroedAhead(context.zeroAheadBytes)
     this.#full = new FullDisk(context)
     this.#reportedOffset = state.syncedOffset
+  }
+
+  /** How many of its operations on files have ended. @internal */
+  get operationCount(): number {
+    return this.#operationCount
   }
 
   get failure(): GomqError | undefined {

@@ -245,7 +245,7 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
     placeholder: 'size|auto',
     fallback: 'auto',
     description:
-      'Size of the newest part of the log that stays in memory, so that live readers do not use the disk. auto scales with memory, up to 32MiB.',
+      'Size of the newest part of the log that stays in memory, so that live readers do not use the disk. Half as much again holds small messages that were read from disk. auto scales with memory, up to 32MiB.',
     schema: sizeBytes(0, 4 * GIB),
     auto: (plan) => plan.tailCacheBytes,
   },

@@ -1,0 +1,149 @@
+import { baseOffsetOf, isBatchIntact, nextOffsetOf, type Offset } from '@gomq/protocol'
+import { crc32 } from '@gomq/protocol/node'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { writeProgressOf } from '../../src/log-parts.js'
+import { BatchCache } from '../../src/reading/batch-cache.js'
+import { appendBatches, commitAll } from '../support/log-contents.js'
+import { ACTIVE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
+
+test('a read of single offsets finds the batch of each, in memory and on disk, whatever is between them', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.array(fc.integer({ min: 1, max: 20 }), { minLength: 1, maxLength: 60 }),
+      fc.uniqueArray(fc.nat(400), { minLength: 1, maxLength: 20 }),
+      fc.constantFrom(1, 20_000, 1_000_000),
+      fc.constantFrom(0, 20_000, 10_000_000),
+      async (sizes, chosen, bytesMax, tailCacheBytes) => {
+        const { log } = await openSimLog(simDisk(), { tailCacheBytes, segmentBytes: 100_000 })
+        // Unwanted batches of these sizes make some gaps too large for one read to span.
+        for (const size of sizes) appendBatches(log, 1, { records: size, valueBytes: size * 200 })
+        await commitAll(log)
+        const offsets = [...new Set(chosen.map((offset) => offset % log.highWatermark))].sort((a, b) => a - b)
+        const found = new Set<number>()
+        let left = offsets as Offset[]
+        while (left.length > 0) {
+          const { batches, nextOffset } = await log.read({ from: left[0]!, bytesMax, offsets: left })
+          for (const batch of batches)
+            for (const offset of left)
+              if (offset >= baseOffsetOf(batch) && offset < nextOffsetOf(batch)) found.add(offset)
+          expect(nextOffset).toBeGreaterThan(left[0]!)
+          left = left.filter((offset) => offset >= nextOffset)
+        }
+        expect([...found]).toEqual(offsets)
+        await log.close()
+      },
+    ),
+    { numRuns: 100 },
+  ))
+
+/** A restarted log with `count` batches of the topic `a`, each followed by one of `b` with `gapBytes`. */
+async function backlog(count: number, gapBytes: number) {
+  const disk = simDisk()
+  const options = { segmentBytes: 100_000_000, tailCacheBytes: 4_000_000 }
+  const { log: before } = await openSimLog(disk, options)
+  for (let i = 0; i < count; i++) {
+    appendBatches(before, 1, { topic: 'a', records: 1, valueBytes: 500 })
+    appendBatches(before, 1, { topic: 'b', records: 1, valueBytes: gapBytes })
+  }
+  await commitAll(before)
+  await before.close()
+  const { log } = await openSimLog(disk, options)
+  await commitAll(log)
+  // Opens the file.
+  await log.read({ from: 0 as Offset, bytesMax: 1 })
+  const reads = { count: 0, running: 0, atOnce: 0 }
+  disk.onOperation = async () => {
+    reads.count++
+    reads.atOnce = Math.max(reads.atOnce, ++reads.running)
+    await undefined
+    reads.running--
+  }
+  const read = (from: number, bytesMax = 1_000_000) =>
+    log.read({ from: from as Offset, bytesMax, wants: (topic) => topic === 'a' })
+  return { disk, log, reads, read }
+}
+
+test('near batches share a read, and keep none of the bytes between them', async () => {
+  const { reads, read } = await backlog(200, 4000)
+  const { batches } = await read(0)
+  expect([batches.filter((batch) => isBatchIntact(batch, crc32)).length, reads.count]).toEqual([200, 1])
+  expect(batches[0]!.buffer.byteLength).toBe(200 * batches[0]!.byteLength)
+})
+
+test('far batches are read side by side, a bounded number for each request, and leave a thread for syncs', async () => {
+  const { reads, read } = await backlog(100, 40_000)
+  const results = await Promise.all([read(0, 60_000), read(96, 60_000)])
+  expect(results.map(({ nextOffset }) => nextOffset)).toEqual([96, 192])
+  expect(reads).toMatchObject({ count: 96, atOnce: 3 })
+})
+
+test('the next batches are read before the reader asks, and only once', async () => {
+  const { reads, read } = await backlog(300, 100)
+  const first = await read(0, 70_000)
+  const second = await read(first.nextOffset, 70_000)
+  await settle()
+  expect(reads.count).toBe(3)
+  expect([(await read(second.nextOffset, 70_000)).nextOffset, reads.count]).toEqual([600, 3])
+})
+
+test('a reader that uses one batch of each read causes no more reads than one that uses all', async () => {
+  const { reads, read } = await backlog(200, 100)
+  for (let from = 0; from < 400; from += 2) expect(baseOffsetOf((await read(from, 32_000)).batches[0]!)).toBe(from)
+  expect(reads.count).toBe(4)
+})
+
+test('cached batches and others come in order', async () => {
+  const { read } = await backlog(3, 100)
+  await read(2, 1)
+  expect((await read(0)).batches.map(baseOffsetOf)).toEqual([0, 2, 4])
+})
+
+test('the cache hides no damage from a read of all topics, and outlasts no change of the files', async () => {
+  const { disk, log, read } = await backlog(3, 100)
+  await read(0)
+  disk.flipBit(ACTIVE, 300, 0)
+  await expect(log.read({ from: 0 as Offset, bytesMax: 1 })).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
+  await log.parts.coldReads.alone(async () => {})
+  await expect(read(0)).rejects.toMatchObject({ code: 'CORRUPT_BATCH' })
+})
+
+test('the cache keeps the newest batches that fit', async () => {
+  const { batches } = await (await backlog(6, 100)).read(0)
+  const cache = new BatchCache(5000)
+  for (const batch of batches) cache.add([batch], 1000)
+  cache.add([batches[0]!], 3000)
+  expect(batches.map(baseOffsetOf).filter((offset) => cache.get(offset))).toEqual([4, 6, 8, 10])
+})
+
+test('R28: each operation of a long read is progress, unless an earlier one hangs', async () => {
+  const { disk, log, read } = await backlog(10, 40_000)
+  const waiting: (() => void)[] = []
+  disk.onOperation = () => new Promise((resolve) => waiting.push(resolve))
+  const { done } = log.parts.coldReads.progress
+  void read(0)
+  const progress: number[] = []
+  for (const ending of [0, 1, 3, 4, 2]) {
+    await settle()
+      .then(() => waiting[ending]!())
+      .then(settle)
+    progress.push(log.parts.coldReads.progress.done - done)
+  }
+  expect(progress).toEqual([1, 2, 2, 2, 5])
+})
+
+test('R28: each operation of a round that begins a segment is progress', async () => {
+  const disk = simDisk()
+  const { log } = await openSimLog(disk)
+  const waiting: (() => void)[] = []
+  disk.onOperation = () => new Promise((resolve) => waiting.push(resolve))
+  appendBatches(log, 2, { records: 1, valueBytes: 3000 })
+  await settle()
+  while (log.syncedOffset < log.logEndOffset) {
+    const { asked, done } = writeProgressOf(log.parts)
+    expect(asked).toBeGreaterThan(done)
+    waiting.shift()!()
+    await settle()
+    expect(writeProgressOf(log.parts).done).toBeGreaterThan(done)
+  }
+})
