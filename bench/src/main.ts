@@ -43,6 +43,7 @@ Workloads about what the broker keeps, which run only when they are named: ${Obj
   --entries n          entries of the state                         (default: 100000)
   --round-trip-ms n    added to each round trip in network; even    (default: 2)
   --sync-ms n          added to each sync in network                (default: 2)
+  --read-ms n          added to each read in cold-backlog           (default: 0)
   --data-dir path      keep the data there, for --made
   --made               --data-dir was filled by an earlier run
 `

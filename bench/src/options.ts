@@ -29,6 +29,7 @@ export interface Options {
   readonly entries: number
   readonly roundTripMs: number
   readonly syncMs: number
+  readonly readMs: number
   readonly dataDirectory: string | undefined
   readonly made: boolean
 }
@@ -57,6 +58,7 @@ export function parseOptions(args: readonly string[]): Options {
       entries: { type: 'string', default: '100000' },
       'round-trip-ms': { type: 'string', default: '2' },
       'sync-ms': { type: 'string', default: '2' },
+      'read-ms': { type: 'string', default: '0' },
       'data-dir': { type: 'string' },
       made: { type: 'boolean', default: false },
     },
@@ -86,6 +88,7 @@ export function parseOptions(args: readonly string[]): Options {
     entries: numberOf('--entries', values.entries, 1),
     roundTripMs: numberOf('--round-trip-ms', values['round-trip-ms'], 0),
     syncMs: numberOf('--sync-ms', values['sync-ms'], 0, false),
+    readMs: numberOf('--read-ms', values['read-ms'], 0, false),
     dataDirectory: values['data-dir'],
     made: values.made,
   }

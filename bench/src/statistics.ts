@@ -27,6 +27,11 @@ export function toTenths(value: number): number {
   return Math.round(10 * value) / 10
 }
 
+/** Rounds to three significant digits. */
+export function toThreeDigits(value: number): number {
+  return Number(value.toPrecision(3))
+}
+
 /** The median of the samples. */
 export function median(samples: ArrayLike<number>): number {
   return percentile(samples, 0.5)

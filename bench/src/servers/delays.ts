@@ -4,16 +4,31 @@ import { writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 
-/** Runs `start` so that each `fdatasync` of the processes that it spawns takes `ms` longer. Needs Linux and `cc`. */
-export async function withSlowSyncs<T>(workDirectory: string, ms: number, start: () => Promise<T>): Promise<T> {
+/** For each operation, its function in the C library and the arguments of its system call. */
+const DISK_CALLS = {
+  sync: ['int fdatasync(int file)', 'SYS_fdatasync, file'],
+  read: ['ssize_t pread64(int file, void *into, size_t bytes, off_t at)', 'SYS_pread64, file, into, bytes, at'],
+} as const
+
+/** Runs `start` so that each such operation of the processes that it spawns takes `ms` longer. Needs Linux and `cc`. */
+export async function withSlowDisk<T>(
+  workDirectory: string,
+  operation: 'sync' | 'read',
+  ms: number,
+  start: () => Promise<T>,
+): Promise<T> {
   if (ms === 0) return start()
-  const [source, library] = [join(workDirectory, 'slow-sync.c'), join(workDirectory, 'slow-sync.so')]
-  const body = `usleep(${Math.round(1000 * ms)}); return syscall(SYS_fdatasync, file);`
-  writeFileSync(source, `#include <sys/syscall.h>\n#include <unistd.h>\nint fdatasync(int file) { ${body} }\n`)
+  const [source, library] = [join(workDirectory, 'slow-disk.c'), join(workDirectory, 'slow-disk.so')]
+  const [signature, call] = DISK_CALLS[operation]
+  const body = `usleep(${Math.round(1000 * ms)}); return syscall(${call});`
+  writeFileSync(source, `#include <sys/syscall.h>\n#include <unistd.h>\n${signature} { ${body} }\n`)
   try {
     execFileSync('cc', ['-shared', '-fPIC', '-o', library, source])
   } catch (cause) {
-    throw new Error('slow syncs need Linux and a C compiler named cc; install one, or use --sync-ms 0', { cause })
+    throw new Error(
+      `slow ${operation}s need Linux and a C compiler named cc; install one, or use --${operation}-ms 0`,
+      { cause },
+    )
   }
   const { env } = process
   // With io_uring, Node.js would not call the C library.

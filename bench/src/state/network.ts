@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { Queue, Worker } from 'bullmq'
-import { distantPort, withSlowSyncs } from '../servers/delays.js'
-import { median } from '../statistics.js'
+import { distantPort, withSlowDisk } from '../servers/delays.js'
+import { median, toThreeDigits } from '../statistics.js'
 import { bullmqAlways } from '../systems/bullmq.js'
 import { gomq } from '../systems/gomq.js'
 import type { Row, StateContext } from './state-context.js'
@@ -45,7 +45,7 @@ export async function network({ workDirectory, roundTripMs, syncMs, onProgress }
   const missing = bullmqAlways.missing(false)
   if (missing !== undefined) return [{ missing }]
   const start = () => Promise.all([gomq, bullmqAlways].map((system) => system.start(workDirectory)))
-  const servers = await withSlowSyncs(workDirectory, syncMs, start)
+  const servers = await withSlowDisk(workDirectory, 'sync', syncMs, start)
   try {
     const ports = await Promise.all(
       servers.map(({ address }) => distantPort(Number(address.split(':').at(-1)), roundTripMs)),
@@ -69,7 +69,13 @@ export async function network({ workDirectory, roundTripMs, syncMs, onProgress }
       const [ours, theirs] = figures.map(median) as [number, number]
       const { work, unit } = each
       const ratio = unit === 'ms' ? theirs / ours : ours / theirs
-      rows.push({ work, unit, gomq: rounded(ours), [bullmqAlways.name]: rounded(theirs), ratio: rounded(ratio) })
+      rows.push({
+        work,
+        unit,
+        gomq: toThreeDigits(ours),
+        [bullmqAlways.name]: toThreeDigits(theirs),
+        ratio: toThreeDigits(ratio),
+      })
     }
     return rows
   } finally {
@@ -125,8 +131,4 @@ async function openBullmq(port: number, name: string, how: Case, handler: () => 
   const worker = new Worker(name, handler, { connection, concurrency: how.concurrency })
   await worker.waitUntilReady()
   return { add: () => queue.add('job', PAYLOAD), close: () => Promise.all([queue.close(), worker.close()]) }
-}
-
-function rounded(figure: number): number {
-  return Number(figure.toPrecision(3))
 }

@@ -1,5 +1,6 @@
 import { archive } from './archive.js'
 import { backlogStart } from './backlog-start.js'
+import { coldBacklog } from './cold-backlog/cold-backlog.js'
 import { delayed } from './delayed.js'
 import { httpWorkers } from './http-workers.js'
 import { ids } from './ids.js'
@@ -24,6 +25,7 @@ export const STATE_WORKLOADS: Readonly<Record<string, (context: StateContext) =>
   recovery,
   network,
   'backlog-start': backlogStart,
+  'cold-backlog': coldBacklog,
   'snapshot-pauses': snapshotPauses,
   pauses,
   memory,
