@@ -17,7 +17,8 @@ export function copyProgram(root, home, paths) {
   return copy
 }
 
-function isRunning(pid) {
+/** Whether a process has this id. */
+export function isRunning(pid) {
   try {
     return process.kill(pid, 0)
   } catch (error) {

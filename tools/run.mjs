@@ -8,6 +8,7 @@ import { availableParallelism, constants, tmpdir, totalmem } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { become } from './become.mjs'
+import { withBuildLock } from './build-lock.mjs'
 import { buildStamp } from './build-stamp.mjs'
 import { needsBuild } from './needs-build.mjs'
 import { copyProgram } from './program-copy.mjs'
@@ -106,7 +107,7 @@ const commands = {
   prepare: () => {
     if (env.GOMQ_INSTALLING !== undefined) return
     // `npx gomqctl` runs this script too.
-    if (env.npm_command === 'exec' && buildStamp(root).isCurrent()) return
+    if (env.npm_command === 'exec') return buildPrograms()
     build(['--filter=@gomq/nestjs', '--filter=@gomq/postgres', '--filter=@gomq/broker', '--filter=gomqctl'])
   },
   check: () => {
@@ -253,7 +254,12 @@ function build(filters, task = 'build') {
  * Builds the broker, gomqctl and the demo without checking types. The compiler records that, so the next
  * {@link build} checks them.
  */
-async function buildPrograms() {
+function buildPrograms() {
+  const tell = () => process.stderr.write('gomq: waiting for another start, which is building\n')
+  return withBuildLock(root, tell, compilePrograms)
+}
+
+async function compilePrograms() {
   install(PROGRAM_FILTERS)
   const stamp = buildStamp(root)
   if (stamp.isCurrent()) return

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { beforeEach, expect, test } from 'vitest'
+import { withBuildLock } from '../../../build-lock.mjs'
 import { buildStamp } from '../../../build-stamp.mjs'
 import { copyProgram } from '../../../program-copy.mjs'
 
@@ -59,4 +60,18 @@ test('a start removes only the copies of processes that have ended', () => {
   for (const file of files) write(file)
   copyProgram(root, 'apps/broker', [])
   expect(files.map((file) => existsSync(join(root, file)))).toEqual([true, false])
+})
+
+test('a second start builds after the first, and neither waits for a process that has ended', async () => {
+  write('.turbo/start.lock', String(2 ** 30))
+  const steps: string[] = []
+  let handleWaiting = () => {}
+  const waiting = new Promise<void>((resolve) => (handleWaiting = resolve))
+  const build = async () => {
+    steps.push('begins')
+    await waiting
+    steps.push('ends')
+  }
+  await Promise.all([withBuildLock(root, handleWaiting, build), withBuildLock(root, handleWaiting, build)])
+  expect(steps).toEqual(['begins', 'ends', 'begins', 'ends'])
 })

@@ -1,0 +1,1 @@
+export function withBuildLock(root: string, onWaiting: () => void, build: () => unknown): Promise<void>
