@@ -1,7 +1,10 @@
 import { type Epoch, NO_OFFSET, type Offset, type ProducerId } from '../numbers.js'
 import { readU16, readU32, readU64, writeU32, writeU64 } from '../wire/bytes.js'
 import type { Crc32 } from '../wire/crc32.js'
-import { decodeUtf8, encodeUtf8 } from '../wire/utf8.js'
+import { encodeUtf8 } from '../wire/utf8.js'
+import { TextCache } from './text-cache.js'
+
+const topics = new TextCache()
 
 /**
  * The fixed header of a record batch, version 1, little-endian. The leader and the log write the fields before byte 48;
@@ -208,7 +211,7 @@ export function isExpired(batch: Uint8Array, nowMs: number): boolean {
 }
 /** The topic name; empty for a control batch. */
 export function topicOf(batch: Uint8Array): string {
-  return decodeUtf8(batch.subarray(HEADER_BYTES, HEADER_BYTES + topicBytesOf(batch)))
+  return topics.decode(batch, HEADER_BYTES, HEADER_BYTES + topicBytesOf(batch))
 }
 /** Position of the table of record ends. */
 export function tableStartOf(batch: Uint8Array): number {

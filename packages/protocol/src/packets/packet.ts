@@ -105,6 +105,7 @@ import {
   type UnsubscribePacket,
 } from './subscribe.js'
 import { TENANTREQ, TENANTRESP, type TenantreqPacket, type TenantrespPacket } from './tenant.js'
+import { decodeWholeDelivery } from './whole-delivery.js'
 
 /** Any packet of the native protocol. `type` tells which one it is. */
 export type Packet =
@@ -290,6 +291,8 @@ export function encodeAroundPayload(packet: HandoutPacket): readonly [head: Uint
  * @throws GomqError MALFORMED_FRAME  the message says which field is wrong, and what was expected
  */
 export function decodePacket(frame: Uint8Array): Packet {
+  const delivery = decodeWholeDelivery(frame)
+  if (delivery !== undefined) return delivery
   // The type follows the tag of a short array.
   const isOfTransaction = frame[1] === PacketType.TRANSACT || frame[1] === PacketType.TRANSACTED
   const values = decodeMsgpack(frame, isOfTransaction ? TRANSACTION_ELEMENTS_MAX : undefined)
