@@ -4,6 +4,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { writeProgressOf } from '../../src/log-parts.js'
 import { BatchCache } from '../../src/reading/batch-cache.js'
+import { ReadBuffer } from '../../src/reading/read-buffer.js'
 import { appendBatches, commitAll } from '../support/log-contents.js'
 import { ACTIVE, openSimLog, settle, simDisk } from '../support/open-sim-log.js'
 
@@ -145,5 +146,23 @@ test('R28: each operation of a round that begins a segment is progress', async (
     waiting.shift()!()
     await settle()
     expect(writeProgressOf(log.parts).done).toBeGreaterThan(done)
+  }
+})
+
+test('nothing is read ahead while a change of the files waits', async () => {
+  const { log, reads, read } = await backlog(300, 100)
+  await Promise.all([read(0, 70_000), log.parts.coldReads.alone(async () => {})])
+  await settle()
+  expect(reads.count).toBe(1)
+})
+
+test.for([
+  ['large batches', { filters: ['b'] }],
+  ["batches in a caller's buffer", { filters: ['a'], buffer: new ReadBuffer(10_000) }],
+] as const)('%s are not cached', async ([, request]) => {
+  const { log, reads } = await backlog(1, 20_000)
+  for (const count of [1, 2]) {
+    await log.read({ from: 0 as Offset, bytesMax: 1, ...request })
+    expect(reads.count).toBe(count)
   }
 })
