@@ -1,13 +1,16 @@
-import type { Options } from '../options.js'
-
 /** A row in the table of a workload. */
 export type Row = Readonly<Record<string, string | number>>
 
 /** Options for a workload about the broker's state. */
-export interface StateContext extends Pick<Options, 'runs' | 'peers' | 'mayInstall'> {
+export interface StateContext {
   readonly workDirectory: string
   readonly logBytes: number
   readonly entries: number
+  readonly runs: number
+  /** Names or name prefixes of peers; undefined means all. */
+  readonly peers: readonly string[] | undefined
+  /** Whether missing programs of peers may be installed. */
+  readonly mayInstall: boolean
   /** What the workload `network` adds to each round trip, and to each sync. */
   readonly roundTripMs: number
   readonly syncMs: number
