@@ -33,6 +33,7 @@ import { needFeatureLevel } from './feature-gate.js'
 import { ConsumerGroups } from './groups/consumer-groups.js'
 import { DeferredPackets } from './groups/deferred-packets.js'
 import { groupsForJobs } from './groups/groups-for-jobs.js'
+import { storeEmptyRosters } from './groups/holders/empty-rosters.js'
 import { HttpWorkerCommands } from './groups/http-workers/http-worker-commands.js'
 import { JoinHandler } from './groups/members/join-handler.js'
 import { mayRecall } from './groups/members/prefetch-recalls.js'
@@ -643,7 +644,9 @@ export class Engine extends DeprecatedEngineMethods {
       this.#jobs.stop(new GomqError('SHUTTING_DOWN', message))
       this.#httpWorkers.stop(new GomqError('SHUTTING_DOWN', message))
       this.#consumerGroups.shutdown(nowMs)
-      if (this.#role === 'leading') this.#uptime.shutdown(nowMs)
+      if (this.#role !== 'leading') return
+      if (!this.#consumerGroups.awaitsMembers(nowMs)) storeEmptyRosters(this.#context, nowMs)
+      this.#uptime.shutdown(nowMs)
     })
   }
 

@@ -1,0 +1,19 @@
+import { isOfQueue } from '@gomq/protocol/internal'
+import type { EngineContext } from '../../engine-context.js'
+import type { RosterRecord } from '../../state/groups/rosters.js'
+
+/**
+ * Stores an empty roster for each queue that no worker has joined, so that the next leader does not wait for unknown
+ * members. No member of an earlier leader may still be awaited.
+ */
+export function storeEmptyRosters({ state, queue, reserve }: EngineContext, nowMs: number): void {
+  if (reserve.noRoom !== undefined) return
+  const pending = new Set<string>()
+  for (const record of queue.pendingControl())
+    if (record.kind === 'roster' || record.kind === 'forgetGroup') pending.add(record.name)
+  const records: RosterRecord[] = []
+  for (const { name } of state.groups.values())
+    if (isOfQueue(name) && state.rosters.of(name) === undefined && !pending.has(name))
+      records.push({ kind: 'roster', name, isWhole: true, aheadMax: 0, members: [], left: [] })
+  if (records.length > 0) queue.appendControl(records, nowMs)
+}
