@@ -98,6 +98,15 @@ export const SPARSE_READ_BYTES_MAX: number = 16 * 1024
 /** Bytes of one read if there is work for each record, such as decoding its key: a few thousand small messages. */
 export const KEYS_READ_BYTES_MAX: number = 128 * 1024
 
+/** Number of offsets that a group names when it reads messages again. The log looks up each in its index. */
+export const REREAD_OFFSETS_MAX = 512
+
+/**
+ * What a group reads ahead for its keys: bytes in total, which must fit into the log's cache, bytes of the largest
+ * batch that this cache keeps, and messages of one key. A shorter line is not worth a read.
+ */
+export const KEYS_AHEAD = { bytesMax: 2_097_152, batchBytesMax: 16_384, depthMin: 8, depthMax: 256 } as const
+
 /**
  * Number of offsets after which the cursor of a durable subscription is stored even without acknowledgements. Limits
  * what a restart must read again.

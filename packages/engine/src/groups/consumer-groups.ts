@@ -101,6 +101,7 @@ export class ConsumerGroups {
       cancellations: this.records.cancellations,
       readable: inflate && new ReadableBatches(inflate, crc32),
       read: this.read,
+      warm: (offsets, bytesMax) => this.#reads.readEach(offsets, Boolean, bytesMax, Boolean, () => undefined),
       get groupBufferBytesMax() {
         return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
       },
@@ -458,8 +459,8 @@ export class ConsumerGroups {
   }
 
   /** Reads committed batches of the wanted topics. */
-  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, filters) =>
-    this.#reads.readMatching(from, bytesMax, filters, wants, (stored) =>
+  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, lookup = {}) =>
+    this.#reads.readMatching(from, bytesMax, lookup, wants, (stored) =>
       this.#context.jobPort.withNewValues(from, stored, then),
     )
 

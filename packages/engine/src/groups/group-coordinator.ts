@@ -55,6 +55,7 @@ export interface GroupWorkPort {
   readonly context: EngineContext
   readonly readable: ReadableBatches | undefined
   readonly read: GroupReadsPort['read']
+  readonly warm: GroupReadsPort['warm']
   /** Bytes of new messages that one group may keep in memory for each priority. */
   readonly groupBufferBytesMax: number
   readonly buffers: RecordBuffers
@@ -193,6 +194,7 @@ export class GroupCoordinator {
     )
     this.#reads = new GroupReads({
       read: port.read,
+      warm: port.warm,
       handleTaken: handOutLater,
       handleFailed: (error) => {
         const { code, message } = error

@@ -1,9 +1,17 @@
-import { baseOffsetOf, GomqError, nextOffsetOf, presentRanges, recordCountOf, topicOf } from '@gomq/protocol'
-import { offsetsOf, pairsOf, shifted } from '../flat-ranges.js'
-import { GROUP_MESSAGES_PER_TURN } from '../limits.js'
+import {
+  baseOffsetOf,
+  GomqError,
+  nextOffsetOf,
+  type Offset,
+  presentRanges,
+  recordCountOf,
+  topicOf,
+} from '@gomq/protocol'
+import { offsetsOf, pairsOf, rangesOf, shifted } from '../flat-ranges.js'
+import { GROUP_MESSAGES_PER_TURN, REREAD_OFFSETS_MAX } from '../limits.js'
+import type { IndexLookup } from '../log-reads.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ScatteredOffsets } from '../scattered-offsets.js'
-import { rangeSetOf } from './range-sets.js'
 
 /** A batch that a read returned, with its topic. */
 export interface TopicBatch {
@@ -35,8 +43,10 @@ export interface GroupReadsPort {
     bytesMax: number,
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
-    filters?: readonly string[],
+    lookup?: IndexLookup,
   ): void
+  /** Reads the batches of these offsets only so that the log caches them. Errors are left to the read that follows. */
+  warm(offsets: readonly number[], bytesMax: number): void
   /** Called after the result of a read was processed. There may be more to hand out. */
   handleTaken(): void
   /** Called when the log cannot be read. */
@@ -70,7 +80,6 @@ export class GroupReads {
   /**
    * Reads committed batches of the wanted topics, unless a read for this purpose is pending.
    * @param take  gets the batches, and the offset below which everything was searched
-   * @param filters  match all wanted topics. With them the log's index finds a few batches among many others
    */
   read(
     purpose: object,
@@ -78,7 +87,7 @@ export class GroupReads {
     bytesMax: number,
     wants: (topic: string) => boolean,
     take: (batches: readonly TopicBatch[], nextOffset: number) => void,
-    filters?: readonly string[],
+    lookup?: IndexLookup,
   ): void {
     const reading = this.#reading
     if (reading.has(purpose)) return
@@ -95,7 +104,12 @@ export class GroupReads {
       else return this.#port.handleFailed(GomqError.from(result.error))
       this.#port.handleTaken()
     }
-    this.#port.read(from, bytesMax, wants, handleRead, filters)
+    this.#port.read(from, bytesMax, wants, handleRead, lookup)
+  }
+
+  /** See {@link GroupReadsPort.warm}. */
+  warm(offsets: readonly number[], bytesMax: number): void {
+    this.#port.warm(offsets, bytesMax)
   }
 
   /**
@@ -111,24 +125,28 @@ export class GroupReads {
     take: (found: readonly FoundAgain[], missing: readonly number[]) => void,
   ): void {
     const from = unread.min
-    if (from === undefined) return
+    if (from === undefined || this.isPending(unread)) return
+    const asked = unread.within(from, unread.reach(from, Number.POSITIVE_INFINITY, REREAD_OFFSETS_MAX))
+    const lookup = { offsets: [...offsetsOf(asked)] as Offset[] }
     const isAnyKnown = (ranges: readonly number[]) => [...offsetsOf(ranges)].some(isKnown)
+    // The read says nothing about other offsets, such as those that were added meanwhile.
+    const unreadBelow = (end: number) => lookup.offsets.filter((offset) => offset < end && unread.has(offset))
     const takeFrom = (batches: readonly TopicBatch[], nextOffset: number) => {
-      const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
+      const lookedTo = Math.max(asked.at(-1)!, batches.length > 0 ? nextOffsetOf(batches.at(-1)!.batch) : 0)
+      const end = unread.reach(from, Math.min(lookedTo, nextOffset), GROUP_MESSAGES_PER_TURN)
       const found = batches.map((each) => takeOut(unread, each, end)).filter(({ positions }) => positions.length > 0)
-      const missing = unread.within(from, end)
-      unread.remove(from, end)
+      const missing = rangesOf(unreadBelow(end))
+      for (const [first, to] of pairsOf(missing)) unread.remove(first, to)
       take(found, missing)
     }
-    this.read(unread, from, bytesMax, wants, (batches, nextOffset) => {
-      if (!isAnyKnown(missingIn(batches, unread, from, nextOffset))) return takeFrom(batches, nextOffset)
-      const all = () => true
-      this.read(unread, from, bytesMax, all, (found, end) => {
-        const isOwn = ({ batch, topic }: TopicBatch) =>
-          wants(topic) || isAnyKnown(unread.within(baseOffsetOf(batch), nextOffsetOf(batch)))
-        takeFrom(found.filter(isOwn), end)
-      })
-    })
+    const isOwn = ({ batch, topic }: TopicBatch) =>
+      wants(topic) || isAnyKnown(unread.within(baseOffsetOf(batch), nextOffsetOf(batch)))
+    const takeOwn: typeof takeFrom = (batches, nextOffset) => takeFrom(batches.filter(isOwn), nextOffset)
+    const takeOrRepeat: typeof takeFrom = (batches, nextOffset) => {
+      if (!outside(batches, unreadBelow(nextOffset)).some(isKnown)) return takeFrom(batches, nextOffset)
+      this.read(unread, from, bytesMax, () => true, takeOwn, lookup)
+    }
+    this.read(unread, from, bytesMax, wants, takeOrRepeat, lookup)
   }
 }
 
@@ -146,15 +164,11 @@ function takeOut(unread: ScatteredOffsets, { batch, topic }: TopicBatch, end: nu
   return { batch, topic, positions }
 }
 
-/** Offsets of `unread` in [from, nextOffset) that are not in the batches. Checks only as many as fit into one turn. */
-function missingIn(
-  batches: readonly TopicBatch[],
-  unread: ScatteredOffsets,
-  from: number,
-  nextOffset: number,
-): readonly number[] {
-  const end = unread.reach(from, nextOffset, GROUP_MESSAGES_PER_TURN)
-  const missing = rangeSetOf(unread.within(from, end))
-  for (const { batch } of batches) missing.remove(baseOffsetOf(batch), nextOffsetOf(batch))
-  return missing.toArray()
+/** Those of the ascending offsets that are in none of the batches. */
+function outside(batches: readonly TopicBatch[], offsets: readonly number[]): number[] {
+  let at = 0
+  return offsets.filter((offset) => {
+    while (at < batches.length && nextOffsetOf(batches[at]!.batch) <= offset) at++
+    return at === batches.length || offset < baseOffsetOf(batches[at]!.batch)
+  })
 }

@@ -64,7 +64,7 @@ export function restoredFrom(entries: Iterable<Uint8Array>): CommittedState {
 
 type BacklogLimits = Pick<
   EngineOptions['limits'],
-  'groupQueueRangesMax' | 'groupCrowdedRanges' | 'groupOpenRangesMax' | 'groupTenantsMax'
+  'groupQueueRangesMax' | 'groupCrowdedRanges' | 'groupOpenRangesMax' | 'groupTenantsMax' | 'tenantsBufferBytesMax'
 >
 
 interface Snapshot {
@@ -497,7 +497,7 @@ export class EngineBench {
   answerRead(): void {
     const next = this.reads.shift()
     if (next === undefined) return
-    const { from, bytesMax, wants } = next.read
+    const { from, bytesMax, wants, offsets } = next.read
     if (from < this.logStart) {
       const error = new GomqError('OFFSET_OUT_OF_RANGE', `offset ${from} is below ${this.logStart}`)
       this.engine.handleRead(next.token, { error, logStartOffset: this.logStart as Offset }, this.nowMs)
@@ -513,6 +513,7 @@ export class EngineBench {
       isThinned ||= baseOffsetOf(batch) > nextOffset
       nextOffset = nextOffsetOf(batch)
       if (isControl(batch) || !wants(topicOf(batch))) continue
+      if (offsets?.some((offset) => offset >= baseOffsetOf(batch) && offset < nextOffset) === false) continue
       batches.push(batch)
       bytes += batch.byteLength
     }

@@ -2,6 +2,7 @@ import { baseOffsetOf } from '@gomq/protocol'
 import { filterRanges } from '../../flat-ranges.js'
 import { GROUP_BACKLOGS_MAX, KEY_BACKLOG_NAME_LENGTH_MAX } from '../../limits.js'
 import type { KeyOrder } from '../messages/key-order.js'
+import type { KeyReadAhead } from '../messages/key-read-ahead.js'
 import type { BacklogReader } from './backlog-reader.js'
 import type { Backlog, Backlogs } from './backlogs.js'
 
@@ -10,6 +11,7 @@ export interface KeyBacklogsPort {
   readonly backlogs: Backlogs
   readonly reader: BacklogReader
   readonly order: KeyOrder
+  readonly ahead: KeyReadAhead
   /** The name of a message's backlog; undefined: it has no key. */
   nameAt(batch: Uint8Array, index: number): string | undefined
   /** The key in `order` for which a backlog waits. */
@@ -92,6 +94,7 @@ export class KeyBacklogs {
     const backlog = left.reduce((a, b) => ((a.level - b.level || a.from - b.from) <= 0 ? a : b))
     const offset = backlog.queue.min
     if (offset === undefined) return reader.want(backlog)
+    this.#port.ahead.handleTurn(backlog.queue, this.#byKey.size)
     backlogs.removeBelow(backlog, offset + 1)
     order.addFirst(key, offset)
     this.#port.handleReleased(offset)

@@ -12,7 +12,7 @@ export interface KeyOrderPort {
   /** Called for each message with a key that {@link KeyOrder.admit} lets through. */
   handleAdmitted(key: string, offset: number): void
   /** Gets a parked message whose turn has come. It must be passed to {@link KeyOrder.admit} again. */
-  handleUnparked(offset: number): void
+  handleUnparked(offset: number, line: OffsetRanges): void
   /** Called when the last unfinished message of a key is finished. */
   handleFree(key: string): void
 }
@@ -51,6 +51,11 @@ export class KeyOrder {
   /** Whether no message with a key is unfinished. */
   get isEmpty(): boolean {
     return this.#queues.size === 0
+  }
+
+  /** Number of keys with an unfinished message. */
+  get keyCount(): number {
+    return this.#queues.size
   }
 
   /** Whether a message of the key is unfinished. */
@@ -254,7 +259,7 @@ export class KeyOrder {
     }
     if (this.#unparked.has(first)) return
     this.#unparked.set(first, queue)
-    this.#port.handleUnparked(first)
+    this.#port.handleUnparked(first, queue.offsets)
   }
 }
 

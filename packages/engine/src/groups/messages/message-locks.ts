@@ -8,6 +8,7 @@ import type { Attempts } from '../failures/attempts.js'
 import type { TopicBatch } from '../group-reads.js'
 import type { Admission } from '../job-port.js'
 import { KeyOrder } from './key-order.js'
+import { KeyReadAhead } from './key-read-ahead.js'
 import { hasKeys, keyAt, type MessageKey, orderNameOf } from './message-key.js'
 import type { ReadyQueue, ReadyQueuePort } from './ready-queue.js'
 import { RepeatedKeys } from './repeated-keys.js'
@@ -39,6 +40,7 @@ export class MessageLocks {
   readonly #port: MessageLocksPort
   readonly #admission: Admission
   readonly #repeated: RepeatedKeys
+  readonly #ahead: KeyReadAhead
   /** Undefined: the group does not keep the order of keys. */
   #keys: { readonly order: KeyOrder; readonly unknown: UnknownKeys; readonly backlogs: KeyBacklogs } | undefined
   /** For each pending record and for the next one, the functions that free the keys which wait for it. */
@@ -47,6 +49,7 @@ export class MessageLocks {
   constructor(port: MessageLocksPort) {
     this.#port = port
     this.#repeated = new RepeatedKeys(port.inheritedEnd)
+    this.#ahead = new KeyReadAhead(port.reads)
     this.#admission = port.jobs.admission((offset) => {
       port.ready.addAgain(offset, offset + 1)
       port.wake()
@@ -65,7 +68,9 @@ export class MessageLocks {
 
   /** Gives messages the turns of their keys, or parks them. @returns the record positions of those that pass */
   admitByKey(batch: Uint8Array, positions: number[]): number[] {
-    return this.#keys && hasKeys(batch, positions) ? this.#keys.order.admit(batch, positions) : positions
+    if (this.#keys === undefined || !hasKeys(batch, positions)) return positions
+    this.#ahead.handleBatch(batch)
+    return this.#keys.order.admit(batch, positions)
   }
 
   /**
@@ -277,13 +282,17 @@ export class MessageLocks {
     const order = new KeyOrder({
       nameAt: jobs.rules.ownsMessages ? (batch, index) => orderNameOf({}, '', keyAt(batch, index)) : nameAt,
       handleAdmitted: (name, offset) => this.#repeated.handleHandedOut(name, offset),
-      handleUnparked: (offset) => ready.addAgain(offset, offset + 1),
+      handleUnparked: (offset, line) => {
+        ready.addAgain(offset, offset + 1)
+        this.#ahead.handleTurn(line, order.keyCount)
+      },
       handleFree: (name) => backlogs.handleFree(name),
     })
     const backlogs: KeyBacklogs = new KeyBacklogs({
       backlogs: ready.backlogs,
       reader: ready.reader,
       order,
+      ahead: this.#ahead,
       nameAt,
       isCrowded,
       handleReleased,

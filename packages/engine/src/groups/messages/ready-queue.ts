@@ -1,6 +1,6 @@
 import { baseOffsetOf, GROUP_PRIORITY_MAX, nextOffsetOf } from '@gomq/protocol'
 import { countOf, offsetsOf, pairsOf } from '../../flat-ranges.js'
-import { GROUP_CLAIMED_MAX, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../../limits.js'
+import { GROUP_CLAIMED_MAX, READ_BYTES_MAX } from '../../limits.js'
 import type { BacklogPlaces } from '../../state/groups/group-backlogs.js'
 import { BacklogReader, type BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import { Backlogs } from '../backlogs/backlogs.js'
@@ -428,7 +428,7 @@ export class ReadyQueue {
       wants: (topic: string) => (lower ? port.topics().levelOf(topic) === index : port.hasUnfinished(topic)),
       isKnown: (offset: number) => lower === undefined && port.isKnown(offset),
     }
-    port.reads.readAgain(redeliveries.unread, SPARSE_READ_BYTES_MAX, wanted, (found, missing) => {
+    port.reads.readAgain(redeliveries.unread, port.bufferBytes(), wanted, (found, missing) => {
       redeliveries.handleRead(found)
       if (lower !== undefined) for (const [first, to] of pairsOf(missing)) lower.add(first, to)
       else if (missing.length > 0) port.handleGone(missing)
@@ -461,6 +461,6 @@ export class ReadyQueue {
       level.advance(nextOffset, this.#port.highWatermark)
       then?.()
     }
-    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, take, filters)
+    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, take, { filters })
   }
 }

@@ -1,4 +1,4 @@
-import { baseOffsetOf } from '@gomq/protocol'
+import { baseOffsetOf, recordCountOf, recordsBytesOf } from '@gomq/protocol'
 import { excerptOf } from '@gomq/protocol/internal'
 import type { TopicBatch } from '../group-reads.js'
 
@@ -40,8 +40,10 @@ export class RecordBuffer {
     this.#all = all
   }
 
-  /** How many records of this size fit for each of so many tenants; at least one. */
-  depthFor(tenants: number, recordBytes: number): number {
+  /** How many records of a batch like this one fit for each of so many tenants; at least one. */
+  depthFor(tenants: number, batch: Uint8Array): number {
+    const count = recordCountOf(batch)
+    const recordBytes = (recordsBytesOf(batch, 0, count) + EXCERPT_BYTES) / count
     const { bytesMax, usedCount } = this.#all
     const bytes = (PLANNED_SHARE * bytesMax) / (usedCount || 1) / (tenants || 1)
     return Math.max(1, Math.floor(bytes / (recordBytes + RECORD_BYTES)))

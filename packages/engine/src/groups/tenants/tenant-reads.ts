@@ -1,4 +1,4 @@
-import { baseOffsetOf, isHole, nextOffsetOf, type OffsetRanges, recordCountOf, recordsBytesOf } from '@gomq/protocol'
+import { baseOffsetOf, isHole, nextOffsetOf, type OffsetRanges, recordCountOf } from '@gomq/protocol'
 import { TENANT_READ_BYTES_MAX, TENANT_READS_MAX } from '../../limits.js'
 import type { BacklogReaderPort } from '../backlogs/backlog-reader.js'
 import type { Backlogs } from '../backlogs/backlogs.js'
@@ -6,7 +6,7 @@ import type { TopicBatch } from '../group-reads.js'
 import { RecordBuffer, type RecordBuffers } from './record-buffer.js'
 import { firstOf, type TenantQueue, type TenantScheduler } from './tenant-scheduler.js'
 
-/** Reads grow while at least this part of the offsets that they cover is needed, and shrink otherwise. */
+/** Reads grow while at least this part of the records that they return is needed, and shrink otherwise. */
 const DENSE_SHARE = 1 / 16
 
 /** Up to this many records for each tenant, finding the last of them costs less than remembering it. */
@@ -36,6 +36,7 @@ interface Lookup {
   /** An estimate. */
   readonly to: number
   readonly queues: TenantQueue[]
+  readonly hasAllTopics: boolean
 }
 
 /** Reads the messages of tenants when their turn comes, and keeps those whose turn comes soon. */
@@ -46,6 +47,8 @@ export class TenantReads {
   readonly #lookups = new Set<Lookup>()
   /** Queues that wait for a read, and have a slot kept for them. */
   readonly waiting: Set<TenantQueue> = new Set()
+  /** Queues whose first redelivery was not in the group's topics. It may have one that the group no longer has. */
+  readonly #needAllTopics = new WeakSet<TenantQueue>()
   /** As in the last read. It tells what a pending read probably covers, so that no other read is begun for that. */
   #bytesPerOffset = 256
   #readBytes = TENANT_READ_BYTES_MAX
@@ -96,19 +99,25 @@ export class TenantReads {
   /** Reads the first message of a queue, and those of others that follow it. */
   lookUp(queue: TenantQueue, from: number): void {
     this.waiting.add(queue)
+    const hasAllTopics = this.#needAllTopics.delete(queue)
     for (const pending of this.#lookups)
-      if (from >= pending.from && from < pending.to) return void pending.queues.push(queue)
-    const bytesMax = this.#readBytes
-    const lookup = { from, to: from + bytesMax / this.#bytesPerOffset, queues: [queue] }
+      if (from >= pending.from && from < pending.to && (pending.hasAllTopics || !hasAllTopics))
+        return void pending.queues.push(queue)
+    const planned = this.#readBytes
+    let bytesMax = planned
+    // It ends where a pending read begins, or both would return the same batches.
+    for (const pending of this.#lookups)
+      if (pending.from > from) bytesMax = Math.min(bytesMax, (pending.from - from) * this.#bytesPerOffset)
+    const lookup = { from, to: from + bytesMax / this.#bytesPerOffset, queues: [queue], hasAllTopics }
     this.#lookups.add(lookup)
-    // A redelivery may have a topic that the group no longer has.
-    const wants = (topic: string) => topic !== ''
+    const wants = (topic: string) => (hasAllTopics ? topic !== '' : this.#port.topics().levelOf(topic) >= 0)
     this.#port.reads.read(lookup, from, bytesMax, wants, (batches, nextOffset) => {
       const bytes = batches.reduce((sum, { batch }) => sum + batch.byteLength, 0)
       if (bytes > 0) this.#bytesPerOffset = Math.ceil(Math.min(bytes, bytesMax) / (nextOffset - from))
-      const firsts = lookup.queues.flatMap((waiting) => this.#firstPresent(waiting, batches, from, nextOffset) ?? [])
-      const isDense = this.handleBatches(batches, 0, nextOffset, new Set(firsts)) >= DENSE_SHARE * (nextOffset - from)
-      const next = isDense ? Math.min(2 * bytesMax, this.#port.readBytesMax()) : bytesMax / 2
+      const firsts = lookup.queues.flatMap((waiting) => this.#firstPresent(waiting, batches, lookup, nextOffset) ?? [])
+      const records = batches.reduce((sum, { batch }) => sum + recordCountOf(batch), 0)
+      const isDense = this.handleBatches(batches, 0, nextOffset, new Set(firsts)) >= DENSE_SHARE * records
+      const next = isDense ? Math.min(2 * planned, this.#port.readBytesMax()) : planned / 2
       this.#readBytes = Math.max(TENANT_READ_BYTES_MAX, Math.floor(next))
       this.#endLookup(lookup)
     })
@@ -121,7 +130,7 @@ export class TenantReads {
     const count = recordCountOf(batch)
     const level = this.#port.topics().levelOf(topic)
     if (level < 0 && again.size === 0) return []
-    const depth = this.buffer.depthFor(table.sizeOf('tenant'), recordsBytesOf(batch, 0, count) / count)
+    const depth = this.buffer.depthFor(table.sizeOf('tenant'), batch)
     const ends = new Map<OffsetRanges, number>()
     const endOf = (queue: OffsetRanges) =>
       depth <= SHALLOW_MAX ? queue.after(depth) : (ends.get(queue) ?? ends.set(queue, queue.after(depth)).get(queue)!)
@@ -140,14 +149,15 @@ export class TenantReads {
     return needed
   }
 
-  /** Drops the first messages of a queue that a read of [from, to) has not found. @returns the offset of the next */
-  #firstPresent(queue: TenantQueue, batches: readonly TopicBatch[], from: number, to: number): number | undefined {
+  /** Drops the first messages of a queue that a lookup has not found below `to`. @returns the offset of the next */
+  #firstPresent(queue: TenantQueue, batches: readonly TopicBatch[], lookup: Lookup, to: number): number | undefined {
     for (;;) {
       const first = firstOf(queue)
-      if (first === undefined || first < from || first >= to) return undefined
+      if (first === undefined || first < lookup.from || first >= to) return undefined
       const next = batches.find(({ batch }) => nextOffsetOf(batch) > first)?.batch
       const base = next === undefined ? to : baseOffsetOf(next)
       if (first >= base && !isHole(next!, first - base)) return first
+      if (queue.again !== undefined && !lookup.hasAllTopics) return void this.#needAllTopics.add(queue)
       this.#queues.dropMissing(queue, Math.max(base, first + 1))
     }
   }
