@@ -678,6 +678,17 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     ['0.7.0', '0.8.0'],
     [['unsafe', 'Each retry charged a card again.', 'A job is dead at once if its handler does not catch']],
   ),
+  ...withoutCalls(
+    ['0.5.0', '0.6.0', '0.7.0', '0.8.0'],
+    [['unsafe', 'Other jobs never started.', 'A job that keeps coming back goes behind the waiting jobs']],
+  ),
+  ...withoutCalls(
+    ['0.7.0', '0.8.0'],
+    [
+      ['unsafe', 'A redrive repeated a finished payment.', 'Retrying a dead job cancels its copy'],
+      ['wrong', 'It advised looking at running jobs, and there were none.', 'A wait names the cancelled job'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -76,3 +76,25 @@ test('an application that may only send starts although 0.8.0 has overwritten it
   await sender.create('mail', policy(3))
   expect(await sender.policyOf('mail')).toEqual(policy(5))
 })
+
+test.each(['0.7.0', '0.8.0'])(
+  'a retry cancels the dead-letter copy that %s has made, and no other',
+  async (version) => {
+    using release = new Release(version)
+    await using broker = await BrokerProcess.start({ main: release.broker, args })
+    const { sqs, create } = programsOf(broker, release)
+    await create('dead')
+    await create('mail', policy(1))
+    await using mq = await (await release.client()).connect(broker.url, { connectTimeoutMs: 60_000 })
+    const receive = (QueueUrl: string) =>
+      sqs().receiveMessage({ QueueUrl, MaxNumberOfMessages: 10, VisibilityTimeout: 0 })
+    await mq.queue('mail').add('stays')
+    const job = await mq.queue('mail').add('retried')
+    await expect.poll(() => receive('mail').then(() => mq.queue('mail').counts())).toMatchObject({ dead: 2 })
+    await broker.restart({ main: BROKER_MAIN })
+    await job.retry()
+    await expect.poll(() => mq.queue('dead').counts()).toMatchObject({ queued: 1, cancelled: 1 })
+    await broker.restart({ main: release.broker })
+    await expect.poll(() => receive('dead')).toMatchObject({ Messages: [{ Body: 'stays' }] })
+  },
+)

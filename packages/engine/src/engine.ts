@@ -173,6 +173,7 @@ export class Engine extends DeprecatedEngineMethods {
         changing: (group, records) => events.changing(group, records),
         awaitsEvents: (group) => events.areAwaited(group),
         copyDead: (...given) => this.#jobs.copies.ofDead(...given),
+        cancelCopies: (...given) => this.#jobs.copies.cancelOf(...given),
         notes: jobs,
       },
       calls: new IdempotentCalls({

@@ -25,6 +25,7 @@ export function reasonCell(wait: (JobWaitInfo & Pick<QueueWaitInfo, 'others'>) |
   if (kind !== undefined || others === 'kinds') return 'unhandled kind'
   if (postponements !== undefined) return 'postponed'
   if (wait.isIsolating) return 'crash suspects'
+  if (wait.heldBy !== undefined && (reason === 'busy' || reason === 'limit')) return 'cancelled handler'
   return `${(tenant ?? others) === undefined ? '' : 'tenant '}${LABELS[reason] ?? reason}`
 }
 

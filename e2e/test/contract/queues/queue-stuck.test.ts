@@ -144,3 +144,21 @@ test('the lag of a group has the age of the oldest message behind a key, not of 
     expect(Math.round((await admin(mq).groups.get('g')).lagSec / 3600)).toBe(lag)
   }
 })
+
+test.for([
+  { concurrency: 1, settings: {} },
+  { concurrency: 5, settings: { inWorkMax: 1 } },
+  { concurrency: 5, settings: { tenants: { inWorkMax: 1 } } },
+])('a job names the cancelled handler that still has its slot: %j', async ({ concurrency, settings }) => {
+  const { mq, ctl } = await world()
+  const [queue, hang] = [mq.queue('q', settings), gate()]
+  onTestFinished(hang.open)
+  queue.work(() => hang.opened, { concurrency })
+  const hung = await queue.add(1, { tenant: 'acme' })
+  await reaches(hung, { state: 'inWork' })
+  await queue.add(2, { tenant: 'acme' })
+  await hung.cancel()
+  await expect
+    .poll(async () => (await ctl('queues why q')).stdout)
+    .toMatch(new RegExp(`^1 job waits for the handler of a cancelled job.*gomqctl jobs show ${hung.id}`, 's'))
+})

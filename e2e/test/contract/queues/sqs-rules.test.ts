@@ -420,6 +420,30 @@ describe('a move task', () => {
   })
 })
 
+describe.each(['waiting', 'in flight', 'delayed'])('the copy of a dead job is %s', (state) => {
+  test.each(['retry', 'bulk', 'update', 'redrive'] as const)('%s cancels it', async (way) => {
+    const { mq, broker, q, dead } = await sqsWorld(redrive(1))
+    const job = await q.node.add('x')
+    await q.fail()
+    await dead.has({ queued: 1 })
+    if (state === 'in flight') await dead.receive()
+    if (state === 'delayed')
+      for await (const { id } of dead.node.jobs()) await dead.node.job(id).update({ delayMs: HOUR_MS })
+    const ways = {
+      retry: () => job.retry(),
+      bulk: () => q.node.retry(),
+      update: () => job.update({ delayMs: 0 }),
+      redrive: () => admin(mq).groups.redrive('$queues/q'),
+    }
+    await ways[way]()
+    await broker.crash()
+    await broker.start()
+    expect(await dead.node.counts()).toMatchObject({ cancelled: 1 })
+    broker.moveClock(2 * HOUR_MS)
+    expect([await q.receive(), (await dead.receiveNow()).Body]).toMatchObject([{ Body: 'x' }, undefined])
+  })
+})
+
 describe('a failing message', () => {
   test.each(['q', 'from-node'])('goes behind the waiting ones of %s, and not behind later ones', async (name) => {
     const { broker, open } = await sqsWorld()

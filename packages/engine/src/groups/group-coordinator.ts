@@ -586,7 +586,6 @@ export class GroupCoordinator {
       kinds: (countMax) => this.#choice.readyKinds(countMax),
     }
     const takes = (need: Need) => this.#choice.nextFor(need, nowMs) !== undefined
-    const hasWorker = (kind?: string) => this.#memberSet.nextAmong((each) => each.hasKind(kind)) !== undefined
     messages.resumeAside(wants)
     // Number of members that have not received their share of the available messages yet.
     let turns = 0
@@ -596,12 +595,13 @@ export class GroupCoordinator {
       if (first === undefined || quota < 1) return
       const { readyCount } = this.#memberSet
       const free = Math.min(quota, first.roomAt(nowMs) + readyCount - 1)
-      const source = messages.ready.next({ room: free, takes, kinds: wants.kinds })
+      const demand = { room: free, takes, kinds: wants.kinds }
+      const source = messages.ready.next(demand)
       if (source === undefined) {
         // The redeliveries that kept these messages aside may have ended in this loop, and no event would follow.
         if (messages.resumeAside(wants)) continue
         // This loop may have freed keys, or made room for more tenants.
-        if (!messages.readAhead() && !messages.resumeBack(free, hasWorker)) return
+        if (!messages.readAhead() && !messages.advanceBack(demand)) return
         continue
       }
       const { batch, count, firstOffset } = source.slices[0]!
@@ -613,7 +613,7 @@ export class GroupCoordinator {
         messages.setAside(source, need)
         continue
       }
-      if (messages.resumeBefore(firstOffset, wants)) continue
+      if (messages.resumeBefore(firstOffset, wants) || messages.advanceBack(demand, firstOffset)) continue
       if (turns === 0 || turns > readyCount) turns = readyCount
       const share = Math.ceil(source.count / turns--)
       // Splitting a batch costs more than sending it. So a batch that is not much larger than the share stays whole.
@@ -623,7 +623,6 @@ export class GroupCoordinator {
       const given = this.#dispatcher.give(member, messages, source, Math.min(quota, wanted, room), nowMs)
       this.#leases.handleServed(member, nowMs)
       this.counts.handedOut += given
-      messages.handleDelivered(given)
       this.rates.take(given, nowMs)
     }
   }

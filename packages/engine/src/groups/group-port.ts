@@ -178,7 +178,7 @@ export interface LetterError {
 
 /** What holds up a message. */
 export interface WaitCause extends Omit<JobWaitFacts, 'since' | 'heldBy'> {
-  /** For the reason `key`: the message that has the turn. */
+  /** For the reason `key`: the message that has the turn. For `busy` and `limit`: a cancelled one that has the slot. */
   readonly behind?: number
 }
 
@@ -193,4 +193,6 @@ export interface WaitFacts {
   lostSinceMs(offset: number): number | undefined
   /** For a message that is due. Of several causes it is the one that an operator must end first. */
   causeOf(offset: number, traits: JobTraits, isNew: boolean): WaitCause
+  /** A cancelled message that the worker still runs, if the group runs only such messages. */
+  cancelledAt(worker: Worker): number | undefined
 }

@@ -31,6 +31,8 @@ export interface JobPort {
     dead: readonly { readonly batch: Uint8Array; readonly index: number }[],
     offset: number,
   ): TakenChanges | undefined
+  /** @internal Must be called just before dead messages run again. The end of their copies joins the next record. */
+  cancelCopies(group: string, offsets: readonly number[]): void
   /** What the reports have changed. Groups store it in one atomic unit with their progress. */
   readonly notes: {
     readonly hasNotes: boolean
@@ -70,7 +72,7 @@ export interface JobsOfGroup {
   readonly rules: JobRules
   /** The numbers of open jobs whose messages are published, and are not. Undefined: the group has no job. */
   readonly counts: { readonly published: number; readonly unpublished: number } | undefined
-  /** Number of jobs that are queued or retrying. */
+  /** Number of jobs that are queued or retrying. @deprecated The engine does not use it. */
   readonly waitingCount: number
   /** Whether a message in [from, to) is that of an open job. */
   hasOpen(from: number, to: number): boolean
@@ -91,6 +93,8 @@ export interface JobsOfGroup {
   storedAt(offset: number): (Pick<Job, 'stage' | 'atMs' | 'attempt'> & { readonly isMissed: boolean }) | undefined
   /** Whether the job is done, and if `by` is given, by this attempt of this member. Undefined: it is no job. */
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
+  /** @internal How often handlers have postponed the job. */
+  postponementsAt(offset: number): number
   /** Why the job must die without an attempt; undefined: no child has failed it. */
   childFailureAt(offset: number): { readonly cause: string } | undefined
   /** Whether an unfinished or dead parent needs the job. */

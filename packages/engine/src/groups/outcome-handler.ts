@@ -128,6 +128,11 @@ export class OutcomeHandler {
     for (const { handout, named } of byHandout(messages)) {
       const handedMs = member.handedMsOf(handout)
       member.pace?.handleSettled(countOf(named), nowMs)
+      const isReleased =
+        outcome === 'returned' &&
+        groupMessages.jobs.rules.ownsMessages &&
+        !packet.isUnbegun &&
+        (member.connection.marksUnbegun || member.hasBegun(named[0]!))
       const ranges = groupMessages.endRevoked(memberSet.release(member, handout, named))
       if ((outcome !== 'returned' || isPostponed) && run?.begunMs !== handedMs) run = this.runOf(member, handedMs)
       if (run !== undefined) member.handleProcessed(handout, ranges)
@@ -154,8 +159,10 @@ export class OutcomeHandler {
         if (memberSet.members.size > Number(memberSet.members.has(member)))
           groupMessages.places.holdKeysUntilStored(ranges)
         groupMessages.finish(ranges)
-      } else if (outcome === 'returned' && !isPostponed) groupMessages.giveBack(ranges, nowMs)
-      else for (const bound of ranges) failed.push(bound)
+      } else if (outcome === 'returned' && !isPostponed) {
+        groupMessages.giveBack(ranges, nowMs)
+        if (isReleased) groupMessages.countReleases(ranges, nowMs)
+      } else for (const bound of ranges) failed.push(bound)
     }
     const usual = this.#answerOf(member, requestId, late, rangeSetOf(cancelled))
     const answer = packet.pauses == null ? usual : { ...usual, recalls: this.#port.recalls }
@@ -169,10 +176,8 @@ export class OutcomeHandler {
     const { clientId } = partsOfSessionKey(member.connection.clientId)
     const why = isPostponed ? 'postponed' : 'retry'
     const lacksRoom = !isPostponed && reportsNoRoom(packet, this.#port.context.jobPort)
-    const { sendsToBack } = member
     const how = {
       clientId,
-      sendsToBack,
       reason: why,
       lacksRoom,
       isFinal: outcome === 'dead',

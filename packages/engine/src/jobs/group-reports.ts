@@ -81,6 +81,10 @@ export class GroupReports implements JobsOfGroup {
     return job && this.#table.runs.of(job.key)?.process
   }
 
+  postponementsAt(offset: number): number {
+    return this.#table.runs.of(this.#table.stored.keyAt(offset))?.postponements ?? 0
+  }
+
   childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {
     const { parents, stored } = this.#table
     const job = this.#table.ofMessage(this.#name, offset)

@@ -88,7 +88,7 @@ export class JobService {
     this.#sweep = sweep
     this.#deadLimits = groups.deadLimits
     this.adding = new JobEnqueuer(context, groups, ids, { parents, room, sweep })
-    this.copies = new JobCopies(context, groups, this.adding, room)
+    this.copies = new JobCopies(context, groups, this.adding, room, records, cancelling)
     const redriving = { groups, waits, cancelling, copies: this.copies }
     this.moves = new JobMoves(context, redriving, reports)
     this.lateFinishes = new LateFinishes(context, redriving)

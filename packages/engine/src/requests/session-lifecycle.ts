@@ -22,6 +22,7 @@ import {
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   PIPELINING_FEATURE,
+  QUEUE_CALLS_FEATURE,
   QUEUES_FEATURE,
   SESSION_NEVER_EXPIRES,
   STANDARD_FEATURES,
@@ -366,6 +367,7 @@ export class SessionLifecycle {
     connection.knowsLevel5 = packet.features.includes(QUEUES_FEATURE)
     connection.isPipelining = packet.features.includes(PIPELINING_FEATURE)
     connection.knowsLevel6 = packet.features.includes(JOB_ROWS_FEATURE)
+    connection.marksUnbegun = packet.features.includes(QUEUE_CALLS_FEATURE)
     connection.keepAliveMs = keepAliveSec * 1000
     connections.watch(connection)
     send(connection.id, {

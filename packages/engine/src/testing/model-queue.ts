@@ -8,7 +8,6 @@ import {
   QUEUE_NOUNS,
 } from '@gomq/protocol/internal'
 import { CAUSES } from '../groups/failures/causes.js'
-import { FAILURES_TO_BACK } from '../groups/messages/back-of-queue.js'
 import type { CancelReason } from '../state/jobs/job.js'
 import type { Action, Details, Filter, NewJob, Outcome, QueueCalls, Settings, Status, Update } from './calls.js'
 import { isEarly, isInLine, isOpen, isWaiting, type Moment, type Row } from './row.js'
@@ -25,6 +24,9 @@ interface BrokerJob {
 }
 
 const NEVER = Number.POSITIVE_INFINITY
+
+/** How often a job may start while another waits: three times from its own place, and once from the back. */
+const STARTS_PER_TURN = 4
 
 /** The specification of a queue: an array of rows. Crashes, snapshots and cleaning change nothing here. */
 export class ModelQueue implements QueueCalls {
@@ -110,18 +112,33 @@ export class ModelQueue implements QueueCalls {
     // The broker chooses the order of a key's jobs that differ in priority or tenant. And while it stores a step of a
     // job, the jobs in line may pass the others.
     const isStoring = chosen !== undefined && this.#lastStep.turn === this.now.turn - 1
-    const isRival = (a: Row, b: Row) => a.key !== undefined && a.key === b.key && !this.#shareLine(a, b)
-    const mayWait = (row: Row) =>
-      (isStoring && !isInLine(row)) ||
-      (chosen !== undefined && row.isReceived && row.attempt >= FAILURES_TO_BACK) ||
-      this.mayIsolate(row, beside) ||
-      this.rows.some((other) => isWaiting(other) && isRival(row, other))
+    const mayWait = (row: Row) => (isStoring && !isInLine(row)) || this.mayIsolate(row, beside) || this.#hasRival(row)
     const ready = this.rows.filter((row) => this.mayStart(row) && (row.id === chosen || !mayWait(row)))
     const urgent = withLeast(ready, (row) => -(row.priority ?? 0))
     const fair = withLeast(urgent, (row) => this.#running(row).length)
     const inLine = fair.filter(isInLine)
     const passes = (row: Row, other: Row) => this.#shareTenant(row, other) && this.#isBefore(other, row)
     return fair.filter((row) => !inLine.includes(row) || !inLine.some((other) => passes(row, other)))
+  }
+
+  /**
+   * Counts a start against the other jobs of its priority and tenant that could have had the slot.
+   * @returns those that have now seen more starts than the jobs of their line were owed when their wait began
+   */
+  passOver(chosen: number, beside: readonly number[]): Row[] {
+    const started = this.#row(chosen)
+    const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    for (const row of line) {
+      const isPassed = row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
+      row.passesLeft = isPassed ? (row.passesLeft ?? STARTS_PER_TURN * line.length) - 1 : undefined
+    }
+    return line.filter(({ passesLeft = 0 }) => passesLeft < 0)
+  }
+
+  /** Whether a job with the same key waits with another priority or tenant. */
+  #hasRival(row: Row): boolean {
+    const isRival = (other: Row) => other.key === row.key && isWaiting(other) && !this.#shareLine(row, other)
+    return row.key !== undefined && this.rows.some(isRival)
   }
 
   /** Whether the search for a poison job may keep this job from a worker that runs the others. */
@@ -478,17 +495,21 @@ export class ModelQueue implements QueueCalls {
     const holders = ofKey.filter(
       (other) => this.#holdsUp(other, row) || (isWaiting(other) && !this.#shareLine(other, row)),
     )
+    const slot =
+      tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)
+        ? `limit ${tenant}`
+        : running.length >= (inWorkMax || NEVER)
+          ? 'limit'
+          : !hasIdleWorker && 'busy'
+    const cancelled = slot && !running.some(isOpen) ? running : []
     // The broker learns of a key or a retried child when it comes to the job, and a long backlog hides the holder.
     return [
       ...holders.flatMap(({ id }) => [`key ${id}`, 'key']),
       ...running.map(({ id, unique }) => unique !== undefined && unique === row.unique && `name ${id}`),
       this.#waitsForChild(row) && 'children',
       ...this.#spentQuotasOf(row),
-      tenants && this.#running(row).length >= (tenants.inWorkMax || NEVER)
-        ? `limit ${tenant}`
-        : running.length >= (inWorkMax || NEVER)
-          ? 'limit'
-          : !hasIdleWorker && 'busy',
+      slot,
+      ...cancelled.map(({ id }) => `${slot === 'busy' ? slot : 'limit'} ${id}`),
     ].filter((reason) => reason !== false)
   }
 

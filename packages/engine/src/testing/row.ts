@@ -24,6 +24,8 @@ export interface Row extends NewJob {
   /** Whether a handler runs. It may still do so after the job was cancelled. */
   isRunning?: boolean
   hasRun?: boolean
+  /** How many more starts of other jobs it may have to wait for; undefined: none has passed it. */
+  passesLeft?: number | undefined
   /** Whether an SQS worker has its running or last attempt. */
   isReceived?: boolean
   /** Whether it had run before an update gave it a new place. */

@@ -17,6 +17,9 @@ const TINY_LIMITS: Limits = {
 const DELETED = { is: 'done', result: null } as const
 const RELEASED = { is: 'retry', error: 'visible again', delayMs: 0 } as const
 
+/** Enough starts to show that one of a few jobs starves. */
+const CHURN_ROUNDS = 24
+
 /** The steps in which time passes, in ms. */
 const TICK_MS = 500
 /** How late the engine's timers may be, in ms. */
@@ -207,6 +210,8 @@ class Comparison {
       case 'settle':
         if (step.does === 'work') this.#startWorker()
         return this.#withJob(step.job, isRunning, (id) => this.#both('settle', id, step.outcome))
+      case 'churn':
+        return this.#churn(step)
       case 'log':
       case 'progress':
         return this.#withJob(step.job, isRunning, (id) =>
@@ -304,6 +309,8 @@ class Comparison {
     if (job === undefined) return assert(next.length === 0, `the worker gets no job, and next are [${next}]`)
     this.calls.push(['begins', job])
     assert(next.includes(job.id), `the worker gets job ${job.id}, and next are [${next}]`)
+    const starved = model.passOver(job.id, beside).map(({ id }) => id)
+    assert(starved.length === 0, `the jobs [${starved}] do not get their turn`)
     assert.equal(job.attempt, model.start(job.id, isReceived))
   }
 
@@ -312,6 +319,18 @@ class Comparison {
     this.calls.push(['startWorker'])
     this.#engine.startWorker()
     this.#rest()
+  }
+
+  /** The open jobs keep coming back. Jobs that are added meanwhile succeed. */
+  #churn({ outcome, newJob }: Extract<Step, { does: 'churn' }>): void {
+    const lastOld = this.#added.length
+    for (let round = 0; round < CHURN_ROUNDS; round++) {
+      if (newJob !== undefined) this.#both('add', this.#jobsOf([newJob]))
+      this.#startWorker()
+      this.#withJob(round, isRunning, (id) => this.#both('settle', id, id > lastOld ? DELETED : outcome))
+      this.#rest()
+    }
+    this.#wait()
   }
 
   #receive(): void {

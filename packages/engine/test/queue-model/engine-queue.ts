@@ -310,7 +310,7 @@ export class EngineQueue implements QueueCalls {
 
   /** An SQS worker asks for one job, as the door does. */
   receive(): ReturnType<EngineQueue['begin']> {
-    const request = { ...SQS_WORKER, sendsToBack: true, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
+    const request = { ...SQS_WORKER, messagesMax: 1, bytesMax: 1e6, waitMs: 0, leaseMs: undefined }
     const [item] = itemsOf(this.#command(({ taking }, reply) => taking.take(QUEUE, request, this.bench.nowMs, reply)))
     if (item === undefined) return undefined
     const id = Number(item.text.split(' ')[1])

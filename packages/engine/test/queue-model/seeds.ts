@@ -2,7 +2,7 @@ import { seedsOf } from '@gomq/test-support/seeds'
 import fc from 'fast-check'
 import { test } from 'vitest'
 import { compare } from './comparison.js'
-import { programs, sqsPrograms } from './steps.js'
+import { churnPrograms, programs, sqsPrograms } from './steps.js'
 
 /** Declares tests of random programs for each seed. Shrinking is slow, so only a single seed gets it. */
 export function testSeeds(first: number, count: number): void {
@@ -17,4 +17,5 @@ export function testSeeds(first: number, count: number): void {
   }
   test.for(seeds)('a queue does what its model does: GOMQ_SEED=%i', (seed) => check(seed, programs, 15))
   test.for(seeds)('it does so with SQS workers too: GOMQ_SEED=%i', (seed) => check(seed, sqsPrograms, 8))
+  test.for(seeds)('each job gets its turn: GOMQ_SEED=%i', (seed) => check(seed, churnPrograms, 4))
 }

@@ -25,6 +25,7 @@ export type Deed =
   | { readonly does: 'changeAll'; readonly action: Action | 'cancel'; readonly filter: Filter }
   | { readonly does: 'list'; readonly filter: Filter; readonly isNewestFirst: boolean; readonly skip?: number }
   | { readonly does: 'settle' | 'work'; readonly job: number; readonly outcome: Outcome }
+  | { readonly does: 'churn'; readonly outcome: Outcome; readonly newJob: JobPlan | undefined }
   | { readonly does: 'configure'; readonly settings: Partial<Settings> }
   | { readonly does: 'pause'; readonly isPaused: boolean; readonly tenant: string | undefined }
   | {
@@ -272,5 +273,31 @@ const sqsStep = weighted(
 export const sqsPrograms: fc.Arbitrary<Program> = record<Program>({
   steps: fc.array(sqsStep, { maxLength: 60, size: 'max' }),
   settings: record<Settings>({ ...SETTINGS, maxAttempts: of(1, 2, 9), keep: of({ done: KEEP_ALL, dead: KEEP_ALL }) }),
+  hasTinyLimits: fc.boolean(),
+})
+
+const returningJob = someOf<JobPlan>(4, [
+  record({ key: name }),
+  record({ kind: name }),
+  record({ tenant: name }),
+  record({ priority: of(3) }),
+])
+const addReturning = stepOf('add', { jobs: fc.array(returningJob, { minLength: 2, maxLength: 4 }) })
+const churn = stepOf('churn', {
+  outcome: of<Outcome[]>(
+    { is: 'retry', error: 'error x', delayMs: 0 },
+    { is: 'returned', delayMs: 0 },
+    { is: 'returned', delayMs: null },
+  ),
+  newJob: fc.oneof(of(undefined), returningJob),
+})
+const fewSteps = fc.array(weighted([3, step], [1, stepOf('crash')], [1, stepOf('configure', { settings })]), {
+  maxLength: 6,
+})
+
+/** Random programs whose jobs fail, are postponed or are released again and again. */
+export const churnPrograms: fc.Arbitrary<Program> = record<Program>({
+  steps: fc.tuple(addReturning, churn, fewSteps, churn, fewSteps).map((steps) => steps.flat()),
+  settings: record<Settings>({ ...SETTINGS, maxAttempts: of(99), keep: of({ done: KEEP_ALL, dead: KEEP_ALL }) }),
   hasTinyLimits: fc.boolean(),
 })

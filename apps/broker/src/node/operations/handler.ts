@@ -26,8 +26,6 @@ export interface Caller {
   readonly traced?: (publish: PublishRequest) => PublishRequest
   /** Counts the request among those that wait, until it is answered. @throws GomqError LIMIT_EXCEEDED */
   readonly willWait?: (kind: 'take' | 'watch') => void
-  /** Whether the jobs that the caller takes go to the back of their queue if they keep failing, as in SQS. */
-  readonly sendsToBack?: boolean
   /** Rejects when the caller has hung up. */
   readonly whenGone?: () => Promise<never>
   /** Calls `run` if the caller hangs up, or has hung up, before the whole answer is written. */

@@ -16,13 +16,13 @@ export interface Failure extends Cause {
   readonly crash?: Crash | undefined
   /** Whether a full broker has refused a job of the handler. */
   readonly lacksRoom?: boolean
-  /** See `Member.sendsToBack`. */
-  readonly sendsToBack?: boolean
   /** Whether there is no further attempt. */
   readonly isFinal: boolean
   /** Milliseconds from {@link atMs} until the next attempt; null: according to the settings. */
   readonly delayMs: number | null
   readonly atMs: number
+  /** @deprecated Has no effect: jobs go to the back at every worker. */
+  readonly sendsToBack?: boolean
 }
 
 /** What was running when a member was lost. */

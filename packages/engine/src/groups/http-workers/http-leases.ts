@@ -287,7 +287,7 @@ export class HttpLeases {
       this.#port.messages().abandonDying(offset, offset + 1)
     } else {
       const { clientId } = partsOfSessionKey(taker.connection.clientId)
-      const how = { reason: 'lapsed', isFinal: false, delayMs: 0, sendsToBack: taker.sendsToBack } as const
+      const how = { reason: 'lapsed', isFinal: false, delayMs: 0 } as const
       this.#port.counts.failed++
       const messages = this.#port.messages()
       messages.fail(this.#release(lease), { cause: messages.policy.worded(CAUSES.notSettled), clientId, atMs, ...how })

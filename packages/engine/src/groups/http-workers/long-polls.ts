@@ -21,14 +21,14 @@ export interface TakeRequest extends Worker {
   readonly process?: string
   /** See `JoinPacket.kinds`. */
   readonly kinds?: readonly string[] | undefined
-  /** See `Member.sendsToBack`. */
-  readonly sendsToBack?: boolean | undefined
   readonly messagesMax: number
   /** The most bytes of all messages together, unless there is only one. */
   readonly bytesMax: number
   readonly waitMs: number
   /** Undefined: the group's `ackTimeoutMs`. */
   readonly leaseMs: number | undefined
+  /** @deprecated Has no effect: jobs go to the back at every worker. */
+  readonly sendsToBack?: boolean | undefined
 }
 
 /** The answer to a {@link TakeRequest}. Its leases have committed. */
@@ -95,7 +95,6 @@ export class LongPolls {
       receive,
     })
     taker.connection.identity = principal.identity
-    taker.sendsToBack = request.sendsToBack ?? false
     const [untilMs, searchUntilMs] = [nowMs + waitMs, nowMs + TAKE_SEARCH_MS]
     const waiting: Waiting = { request, taker, parts: [], untilMs, searchUntilMs, then }
     this.#waiting.add(waiting)

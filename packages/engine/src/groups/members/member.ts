@@ -40,8 +40,6 @@ export class Member {
   readonly isSubscriber: boolean
   /** Whether the member is an HTTP request, to which no packet can be sent. */
   readonly isRequest: boolean = false
-  /** Whether a message that keeps failing here goes to the back of the queue, as in SQS. */
-  sendsToBack = false
   /** Whether the member reports the end of its work on a message that a seek has taken from it. */
   readonly returnsRevoked: boolean
   /** See `JoinPacket.answersRecalls`. */
@@ -110,6 +108,8 @@ export class Member {
   #leasedTo = 0
   readonly #served: { handout: number; readonly atMs: number }[] = []
   #renewMs = 0
+  /** @deprecated Has no effect: jobs go to the back at every worker. */
+  sendsToBack = false
 
   constructor(connection: Connection, join: MemberJoin) {
     this.connection = connection

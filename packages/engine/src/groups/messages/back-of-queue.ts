@@ -1,90 +1,167 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
+import { Ranking } from '../../ranking.js'
 import type { JobsOfGroup } from '../job-port.js'
+import type { Demand } from '../tenants/aside-lanes.js'
 import type { TenantQueues } from '../tenants/tenant-queues.js'
 
-/** From so many failed attempts on, a job of an SQS worker goes to the back, as at Amazon. */
-export const FAILURES_TO_BACK = 3
+/** A job goes to the back from its third failure, postponement or release on, as in Amazon SQS. */
+export const RETURNS_TO_BACK = 3
 
-interface Place {
-  /** Stands for the job's kind and tenant. */
-  readonly line: string
-  /** The count of deliveries at which the job has its turn. */
-  readonly turn: number
-  /** The jobs below this offset were there when it failed. */
-  readonly end: number
-}
+/** Most lines that one handout looks at without finding a job. */
+const MISSES_MAX = 32
+
+const ANY_TIME = Number.POSITIVE_INFINITY
 
 /**
- * Failed jobs that are due, but let those go first that were waiting when they failed. SQS has no backoff, so a few
- * such jobs could otherwise keep all workers busy. This is not stored: a new leader hands each out once more.
+ * Due jobs that keep coming back. Each waits behind the jobs of its priority and tenant that were queued before it
+ * became due. Both times are stored, so a new leader finds the same places.
+ *
+ * Ready jobs go out by offset. So a job stays here until a free worker has its kind, and has nothing older to take.
  */
 export class BackOfQueue {
   readonly #jobs: JobsOfGroup
-  /** By offset, in the order of failing. */
+  readonly #tenants: () => TenantQueues | undefined
+  readonly #countMax: number
   readonly #places = new Map<number, Place>()
-  readonly #lines = new Map<string, Set<number>>()
-  #deliveries = 0
+  /** By priority level. */
+  readonly #levels = new Map<number, Level>()
 
-  constructor(jobs: JobsOfGroup) {
+  /** @param countMax  most jobs that leave at once */
+  constructor(jobs: JobsOfGroup, tenants: () => TenantQueues | undefined, countMax: number) {
     this.#jobs = jobs
+    this.#tenants = tenants
+    this.#countMax = countMax
   }
 
   get isEmpty(): boolean {
     return this.#places.size === 0
   }
 
-  /** The job must count as retrying already. @param end  see {@link Place.end} */
-  add(offset: number, end: number): void {
-    const line = JSON.stringify([this.#jobs.kindAt(offset), this.#jobs.traitsAt(offset)?.tenant])
-    this.#places.set(offset, { line, end, turn: this.#deliveries + this.#jobs.waitingCount - 1 })
-    this.#lines.set(line, (this.#lines.get(line) ?? new Set<number>()).add(offset))
+  add(offset: number, dueMs: number): void {
+    const { level: index, tenant, kind } = this.#traitsAt(offset)
+    const level: Level = this.#levels.get(index) ?? { lines: new Map(), awake: new Set() }
+    const line: Line = level.lines.get(tenant) ?? { level: index, tenant, byKind: new Map(), kinds: new Ranking() }
+    const offsets = line.byKind.get(kind) ?? new Ranking<number>()
+    offsets.set(offset, dueMs)
+    line.byKind.set(kind, offsets)
+    line.kinds.set(kind, offsets.lowest!)
+    level.lines.set(tenant, line)
+    level.awake.add(line)
+    this.#levels.set(index, level)
+    this.#places.set(offset, { line, kind, dueMs })
   }
 
   /** @returns whether the job was here */
   delete(offset: number): boolean {
     const place = this.#places.get(offset)
     if (place === undefined) return false
-    const line = this.#lines.get(place.line)!
-    if (line.delete(offset) && line.size === 0) this.#lines.delete(place.line)
+    const { line, kind } = place
+    const [level, offsets] = [this.#levels.get(line.level)!, line.byKind.get(kind)!]
+    offsets.delete(offset)
+    if (offsets.count > 0) line.kinds.set(kind, offsets.lowest!)
+    else {
+      line.kinds.delete(kind)
+      line.byKind.delete(kind)
+    }
+    if (line.byKind.size === 0) {
+      level.lines.delete(line.tenant)
+      level.awake.delete(line)
+    }
     return this.#places.delete(offset)
   }
 
-  /** Counts deliveries, and takes out the jobs whose turn has come. */
-  takeAfter(deliveries: number, tenants: TenantQueues | undefined): number[] {
-    const [taken, kept]: [number[], [offset: number, end: number][]] = [[], []]
-    this.#deliveries += deliveries
-    for (const [offset, { turn, end }] of this.#places) {
-      if (turn > this.#deliveries) break
-      this.delete(offset)
-      // The deliveries may have gone to other tenants.
-      if (this.#wouldPass(offset, end, tenants)) kept.push([offset, end])
-      else taken.push(offset)
-    }
-    for (const [offset, end] of kept) this.add(offset, end)
-    return taken
+  /** Moves a job to the line of its present priority and tenant, if it is here. */
+  refile(offset: number): void {
+    const dueMs = this.#places.get(offset)?.dueMs
+    if (this.delete(offset)) this.add(offset, dueMs!)
   }
 
-  /** Takes out the first jobs before their turn, for workers that have nothing else to do. */
-  takeEarly(
-    countMax: number,
-    isWanted: (kind: string | undefined) => boolean,
-    tenants: TenantQueues | undefined,
-  ): number[] {
-    const taken: number[] = []
-    for (const line of this.#lines.values())
-      for (const offset of line) {
-        // A worker is also idle if the waiting jobs belong to a tenant at its limit.
-        if (!isWanted(this.#jobs.kindAt(offset)) || this.#wouldPass(offset, this.#places.get(offset)!.end, tenants))
-          break
-        this.delete(offset)
-        if (taken.push(offset) >= countMax) return taken
+  /** Must be run when the group begins or ends fair shares. Yields after each job. */
+  *refileAll(): Generator<void> {
+    for (const offset of [...this.#places.keys()]) yield this.refile(offset)
+  }
+
+  /** Must be called when the messages or limits of a tenant have changed. */
+  handleTenant(tenant: string): void {
+    for (const { lines, awake } of this.#levels.values()) if (lines.has(tenant)) awake.add(lines.get(tenant)!)
+  }
+
+  /**
+   * Takes out the jobs whose turn has come.
+   * @param next  the job that a worker would get otherwise; undefined: there is none
+   */
+  take(demand: Demand, next: number | undefined): number[] {
+    const rival = next === undefined ? undefined : this.#traitsAt(next)
+    const own = rival && this.#levels.get(rival.level)?.lines.get(rival.tenant)
+    const queuedMs = next === undefined ? ANY_TIME : this.#jobs.storedAt(next)?.atMs
+    // The message of a removed job is about to be dropped, and says nothing about the jobs behind it.
+    if (queuedMs === undefined) return []
+    const kinds = demand.kinds(Number.POSITIVE_INFINITY)
+    const taken = own ? this.#takeFrom(own, kinds, queuedMs) : []
+    for (const [level, { awake }] of this.#levels) {
+      if (rival !== undefined && level > rival.level) continue
+      const missed: Line[] = []
+      for (const line of awake) {
+        if (taken.length >= this.#countMax || (rival !== undefined && missed.length === MISSES_MAX)) break
+        const ahead = this.#tenants()?.aheadIn(line.tenant, level, demand)
+        const found = ahead === undefined && line !== own ? this.#takeFrom(line, kinds, ANY_TIME) : []
+        for (const offset of found) taken.push(offset)
+        if (ahead === 'lasting') awake.delete(line)
+        else if (found.length === 0) missed.push(line)
       }
+      // The next call begins with the other lines.
+      for (const line of missed) if (awake.delete(line)) awake.add(line)
+    }
     return taken
   }
 
-  #wouldPass(offset: number, end: number, tenants: TenantQueues | undefined): boolean {
-    const traits = this.#jobs.traitsAt(offset)
-    if (traits === undefined || tenants === undefined) return false
-    return tenants.hasNewBelow(traits.tenant ?? '', GROUP_PRIORITY_MAX - (traits.priority ?? 0), end)
+  /** Takes out the first jobs that were due before a time. @param kinds  undefined: of any kind */
+  #takeFrom(line: Line, kinds: Iterable<string> | undefined, beforeMs: number): number[] {
+    const taken: number[] = []
+    while (taken.length < this.#countMax) {
+      const offsets = earliestOf(line, kinds ?? [line.kinds.first ?? ''])
+      if (offsets === undefined || offsets.lowest! >= beforeMs) break
+      taken.push(offsets.first!)
+      this.delete(offsets.first!)
+    }
+    return taken
   }
+
+  #traitsAt(offset: number): { readonly level: number; readonly tenant: string; readonly kind: string } {
+    const { priority = 0, tenant = '', kind = '' } = this.#jobs.traitsAt(offset) ?? {}
+    return { level: GROUP_PRIORITY_MAX - priority, tenant: this.#tenants() ? tenant : '', kind }
+  }
+}
+
+interface Level {
+  /** By tenant. Without fair shares there is one line. */
+  readonly lines: Map<string, Line>
+  /** The lines that may have no job ahead of them. The others cost a handout nothing. */
+  readonly awake: Set<Line>
+}
+
+/** The jobs of one priority and tenant. It is never empty. */
+interface Line {
+  readonly level: number
+  readonly tenant: string
+  /** Offsets, ranked by their due times. */
+  readonly byKind: Map<string, Ranking<number>>
+  /** Ranked by their earliest due times. */
+  readonly kinds: Ranking<string>
+}
+
+interface Place {
+  readonly line: Line
+  readonly kind: string
+  readonly dueMs: number
+}
+
+/** The offsets of that kind whose first job was due first. */
+function earliestOf({ byKind }: Line, kinds: Iterable<string>): Ranking<number> | undefined {
+  let earliest: Ranking<number> | undefined
+  for (const kind of kinds) {
+    const offsets = byKind.get(kind)
+    if (offsets !== undefined && offsets.lowest! < (earliest?.lowest ?? ANY_TIME)) earliest = offsets
+  }
+  return earliest
 }

@@ -33,10 +33,11 @@ import { type LeaseKind, Leases } from '../holders/leases.js'
 import { RevokedMessages } from '../holders/revoked-messages.js'
 import type { JobsOfGroup } from '../job-port.js'
 import type { HeldByStart } from '../members/member.js'
+import type { Demand } from '../tenants/aside-lanes.js'
 import type { Pauses } from '../tenants/pauses.js'
 import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
-import { BackOfQueue, FAILURES_TO_BACK } from './back-of-queue.js'
+import { BackOfQueue, RETURNS_TO_BACK } from './back-of-queue.js'
 import { CrashSuspects } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { DeliveryChecks } from './delivery-checks.js'
@@ -106,7 +107,7 @@ export interface MessageStatesPort
  * - _held back_: an absent member of an earlier leader may have it, so it takes the locks of a message in work
  *   ({@link heldBack}).
  * - _waiting_: it has failed or was postponed, and has a due time ({@link DueTimes}).
- * - _at the back_: it has failed often at SQS workers, and waits for other messages ({@link BackOfQueue}).
+ * - _at the back_: it is due, but has come back often, and waits for older jobs ({@link BackOfQueue}).
  * - _dying_: its dead letter is not written yet ({@link dying}).
  *
  * A cancelled message that is new, in work or dying is only marked, and so is one that a member of an earlier leader
@@ -142,6 +143,8 @@ export class MessageStates {
   readonly #deleted: DeletedRetries
   /** The messages that wait as `returned` or `redriven`, so that they can be counted. The values are not used. */
   readonly #givenBack = new OffsetNumbers()
+  /** How often handlers have released each job under this leader. The log does not count releases. */
+  readonly #releases = new OffsetNumbers()
   /** Work on all unfinished messages that must end before anything is handed out. Each step takes one message. */
   readonly #loading: Generator<void>[] = []
   /** Whether more is to be done in {@link handleTurn}, because it did not fit into this turn. */
@@ -159,7 +162,7 @@ export class MessageStates {
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.jobs = context.jobPort.of(group.name)
     this.#aside = new SetAside(this.jobs)
-    this.#back = new BackOfQueue(this.jobs)
+    this.#back = new BackOfQueue(this.jobs, () => this.ready.tenantQueues, port.perTurn)
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     this.#expiry = new MessageExpiry(port, this.jobs)
@@ -209,6 +212,7 @@ export class MessageStates {
         former: () => context.state.backlogs.formerOf(group.name),
         ownLimitsOf: (tenant) => context.state.tenantLimits.ownOf(group.name).get(tenant),
         pausedUntilMsOf: (tenant) => port.pauses.untilMsOf(tenant),
+        handleRanked: (tenant) => this.#back.handleTenant(tenant),
         open: (batch) => (compressionOf(batch) === Compression.NONE ? batch : (readable?.of(batch) ?? batch)),
         waitsForRecord: () => this.progress.needsRecord(),
         handleKeyFilled: (name) => this.places.handleBacklogFilled(name),
@@ -307,6 +311,7 @@ export class MessageStates {
     this.progress.handleRestart()
     this.ready.restart(this.#group.positions, undefined)
     for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
+    if (!this.#back.isEmpty) this.load(this.#back.refileAll())
     if (this.places.isOrdered || this.#port.settings().orderBy === 'key') this.#setOrder(held)
   }
 
@@ -446,19 +451,28 @@ export class MessageStates {
     return this.#aside.count > 0 && this.jobs.rules.ownsMessages && this.#resume(wants, offset)
   }
 
-  /** At the back -> ready, for the messages whose turn has come. Must be called after each handout. */
-  handleDelivered(count: number): void {
-    if (!this.#back.isEmpty)
-      for (const offset of this.#back.takeAfter(count, this.ready.tenantQueues))
-        this.ready.addGivenBack(offset, offset + 1)
+  /**
+   * At the back -> ready, for the jobs whose turn has come.
+   * @param next  the message that a member would get otherwise; undefined: there is none
+   * @returns whether any became ready
+   * @internal
+   */
+  advanceBack(demand: Demand, next?: number): boolean {
+    if (this.#back.isEmpty) return false
+    const { ready } = this
+    if (next === undefined && (this.#port.reads.isAnyPending || ready.isReadingAhead || ready.hasRedeliveries))
+      return false
+    const offsets = this.#back.take(demand, next)
+    for (const offset of offsets) ready.addGivenBack(offset, offset + 1)
+    return offsets.length > 0
   }
 
-  /** At the back -> ready, when members find no other message. @returns whether any became ready */
-  resumeBack(countMax: number, isWanted: (kind: string | undefined) => boolean): boolean {
-    if (this.#back.isEmpty || this.#port.reads.isAnyPending || this.ready.isReadingAhead) return false
-    const offsets = this.#back.takeEarly(countMax, isWanted, this.ready.tenantQueues)
-    for (const offset of offsets) this.ready.addAgain(offset, offset + 1)
-    return offsets.length > 0
+  /** @deprecated Does nothing: a place at the back does not depend on deliveries. */
+  handleDelivered(_count: number): void {}
+
+  /** @deprecated Does nothing: the group takes jobs from the back while it hands out. */
+  resumeBack(_countMax: number, _isWanted: (kind: string | undefined) => boolean): boolean {
+    return false
   }
 
   /** Number of a queue's jobs that are set aside, or held back: a new leader does that with all that were set aside. */
@@ -472,8 +486,9 @@ export class MessageStates {
     return this.#aside.has(offset) || this.ready.tenantQueues?.tenantOfAgain(offset) !== undefined
   }
 
-  /** Moves a message that is ready or set aside to the priority that its job has now. */
+  /** Moves a message that is ready, set aside or at the back to the priority that its job has now. */
   handlePriority(offset: number): void {
+    this.#back.refile(offset)
     if (this.#aside.delete(offset)) this.ready.addGivenBack(offset, offset + 1)
     else this.ready.handlePriority(offset)
   }
@@ -530,6 +545,15 @@ export class MessageStates {
     for (const [from, to] of pairsOf(ranges)) this.leases.end(from, to, nowMs)
   }
 
+  /** @internal Ready -> at the back, for those of these just released jobs that come back too often. */
+  countReleases(ranges: readonly number[], nowMs: number): void {
+    for (const offset of offsetsOf(ranges)) {
+      if (this.isCancelled(offset)) continue
+      this.#releases.set(offset, (this.#releases.get(offset) ?? 0) + 1)
+      if (this.#keepsComingBack(offset) && this.#takeOut(offset)) this.#back.add(offset, nowMs)
+    }
+  }
+
   /**
    * Like {@link giveBack}, but for a member that has left or is lost. The messages are ready at once. The member may
    * have held a million, so their leases end over several turns. No answer waits for these records.
@@ -563,7 +587,7 @@ export class MessageStates {
     if (due.length === this.#port.perTurn) this.#resumeLater()
   }
 
-  /** Like {@link takeDue}, but before the due time. Ignores messages that do not wait. */
+  /** Like {@link takeDue}, but before the due time and never at the back. Ignores messages that do not wait. */
   retryNow(offsets: readonly number[], nowMs: number): void {
     for (const offset of offsets) {
       if (this.#isWithAbsent(offset) || !this.#unschedule(offset)) continue
@@ -571,6 +595,7 @@ export class MessageStates {
       const wait = this.attempts.waitOf(offset)!
       this.#noteWait(offset, wait.dueMs > nowMs ? { ...wait, dueMs: nowMs } : wait)
       this.#handleDue(offset)
+      if (this.#back.delete(offset)) this.ready.addGivenBack(offset, offset + 1)
     }
     this.#port.handleProgress()
   }
@@ -687,6 +712,7 @@ export class MessageStates {
       if (this.isCancelled(offset)) this.finish([offset, offset + 1])
       else if (wait && (wait.dueMs > this.#port.context.delivery.nowMs || isSpent(wait, this.policy.limitsOf(offset))))
         this.#dueTimes.add(offset, wait.dueMs, this.#keepsPlace(wait))
+      else if (wait && this.#goesToBack(offset, wait)) this.#back.add(offset, wait.dueMs)
       else this.ready.addGivenBack(offset, offset + 1)
       yield
     }
@@ -710,6 +736,7 @@ export class MessageStates {
 
   /** Dead -> ready, as if the messages were new. */
   revive(offsets: readonly number[], isAlone = false): void {
+    this.#port.context.jobPort.cancelCopies(this.#group.name, offsets)
     for (const offset of offsets) {
       // An earlier request has redriven this message, and its record has not committed yet.
       if (this.attempts.isRecent(offset)) continue
@@ -829,8 +856,24 @@ export class MessageStates {
     if (wait !== undefined && isSpent(wait, limits)) {
       const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
       this.#giveUp(offset, cause ?? this.policy.lastCauseOf(offset) ?? spent)
-    } else if (wait !== undefined && this.#keepsPlace(wait)) this.ready.addGivenBack(offset, offset + 1)
+    } else if (wait !== undefined && this.#goesToBack(offset, wait)) this.#back.add(offset, wait.dueMs)
+    else if (wait !== undefined && this.#keepsPlace(wait)) this.ready.addGivenBack(offset, offset + 1)
     else this.ready.addAgain(offset, offset + 1)
+  }
+
+  /** Whether a due message lets older jobs go first. One that has paused its queue or tenant does not. */
+  #goesToBack(offset: number, { reason, dueMs }: Wait): boolean {
+    const hasRun = reason === 'retry' || isPostponement(reason) || isInterruption(reason)
+    if (!hasRun || !this.#keepsComingBack(offset)) return false
+    const { pauses } = this.#port
+    const pausedUntilMs = Math.max(pauses.untilMsOf(null), pauses.untilMsOf(this.jobs.traitsAt(offset)?.tenant ?? ''))
+    return reason !== 'postponed' || dueMs > pausedUntilMs
+  }
+
+  #keepsComingBack(offset: number): boolean {
+    if (!this.jobs.rules.ownsMessages) return false
+    const stored = this.attempts.failuresOf(offset) + this.jobs.postponementsAt(offset)
+    return stored + (this.#releases.get(offset) ?? 0) >= RETURNS_TO_BACK
   }
 
   /** Whether a message is postponed for no longer than a pause lasts. No later one may pass it when the pause ends. */
@@ -882,6 +925,7 @@ export class MessageStates {
   /** Forgets the messages in [from, to), which are done or dead. The next messages with their keys become ready. */
   #forget(from: number, to: number): void {
     this.attempts.finish(from, to)
+    deleteOffsets(this.#releases, from, to)
     this.suspects.remove(from, to)
     this.places.forget(from, to)
   }
@@ -929,8 +973,7 @@ export class MessageStates {
     const dueMs = atMs + waitMs
     this.#noteWait(offset, { ...wait, dueMs })
     if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#pending.retrying.push([offset, count])
-    if (waitMs <= 0 && failure.sendsToBack && count >= FAILURES_TO_BACK)
-      return this.#back.add(offset, this.#port.context.queue.logEndOffset)
+    if (waitMs <= 0 && this.#goesToBack(offset, { ...wait, dueMs })) return this.#back.add(offset, dueMs)
     if (waitMs <= 0) return this.ready.addAgain(offset, offset + 1)
     this.#dueTimes.add(offset, dueMs, this.#keepsPlace({ reason, dueMs }))
   }

@@ -1,7 +1,8 @@
 import type { JobTraits } from '@gomq/protocol/internal'
+import { offsetsOf } from '../../flat-ranges.js'
 import { workerNameOf } from '../../worker-name.js'
 import type { GroupCoordinator } from '../group-coordinator.js'
-import type { WaitCause, WaitFacts } from '../group-port.js'
+import type { WaitCause, WaitFacts, Worker } from '../group-port.js'
 import type { JobPort } from '../job-port.js'
 import type { Member } from '../members/member.js'
 import { limitsOf, type TenantBlock } from '../tenants/tenant-scheduler.js'
@@ -19,6 +20,7 @@ export class MessageWaitReasons implements WaitFacts {
   readonly #away: ReadonlySet<Member>
   readonly #missingWorkers: WaitCause | undefined
   readonly #workersByKind = new Map<string, KindWorkers>()
+  #cancelled: ReadonlyMap<number, Member> | undefined
 
   /** @param offsets  all that will be asked about */
   constructor(jobs: JobPort, now: GroupNow, offsets: readonly number[]) {
@@ -55,7 +57,26 @@ export class MessageWaitReasons implements WaitFacts {
     const cause = this.#firstCauseOf(offset, group.settings.tenants && tenant, kind, isNew)
     // More workers would not help while handlers are refused.
     const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
-    return isStalled && this.#jobs.isNearlyFull() ? { reason: 'memory' } : cause
+    if (isStalled && this.#jobs.isNearlyFull()) return { reason: 'memory' }
+    if ((cause.reason !== 'busy' && cause.reason !== 'limit') || cause.isIsolating) return cause
+    const behind = this.#findCancelled((other, member) =>
+      cause.reason === 'busy'
+        ? member.hasKind(kind) && !member.isReady
+        : cause.tenant === undefined || (work!.messages.jobs.traitsAt(other)?.tenant ?? '') === tenant,
+    )
+    return behind === undefined ? cause : { ...cause, behind }
+  }
+
+  cancelledAt(worker: Worker): number | undefined {
+    return this.#findCancelled((_, member) => member === worker)
+  }
+
+  #findCancelled(hasSlot: (offset: number, member: Member) => boolean): number | undefined {
+    const { state, group, work } = this.#now
+    if (state.cancelled.of(group.name) === undefined) return undefined
+    this.#cancelled ??= onlyCancelled(work!)
+    for (const [offset, member] of this.#cancelled) if (hasSlot(offset, member)) return offset
+    return undefined
   }
 
   #firstCauseOf(offset: number, tenant: string | undefined, kind: string, isNew: boolean): WaitCause {
@@ -102,6 +123,18 @@ export class MessageWaitReasons implements WaitFacts {
     const other = work.messages.places.otherJobOf(offset)
     return other && { reason: other === 'name' ? 'name' : 'children' }
   }
+}
+
+/** The messages whose handlers run, if all are cancelled. Otherwise the list of running jobs explains a wait. */
+function onlyCancelled({ members, holders, taken, messages }: GroupCoordinator): Map<number, Member> {
+  const cancelled = new Map<number, Member>()
+  for (const some of [members, holders.away.members, taken.takers])
+    for (const member of some)
+      for (const offset of offsetsOf(member.heldByStart.begun)) {
+        if (!messages.isCancelled(offset)) return new Map()
+        cancelled.set(offset, member)
+      }
+  return cancelled
 }
 
 function workersOf(kind: string, work: GroupCoordinator, nowMs: number): KindWorkers {

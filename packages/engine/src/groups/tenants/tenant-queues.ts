@@ -186,6 +186,25 @@ export class TenantQueues {
     return this.#takesNew && backlog !== undefined && backlog.count > 0 && backlog.from < end
   }
 
+  /**
+   * Whether a tenant has messages in a level that take its next turn. Call it after {@link next} for that level.
+   * @returns `lasting`: until the tenant is ranked again; `now`: for the members that are ready; undefined: it has none
+   * @internal
+   */
+  aheadIn(name: string, level: number, { takes }: Demand): 'lasting' | 'now' | undefined {
+    if (this.hasNewBelow(name, level, Number.POSITIVE_INFINITY)) return 'lasting'
+    const tenant = this.tenants.get(name)
+    let ahead: 'now' | undefined
+    for (const { lane, again } of tenant?.queues ?? []) {
+      if (lane.level !== level || again === undefined) continue
+      if (!(lane instanceof AsideLane)) return 'lasting'
+      if (takes(lane.need)) ahead = 'now'
+    }
+    // Other members may be ready when the tenant's limit lets a message out.
+    const hasAside = tenant?.asleep?.size || tenant?.queues.some(({ again }) => again !== undefined)
+    return hasAside && this.tenants.holdOf(tenant!) ? 'lasting' : ahead
+  }
+
   /** The next message of a level; undefined: there is none, or it is being read. */
   next(level: number, demand: Demand): TenantTurn | undefined {
     const { room } = demand

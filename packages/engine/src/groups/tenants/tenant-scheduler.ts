@@ -82,6 +82,8 @@ export interface TenantsPort {
   settings(): GroupSettings
   ownLimitsOf(tenant: string): OwnLimits | undefined
   pausedUntilMsOf(tenant: string): number
+  /** Called when the messages, limits or pause of a tenant may have changed. */
+  handleRanked(tenant: string): void
 }
 
 /** The limits of a tenant: its own, or else those of its group. */
@@ -221,6 +223,7 @@ export class TenantScheduler {
     }
     // A read may have kept a queue of an earlier tenant with this name.
     if (!waits && tenant.inWork === 0 && this.#byName.get(tenant.name) === tenant) this.#byName.delete(tenant.name)
+    this.#port.handleRanked(tenant.name)
     return waits
   }
 

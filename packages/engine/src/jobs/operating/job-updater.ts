@@ -224,6 +224,7 @@ export class JobUpdater {
       return [{ ...known, ...record }]
     }
 
+    if (stage === 'dead') this.#context.jobPort.cancelCopies(kind.group, [offset])
     const blocks = hasDiedOfChild(job)
     jobs.step(job, { type: blocks ? 'block' : 'requeue', kind, dueMs })
     if (stage === 'queued') this.#parts.cancelling.withdraw(job)

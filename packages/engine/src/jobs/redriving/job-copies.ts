@@ -24,14 +24,19 @@ import {
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { JobPort, TakenChanges } from '../../groups/job-port.js'
-import type { Job } from '../../state/jobs/job.js'
+import { isOpen, type Job } from '../../state/jobs/job.js'
 import type { JobRow } from '../../state/jobs/job-transition.js'
 import { headerOf, storedRecord } from '../../stored-record.js'
 import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
+import type { JobCancelling } from '../job-cancelling.js'
 import type { JobCapacity } from '../job-capacity.js'
+import type { RecordReads } from '../operating/record-reads.js'
+import { findUnlinkedCopies } from './unlinked-copies.js'
 
 const QOS = 1
+
+const RETRY = 'a retry of the original'
 
 /** A new job with the content of another. */
 export interface Copy {
@@ -48,8 +53,19 @@ export class JobCopies {
   readonly #groups: GroupPort
   readonly #adding: JobEnqueuer
   readonly #capacity: JobCapacity
+  readonly #reads: RecordReads
+  readonly #cancelling: JobCancelling
 
-  constructor(context: EngineContext, groups: GroupPort, adding: JobEnqueuer, room: JobCapacity) {
+  constructor(
+    context: EngineContext,
+    groups: GroupPort,
+    adding: JobEnqueuer,
+    room: JobCapacity,
+    reads: RecordReads,
+    cancelling: JobCancelling,
+  ) {
+    this.#reads = reads
+    this.#cancelling = cancelling
     this.#context = context
     this.#groups = groups
     this.#adding = adding
@@ -58,9 +74,8 @@ export class JobCopies {
 
   /** See {@link JobPort.copyDead}. A death cannot be refused, so in a full table the copy replaces the dead job. */
   ofDead(...[group, dead, offset]: Parameters<JobPort['copyDead']>): TakenChanges | undefined {
-    const { state, jobs, options, delivery } = this.#context
-    const policy = redrivePolicyOf(group, state.groups.get(group)?.settings.labels)
-    const target = policy && groupOfQueue(policy.target)
+    const { jobs, options, delivery } = this.#context
+    const target = this.#targetOf(group)
     if (target === undefined || this.#groups.of(target).topics === undefined) return undefined
     const [originals, copies]: [Job[], Copy[]] = [[], []]
     for (const { batch, index } of dead) {
@@ -91,6 +106,28 @@ export class JobCopies {
     return this.#context.jobs.withId(this.#copyIdOf(dead))
   }
 
+  /** See {@link JobPort.cancelCopies}. A redrive may come when the original is forgotten, and would run it again. */
+  cancelOf(group: string, offsets: readonly number[]): void {
+    const { jobs } = this.#context
+    const [copies, unlinked]: [JobRow[], JobRow[]] = [[], []]
+    for (const offset of offsets) {
+      const job = jobs.ofMessage(group, offset)
+      if (job?.state !== 'dead') continue
+      let copy = this.copyOf(job)
+      if (copy === undefined) unlinked.push(job)
+      // A dead-letter queue may have one of its own.
+      for (let last = job; copy?.state === 'dead' && copy.key > last.key; copy = this.copyOf(last)) last = copy
+      if (copy !== undefined) copies.push(copy)
+    }
+    this.#cancel(copies)
+    const target = this.#targetOf(group)
+    if (target === undefined) return
+    findUnlinkedCopies(jobs, this.#reads, target, unlinked, (keys) => {
+      this.#cancel(keys.flatMap((key) => jobs.get(key) ?? []))
+      this.#cancelling.flush([], this.#context.delivery.nowMs)
+    })
+  }
+
   /** Gives up a job that a copy replaces, if it is dead and no parent needs it. Its group must be ready. */
   discard(key: number): void {
     const { jobs, state } = this.#context
@@ -119,6 +156,25 @@ export class JobCopies {
       for (const each of added) each.handleCommitted()
     }
     return { batches: added, records: added.map(({ record }) => record), handleCommitted }
+  }
+
+  /** The rows end at once. That keeps the messages from running, even if their group learns of it later. */
+  #cancel(copies: readonly JobRow[]): void {
+    const byGroup = new Map<string, number[]>()
+    for (const copy of copies.filter(isOpen)) {
+      const { stage, kind, offset } = copy
+      if (stage === 'queued') {
+        this.#context.jobs.step(copy, { type: 'cancel', reason: 'asked', by: RETRY })
+        if (!byGroup.get(kind.group)?.push(offset)) byGroup.set(kind.group, [offset])
+      } else this.#cancelling.cancel(copy, 'asked', RETRY)
+    }
+    for (const [name, offsets] of byGroup) this.#groups.of(name).whenReady(() => this.#groups.of(name).cancel(offsets))
+  }
+
+  /** The dead-letter queue of a queue's redrive policy. */
+  #targetOf(group: string): string | undefined {
+    const policy = redrivePolicyOf(group, this.#context.state.groups.get(group)?.settings.labels)
+    return policy && groupOfQueue(policy.target)
   }
 
   /** Takes room for copies that are appended at once. @returns false if the table is full */

@@ -147,8 +147,8 @@ export class JobMoves {
     if (reserve.noRoom !== undefined) return then(reserve.noRoom)
     const labelled = this.#labelled(request, moves.length)
     if (labelled instanceof GomqError) return then(labelled)
-    for (const { job, original, usesOriginal } of moves) {
-      cancelling.cancel(job, 'asked', 'a message move task')
+    for (const { job } of moves) cancelling.cancel(job, 'asked', 'a message move task')
+    for (const { original, usesOriginal } of moves) {
       // An original that was retried already must not run twice.
       if (original === undefined || jobs.get(original.key)?.state !== 'dead') continue
       if (usesOriginal) groups.of(original.kind.group).revive([original.offset])

@@ -52,7 +52,7 @@ export class JobReasons {
       const isLost = this.#context.connections.get(hold.connectionId) === undefined
       return { reason: isLost ? 'lostWorker' : 'busy', since, worker: this.#lastWorkerOf(job) }
     }
-    if (behind !== undefined) return { ...cause, heldBy: jobs.idOf(jobs.stored.keyAt(behind)), since }
+    if (behind !== undefined) return { ...cause, heldBy: this.#idAt(behind), since }
     return cause.reason === 'name' ? { ...cause, heldBy: this.#namesakeOf(job), since } : { ...cause, since }
   }
 
@@ -67,7 +67,14 @@ export class JobReasons {
     // The due time of a retry is gone once a worker has fetched it.
     const isKnown = isBegun ? member?.reportsStarts : run === undefined
     const since = isKnown ? lastMs : (member?.heldFrom(job.offset, 1)[0]?.sinceMs ?? lastMs)
+    const behind = member && !isBegun ? this.#facts.cancelledAt(member) : undefined
+    if (behind !== undefined) return { reason: 'busy', since, worker, heldBy: this.#idAt(behind) }
     return { reason: isBegun ? 'running' : 'busy', since, worker }
+  }
+
+  #idAt(offset: number): string | undefined {
+    const { jobs } = this.#context
+    return jobs.idOf(jobs.stored.keyAt(offset))
   }
 
   #lastWorkerOf({ key }: JobRow): string | undefined {

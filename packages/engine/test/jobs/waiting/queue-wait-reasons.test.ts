@@ -258,3 +258,16 @@ test.for(['ended', 'removed'])('without memory for quotas, only new tenants wait
   bench.pass(100)
   expect(bench.takeHanded(1)).toHaveLength(1)
 })
+
+test('a job that a worker has fetched names the cancelled job whose handler keeps that worker busy', () => {
+  const bench = new QueueBench()
+  bench.work(1, { settings: {}, consumer: 'worker', messages: 2, member: 1 }, QUEUE)
+  bench.add(queueJob(1), queueJob(2))
+  const [hung, fetched] = bench.takeHanded(1)
+  bench.sendBegin(1, [hung!], 'stored')
+  bench.cancel(1)
+  expect(waitsOf(bench)).toMatchObject([{ reason: 'busy', heldBy: idOf(1) }])
+  bench.sendBegin(1, [fetched!], 'stored')
+  bench.add(queueJob(3))
+  expect(waitsOf(bench).map(({ heldBy }) => heldBy)).toEqual([undefined, undefined])
+})

@@ -125,7 +125,7 @@ export class SqsQueues implements QueuePort {
       poll.end = giveUp
       this.#caller.ifUnanswered?.(giveUp)
     }
-    const caller = { ...this.#caller, ifUnanswered, sendsToBack: true }
+    const caller = { ...this.#caller, ifUnanswered }
     this.#polls.waiting.add(poll)
     try {
       return (await this.#handlers.takeMessages({ queue, max, waitMs, leaseMs }, caller)).items

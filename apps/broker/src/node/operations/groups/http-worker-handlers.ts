@@ -44,7 +44,6 @@ export function httpWorkerHandlers(
         ...workerOf(caller),
         process,
         kinds,
-        sendsToBack: caller.sendsToBack,
         messagesMax: max,
         bytesMax: TAKE_BYTES_MAX,
         waitMs,

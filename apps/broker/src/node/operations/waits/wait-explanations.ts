@@ -13,7 +13,7 @@ type Words = readonly [text: string, advice: string]
 
 /**
  * Says what a job waits for, and what to do. The console, gomqctl and alerts all show these words.
- * @param hidesNames  whether the reader may not know the tenant and the kind
+ * @param hidesNames  whether the reader may not know the tenant, the kind and other jobs
  * @param id  that of the job, if the reader may know it
  */
 export function waitWords(
@@ -22,7 +22,8 @@ export function waitWords(
   hidesNames: boolean,
   id = 'ID',
 ): Pick<JobWaitInfo, 'text' | 'advice'> {
-  const { reason, until, heldBy, worker, kind, others, postponements, error } = wait
+  const { reason, until, worker, kind, others, postponements, error } = wait
+  const heldBy = hidesNames ? undefined : wait.heldBy
   const queue = queueOf(group)!
   const isOfTenant = wait.tenant !== undefined || others === 'tenants'
   const tenant = !isOfTenant ? undefined : hidesNames || others ? 'TENANT' : wait.tenant!
@@ -51,6 +52,11 @@ export function waitWords(
     return {
       text: 'the isolation of jobs that are suspected of crashing a worker',
       advice: `Interrupted jobs run apart after a repeated crash, and alone on their last attempt, so that only the culprit dies. This ends when they have run; more workers shorten it. To see them: ${jobs('list', 'running,retrying')}`,
+    }
+  if (wait.heldBy !== undefined && (reason === 'busy' || reason === 'limit'))
+    return {
+      text: `the handler of a cancelled job, which still has the slot${named}`,
+      advice: `The slot is free when that handler ends or is abandoned. Let handlers react to job.signal, or restart the worker. To see the job: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'cancelled')}`,
     }
   const words: Record<JobWaitReason, Words> = {
     memory: isOfTenant

@@ -64,7 +64,7 @@ function waitJson<Wait extends JobWaitFacts>(
   }
   return {
     ...shown,
-    ...waitWords(group, shown, !seesJobs, seesJobs ? id : undefined),
+    ...waitWords(group, { ...shown, heldBy: wait.heldBy }, !seesJobs, seesJobs ? id : undefined),
     ...(logFault !== undefined && faultWords(wait.reason, requester.isMonitor ? logFault : undefined)),
     ...(!seesJobs && { tenant: undefined, kind: undefined }),
   }

@@ -1,0 +1,107 @@
+import type { GroupSettingsPart } from '@gomq/protocol'
+import { type JobTraits, tenantLevelOf } from '@gomq/protocol/internal'
+import { describe, expect, test } from 'vitest'
+import { numberOf } from '../../support/job-bench.js'
+import { QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const tenants = { by: { topicLevel: tenantLevelOf(QUEUE) } }
+
+type Report = [outcome: 'retry' | 'returned' | 'done', details?: Parameters<QueueBench['settle']>[3]]
+
+const FAIL: Report = ['retry', { delayMs: 0 }]
+const POSTPONE: Report = ['returned', { delayMs: 100 }]
+const DONE: Report = ['done']
+
+/** A queue with the jobs 1, 2, ... Each start has a new worker with one slot. */
+function queueWith(settings: GroupSettingsPart, ...jobs: JobTraits[]) {
+  const bench = new QueueBench()
+  let id = 100
+  bench.add(...jobs.map((traits, i) => queueJob(i + 1, {}, traits)))
+  const start = (report: Report, kinds?: string[], begins = true) => {
+    const join = { settings: { maxAttempts: 99, ...settings }, consumer: 'worker', messages: 1 } as const
+    bench.work(++id, { ...join, ...(kinds && { kinds }) }, QUEUE)
+    bench.pass(10)
+    const handed = bench.takeHanded(id)
+    if (handed.length > 0 && begins) bench.sendBegin(id, handed, 'stored')
+    if (handed.length > 0) bench.settle(id, handed, ...report)
+    bench.leave(id)
+    bench.pass(300)
+    return handed.map(numberOf).join() || '-'
+  }
+  const run = (count: number, ...how: Parameters<typeof start>) =>
+    Array.from({ length: count }, () => start(...how)).join('')
+  return { bench, run }
+}
+
+describe.each([{}, { tenants }, { inWorkMax: 1, tenants: { ...tenants, inWorkMax: 1 } }])('with %j', (settings) => {
+  test.for<Report>([FAIL, POSTPONE, ['returned']])('a job goes to the back at its third %s', (report) => {
+    expect(queueWith(settings, {}, {}, {}).run(15, report)).toBe('111222333123123')
+  })
+
+  test('a release counts without a reported start if the client marks the jobs that it has only fetched', () => {
+    const { bench, run } = queueWith(settings, {}, {})
+    bench.features = [...bench.features, 'queue-calls']
+    expect(run(4, ['returned'], undefined, false)).toBe('1112')
+  })
+
+  test('a job that workers only fetch keeps its place', () => {
+    expect(queueWith(settings, {}, {}).run(5, ['returned'], undefined, false)).toBe('11111')
+  })
+
+  test.for([FAIL, POSTPONE])('a new leader keeps a job between older and newer ones: %s', (report) => {
+    const { bench, run } = queueWith(settings, {}, {})
+    run(3, report)
+    bench.add(queueJob(3))
+    bench.crash()
+    bench.pass(10_000)
+    expect(run(3, DONE)).toBe('213')
+  })
+
+  test('a job at the back keeps its priority, and can get another', () => {
+    const { bench, run } = queueWith(settings, { priority: 3 }, { priority: 3 }, {})
+    expect(run(9, FAIL)).toBe('111222121')
+    bench.update(1, { priority: 9 })
+    expect(run(2, FAIL)).toBe('11')
+  })
+
+  test('a job that pauses its queue keeps its place', () => {
+    expect(queueWith(settings, {}, {}).run(5, ['returned', { delayMs: 100, pauses: 'group' }])).toBe('11111')
+  })
+
+  test('an operator can run a job at the back at once', () => {
+    const { bench, run } = queueWith(settings, {}, {})
+    run(3, FAIL)
+    bench.change('runNow', 1)
+    expect(run(2, FAIL)).toBe('12')
+  })
+
+  test('a job waits for older ones only at workers that have their kind', () => {
+    const { run } = queueWith(settings, { kind: 'a' }, { kind: 'b' }, { kind: 'a' })
+    expect([run(3, FAIL), run(1, DONE, ['c']), run(1, DONE, ['a']), run(2, FAIL, ['a'])].join()).toBe('111,-,3,11')
+    expect(run(2, DONE, ['a', 'b'])).toBe('21')
+  })
+})
+
+test('a tenant with only a job at the back keeps its share', () => {
+  const { run } = queueWith({ tenants }, { tenant: 'a' }, ...Array(3).fill({ tenant: 'b' }))
+  run(6, FAIL)
+  expect(run(6, FAIL)).toMatch(/1.+1/)
+})
+
+test('the pause of one tenant keeps no job of another from the back', () => {
+  const { run } = queueWith({ tenants }, { tenant: 'a' }, { tenant: 'b' }, { tenant: 'b' })
+  expect(run(1, ['returned', { delayMs: 3_600_000, pauses: 'tenant' }]) + run(4, POSTPONE)).toBe('12223')
+})
+
+test('a job at the back starts after the last other job of its tenant, also if fair shares begin meanwhile', () => {
+  const { bench, run } = queueWith({}, ...Array(3).fill({ tenant: 'a' }))
+  run(3, FAIL)
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { tenants }, undefined, nowMs))
+  expect(run(3, DONE)).toBe('231')
+})
+
+test("another tenant's turn does not let a job pass one of its own tenant that was set aside", () => {
+  const jobs = ['ax', 'ay', 'by'].map(([tenant, kind]) => ({ tenant, kind }))
+  const { run } = queueWith({ tenants }, ...jobs)
+  expect(run(4, FAIL, ['x']) + run(3, DONE)).toBe('1111321')
+})
