@@ -319,7 +319,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /**
    * Yields the end of each job in this job's `after`, in that order. It reads them from the broker page by page. Yields
-   * nothing if the message is no job, or waited for none.
+   * nothing if the message is no job, or waited for none. In an outage it waits for as long as the worker has the job.
    *
    *     for await (const { state, result } of message.results<Page>()) if (state === 'done') pages.push(result)
    */
@@ -355,26 +355,22 @@ export class GroupMessage<T = unknown> extends Message<T> {
     const send = () => this.#groupOwner.save!(this.#held, this.jobId!, update)
     // For a handler in a thread, the main thread decides and waits.
     if (this[internal.group] === undefined) return send()
-    const loss = () => this[internal.cancelledBy] ?? this[internal.lostBy]
-    this.#saves ??= new JobSaves({
-      loss,
-      refusal: () => loss() ?? this.#whyOver(),
-      isSettled: () => this.#held.isSettled,
-    })
     this.#hold?.handleSave()
     // Past its time limit a handler may save where it has stopped. One that goes on saving ignores its signal.
     const overrun = this.#hasSavedPastLimit ? this.#givenUpBy : undefined
     this.#hasSavedPastLimit = this[internal.isGivenUp]
-    await this.#saves.save(send).catch((error) => {
-      const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
-      if (isLate && loss() === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
-      throw error
-    })
+    await this.#openSaves()
+      .save(send)
+      .catch((error) => {
+        const isLate = error?.code === 'MESSAGE_REASSIGNED' && this.#handler === 'running' && !this[internal.isGivenUp]
+        if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
+        throw error
+      })
     if (overrun !== undefined) throw overrun
     return undefined
   }
 
-  /** Undefined before the first save. @internal */
+  /** Undefined before the first save or read. @internal */
   get [internal.saves](): JobSaves | undefined {
     return this.#saves
   }
@@ -387,7 +383,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
   /** @internal */
   async [internal.childrenFrom](from: number): Promise<readonly (ListedJob | null)[]> {
     const { jobId } = this
-    return jobId === undefined ? [] : this.#groupOwner.children(jobId, from)
+    if (jobId === undefined) return []
+    const ask = () => this.#groupOwner.children(jobId, from)
+    // For a handler in a thread, the main thread waits.
+    return this[internal.group] === undefined ? ask() : this.#openSaves().read(ask)
   }
 
   /**
@@ -586,6 +585,18 @@ export class GroupMessage<T = unknown> extends Message<T> {
     if (ms !== undefined && !(numberOf(ms) > 0)) refuse('the time', ms, 'milliseconds above 0, or Infinity')
     this.#extension = { atMs: performance.now(), ms: ms === undefined ? ms : Number(ms) }
     this.#groupOwner.extend(this.#held, this.#extension.ms)
+  }
+
+  get #loss(): GomqError | undefined {
+    return this[internal.cancelledBy] ?? this[internal.lostBy]
+  }
+
+  #openSaves(): JobSaves {
+    return (this.#saves ??= new JobSaves({
+      loss: () => this.#loss,
+      refusal: () => this.#loss ?? this.#whyOver(),
+      isSettled: () => this.#held.isSettled,
+    }))
   }
 
   /** Why a handler can no longer save, although its job is neither lost nor cancelled. */

@@ -18,7 +18,7 @@ interface Attempt {
   isSettled(): boolean
 }
 
-/** The saves of one call of a handler. Each outlasts the broker's trouble for as long as the handler may save. */
+/** The saves and reads of one call of a handler. Each outlasts the broker's trouble while the handler has its job. */
 export class JobSaves {
   readonly #attempt: Attempt
   /** The numbers of the saves that are neither stored nor refused. */
@@ -33,29 +33,52 @@ export class JobSaves {
     this.#attempt = attempt
   }
 
-  /** Resolves when all saves so far have ended; undefined: they have. */
+  /** Resolves when all saves and reads so far have ended; undefined: they have. */
   get pending(): Promise<unknown> | undefined {
     return this.#pending
   }
 
-  /** Total time of the stalled saves that have ended. */
+  /** Total time of the stalled saves and reads that have ended. */
   get stalledMs(): number {
     return this.#stalledMs
   }
 
   /** Sends at once, so that the job's outcome cannot pass the save. Saves end in the order of the calls. */
   async save(send: () => Promise<unknown>): Promise<undefined> {
-    const [number, startMs] = [++this.#count, performance.now()]
+    const number = ++this.#count
     this.#open.add(number)
-    const storing = this.#store(number, send).finally(() => this.#open.delete(number))
-    this.#pending = Promise.allSettled([this.#pending, storing]).then(() => {
+    await this.#inOrder(this.#store(number, send).finally(() => this.#open.delete(number)))
+  }
+
+  /** Repeats a request that changes nothing until the broker answers, or the attempt is over. */
+  read<T>(ask: () => Promise<T>): Promise<T> {
+    return this.#inOrder(this.#repeat(ask))
+  }
+
+  /** Lets a call end after the earlier ones, and counts its time if it stalls. */
+  async #inOrder<T>(call: Promise<T>): Promise<T> {
+    const startMs = performance.now()
+    const pending = Promise.allSettled([this.#pending, call]).then(() => {
       const fromMs = Math.max(startMs, this.#lastEndMs)
       this.#lastEndMs = performance.now()
       if (this.#lastEndMs - fromMs >= RETRY_MS) this.#stalledMs += this.#lastEndMs - fromMs
-      if (number === this.#count) this.#pending = undefined
+      if (this.#pending === pending) this.#pending = undefined
     })
-    await this.#pending
-    await storing
+    this.#pending = pending
+    await pending
+    return call
+  }
+
+  async #repeat<T>(ask: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await ask()
+      } catch (error) {
+        if (!GomqError.from(error).retriable) throw error
+        if (this.#attempt.isSettled() || this.#attempt.refusal() !== undefined) throw this.#attempt.loss() ?? error
+        await new Promise<void>((resolve) => after(RETRY_MS, resolve))
+      }
+    }
   }
 
   async #store(number: number, send: () => Promise<unknown>): Promise<void> {
@@ -92,7 +115,7 @@ export class JobSaves {
 }
 
 /**
- * Like `after`, for the time that a handler has. Stalled saves do not count, because they are the broker's fault.
+ * Like `after`, for the time that a handler has. Stalled calls do not count, because they are the broker's fault.
  * @param savesOf  the saves of each of the handler's jobs; undefined before the first
  */
 export function afterOwnTime(ms: number, savesOf: () => (JobSaves | undefined)[], listener: () => void): () => void {

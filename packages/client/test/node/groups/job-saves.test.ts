@@ -47,3 +47,12 @@ test('a time limit stands still during a stalled save', async () => {
   await saving
   expect((await endMs) - startMs).toBeGreaterThan(550)
 })
+
+test('a read stops the time limit, and is repeated until it is refused or the job is lost', async () => {
+  const { job, saves } = running()
+  const read = (...codes: GomqError['code'][]) => saves.read(() => Promise.reject(new GomqError(codes.shift()!, 'no')))
+  await expect(read('TIMEOUT', 'TIMEOUT', 'NO_SUCH_JOB')).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  expect(saves.stalledMs).toBeGreaterThan(0)
+  job.loss = new GomqError('MESSAGE_REASSIGNED', 'lost')
+  await expect(read('TIMEOUT')).rejects.toBe(job.loss)
+})
