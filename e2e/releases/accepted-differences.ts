@@ -689,6 +689,19 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['wrong', 'It advised looking at running jobs, and there were none.', 'A wait names the cancelled job'],
     ],
   ),
+  ...withoutCalls(
+    ['0.8.0'],
+    [
+      ['restored', 'A poison job killed a job of another queue.', 'A crash is shared by all queues of a client'],
+      [
+        'wrong',
+        'Two slots counted as 66 running jobs.',
+        'An absent worker counts against `inWorkMax` only with its slots',
+      ],
+      ['wrong', 'A cut connection spent the quota of a day.', 'A job that never reached its worker uses no quota'],
+      ['unsafe', 'An outage killed a parent with one attempt.', '`job.results()` waits through an outage'],
+    ],
+  ),
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -457,6 +457,18 @@ export const GROUP_BUSY_MS = 2_500
 export const SHARED_INTERRUPTIONS_MAX = 22
 
 /**
+ * Milliseconds for which a suspect waits after its second attempt, so that the suspects of another group run without
+ * it. The time doubles with each further attempt, for processes that take long to restart or to crash.
+ */
+export const SUSPECT_WAIT_MS = 30_000
+
+/** The longest of these waits, in ms. Most suspects are innocent. */
+export const SUSPECT_WAIT_MS_MAX = 600_000
+
+/** Most lost members of a group whose handouts are remembered for a refund of quotas. Dead ones never return. */
+export const GROUP_LOST_MEMBERS_MAX = 1_000
+
+/**
  * Number of messages that a client may claim when it joins a group again. Keeps one packet from blocking the event
  * loop.
  */

@@ -29,6 +29,7 @@ import {
 import type { LogReads } from '../log-reads.js'
 import type { ControlRecord } from '../state/control-record.js'
 import type { Group } from '../state/groups/groups.js'
+import { SharedLosses } from './failures/shared-losses.js'
 import { GroupCoordinator, type GroupWorkPort } from './group-coordinator.js'
 import type { GroupReadsPort } from './group-reads.js'
 import { GroupRecords } from './group-records.js'
@@ -105,6 +106,10 @@ export class ConsumerGroups {
       get groupBufferBytesMax() {
         return Math.min(Math.max(shareOfBuffer(), SPARSE_READ_BYTES_MAX), READ_BYTES_MAX)
       },
+      sharedLosses: new SharedLosses({
+        names: () => this.#works.keys(),
+        lostWorkOf: (name, connection) => this.#works.get(name)?.lostWorkOf(connection),
+      }),
       buffers: new RecordBuffers(context.options.limits.tenantsBufferBytesMax ?? groupsBufferBytesMax / 2),
       handleProgress: (work) => {
         if (isThere(work)) this.records.dirty.add(work)
@@ -322,7 +327,7 @@ export class ConsumerGroups {
     }
     member.recalls.answered += recalls ?? 0
     if (kinds != null) member.kinds = kinds.length === 0 ? undefined : new Set(kinds)
-    if (slots != null) member.slots = slots
+    if (slots != null) work.holders.handleSlots(member, slots)
     if (clockMs != null) member.clock = new ClockEcho(this.#context, clockMs)
     member.addCredit(messages, bytes)
     work.handleWritable(member)

@@ -22,6 +22,7 @@ import { Cancellations, type PendingCancellations } from './cancellations.js'
 import { Dispatcher } from './dispatcher.js'
 import { CAUSES, type CauseText, silenceCause } from './failures/causes.js'
 import { DeadLetterWriter } from './failures/dead-letter-writer.js'
+import type { LostWork, SharedLosses } from './failures/shared-losses.js'
 import { GroupMemory } from './group-memory.js'
 import { GroupRates } from './group-rates.js'
 import { GroupReads, type GroupReadsPort } from './group-reads.js'
@@ -59,6 +60,7 @@ export interface GroupWorkPort {
   /** Bytes of new messages that one group may keep in memory for each priority. */
   readonly groupBufferBytesMax: number
   readonly buffers: RecordBuffers
+  readonly sharedLosses: SharedLosses
   /** Called when the state of some messages has changed, so that the changes are recorded soon. */
   handleProgress(work: GroupCoordinator): void
   /**
@@ -143,7 +145,7 @@ export class GroupCoordinator {
   readonly inheritedMs: number
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
-  readonly #memberSet = new MemberSet()
+  readonly #memberSet: MemberSet = new MemberSet(() => this.#messages.suspects.waiting.size > 0)
   readonly #choice = new MemberChoice({
     memberSet: this.#memberSet,
     group: () => this.#group,
@@ -236,6 +238,7 @@ export class GroupCoordinator {
       pauses: this.pauses,
       roster: this.holders.roster,
       absent: this.holders.absent,
+      inheritedLoss: () => port.sharedLosses.ofInherited(this.name),
       pause: (tenant, untilMs) => this.#pause(tenant, untilMs),
       isChanging: () => port.isChanging(this),
       isCrowded: () => this.#isCrowded(),
@@ -363,6 +366,7 @@ export class GroupCoordinator {
     }
     for (const member of this.holders.away.takeDue(nowMs)) this.#takeBack(member, CAUSES.notBack, nowMs)
     this.#watch.look(ackTimeoutMs, nowMs, (member, silentMs) => {
+      this.rates.handleLost(member, this.#messages.ready.tenantQueues?.inWork)
       this.notices.sendRanges(member, 'lost', this.#takeBack(member, silenceCause(silentMs), nowMs))
     })
     this.#leases.look(ackTimeoutMs, nowMs, (held) => this.#lease(held, leaseMsFor(ackTimeoutMs), nowMs))
@@ -400,14 +404,19 @@ export class GroupCoordinator {
   /**
    * Adds a member whose client already has the answer to JOIN.
    * @param lost  half-open ranges of lost messages that did not fit into that answer
+   * @param lastHandout  see `JoinPacket.lastHandout`
    */
-  join(member: Member, lost: readonly number[]): void {
+  join(member: Member, lost: readonly number[], lastHandout?: number): void {
+    for (const tenant of this.rates.handleJoined(member, lastHandout)) this.handleTenantChanged(tenant, false)
     this.notices.sendRanges(member, 'lost', lost)
     this.notices.sendRanges(member, 'revoked', this.#messages.revoked.among(member.held))
     this.#cancellations.tell(member, [...member.held, ...member.answered])
     this.#messages.reportHeld(member.heldByStart)
+    if (member.key !== undefined) this.#messages.ready.tenantQueues?.inWork.reviewAbsent()
+    member.boundRunning(countOf(member.heldByStart.begun))
     this.holders.roster.add(member)
     this.#memberSet.add(member)
+    if (member.reportsStarts) this.#port.sharedLosses.handleJoined(member.connection, member.id, this.name)
     this.#choice.handleJoined(member)
     if (this.#window.isFull) this.#tellWindow(member)
     this.#port.handOutLater(this)
@@ -437,6 +446,7 @@ export class GroupCoordinator {
     if (end === 'left')
       for (const { ranges, handedMs } of member.unbegunHandouts())
         this.rates.refund(ranges, handedMs, this.#messages.ready.tenantQueues?.inWork)
+    else this.rates.handleLost(member, this.#messages.ready.tenantQueues?.inWork)
     const isLost = end === 'lost' && (member.heldCount > 0 || member.isSilent)
     this.holders.lastLost = isLost ? { clientId: member.connection.clientId, process: member.process } : undefined
     const { ackTimeoutMs } = this.#settings
@@ -455,6 +465,7 @@ export class GroupCoordinator {
     } else if (member.reportsStarts && [...offsetsOf(member.heldByStart.begun)].some(runsOnce))
       this.#takeBack(member, CAUSES.left, nowMs)
     else this.#messages.takeBack(this.#memberSet.releaseAll(member), nowMs)
+    if (end === 'left') this.#port.sharedLosses.handleLeft(member.connection, member.id)
     if (this.members.size === 0) {
       this.emptySinceMs = nowMs
       // Frees the buffered messages: no member needs them now, and there may be many groups.
@@ -651,6 +662,12 @@ export class GroupCoordinator {
     return limit !== undefined && this.#memberSet.nextAmong(isFit) === undefined
   }
 
+  /** What runs on a connection; without one, what members of earlier leaders were running. @internal */
+  lostWorkOf(connection: Connection | undefined): LostWork {
+    const { suspects, inherited } = this.#messages
+    return suspects.lostWorkOf(offsetsOf(connection ? this.#memberSet.begunOn(connection) : inherited.begun))
+  }
+
   /** See {@link MemberWatch.isFrozen}. */
   isFrozen(member: Member, nowMs: number): boolean {
     return this.#watch.isFrozen(member, nowMs)
@@ -677,7 +694,7 @@ export class GroupCoordinator {
 
   /** How many more messages `inWorkMax` allows. */
   get #slotsLeft(): number {
-    return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.holders.inWork - this.#messages.heldBack.count
+    return (this.#settings.inWorkMax || Number.POSITIVE_INFINITY) - this.holders.slotsInUse
   }
 
   /** Nothing is handed out before this time: a consumer has paused the group, or its rate may be used up. */
@@ -774,7 +791,8 @@ export class GroupCoordinator {
    * @returns all its messages, as ascending half-open ranges
    */
   #takeBack(member: Member, cause: CauseText, nowMs: number): readonly number[] {
-    const { begun, waiting, all, isShared } = this.#memberSet.lose(member)
+    const loss = member.reportsStarts ? this.#port.sharedLosses.of(this.name, member.connection) : undefined
+    const { begun, waiting, all } = this.#memberSet.lose(member)
     if (this.members.has(member)) this.holders.roster.add(member)
     else this.holders.roster.set(member.key, undefined)
     if (member.key !== undefined) this.holders.roster.recordFirst(all)
@@ -791,12 +809,12 @@ export class GroupCoordinator {
     this.#messages.jobs.handleLeft(begun)
     const { suspects } = this.#messages
     if (member.reportsStarts) suspects.add(waiting, 'unknown')
-    // The started messages are retried at once, because the cause of this failure may affect only this member.
+    // The started messages get no backoff, because the cause of this failure may affect only this member.
     this.#messages.fail(begun, {
       cause: error,
       clientId,
       reason: 'lost',
-      crash: member.reportsStarts ? suspects.crashOf(offsetsOf(begun), isShared) : undefined,
+      crash: loss && { ...loss, ...suspects.crashOf(offsetsOf(begun), loss.isShared) },
       isFinal: false,
       delayMs: 0,
       atMs: nowMs,

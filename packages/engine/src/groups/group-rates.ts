@@ -1,13 +1,23 @@
 import type { GroupSettings } from '@gomq/protocol'
 import type { EngineContext } from '../engine-context.js'
 import { countOf, offsetsOf } from '../flat-ranges.js'
+import { GROUP_LOST_MEMBERS_MAX } from '../limits.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupMemory } from './group-memory.js'
+import type { Member } from './members/member.js'
 import { PendingRateUsage } from './pending-rate-usage.js'
 import type { RateCharge } from './rate-charge.js'
 import { isStored, RateLimiter, takeoverMsOf } from './rate-limiter.js'
 import { TenantRates } from './tenants/tenant-rates.js'
 import type { TenantsInWork } from './tenants/tenants-in-work.js'
+
+/** What messages of one handout have taken of the quotas. */
+interface Usage {
+  readonly handedMs: number
+  readonly count: number
+  /** One name for each message whose tenant is known. */
+  readonly tenants: readonly string[]
+}
 
 /** The rate limits of a group and of its tenants, with what earlier leaders may have used of them. */
 export class GroupRates {
@@ -15,6 +25,8 @@ export class GroupRates {
   readonly ofTenants: TenantRates
   readonly bursts: PendingRateUsage
   readonly #inheritedMs: number
+  /** The handouts that lost members may not have received, by the member's key and their number. */
+  readonly #inDoubt = new Map<number, Map<number, Usage>>()
   #settings: GroupSettings
 
   /** @param inheritedMs  until this time an earlier leader may have handed out messages */
@@ -62,12 +74,46 @@ export class GroupRates {
 
   /** Gives the quotas back what these messages took at `handedMs`. They are still in work, and never started. */
   refund(ranges: readonly number[], handedMs: number, tenants: TenantsInWork | undefined): void {
-    if (this.ofGroup.refund(countOf(ranges), handedMs)) this.bursts.note(null, this.ofGroup)
-    if (this.ofTenants.size === 0) return
-    for (const offset of offsetsOf(ranges)) {
-      const tenant = tenants?.nameOf(offset)
-      if (tenant !== undefined) this.ofTenants.refund(tenant, handedMs)
-    }
+    this.#refund(this.#usageOf(ranges, handedMs, tenants))
+  }
+
+  /** Must be called when a member is cut off or silent, while it still holds its messages. @internal */
+  handleLost(member: Member, tenants: TenantsInWork | undefined): void {
+    if (member.key === undefined || (!isStored(this.#settings.rate) && this.ofTenants.size === 0)) return
+    const sent = [...member.unbegunHandouts()].filter(
+      ({ number, ranges }) => number >= member.sentFrom && ranges.length > 0,
+    )
+    if (sent.length === 0) return
+    this.#inDoubt.set(
+      member.key,
+      new Map(sent.map(({ number, ranges, handedMs }) => [number, this.#usageOf(ranges, handedMs, tenants)])),
+    )
+    if (this.#inDoubt.size > GROUP_LOST_MEMBERS_MAX) this.#inDoubt.delete(this.#inDoubt.keys().next().value!)
+  }
+
+  /**
+   * Gives the quotas back what a returning member has not received.
+   * @param lastHandout  see `JoinPacket.lastHandout`
+   * @returns the tenants of these messages
+   * @internal
+   */
+  handleJoined({ key }: Member, lastHandout: number = Number.POSITIVE_INFINITY): Set<string> {
+    const missed = [...(this.#inDoubt.get(key!) ?? [])].flatMap(([number, usage]) =>
+      number > lastHandout ? usage : [],
+    )
+    this.#inDoubt.delete(key!)
+    for (const usage of missed) this.#refund(usage)
+    return new Set(missed.flatMap(({ tenants }) => tenants))
+  }
+
+  #usageOf(ranges: readonly number[], handedMs: number, inWork: TenantsInWork | undefined): Usage {
+    const offsets = this.ofTenants.size === 0 ? [] : [...offsetsOf(ranges)]
+    return { handedMs, count: countOf(ranges), tenants: offsets.flatMap((offset) => inWork?.nameOf(offset) ?? []) }
+  }
+
+  #refund({ handedMs, count, tenants }: Usage): void {
+    if (this.ofGroup.refund(count, handedMs)) this.bursts.note(null, this.ofGroup)
+    for (const tenant of tenants) this.ofTenants.refund(tenant, handedMs)
   }
 }
 

@@ -123,6 +123,42 @@ describe.each(['queue', 'tenant'])('the quota of a %s', (of) => {
     expect(bench.restart(1).run()).toBe(left)
   })
 
+  describe.each(['at once', 'late', 'after a silence'])('of a worker that returns %s', (when) => {
+    test.for([
+      [0, 5],
+      [1, 3],
+      [2, 0],
+      [undefined, 0],
+    ])('gets back, once, what came after handout %s', ([lastHandout, left]) => {
+      const bench = new Bench(under({ count: 5, perMs, burst: 5 }))
+      bench.work(1, { settings: {}, messages: 2 }, QUEUE)
+      bench.pass(50)
+      const first = bench.takeHanded(1)
+      bench.credit(1, 3)
+      bench.pass(50)
+      const numbers = [0, first.at(-1)!.handout, bench.takeHanded(1).at(-1)!.handout]
+      if (when === 'after a silence') bench.silentMs = Number.POSITIVE_INFINITY
+      else bench.lose(1)
+      if (when !== 'at once') bench.pass(40_000)
+      const again = { settings: {}, messages: 0, member: 1, claims: [] }
+      bench.work(2, { ...again, lastHandout: numbers[lastHandout!] }, QUEUE)
+      expect(bench.run()).toBe(left)
+      bench.work(3, { ...again, lastHandout: 0 }, QUEUE)
+      expect(bench.run()).toBe(0)
+    })
+  })
+
+  test('gets nothing back for a job that arrived on an earlier connection', () => {
+    const bench = new Bench(under({ count: 2, perMs, burst: 2 }))
+    bench.work(1, { settings: {} }, QUEUE)
+    bench.pass(50)
+    const givenUp = bench.takeHanded(1)
+    const again = { settings: {}, messages: 0, member: 1, claims: [], givenUp }
+    bench.work(2, { ...again, lastHandout: givenUp.at(-1)!.handout }, QUEUE)
+    bench.work(3, { ...again, lastHandout: 0 }, QUEUE)
+    expect(bench.run()).toBe(0)
+  })
+
   test('gets nothing back for a job that was fetched before it was set', () => {
     const bench = new Bench({ ...(of === 'tenant' && { tenants: { by: { topicLevel: tenantLevelOf(QUEUE) } } }) })
     bench.work(1, { settings: {}, messages: 2 }, QUEUE)

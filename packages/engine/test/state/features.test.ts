@@ -92,6 +92,7 @@ const LOG: readonly Uint8Array[] = [
     wait: { after: [7, 8], dueMs: 1, borrowed: [8] },
   }),
   control({ kind: 'usersFile', names: ['bob'], isInFile: false }),
+  control({ ...sample('roster'), slots: [2] }),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

@@ -59,6 +59,9 @@ export interface JoinOptions {
   returnsRevoked?: boolean
   answersRecalls?: boolean
   kinds?: string[] | undefined
+  slots?: number
+  keepsSlots?: boolean
+  lastHandout?: number | undefined
 }
 
 /** An {@link EngineBench} whose clients are members of groups. */
@@ -93,6 +96,9 @@ export class GroupBench extends EngineBench {
       answersRecalls,
       kinds,
       ownSettings,
+      slots,
+      keepsSlots,
+      lastHandout,
     }: JoinOptions = {},
   ): void {
     this.packet(connectionId, {
@@ -111,6 +117,9 @@ export class GroupBench extends EngineBench {
       answersRecalls,
       kinds,
       ownSettings,
+      slots,
+      keepsSlots,
+      lastHandout,
       claims: claims?.flatMap(claimOf),
       givenUp: givenUp?.flatMap(claimOf),
       done: done?.flatMap(claimOf),

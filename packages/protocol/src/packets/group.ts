@@ -141,6 +141,13 @@ export interface JoinPacket {
   readonly kinds?: string[] | null | undefined
   /** How many messages a worker can run at a time. It is shown to people. */
   readonly slots?: number | null | undefined
+  /**
+   * Whether limits may rely on `slots`: the member uses additional slots only for messages that the broker hands out
+   * after it has read the higher number.
+   */
+  readonly keepsSlots?: boolean | null | undefined
+  /** The last handout that has arrived since a JOIN was last answered; 0: none. Later ones count against no quota. */
+  readonly lastHandout?: number | null | undefined
 }
 
 /**
@@ -459,6 +466,8 @@ export const JOIN: PacketTable<JoinPacket> = {
     answersRecalls: addedLater(bool),
     kinds: addedLater(list(text(JOB_KIND_BYTES_MAX), WORKER_KINDS_MAX)),
     slots: addedLater(u32),
+    keepsSlots: addedLater(bool),
+    lastHandout: addedLater(counter),
   },
 }
 

@@ -188,6 +188,10 @@ export class Membership {
   /** Number of loops that wait for a message. */
   #readers = 0
   readonly #speed = new WorkSpeed()
+  /** The result of the last {@link reviewSlots}. */
+  #slots = 0
+  /** See `JoinPacket.lastHandout`. */
+  #lastHandout = 0
   #lastTickMs: number | undefined
   /** Since when a message has been waiting here without a loop that wants it. */
   #waitingSinceMs: number | undefined
@@ -308,8 +312,26 @@ export class Membership {
       ownSettings: !isNew && isOfQueue(group) ? this.request.settings : undefined,
       process: this.request.process,
       answersRecalls: true,
-      slots: this.request.slots?.(),
+      slots: this.reviewSlots(),
+      keepsSlots: true,
+      lastHandout: this.#lastHandout,
     }
+  }
+
+  /**
+   * The worker's slots. If there are more than before, the messages that it has fetched ahead go back: see
+   * `JoinPacket.keepsSlots`.
+   *
+   * @internal
+   */
+  reviewSlots(): number | undefined {
+    const slots = this.request.slots?.()
+    if (slots === undefined) return undefined
+    const fetched = this.#grantedMessages + this.#queue.messages
+    const mayExceed = slots > this.#slots && fetched > 0 && fetched + this.#held.count > this.#slots
+    this.#slots = slots
+    if (mayExceed && this.canResetCredit) this.#stopFetchingAhead()
+    return slots
   }
 
   /**
@@ -329,6 +351,7 @@ export class Membership {
     if (!this.#shares.isAllowed && this.#shares.isAhead) this.#stopFetchingAhead()
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
     if (isNew) {
+      this.#lastHandout = 0
       this.#progress.handleJoined()
       this.#isKept = isKept ?? false
       this.#reportsStarts = expectsBegin ?? false
@@ -395,6 +418,7 @@ export class Membership {
   /** Queues messages that have arrived. If the client is leaving the group, it gives them back. */
   handleHandout(packet: HandoutPacket, records: DeliveredRecords, nowMs: number): void {
     const { handout: number, attempt, afterCrash, interruptions, turns, isNearlyFull } = packet
+    this.#lastHandout = Math.max(this.#lastHandout, number)
     const madeMs = this.#times.earliestMsOf(packet, nowMs)
     if (madeMs !== undefined) this.#starts.handleHandout(madeMs, nowMs)
     this.#grantedMessages = Math.max(0, this.#grantedMessages - records.count)
@@ -494,6 +518,7 @@ export class Membership {
    */
   take(nowMs: number): HeldMessage | undefined {
     this.#nowMs = nowMs
+    this.reviewSlots()
     // Also checked here: after a handler has blocked the event loop, `take` runs before the next `handleTick`.
     if (this.#hasStoodStill(nowMs) || (this.#shares.isAhead && this.#mayHoldUpUrgent(nowMs))) this.#giveBack()
     if (this.isOver || !this.#queue.advance(nowMs)) return undefined

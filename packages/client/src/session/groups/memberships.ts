@@ -178,7 +178,8 @@ export class Memberships {
     for (const membership of dirty) {
       const entry = this.#entries.get(membership.id)
       if (entry === undefined || !entry.isStanding) continue
-      // This comes first, or the messages that go back would be handed out again for the old credit.
+      if (!membership.isOver) this.#sendChangedSlots(entry)
+      // This comes early, or the messages that go back would be handed out again for the old credit.
       if (membership.takeRecall()) this.#sendRecall(entry)
       this.#sendSettlements(entry)
       this.#sendStarts(entry)
@@ -379,7 +380,7 @@ export class Memberships {
   }
 
   #sendChangedSlots(entry: Entry): void {
-    const slots = entry.membership.request.slots?.()
+    const slots = entry.membership.reviewSlots()
     if (slots === entry.slots) return
     entry.slots = slots
     this.#port.send({ type: PacketType.CREDIT, subscriptionId: entry.membership.id, messages: 0, bytes: 0, slots })

@@ -7,6 +7,7 @@ import {
   TRANSACTION_BATCHES_MAX,
   type TransactedPacket,
 } from '@gomq/protocol'
+import { CREDIT_RESET_FEATURE } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import type { HeldMessage, Membership } from '../../../src/session/groups/membership.js'
 import { handoutOf, SETTINGS } from '../../harness/group-member.js'
@@ -80,4 +81,42 @@ test('an outcome without an answer fails when the client is closed', () => {
   pair.takeOnly(PacketType.SETTLE)
   pair.session.end(new GomqError('CLOSED', 'closed'), null)
   expect(codes).toEqual(['CLOSED'])
+})
+
+test('a member names the last handout that has arrived, until a join is answered', () => {
+  const { pair } = working(1)
+  const named = [false, true, false].map((isAnswered) => {
+    pair.reconnect({ features: [GROUPS_FEATURE] })
+    const { requestId, subscriptionId, lastHandout } = pair.takeOnly(PacketType.JOIN)
+    if (isAnswered) pair.receive({ type: PacketType.JOINED, requestId, subscriptionId, settings: SETTINGS })
+    return lastHandout
+  })
+  expect(named).toEqual([1, 1, 0])
+})
+
+test('a worker names more slots before it uses them, and gives back what it has fetched ahead', () => {
+  const pair = connectedPair({ features: [GROUPS_FEATURE, CREDIT_RESET_FEATURE] })
+  let slots = 1
+  const request = {
+    group: 'g',
+    settings: NAMED,
+    from: { kind: 'new' },
+    heldMax: 10,
+    bytesMax: 1000,
+    slots: () => slots,
+  } as const
+  const membership = pair.session.join(request, { handleReadable() {} }, new Outcome<Membership>(), 1000)
+  const { requestId, keepsSlots } = pair.takeOnly(PacketType.JOIN)
+  pair.receive({ type: PacketType.JOINED, requestId, subscriptionId: membership.id, settings: SETTINGS })
+  pair.receive(handoutOf(membership, 1, 1, batchAt(0, 't', 'a', 'b')))
+  expect([keepsSlots, membership.advance(1000)?.offset]).toEqual([true, 0])
+  pair.take()
+  slots = 2
+  expect(membership.advance(1000)).toBeUndefined()
+  pair.session.flush(1000)
+  expect(pair.take()).toMatchObject([
+    { slots: 2 },
+    { resetId: expect.any(Number) },
+    { outcome: 'returned', messages: [1, 1, 2] },
+  ])
 })

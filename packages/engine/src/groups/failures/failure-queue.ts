@@ -1,6 +1,7 @@
 import { offsetsOf } from '../../flat-ranges.js'
 import type { WaitReason } from '../../state/groups/waits.js'
 import type { Cause } from './causes.js'
+import type { Loss } from './shared-losses.js'
 
 /** Why and how a delivery has failed. */
 export interface Failure extends Cause {
@@ -26,10 +27,8 @@ export interface Failure extends Cause {
 }
 
 /** What was running when a member was lost. */
-export interface Crash {
-  /** Whether more than one message was. */
-  readonly isShared: boolean
-  /** How many were suspects already, by their number of failures. That tells different crashes apart. */
+export interface Crash extends Loss {
+  /** How many of the group's messages were suspects already, by their failures. That tells different crashes apart. */
   readonly suspects: ReadonlyMap<number, number>
 }
 

@@ -44,10 +44,10 @@ export class DisconnectedMembers {
 
   /** Adds a member that keeps its messages until this time, also with the next leader. */
   keep(member: Member, untilMs: number, nowMs: number): void {
-    const { key, heldCount, firstHandout } = member
+    const { key, heldCount, firstHandout, runningMax } = member
     this.#byKey.set(key!, { member, untilMs })
     this.#nextMs = Math.min(this.#nextMs, untilMs)
-    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout })
+    this.#roster.set(key, { untilMs: heldCount > 0 ? untilMs : nowMs, firstHandout, slots: runningMax })
   }
 
   /** Takes out the members that were away for too long. */

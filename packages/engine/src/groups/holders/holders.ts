@@ -103,6 +103,22 @@ export class Holders {
     return this.#port.memberSet.inWork + this.#port.messages().inherited.count
   }
 
+  /** Number of messages that count against `inWorkMax`. @internal */
+  get slotsInUse(): number {
+    const { inherited, heldBack } = this.#port.messages()
+    return this.#port.memberSet.inWork + this.absent.runningAmong(inherited.count + heldBack.count)
+  }
+
+  /**
+   * Called when a worker's concurrency has changed. It gets no message until the next leader would know that.
+   * @internal
+   */
+  handleSlots(member: Member, slots: number): void {
+    member.slots = slots
+    // The report of a start may be on its way.
+    if (member.boundRunning(member.heldCount)) this.roster.add(member)
+  }
+
   /** The messages that are {@link inWork}, and those that an absent member may have. */
   get held(): OffsetRanges {
     return this.#heldWith(this.all)

@@ -19,6 +19,9 @@ export interface Takeover {
 /** The key that stands for the members of a leader that has stored no roster. */
 const ANYONE = -1
 
+/** Stands for slots that are not known. It is above every limit, and unlike infinity can be subtracted again. */
+const ANY_SLOTS = 2 ** 32
+
 /** How often a wait is stored. The next leader takes the time since the last record for downtime, and adds it. */
 const [NOTES_PER_WAIT, NOTE_MS_MIN] = [60, 800]
 
@@ -32,6 +35,7 @@ export class InheritedMembers {
   readonly aheadMax: number
   readonly #takeover: Takeover | undefined
   readonly #keptMs: number
+  #slots = 0
   #isHoldingBack = false
   /** When the wait is stored again. */
   #noteMs = Number.POSITIVE_INFINITY
@@ -40,7 +44,8 @@ export class InheritedMembers {
 
   /** @param takeover  undefined: the group had no earlier leader */
   constructor(takeover: Takeover | undefined, stored: StoredRoster | undefined, ackTimeoutMs: number) {
-    this.entries = new Map(takeover && (stored?.members ?? [[ANYONE, { untilMs: 1, firstHandout: 0 }]]))
+    this.entries = new Map(takeover && (stored?.members ?? [[ANYONE, { untilMs: 1, firstHandout: 0, slots: 0 }]]))
+    for (const entry of this.entries.values()) this.#slots += slotsOf(entry)
     this.aheadMax = stored?.aheadMax ?? 0
     this.#takeover = takeover
     this.#keptMs = Math.max(ackTimeoutMs, GROUP_SILENCE_MS_MIN)
@@ -49,6 +54,14 @@ export class InheritedMembers {
   /** See {@link Takeover.returnUntilMs}; 0: there was no earlier leader. */
   get returnUntilMs(): number {
     return this.#takeover?.returnUntilMs ?? 0
+  }
+
+  /**
+   * How many of `count` messages that they may have can be running. For the same `count`, the answer never rises.
+   * @internal
+   */
+  runningAmong(count: number): number {
+    return Math.min(count, this.#slots || ANY_SLOTS)
   }
 
   /** When {@link review} must be called; infinity: no member is awaited. */
@@ -79,7 +92,9 @@ export class InheritedMembers {
   }
 
   handleJoined(key: number | undefined): void {
-    this.entries.delete(key!)
+    const entry = this.entries.get(key!)
+    // Leases that no member has claimed still count after the last one has returned.
+    if (this.entries.delete(key!) && this.entries.size > 0) this.#slots -= slotsOf(entry!)
   }
 
   /** Called when a member has got a message back only to report that it has given it up. */
@@ -137,4 +152,8 @@ export class InheritedMembers {
   #untilMsOf({ untilMs }: RosterEntry): number {
     return Math.min(untilMs || Number.POSITIVE_INFINITY, this.#takeover!.openMs + this.#keptMs)
   }
+}
+
+function slotsOf({ slots }: RosterEntry): number {
+  return slots || ANY_SLOTS
 }

@@ -22,7 +22,7 @@ export function* holderRecordsAfterOutage(
     const away = [...(roster?.members ?? [])].filter(([, { untilMs }]) => untilMs > fromMs)
     if (away.length === 0) continue
     const members = storedMembers(away.map(([key, entry]) => [key, { ...entry, untilMs: entry.untilMs + downMs }]))
-    yield { kind: 'roster', name, isWhole: false, aheadMax: roster!.aheadMax, members, left: [] }
+    yield { kind: 'roster', name, isWhole: false, aheadMax: roster!.aheadMax, ...members, left: [] }
   }
 }
 

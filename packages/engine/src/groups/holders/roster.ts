@@ -61,9 +61,9 @@ export class Roster {
 
   /** Stores a member that is connected. It gets nothing until the record has committed. */
   add(member: Member): void {
-    const { key, firstHandout } = member
+    const { key, firstHandout, runningMax } = member
     if (key === undefined) return
-    const entry = { untilMs: this.#port.isLocal?.(key) ? ENDS_WITH_BROKER : 0, firstHandout }
+    const entry = { untilMs: this.#port.isLocal?.(key) ? ENDS_WITH_BROKER : 0, firstHandout, slots: runningMax }
     this.#isWhole ??= true
     this.set(key, entry)
     this.#connected.set(key, entry)
@@ -138,7 +138,7 @@ export class Roster {
     const left = [...this.#changed].flatMap(([key, entry]) => (entry || isWhole ? [] : key))
     this.#changed.clear()
     this.#isWhole = false
-    return [{ kind: 'roster', name: this.#port.name, isWhole, aheadMax: next.aheadMax, members, left }]
+    return [{ kind: 'roster', name: this.#port.name, isWhole, aheadMax: next.aheadMax, ...members, left }]
   }
 
   /** Must be called when a progress record has committed. */

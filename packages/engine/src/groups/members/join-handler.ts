@@ -170,7 +170,7 @@ export class JoinHandler {
       mayFetchAhead: work.notices.mayFetchAhead,
       setByWorkers: group.history?.setBy?.workers.filter((setting) => !isPinned(group, setting)),
     })
-    work.join(member, lost.slice(2 * ACK_RANGES_MAX))
+    work.join(member, lost.slice(2 * ACK_RANGES_MAX), packet.lastHandout ?? undefined)
     this.#consumerGroups.losses.tell(name)
     if (progress.topicsBefore !== undefined) this.#tellPassedOver(member, group, progress.topicsBefore)
   }

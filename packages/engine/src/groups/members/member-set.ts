@@ -26,9 +26,13 @@ export class MemberSet {
   readonly #ready = new Ranking<Member>()
   /** The members of each connection, also those that are away. They share a process, so they crash together. */
   readonly #byConnection = new WeakMap<Connection, readonly Member[]>()
-  /** The `lastHeardMs` that a connection had when one of its members was lost with running messages. */
-  readonly #lostAfterMs = new WeakMap<Connection, number>()
+  readonly #doSuspectsWait: () => boolean
   #turn = 0
+
+  /** @param doSuspectsWait  see `CrashSuspects.waiting` */
+  constructor(doSuspectsWait: () => boolean = () => false) {
+    this.#doSuspectsWait = doSuspectsWait
+  }
 
   /** Number of members that can take more messages. May be slightly too high. */
   get readyCount(): number {
@@ -55,6 +59,7 @@ export class MemberSet {
   /** How many more suspects with this limit the member's client may get; undefined stands for other messages. */
   roomForSuspects({ connection }: Member, limit: number | undefined): number {
     if (limit === undefined) return Number.POSITIVE_INFINITY
+    if (Number.isFinite(limit) && this.#doSuspectsWait()) return 0
     return HeldSuspects.roomAmong(
       this.#membersOf(connection).flatMap(({ suspects }) => suspects ?? []),
       limit,
@@ -144,21 +149,17 @@ export class MemberSet {
     return lost
   }
 
-  /**
-   * Takes all messages from a member that is lost.
-   * @returns as {@link Member.lose}, and whether its client was running more than one message
-   */
-  lose(member: Member): ReturnType<Member['lose']> & { readonly isShared: boolean } {
-    const { connection } = member
+  /** Takes all messages from a member that is lost. @returns as {@link Member.lose} */
+  lose(member: Member): ReturnType<Member['lose']> {
     this.inWork -= member.heldCount
     const lost = member.lose()
     this.update(member)
-    const isShared =
-      countOf(lost.begun) > 1 ||
-      this.#lostAfterMs.get(connection) === connection.lastHeardMs ||
-      this.#membersOf(connection).some(({ heldByStart }) => heldByStart.begun.length > 0)
-    if (lost.begun.length > 0) this.#lostAfterMs.set(connection, connection.lastHeardMs)
-    return { ...lost, isShared }
+    return lost
+  }
+
+  /** The messages that the members of a connection have begun, as half-open ranges. */
+  begunOn(connection: Connection): number[] {
+    return this.#membersOf(connection).flatMap(({ heldByStart }) => heldByStart.begun)
   }
 
   #membersOf(connection: Connection): Member[] {

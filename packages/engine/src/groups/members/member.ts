@@ -52,6 +52,8 @@ export class Member {
   readonly process: string | undefined
   /** See `JoinPacket.slots`. */
   slots: number | undefined
+  /** See `RosterEntry.slots`. @internal */
+  runningMax: number = 0
   /** Undefined: only its credit limits the member. */
   readonly pace: Pace | undefined
   /**
@@ -85,6 +87,9 @@ export class Member {
   suspects: HeldSuspects | undefined
   /** The handouts below this number are from an earlier connection. */
   readonly claimedBelow: number
+  /** The first handout that is sent on the current connection. @internal */
+  sentFrom: number
+  readonly #keepsSlots: boolean
   readonly #consumer: SessionJoinPacket['consumer']
   /** Undefined: the member does not report its starts. */
   readonly #begun: BegunMessages | undefined
@@ -120,6 +125,7 @@ export class Member {
     this.answersRecalls = join.answersRecalls ?? false
     this.process = join.process ?? undefined
     this.slots = join.slots ?? undefined
+    this.#keepsSlots = join.keepsSlots ?? false
     this.pace = join.isPaced ? new Pace() : undefined
     this.filters = join.filters ?? join.settings.filters ?? undefined
     this.kinds = join.kinds ? new Set(join.kinds) : undefined
@@ -131,7 +137,7 @@ export class Member {
     // A number that the client still knows from an earlier leader must not name other messages.
     for (const [handout] of claimsOf(join.claims, join.givenUp, join.done))
       this.#nextHandout = Math.max(this.#nextHandout, handout + 1)
-    this.claimedBelow = this.#nextHandout
+    this.claimedBelow = this.sentFrom = this.#nextHandout
   }
 
   /** Whether the member can get messages now. */
@@ -184,6 +190,18 @@ export class Member {
     return kind === undefined || this.kinds === undefined || this.kinds.has(kind)
   }
 
+  /**
+   * Sets {@link runningMax}.
+   * @param running  how many messages may be running now. After a lower concurrency, they can exceed the slots
+   * @returns whether it has changed
+   * @internal
+   */
+  boundRunning(running: number): boolean {
+    const before = this.runningMax
+    this.runningMax = this.#keepsSlots && this.slots ? Math.max(this.slots, running) : 0
+    return this.runningMax !== before
+  }
+
   addCredit(messages: number, bytes: number): void {
     this.creditMessages = Math.min(this.creditMessages + messages, 0xffff_ffff)
     this.creditBytes = Math.min(this.creditBytes + bytes, 0xffff_ffff)
@@ -205,10 +223,15 @@ export class Member {
   }
 
   /** For each handout of this leader, the messages that the member has not begun, if it reports its starts. */
-  *unbegunHandouts(): Generator<{ readonly ranges: number[]; readonly handedMs: number }> {
+  *unbegunHandouts(): Generator<{
+    /** @internal */
+    readonly number: number
+    readonly ranges: number[]
+    readonly handedMs: number
+  }> {
     if (this.#begun === undefined) return
     for (const { number, offsets, handedMs = this.servedMs } of this.#held)
-      if (number >= this.claimedBelow) yield { ranges: this.#begun.missingIn(offsets.toArray()), handedMs }
+      if (number >= this.claimedBelow) yield { number, ranges: this.#begun.missingIn(offsets.toArray()), handedMs }
   }
 
   /** The messages that the member got before this time and has not begun, if it reports its starts. */
@@ -367,13 +390,21 @@ export class Member {
    */
   handleReturn(
     connection: Connection,
-    { creditMessages, creditBytes, claims, givenUp, done, slots }: Omit<MemberJoin, 'subscriptionId' | 'settings'>,
+    {
+      creditMessages,
+      creditBytes,
+      claims,
+      givenUp,
+      done,
+      slots,
+    }: Omit<MemberJoin, 'subscriptionId' | 'settings' | 'keepsSlots' | 'lastHandout'>,
     nowMs: number,
   ): { readonly free: number[]; readonly lost: number[] } {
     this.connection = connection
     this.creditMessages = creditMessages
     this.creditBytes = creditBytes
     this.slots = slots ?? undefined
+    this.sentFrom = this.#nextHandout
     this.isSilent = false
     // A client gives back what it has not started when its connection ends.
     this.recalls.answered = this.recalls.asked

@@ -1,13 +1,14 @@
 import type { CrashHint } from '@gomq/protocol'
 import { diesOfInterruption } from '@gomq/protocol/internal'
 import { pairsOf } from '../../flat-ranges.js'
-import { SHARED_INTERRUPTIONS_MAX } from '../../limits.js'
+import { SHARED_INTERRUPTIONS_MAX, SUSPECT_WAIT_MS, SUSPECT_WAIT_MS_MAX } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { dropOffsets, type Wait, withInterruption } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
 import type { Attempts } from '../failures/attempts.js'
 import type { Crash } from '../failures/failure-queue.js'
 import type { RetryPolicy } from '../failures/retry-policy.js'
+import type { Loss, LostWork } from '../failures/shared-losses.js'
 
 /** The limit of a suspect beside which its member gets no message at all. */
 export const ALONE = 0
@@ -22,6 +23,11 @@ const NO_LIMIT = Number.POSITIVE_INFINITY
  * because most crashes have other causes. Each further one halves it (docs/decisions/0041).
  */
 export class CrashSuspects {
+  /**
+   * The suspects that wait for those of another group. No suspect with a limit takes their place meanwhile.
+   * @internal
+   */
+  readonly waiting: Set<number> = new Set()
   readonly #attempts: Attempts
   readonly #policy: RetryPolicy
   /** The limits of the suspects of repeated crashes. They are not stored: a new leader halves again. */
@@ -67,6 +73,19 @@ export class CrashSuspects {
     return limit === ALONE || (limit !== NO_LIMIT && !this.isAtLastStart(offset)) ? 'begun' : 'unknown'
   }
 
+  /** Sums up the messages that were running in a lost process. Must be called before their attempts count. @internal */
+  lostWorkOf(running: Iterable<number>): LostWork {
+    const work = { count: 0, hasSuspects: false, spentInterruptions: 0 }
+    for (const offset of running) {
+      work.count++
+      if (!this.#attempts.hasCrashed(offset)) continue
+      work.hasSuspects = true
+      if (this.isAtLastStart(offset) && this.#mayBeSpared(offset))
+        work.spentInterruptions = Math.max(work.spentInterruptions, this.#attempts.interruptionsOf(offset))
+    }
+    return work
+  }
+
   /** Describes the crash in which these messages were running. Must be called before their attempts count. */
   crashOf(running: Iterable<number>, isShared: boolean): Crash {
     const suspects = new Map<number, number>()
@@ -83,7 +102,10 @@ export class CrashSuspects {
    * @returns the wait to store
    */
   handleCrash(offset: number, lost: Wait, crash: Crash): Wait {
-    const isSpared = crash.isShared && this.isAtLastStart(offset) && this.#survivesSharedLoss(offset)
+    const isInDoubt = crash.hasOtherSuspects
+      ? this.#mayBeSpared(offset)
+      : crash.isShared && this.#survivesSharedLoss(offset)
+    const isSpared = isInDoubt && this.isAtLastStart(offset)
     const wait = withInterruption(lost, this.#policy.limitsOf(offset))
     this.add([offset, offset + 1], 'begun')
     if (lost.followsCrash) this.halve(offset, crash)
@@ -110,7 +132,22 @@ export class CrashSuspects {
 
   /** Whether the message may go beyond `maxInterruptions`, because the halving has not singled it out yet. */
   #survivesSharedLoss(offset: number): boolean {
-    if (!this.#policy.limitsOf(offset).maxInterruptions || this.#limits.get(offset) === 1) return false
+    return this.#mayBeSpared(offset) && this.#limits.get(offset) !== 1
+  }
+
+  #mayBeSpared(offset: number): boolean {
+    if (!this.#policy.limitsOf(offset).maxInterruptions) return false
     return this.#attempts.interruptionsOf(offset) < SHARED_INTERRUPTIONS_MAX
   }
+}
+
+/** Milliseconds until a message runs again after a crash. @param lost  as for {@link CrashSuspects.handleCrash} */
+export function delayMsAfter({ mustWait }: Loss, { followsCrash, failures }: Wait): number {
+  return mustWait && followsCrash ? Math.min(SUSPECT_WAIT_MS * 2 ** (failures - 2), SUSPECT_WAIT_MS_MAX) : 0
+}
+
+/** Whether a stored wait comes from {@link delayMsAfter}, and is not over. An operator may have set a longer one. */
+export function isDelayedAfterCrash({ reason, followsCrash, dueMs }: Wait, nowMs: number): boolean {
+  if (!followsCrash || (reason !== 'lost' && reason !== 'requeued')) return false
+  return dueMs > nowMs && dueMs <= nowMs + SUSPECT_WAIT_MS_MAX
 }

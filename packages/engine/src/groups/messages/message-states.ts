@@ -27,6 +27,7 @@ import { type Crash, type Failure, FailureQueue } from '../failures/failure-queu
 import { PendingDeadLetters } from '../failures/pending-dead-letters.js'
 import { retryDelayMs } from '../failures/retry-delay.js'
 import { RetryPolicy } from '../failures/retry-policy.js'
+import type { Loss } from '../failures/shared-losses.js'
 import type { TopicBatch } from '../group-reads.js'
 import { InheritedLeases } from '../holders/inherited-leases.js'
 import { type LeaseKind, Leases } from '../holders/leases.js'
@@ -38,7 +39,7 @@ import type { Pauses } from '../tenants/pauses.js'
 import type { Round } from '../tenants/round.js'
 import { TenantTurn } from '../tenants/tenant-queues.js'
 import { BackOfQueue, RETURNS_TO_BACK } from './back-of-queue.js'
-import { CrashSuspects } from './crash-suspects.js'
+import { CrashSuspects, delayMsAfter, isDelayedAfterCrash } from './crash-suspects.js'
 import { DeletedRetries } from './deleted-retries.js'
 import { DeliveryChecks } from './delivery-checks.js'
 import { MessageExpiry, type MessageExpiryPort } from './message-expiry.js'
@@ -65,7 +66,14 @@ export interface MessageStatesPort
   readonly readable: ReadableBatches | undefined
   readonly pauses: Pauses
   /** See `InheritedMembers`. */
-  readonly absent: { readonly aheadMax: number; isUnsure(nowMs: number): boolean; areAwaited(nowMs: number): boolean }
+  readonly absent: {
+    readonly aheadMax: number
+    isUnsure(nowMs: number): boolean
+    areAwaited(nowMs: number): boolean
+    runningAmong(count: number): number
+  }
+  /** See `SharedLosses.ofInherited`. */
+  inheritedLoss(): Loss
   /** Most messages whose state changes in one turn of the event loop, or in one record. */
   readonly perTurn: number
   /** Whether a record, committed or pending, cancels a message in [from, to) for good. */
@@ -232,6 +240,7 @@ export class MessageStates {
           end: port.inheritedEnd,
         }),
         hasUnfinished,
+        isWithAbsent: (offset) => this.#isWithAbsent(offset),
         failuresOf: (offset) => this.attempts.failuresOf(offset),
         interruptionsOf: (offset) => this.attempts.interruptionsOf(offset),
         crashHintOf: (offset) => this.suspects.hintOf(offset),
@@ -776,7 +785,9 @@ export class MessageStates {
     for (const [offset] of waiting) {
       const wait = this.attempts.waitOf(offset)!
       const { reason, dueMs } = wait
-      const isFree = !isLease(reason) && !isSpent(wait, this.policy.limitsOf(offset))
+      if (isDelayedAfterCrash(wait, this.#port.context.delivery.nowMs)) this.suspects.waiting.add(offset)
+      const isFree =
+        !isLease(reason) && !this.suspects.waiting.has(offset) && !isSpent(wait, this.policy.limitsOf(offset))
       if (reason === 'dying')
         this.dying.add(offset, this.jobs.childFailureAt(offset) ?? this.policy.lastCauseOf(offset))
       else if (isFree && (reason === 'returned' || reason === 'requeued')) this.ready.addGivenBack(offset, offset + 1)
@@ -824,16 +835,19 @@ export class MessageStates {
   #endInherited(offset: number): void {
     const isBegun = this.inherited.hasBegun(offset)
     if (isBegun && this.#inheritedCrash === undefined) {
-      const { begun } = this.inherited
-      this.#inheritedCrash = this.suspects.crashOf(offsetsOf(begun), countOf(begun) > 1)
+      const loss = this.#port.inheritedLoss()
+      this.#inheritedCrash = { ...loss, ...this.suspects.crashOf(offsetsOf(this.inherited.begun), loss.isShared) }
     }
     this.inherited.delete(offset)
     this.places.leave(offset, offset + 1)
     if (this.finishIfCancelled(offset)) return
     const wait: Wait = { ...this.attempts.waitOf(offset)!, reason: isBegun ? 'lost' : 'requeued' }
-    this.#noteWait(offset, isBegun ? this.suspects.handleCrash(offset, wait, this.#inheritedCrash!) : wait)
+    const atMs = this.#port.context.delivery.nowMs
+    const next = isBegun ? this.suspects.handleCrash(offset, wait, this.#inheritedCrash!) : wait
+    const isLast = isSpent(next, this.policy.limitsOf(offset))
+    const delayMs = isBegun && !isLast ? delayMsAfter(this.#inheritedCrash!, wait) : 0
+    this.#noteWait(offset, delayMs > 0 ? { ...next, dueMs: atMs + delayMs } : next)
     if (isBegun) {
-      const atMs = this.#port.context.delivery.nowMs
       this.#noteFailure({
         offset,
         attempt: wait.failures,
@@ -842,16 +856,19 @@ export class MessageStates {
         error: this.policy.worded(CAUSES.leaseEnded),
         isWithheld: false,
       })
-      const isLast = isSpent(this.attempts.waitOf(offset)!, this.policy.limitsOf(offset))
       if (!isLast && !this.attempts.isResumed(offset, wait.failures))
         this.#pending.retrying.push([offset, wait.failures])
     }
-    this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
+    if (delayMs > 0) {
+      this.#dueTimes.add(offset, atMs + delayMs)
+      this.suspects.waiting.add(offset)
+    } else this.#handleDue(offset, isBegun ? { cause: this.policy.worded(CAUSES.leaseEnded) } : undefined)
     this.#port.handleProgress()
   }
 
   /** @param cause  why its last attempt has failed; by default the recorded error */
   #handleDue(offset: number, cause?: Cause): void {
+    this.suspects.waiting.delete(offset)
     const [wait, limits] = [this.attempts.waitOf(offset), this.policy.limitsOf(offset)]
     if (wait !== undefined && isSpent(wait, limits)) {
       const spent = { cause: attemptsCause(wait.failures, limits.maxAttempts) }
@@ -917,6 +934,7 @@ export class MessageStates {
     const dueMs = this.attempts.waitOf(offset)?.dueMs
     const isKept = this.heldBack.has(offset) || this.#outlasting.delete(offset)
     if (!isKept && (dueMs === undefined || !this.#dueTimes.delete(offset, dueMs))) return false
+    this.suspects.waiting.delete(offset)
     this.heldBack.delete(offset)
     this.inherited.delete(offset)
     return true
@@ -969,8 +987,10 @@ export class MessageStates {
     if (isFinal || (isSpent(wait, limits) && !isPostponed))
       return this.#giveUp(offset, letterCause === undefined ? { cause, details } : { cause: letterCause }, wait)
     const retry = this.jobs.traitsAt(offset)?.retry ?? this.#port.settings().retry
-    const waitMs = delayMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
+    const askedMs = failure.crash ? delayMsAfter(failure.crash, ended) : delayMs
+    const waitMs = askedMs ?? retryDelayMs(retry, count - interruptions, this.#port.context.options.random)
     const dueMs = atMs + waitMs
+    if (failure.crash && waitMs > 0) this.suspects.waiting.add(offset)
     this.#noteWait(offset, { ...wait, dueMs })
     if (!isPostponed && !this.attempts.isResumed(offset, count)) this.#pending.retrying.push([offset, count])
     if (waitMs <= 0 && this.#goesToBack(offset, { ...wait, dueMs })) return this.#back.add(offset, dueMs)

@@ -12,13 +12,14 @@ import type { EarlierDeliveries } from '../messages/redeliveries.js'
 import { AsideLane, AsideLanes, type Demand } from './aside-lanes.js'
 import { TenantReads, type TenantReadsPort } from './tenant-reads.js'
 import { firstOf, Lane, type Tenant, type TenantQueue, TenantScheduler, type TenantsPort } from './tenant-scheduler.js'
-import { TenantsInWork } from './tenants-in-work.js'
+import { TenantsInWork, type TenantsInWorkPort } from './tenants-in-work.js'
 
 /** What {@link TenantQueues} needs from the group. */
 export interface TenantQueuesPort
   extends EarlierDeliveries,
     TenantsPort,
     TenantReadsPort,
+    Pick<TenantsInWorkPort, 'pause' | 'isWithAbsent'>,
     Pick<BacklogReaderPort, 'jobs' | 'isGone'> {
   /** Whether {@link endIfGone} would end redeliveries of the batch. */
   isEnding(batch: TopicBatch): boolean
@@ -26,7 +27,6 @@ export interface TenantQueuesPort
   endIfGone(slice: BatchSlice): boolean
   /** Called for messages to redeliver that are no longer in the log. @param ranges  half-open */
   handleGone(ranges: readonly number[]): void
-  pause(tenant: string, untilMs: number): void
 }
 
 /** The message whose turn it is. */
@@ -75,7 +75,12 @@ export class TenantQueues {
     this.tenants = new TenantScheduler(port, (queue) => this.#isOpen(queue))
     this.#asideLanes = new AsideLanes(this.tenants)
     const tenantAt = (batch: TopicBatch, index: number) => this.#tenantAt(batch, index)
-    this.inWork = new TenantsInWork(this.tenants, { reads: port.reads, tenantAt, pause: port.pause })
+    this.inWork = new TenantsInWork(this.tenants, {
+      reads: port.reads,
+      tenantAt,
+      pause: port.pause,
+      isWithAbsent: port.isWithAbsent,
+    })
     this.reads = new TenantReads(port, {
       tenants: this.tenants,
       table: backlogs.table,

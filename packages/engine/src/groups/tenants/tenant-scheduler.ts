@@ -47,6 +47,8 @@ export interface Tenant {
   inWork: number
   /** How many of these are stuck in a member, and do not count for the tenant's share. */
   stuck: number
+  /** How many of those in work may be with an absent member of an earlier leader. @internal */
+  absent: number
   /** Orders the tenants by when they appeared, or last began or ended a message. */
   turn: number
   /** Whether the last review has found no limit and no pause. */
@@ -78,6 +80,8 @@ const [MEMORY_LOOK_MS, ADMITTED_AT_ONCE] = [100, 100]
 export interface TenantsPort {
   nowMs(): number
   readonly rates: TenantRates
+  /** See `InheritedMembers`. */
+  readonly absent: { runningAmong(count: number): number }
   /** They have tenants. */
   settings(): GroupSettings
   ownLimitsOf(tenant: string): OwnLimits | undefined
@@ -137,7 +141,7 @@ export class TenantScheduler {
   of(name: string): Tenant {
     let tenant = this.#byName.get(name)
     if (tenant !== undefined) return tenant
-    tenant = { name, queues: [], asleep: undefined, inWork: 0, stuck: 0, turn: this.#turn++, isFree: false }
+    tenant = { name, queues: [], asleep: undefined, inWork: 0, stuck: 0, absent: 0, turn: this.#turn++, isFree: false }
     this.#byName.set(name, tenant)
     this.#cycle = this.#turn++
     return tenant
@@ -181,7 +185,7 @@ export class TenantScheduler {
 
   /** How many more messages the tenant may have in work. */
   placesOf(tenant: Tenant): number {
-    return (this.#limitsOf(tenant).inWorkMax || Number.POSITIVE_INFINITY) - tenant.inWork
+    return (this.#limitsOf(tenant).inWorkMax || Number.POSITIVE_INFINITY) - this.#slotsInUse(tenant)
   }
 
   /** Why the tenant gets no message now; undefined: it gets one in its turn. */
@@ -192,7 +196,7 @@ export class TenantScheduler {
     const nowMs = this.#port.nowMs()
     const pausedUntilMs = isPaused ? Number.POSITIVE_INFINITY : this.#port.pausedUntilMsOf(tenant.name)
     if (pausedUntilMs > nowMs) return { reason: 'pause', untilMs: pausedUntilMs }
-    if (inWorkMax > 0 && tenant.inWork >= inWorkMax) return AT_LIMIT
+    if (inWorkMax > 0 && this.#slotsInUse(tenant) >= inWorkMax) return AT_LIMIT
     if (rate === undefined) return undefined
     const untilMs = this.#port.rates.nextMsOf(tenant.name, rate, nowMs)
     if (untilMs > nowMs) return { reason: 'rate', untilMs }
@@ -225,6 +229,10 @@ export class TenantScheduler {
     if (!waits && tenant.inWork === 0 && this.#byName.get(tenant.name) === tenant) this.#byName.delete(tenant.name)
     this.#port.handleRanked(tenant.name)
     return waits
+  }
+
+  #slotsInUse({ inWork, absent }: Tenant): number {
+    return absent === 0 ? inWork : inWork - absent + this.#port.absent.runningAmong(absent)
   }
 
   #limitsOf({ name }: Tenant): TenantLimits {

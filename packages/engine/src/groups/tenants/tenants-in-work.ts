@@ -10,6 +10,8 @@ export interface TenantsInWorkPort {
   readonly reads: GroupReads
   tenantAt(batch: TopicBatch, index: number): string
   pause(tenant: string, untilMs: number): void
+  /** Whether a member that has not joined this leader has the message, or may have it. */
+  isWithAbsent(offset: number): boolean
 }
 
 /**
@@ -26,6 +28,8 @@ export class TenantsInWork {
   readonly #unknown = new ScatteredOffsets()
   /** See {@link setStuck}. All are in `#known`. */
   readonly #stuck = new Set<number>()
+  /** The messages that count in `Tenant.absent`. All are in `#known`. */
+  readonly #absent = new Set<number>()
   /** When the pauses end that were asked for with unread messages. */
   readonly #pauses = new Map<number, number>()
 
@@ -62,8 +66,20 @@ export class TenantsInWork {
 
   /** The messages in [from, to) are in work, and were not handed out here. */
   start(from: number, to: number): void {
-    for (let offset = from; offset < to; offset++)
-      if (!this.#known.has(offset)) for (const set of [this.#unknown, this.unread]) set.add(offset, offset + 1)
+    for (let offset = from; offset < to; offset++) {
+      const tenant = this.#known.get(offset)
+      if (tenant === undefined) for (const set of [this.#unknown, this.unread]) set.add(offset, offset + 1)
+      else if (this.#absent.delete(offset)) {
+        tenant.absent--
+        this.#tenants.review(tenant)
+      }
+    }
+  }
+
+  /** Must be called when an absent member has returned, because the others can run fewer messages. @internal */
+  reviewAbsent(): void {
+    for (const tenant of new Set(Array.from(this.#absent, (offset) => this.#known.get(offset)!)))
+      this.#tenants.review(tenant)
   }
 
   /** The messages in [from, to) are not in work. They need not have been. */
@@ -118,12 +134,17 @@ export class TenantsInWork {
     for (const set of [this.#unknown, this.unread]) set.remove(offset, offset + 1)
     const tenant = this.#tenants.of(name)
     this.#known.set(offset, tenant)
+    if (this.#port.isWithAbsent(offset)) {
+      this.#absent.add(offset)
+      tenant.absent++
+    }
     this.#tenants.count(tenant, 1)
   }
 
   #stop(offset: number): void {
     const tenant = this.#known.get(offset)
     if (this.#stuck.delete(offset)) tenant!.stuck--
+    if (this.#absent.delete(offset)) tenant!.absent--
     if (this.#known.delete(offset)) this.#tenants.count(tenant!, -1)
   }
 }

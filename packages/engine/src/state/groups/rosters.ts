@@ -11,6 +11,8 @@ export interface RosterEntry {
   readonly untilMs: number
   /** The member has lost messages of earlier handouts, and may not know it yet. */
   readonly firstHandout: number
+  /** Most messages that the member runs at a time; 0: not known. @internal */
+  readonly slots: number
 }
 
 /** The members of a group that can claim messages, and how far these may be ahead of the log. */
@@ -28,8 +30,10 @@ export interface RosterRecord {
   /** Whether it replaces the roster. If not, a broker without the earlier records ignores it. */
   readonly isWhole: boolean
   readonly aheadMax: number
-  /** Three numbers each: the key, and the fields of a {@link RosterEntry}. */
+  /** Three numbers each: the key, `untilMs` and `firstHandout`. */
   readonly members: readonly number[]
+  /** The `slots` of each of these members. Releases before 0.9.0 store none. @internal */
+  readonly slots?: readonly number[]
   /** The keys of the members that are gone. */
   readonly left: readonly number[]
 }
@@ -39,14 +43,22 @@ export class Rosters implements Feature {
   readonly records: RecordFormats<RosterRecord> = {
     roster: {
       type: 220,
-      toBody: ({ name, isWhole, aheadMax, members, left }) => [name, isWhole, aheadMax, members, left],
-      fromBody: ([name, isWhole, aheadMax, members, left]) => ({
+      toBody: ({ name, isWhole, aheadMax, members, left, slots }) => [
+        name,
+        isWhole,
+        aheadMax,
+        members,
+        left,
+        ...(slots ? [slots] : []),
+      ],
+      fromBody: ([name, isWhole, aheadMax, members, left, slots]) => ({
         kind: 'roster',
         name,
         isWhole,
         aheadMax,
         members,
         left,
+        ...(slots === undefined ? {} : { slots }),
       }),
     },
   }
@@ -58,6 +70,16 @@ export class Rosters implements Feature {
       restore: (rows) => {
         const [name, aheadMax, members] = [rows.text(), rows.number(), rows.numbers()]
         this.apply({ kind: 'roster', name, isWhole: true, aheadMax, members, left: [] })
+      },
+    },
+    {
+      kind: 229,
+      isSkippable: true,
+      entries: () => this.#slotRows(),
+      restore: (rows) => {
+        const [members, key, slots] = [this.#byGroup.get(rows.text())?.members, rows.number(), rows.number()]
+        const entry = members?.get(key)
+        if (entry !== undefined) members!.set(key, { ...entry, slots })
       },
     },
   ]
@@ -72,22 +94,38 @@ export class Rosters implements Feature {
     if (record.kind === 'epochStart' && !record.keepsRosters) this.#byGroup.clear()
     if (record.kind === 'forgetGroup') this.#byGroup.delete(record.name)
     if (record.kind !== 'roster') return
-    const { name, isWhole, aheadMax, members, left } = record
+    const { name, isWhole, aheadMax, members, left, slots } = record
     if (isWhole) this.#byGroup.set(name, { members: new Map(), aheadMax })
     const roster = this.#byGroup.get(name)
     if (roster === undefined) return
     roster.aheadMax = aheadMax
     for (const key of left) roster.members.delete(key)
     for (let i = 0; i < members.length; i += 3)
-      roster.members.set(members[i]!, { untilMs: members[i + 1]!, firstHandout: members[i + 2]! })
+      roster.members.set(members[i]!, {
+        untilMs: members[i + 1]!,
+        firstHandout: members[i + 2]!,
+        slots: slots?.[i / 3] ?? 0,
+      })
   }
 
   *#rows(): Generator<Row> {
-    for (const [name, { members, aheadMax }] of this.#byGroup) yield [name, aheadMax, storedMembers(members)]
+    for (const [name, { members, aheadMax }] of this.#byGroup) yield [name, aheadMax, storedMembers(members).members]
+  }
+
+  *#slotRows(): Generator<Row> {
+    for (const [name, { members }] of this.#byGroup)
+      for (const [key, { slots }] of members) if (slots > 0) yield [name, key, slots]
   }
 }
 
-/** The list {@link RosterRecord.members}. Leaves out the keys without an entry. */
-export function storedMembers(members: Iterable<[number, RosterEntry | undefined]>): number[] {
-  return [...members].flatMap(([key, entry]) => (entry ? [key, entry.untilMs, entry.firstHandout] : []))
+/** The members as a record lists them. Leaves out the keys without an entry. */
+export function storedMembers(
+  members: Iterable<[number, RosterEntry | undefined]>,
+): Pick<RosterRecord, 'members' | 'slots'> {
+  const listed = [...members].flatMap(([key, entry]) => (entry ? { key, ...entry } : []))
+  const slots = listed.map((each) => each.slots)
+  return {
+    members: listed.flatMap(({ key, untilMs, firstHandout }) => [key, untilMs, firstHandout]),
+    ...(slots.some(Boolean) && { slots }),
+  }
 }

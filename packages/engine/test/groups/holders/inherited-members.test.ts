@@ -134,6 +134,70 @@ test.each([
   expect([bench.within(27_000), bench.within(1_000)]).toEqual([[], [2]])
 })
 
+describe.each([{ inWorkMax: 10 }, { tenants: { by, inWorkMax: 10 } }])('under the limit %j', (settings) => {
+  const twoSlots = { slots: 2, keepsSlots: true, messages: 0 }
+
+  /** Worker 3 runs two jobs. */
+  function running(options: JoinOptions = twoSlots) {
+    const bench = new Bench(settings, ...numbers(1, 250).map((number) => queueJob(number)))
+    bench.leave(1)
+    bench.worker(3, options)
+    const claims = bench.fetch(3, 2)
+    bench.sendBegin(3, claims, 'stored')
+    bench.commitAll()
+    const setSlots = (slots: number) =>
+      bench.packet(3, { type: PacketType.CREDIT, subscriptionId: 1, messages: 0, bytes: 0, slots })
+    const startsAfterCrash = () => {
+      bench.crash()
+      bench.worker(2, { messages: 12 })
+      return bench.within(2_100).length
+    }
+    return { bench, claims, setSlots, startsAfterCrash }
+  }
+
+  test.each(['log', 'snapshot', 'lost connection', 'second crash'])(
+    'an absent worker counts as its slots (%s)',
+    (how) => {
+      const { bench, startsAfterCrash } = running()
+      if (how === 'snapshot') bench.takeSnapshot()
+      if (how === 'lost connection') bench.lose(3)
+      if (how === 'second crash') bench.crash()
+      bench.pass(3_000)
+      expect(startsAfterCrash()).toBe(8)
+    },
+  )
+
+  test('a worker that may exceed its slots counts as all that it may hold', () => {
+    expect(running({ ...twoSlots, keepsSlots: false }).startsAfterCrash()).toBe(0)
+  })
+
+  test.each([
+    [5, 5],
+    [1, 8],
+  ])('a change to %i slots is stored before the next job, and leaves %i', (slots, left) => {
+    const { bench, setSlots, startsAfterCrash } = running({ ...twoSlots, slots: 3 })
+    setSlots(slots)
+    expect(bench.fetch(3, 1)).toEqual([])
+    expect([bench.within(1, 3).length, startsAfterCrash()]).toEqual([1, left])
+  })
+
+  test('a worker that returns with fewer slots than running jobs counts as these jobs', () => {
+    const { bench, claims, startsAfterCrash } = running()
+    bench.worker(4, { ...twoSlots, slots: 1, member: 3, claims })
+    expect(startsAfterCrash()).toBe(8)
+  })
+
+  test('a worker that has returned counts as its jobs, while another is absent', () => {
+    const { bench, claims, startsAfterCrash } = running()
+    for (const id of [4, 5]) bench.worker(id, twoSlots)
+    expect(startsAfterCrash()).toBe(4)
+    bench.worker(3, { ...twoSlots, claims })
+    expect(bench.within(1)).toHaveLength(0)
+    bench.worker(4, { ...twoSlots, claims: [] })
+    expect(bench.within(1)).toHaveLength(2)
+  })
+})
+
 test('the removal of a job that is held back waits for the worker, also behind another job of its key', () => {
   const bench = new Bench({}, queueJob(1, { keys: ['k'] }), queueJob(2, { keys: ['k'] }))
   const done = bench.fetch(1, 2)
