@@ -1,6 +1,6 @@
 import { baseOffsetOf, GomqError, inflatedBatchBytesOf, nextOffsetOf, type Offset } from '@gomq/protocol'
 import { READ_BYTES_MAX } from './limits.js'
-import type { EngineRead, EngineReadResult, Outbox } from './outbox.js'
+import type { EngineReadResult, Outbox } from './outbox.js'
 
 type SearchResult = { readonly offset: Offset } | { readonly error: unknown }
 
@@ -9,11 +9,6 @@ const FILTERS_MAX = 16
 
 /** Largest number of messages in one read. */
 const OFFSETS_MAX = 10_000
-
-/** What lets the index of the log find a few batches among many others. See {@link EngineRead}. */
-export interface IndexLookup extends Pick<EngineRead, 'offsets'> {
-  readonly filters?: readonly string[] | undefined
-}
 
 /** Result of {@link LogReads.readEach}. An offset that is not in `kept`, `gone` or `damaged` was not read. */
 export interface FoundMessages<T> {
@@ -51,16 +46,17 @@ export class LogReads {
   /** Reads batches of these topics from `from` on. */
   read(from: number, bytesMax: number, topics: readonly string[], then: (result: EngineReadResult) => void): void {
     const wanted = new Set(topics)
-    this.readMatching(from, bytesMax, { filters: topics }, (name) => wanted.has(name), then)
+    this.readMatching(from, bytesMax, topics, (name) => wanted.has(name), then)
   }
 
   /** Reads batches from `from` on. @param wants  true only for topics that match one of the filters, if given */
   readMatching(
     from: number,
     bytesMax: number,
-    { filters, offsets }: IndexLookup,
+    filters: readonly string[] | undefined,
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
+    offsets?: readonly Offset[],
   ): void {
     // With many filters it is faster to check each batch.
     const few = filters && filters.length <= FILTERS_MAX && { filters }

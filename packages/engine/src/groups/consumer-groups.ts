@@ -464,9 +464,14 @@ export class ConsumerGroups {
   }
 
   /** Reads committed batches of the wanted topics. */
-  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, lookup = {}) =>
-    this.#reads.readMatching(from, bytesMax, lookup, wants, (stored) =>
-      this.#context.jobPort.withNewValues(from, stored, then),
+  readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, filters, offsets) =>
+    this.#reads.readMatching(
+      from,
+      bytesMax,
+      filters,
+      wants,
+      (stored) => this.#context.jobPort.withNewValues(from, stored, then),
+      offsets,
     )
 
   /** See {@link LogReads.findOffset}. */

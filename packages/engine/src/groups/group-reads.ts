@@ -9,7 +9,6 @@ import {
 } from '@gomq/protocol'
 import { offsetsOf, pairsOf, rangesOf, shifted } from '../flat-ranges.js'
 import { GROUP_MESSAGES_PER_TURN, REREAD_OFFSETS_MAX } from '../limits.js'
-import type { IndexLookup } from '../log-reads.js'
 import type { EngineReadResult } from '../outbox.js'
 import type { ScatteredOffsets } from '../scattered-offsets.js'
 
@@ -43,7 +42,8 @@ export interface GroupReadsPort {
     bytesMax: number,
     wants: (topic: string) => boolean,
     then: (result: EngineReadResult) => void,
-    lookup?: IndexLookup,
+    filters?: readonly string[],
+    offsets?: readonly Offset[],
   ): void
   /** Reads the batches of these offsets only so that the log caches them. Errors are left to the read that follows. */
   warm(offsets: readonly number[], bytesMax: number): void
@@ -80,6 +80,8 @@ export class GroupReads {
   /**
    * Reads committed batches of the wanted topics, unless a read for this purpose is pending.
    * @param take  gets the batches, and the offset below which everything was searched
+   * @param filters  match all wanted topics. With them the log's index finds a few batches among many others
+   * @param offsets  only the batches of these are needed
    */
   read(
     purpose: object,
@@ -87,7 +89,8 @@ export class GroupReads {
     bytesMax: number,
     wants: (topic: string) => boolean,
     take: (batches: readonly TopicBatch[], nextOffset: number) => void,
-    lookup?: IndexLookup,
+    filters?: readonly string[],
+    offsets?: readonly Offset[],
   ): void {
     const reading = this.#reading
     if (reading.has(purpose)) return
@@ -104,7 +107,7 @@ export class GroupReads {
       else return this.#port.handleFailed(GomqError.from(result.error))
       this.#port.handleTaken()
     }
-    this.#port.read(from, bytesMax, wants, handleRead, lookup)
+    this.#port.read(from, bytesMax, wants, handleRead, filters, offsets)
   }
 
   /** See {@link GroupReadsPort.warm}. */
@@ -127,10 +130,10 @@ export class GroupReads {
     const from = unread.min
     if (from === undefined || this.isPending(unread)) return
     const asked = unread.within(from, unread.reach(from, Number.POSITIVE_INFINITY, REREAD_OFFSETS_MAX))
-    const lookup = { offsets: [...offsetsOf(asked)] as Offset[] }
+    const offsets = [...offsetsOf(asked)] as Offset[]
     const isAnyKnown = (ranges: readonly number[]) => [...offsetsOf(ranges)].some(isKnown)
     // The read says nothing about other offsets, such as those that were added meanwhile.
-    const unreadBelow = (end: number) => lookup.offsets.filter((offset) => offset < end && unread.has(offset))
+    const unreadBelow = (end: number) => offsets.filter((offset) => offset < end && unread.has(offset))
     const takeFrom = (batches: readonly TopicBatch[], nextOffset: number) => {
       const lookedTo = Math.max(asked.at(-1)!, batches.length > 0 ? nextOffsetOf(batches.at(-1)!.batch) : 0)
       const end = unread.reach(from, Math.min(lookedTo, nextOffset), GROUP_MESSAGES_PER_TURN)
@@ -144,9 +147,9 @@ export class GroupReads {
     const takeOwn: typeof takeFrom = (batches, nextOffset) => takeFrom(batches.filter(isOwn), nextOffset)
     const takeOrRepeat: typeof takeFrom = (batches, nextOffset) => {
       if (!outside(batches, unreadBelow(nextOffset)).some(isKnown)) return takeFrom(batches, nextOffset)
-      this.read(unread, from, bytesMax, () => true, takeOwn, lookup)
+      this.read(unread, from, bytesMax, () => true, takeOwn, undefined, offsets)
     }
-    this.read(unread, from, bytesMax, wants, takeOrRepeat, lookup)
+    this.read(unread, from, bytesMax, wants, takeOrRepeat, undefined, offsets)
   }
 }
 

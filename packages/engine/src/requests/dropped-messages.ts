@@ -36,7 +36,7 @@ export function countDropped(
     const from = open.firstFrom(Math.max(offset, delivery.logStartOffset))
     if (from === undefined || former.length === 0) return then(dropped === 0 ? {} : { dropped })
     if (readsLeft === 0) return then({ dropped, mayDropMore: true })
-    reads.readMatching(from, READ_BYTES_MAX, { filters: former }, wants, (read) => {
+    reads.readMatching(from, READ_BYTES_MAX, former, wants, (read) => {
       if ('error' in read) return readFrom(from, 0)
       for (const batch of read.batches) {
         const topic = topicOf(batch)

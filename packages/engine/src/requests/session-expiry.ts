@@ -105,7 +105,7 @@ export class SessionExpiry {
     const { filters, position, unacked } = durable
     const wants = (topic: string) => filters.some((filter) => topicMatches(filter, topic))
     const { highWatermark } = delivery
-    this.#reads.readMatching(Math.min(from, highWatermark), SPARSE_READ_BYTES_MAX, { filters }, wants, (result) => {
+    this.#reads.readMatching(Math.min(from, highWatermark), SPARSE_READ_BYTES_MAX, filters, wants, (result) => {
       if ('error' in result) {
         const start = result.logStartOffset ?? 0
         return start > from ? this.#findUnacked(durable, start, then) : then(from)

@@ -461,6 +461,6 @@ export class ReadyQueue {
       level.advance(nextOffset, this.#port.highWatermark)
       then?.()
     }
-    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, take, { filters })
+    this.#port.reads.read(level, level.nextOffset, bytesMax, wants, take, filters)
   }
 }
