@@ -95,9 +95,15 @@ export const STEPS_COUNTED_AT_ONCE = 1_000
 export const READ_RUN_BYTES_MAX: number = 1024 * 1024
 
 /**
- * If two wanted batches are at most this number of bytes apart, one read gets both: 32 KiB. Reading and discarding
- * these bytes is faster than another read.
+ * A batch shares the read of the one before it if the gap is at most this many times its size, within the next two
+ * limits. Keeps a rare topic from costing a read of the whole log.
  */
+export const NEAR_FACTOR = 32
+
+/** A gap of up to 8 KiB is always read, because the kernel reads whole pages anyway. */
+export const NEAR_BYTES_MIN: number = 8 * 1024
+
+/** A gap of more than 32 KiB is never read, because another read is faster. */
 export const NEAR_BYTES_MAX: number = 32 * 1024
 
 /** Reads of segment files at the same time. libuv has four threads, and a sync must never have to wait for reads. */

@@ -79,8 +79,8 @@ export class LogReader {
   readonly #coldReads: ColdReads
   readonly #damage: LogDamage
   readonly #checkAlive: () => void
-  /** The offsets that are being read ahead. */
-  #ahead: { readonly from: Offset; readonly to: Offset; readonly done: Promise<void> } | undefined
+  /** The request that is being read ahead. */
+  #ahead: { readonly from: Offset; readonly done: Promise<void> } | undefined
 
   constructor(parts: {
     readonly state: LogState
@@ -134,13 +134,15 @@ export class LogReader {
     if (found !== undefined && (found.length === 0 || cachedFrom <= segment.index!.offsetAt(found[0]!)))
       return this.#takeCached(segment, segment.index!, found, request, to)
     if (cachedFrom <= request.from) return this.#readTail(request, to)
-    return this.#coldReads.run(() => {
-      this.#checkAlive()
-      const end = Math.min(to, bound()) as Offset
-      this.#checkRange(request.from, end)
-      const current = this.#state.segmentFor(request.from)
-      return this.#readDisk(current, request, end).catch((error) => this.#damage.rethrow(current, error))
-    })
+    const read = () =>
+      this.#coldReads.run(() => {
+        this.#checkAlive()
+        const end = Math.min(to, bound()) as Offset
+        this.#checkRange(request.from, end)
+        const current = this.#state.segmentFor(request.from)
+        return this.#readDisk(current, request, end).catch((error) => this.#damage.rethrow(current, error))
+      })
+    return this.#ahead?.from === request.from ? this.#ahead.done.then(read) : read()
   }
 
   /** See `Log.offsetForTime`. */
@@ -213,10 +215,9 @@ export class LogReader {
 
   async #readDisk(segment: Segment, request: ReadRequest, to: Offset): Promise<ReadResult> {
     const index = await this.#indexes.get(segment)
-    const { from, bytesMax, wants, filters, offsets, buffer } = request
+    const { bytesMax, wants, filters, offsets, buffer } = request
     // Readers of the whole log come by once, and must see what the disk has.
     const cache = (wants ?? filters ?? offsets) === undefined || buffer !== undefined ? undefined : this.#cache
-    if (this.#ahead !== undefined && this.#ahead.from <= from && from < this.#ahead.to) await this.#ahead.done
     const plan = planRead(index, request, to, cache)
     const { nextOffset } = plan
     const batches = await this.#disk.read(segment, plan, { buffer, cache })
@@ -238,7 +239,7 @@ export class LogReader {
     const handleEnded = () => void (this.#ahead = undefined)
     // The reader meets an error again if it comes.
     const done = this.#coldReads.run(() => this.#disk.read(segment, plan, { cache })).then(handleEnded, handleEnded)
-    this.#ahead = { from, to: plan.nextOffset, done }
+    this.#ahead = { from, done }
   }
 }
 

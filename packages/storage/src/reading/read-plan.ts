@@ -1,6 +1,13 @@
 import type { Offset } from '@gomq/protocol'
 import { CONTROL_TOPIC, type SegmentIndex } from '../format/segment-index.js'
-import { BATCHES_PASSED_MAX, NEAR_BYTES_MAX, READ_RUN_BYTES_MAX, READ_STRETCHES_MAX } from '../limits.js'
+import {
+  BATCHES_PASSED_MAX,
+  NEAR_BYTES_MAX,
+  NEAR_BYTES_MIN,
+  NEAR_FACTOR,
+  READ_RUN_BYTES_MAX,
+  READ_STRETCHES_MAX,
+} from '../limits.js'
 import type { BatchCache } from './batch-cache.js'
 
 /** The fields of a `ReadRequest` that choose its batches. */
@@ -56,7 +63,7 @@ export function planRead(index: SegmentIndex, request: Selection, to: Offset, ca
     if (batch !== undefined) cached.push(batch)
     // A reader that uses a few batches at a time would otherwise wait for the disk in each of its reads.
     else if (cached.length > 0 && stretches.length === 0 && request.offsets === undefined) break
-    else if (!addTo(stretches, entry, index.positionAt(entry), size)) break
+    else if (!addTo(stretches, entry, index.positionAt(entry), size, gapMaxOf(request, size))) break
     bytes += size
     entry++
     if (bytes >= request.bytesMax && request.offsets === undefined) break
@@ -66,11 +73,17 @@ export function planRead(index: SegmentIndex, request: Selection, to: Offset, ca
   return { index, cached, stretches, nextOffset: Math.max(lookedTo, Math.min(index.offsetAt(entry), to)) as Offset }
 }
 
+/** A read of offsets has few batches, for which workers wait. A read of topics may go through the whole log. */
+function gapMaxOf({ offsets }: Selection, batchBytes: number): number {
+  if (offsets !== undefined) return NEAR_BYTES_MAX
+  return Math.min(Math.max(NEAR_FACTOR * batchBytes, NEAR_BYTES_MIN), NEAR_BYTES_MAX)
+}
+
 /** @returns false if the batch needs another stretch, and there are enough */
-function addTo(stretches: Stretch[], entry: number, start: number, bytes: number): boolean {
+function addTo(stretches: Stretch[], entry: number, start: number, bytes: number, gapMax: number): boolean {
   const last = stretches.at(-1)
   const end = start + bytes
-  if (last !== undefined && start - last.end <= NEAR_BYTES_MAX && end - last.start <= READ_RUN_BYTES_MAX) {
+  if (last !== undefined && start - last.end <= gapMax && end - last.start <= READ_RUN_BYTES_MAX) {
     last.entries.push(entry)
     last.end = end
     last.bytes += bytes

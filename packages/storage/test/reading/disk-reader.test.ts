@@ -166,3 +166,18 @@ test.for([
     expect(reads.count).toBe(count)
   }
 })
+
+test('a rare topic does not cost a read of all that is between its batches', async () => {
+  const { reads, read } = await backlog(10, 25_000)
+  await read(0)
+  expect(reads.count).toBe(10)
+})
+
+test('a reader whose read-ahead hangs leaves the disk to others', async () => {
+  const { disk, log, read } = await backlog(300, 100)
+  let count = 0
+  disk.onOperation = () => (++count === 2 ? new Promise(() => {}) : undefined)
+  void read((await read(0, 70_000)).nextOffset, 70_000)
+  await settle()
+  expect((await log.read({ from: 301 as Offset, bytesMax: 1 })).batches).toHaveLength(1)
+})
