@@ -456,14 +456,14 @@ export const GROUP_BUSY_MS = 2_500
  */
 export const SHARED_INTERRUPTIONS_MAX = 22
 
-/**
- * Milliseconds for which a suspect waits after its second attempt, so that the suspects of another group run without
- * it. The time doubles with each further attempt, for processes that take long to restart or to crash.
- */
+/** Milliseconds for which a suspect waits after a crash, so that the suspects of another group start without it. */
 export const SUSPECT_WAIT_MS = 30_000
 
-/** The longest of these waits, in ms. Most suspects are innocent. */
-export const SUSPECT_WAIT_MS_MAX = 600_000
+/** Longest time in ms for which a running suspect holds up those of other groups. It may await one of them. */
+export const SUSPECT_TURN_MS_MAX = 600_000
+
+/** Milliseconds after which a group looks again whether the suspects of another group still hold up its own. */
+export const SUSPECT_POLL_MS = 1_000
 
 /** Most lost members of a group whose handouts are remembered for a refund of quotas. Dead ones never return. */
 export const GROUP_LOST_MEMBERS_MAX = 1_000

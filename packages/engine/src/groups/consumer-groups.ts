@@ -109,6 +109,7 @@ export class ConsumerGroups {
       sharedLosses: new SharedLosses({
         names: () => this.#works.keys(),
         lostWorkOf: (name, connection) => this.#works.get(name)?.lostWorkOf(connection),
+        holdUp: (name, connection, limit) => this.#works.get(name)?.holdUp(connection, limit) ?? false,
       }),
       buffers: new RecordBuffers(context.options.limits.tenantsBufferBytesMax ?? groupsBufferBytesMax / 2),
       handleProgress: (work) => {

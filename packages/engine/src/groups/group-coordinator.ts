@@ -13,6 +13,7 @@ import {
   leaseMsFor,
   SETTLE_DOUBT_MS,
   SPARSE_READ_BYTES_MAX,
+  SUSPECT_POLL_MS,
 } from '../limits.js'
 import { type BacklogPlaces, changeBacklogs, TENANTS_LEVEL } from '../state/groups/group-backlogs.js'
 import { GroupTopics } from '../state/groups/group-topics.js'
@@ -145,7 +146,9 @@ export class GroupCoordinator {
   readonly inheritedMs: number
   readonly #messagesPort: MessageStatesPort
   #messages: MessageStates
-  readonly #memberSet: MemberSet = new MemberSet(() => this.#messages.suspects.waiting.size > 0)
+  readonly #memberSet: MemberSet = new MemberSet((connection, limit) => this.#doSuspectsWait(connection, limit))
+  /** When the suspects that another group holds up are offered again. */
+  #suspectsPollMs = Number.POSITIVE_INFINITY
   readonly #choice = new MemberChoice({
     memberSet: this.#memberSet,
     group: () => this.#group,
@@ -357,6 +360,7 @@ export class GroupCoordinator {
     // Absent members may still claim messages that are due, even after their last attempt.
     if (!this.holders.absent.isUnsure(nowMs)) this.#messages.takeDue(nowMs)
     if (nowMs >= this.holders.absent.returnUntilMs) this.taken.lapse(nowMs)
+    this.#suspectsPollMs = Number.POSITIVE_INFINITY
     this.rates.ofTenants.handleTick(nowMs)
     this.#backlogsFill()
     this.#messages.ready.tenantQueues?.tenants.handleTick()
@@ -668,6 +672,19 @@ export class GroupCoordinator {
     return suspects.lostWorkOf(offsetsOf(connection ? this.#memberSet.begunOn(connection) : inherited.begun))
   }
 
+  /** See `HeldSuspects.holdUp`. @internal */
+  holdUp(connection: Connection, limit: number): boolean {
+    return this.#memberSet.holdUp(connection, limit, this.#port.context.delivery.nowMs)
+  }
+
+  #doSuspectsWait(connection: Connection, limit: number): boolean {
+    const { waiting, haveCrashedAgain } = this.#messages.suspects
+    if (waiting.size > 0) return true
+    if (!haveCrashedAgain || !this.#port.sharedLosses.isHeldUp(this.name, connection, limit)) return false
+    this.#suspectsPollMs = Math.min(this.#suspectsPollMs, this.#port.context.delivery.nowMs + SUSPECT_POLL_MS)
+    return true
+  }
+
   /** See {@link MemberWatch.isFrozen}. */
   isFrozen(member: Member, nowMs: number): boolean {
     return this.#watch.isFrozen(member, nowMs)
@@ -763,6 +780,7 @@ export class GroupCoordinator {
       this.recalls.nextMs,
       Math.max(this.taken.nextMs, this.holders.absent.returnUntilMs),
       this.#keysFreeMs,
+      this.#suspectsPollMs,
       this.rates.ofTenants.nextMs ?? Number.POSITIVE_INFINITY,
       this.#messages.ready.tenantQueues?.tenants.nextMs ?? Number.POSITIVE_INFINITY,
       nowMs < this.#resumesMs ? this.#resumesMs : Number.POSITIVE_INFINITY,

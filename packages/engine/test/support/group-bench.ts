@@ -181,7 +181,7 @@ export class GroupBench extends EngineBench {
     this.packet(connectionId, {
       type: PacketType.SETTLE,
       requestId,
-      subscriptionId: 1,
+      subscriptionId: messages[0]?.subscriptionId ?? 1,
       outcome,
       messages: messages.flatMap(({ handout, offset }) => [handout, offset, offset + 1]),
       delayMs,

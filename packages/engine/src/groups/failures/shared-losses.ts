@@ -5,8 +5,11 @@ export interface LostWork {
   readonly count: number
   /** Whether one of these messages had been in a crash before. */
   readonly hasSuspects: boolean
-  /** The most interruptions among the messages that have used up `maxInterruptions`; 0: there is no such message. */
-  readonly spentInterruptions: number
+  /**
+   * The most interruptions among the suspects that have used up `maxInterruptions`. Without that setting, the most
+   * failures among those in their third or a later crash. 0: there is no such suspect.
+   */
+  readonly crashes: number
 }
 
 /** What a lost process means for one of its groups. */
@@ -24,6 +27,8 @@ export interface SharedLossesPort {
   names(): Iterable<string>
   /** @param connection  undefined: the members of earlier leaders */
   lostWorkOf(group: string, connection: Connection | undefined): LostWork | undefined
+  /** See `HeldSuspects.holdUp`. */
+  holdUp(group: string, connection: Connection, limit: number): boolean
 }
 
 /**
@@ -51,6 +56,12 @@ export class SharedLosses {
     this.#groups.get(connection)?.delete(id)
   }
 
+  /** Whether a suspect with this limit must wait for those that other groups have on the connection. */
+  isHeldUp(group: string, connection: Connection, limit: number): boolean {
+    const names = [...(this.#groups.get(connection)?.values() ?? [])]
+    return names.some((name) => name !== group && this.#port.holdUp(name, connection, limit))
+  }
+
   /** Must be called before the group takes the messages of the connection back. */
   of(group: string, connection: Connection): Loss {
     const { lastHeardMs } = connection
@@ -74,9 +85,9 @@ export class SharedLosses {
       const work = this.#port.lostWorkOf(name, connection)
       return work?.count ? { name, ...work } : []
     })
-    const spent = all.filter(({ spentInterruptions }) => spentInterruptions > 0)
-    // Each crash adds an interruption, so the groups take turns, also from one leader to the next.
-    const next = spent[(spent[0]?.spentInterruptions ?? 0) % spent.length]
+    const rivals = all.filter(({ crashes }) => crashes > 0)
+    // Each crash raises the count, so the groups take turns, also from one leader to the next.
+    const next = rivals[(rivals[0]?.crashes ?? 0) % rivals.length]
     const isShared = all.reduce((sum, { count }) => sum + count, 0) > 1
     const suspected = all.filter(({ hasSuspects }) => hasSuspects)
     return (group) => ({

@@ -26,11 +26,11 @@ export class MemberSet {
   readonly #ready = new Ranking<Member>()
   /** The members of each connection, also those that are away. They share a process, so they crash together. */
   readonly #byConnection = new WeakMap<Connection, readonly Member[]>()
-  readonly #doSuspectsWait: () => boolean
+  readonly #doSuspectsWait: (connection: Connection, limit: number) => boolean
   #turn = 0
 
-  /** @param doSuspectsWait  see `CrashSuspects.waiting` */
-  constructor(doSuspectsWait: () => boolean = () => false) {
+  /** @param doSuspectsWait  whether suspects with this limit must leave the connection to another group */
+  constructor(doSuspectsWait: (connection: Connection, limit: number) => boolean = () => false) {
     this.#doSuspectsWait = doSuspectsWait
   }
 
@@ -59,7 +59,7 @@ export class MemberSet {
   /** How many more suspects with this limit the member's client may get; undefined stands for other messages. */
   roomForSuspects({ connection }: Member, limit: number | undefined): number {
     if (limit === undefined) return Number.POSITIVE_INFINITY
-    if (Number.isFinite(limit) && this.#doSuspectsWait()) return 0
+    if (Number.isFinite(limit) && this.#doSuspectsWait(connection, limit)) return 0
     return HeldSuspects.roomAmong(
       this.#membersOf(connection).flatMap(({ suspects }) => suspects ?? []),
       limit,
@@ -160,6 +160,11 @@ export class MemberSet {
   /** The messages that the members of a connection have begun, as half-open ranges. */
   begunOn(connection: Connection): number[] {
     return this.#membersOf(connection).flatMap(({ heldByStart }) => heldByStart.begun)
+  }
+
+  /** See {@link HeldSuspects.holdUp}. @internal */
+  holdUp(connection: Connection, limit: number, nowMs: number): boolean {
+    return this.#membersOf(connection).some(({ suspects }) => suspects?.holdUp(limit, nowMs))
   }
 
   #membersOf(connection: Connection): Member[] {

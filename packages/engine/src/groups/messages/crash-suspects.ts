@@ -1,7 +1,7 @@
 import type { CrashHint } from '@gomq/protocol'
 import { diesOfInterruption } from '@gomq/protocol/internal'
 import { pairsOf } from '../../flat-ranges.js'
-import { SHARED_INTERRUPTIONS_MAX, SUSPECT_WAIT_MS, SUSPECT_WAIT_MS_MAX } from '../../limits.js'
+import { SHARED_INTERRUPTIONS_MAX, SUSPECT_WAIT_MS } from '../../limits.js'
 import { ScatteredOffsets } from '../../scattered-offsets.js'
 import { dropOffsets, type Wait, withInterruption } from '../../state/groups/waits.js'
 import { OffsetNumbers } from '../../state/offset-numbers.js'
@@ -42,6 +42,11 @@ export class CrashSuspects {
     this.#policy = policy
   }
 
+  /** Whether any suspect has been in a repeated crash. @internal */
+  get haveCrashedAgain(): boolean {
+    return this.#limits.size > 0
+  }
+
   /** Undefined: no member was lost with the message. */
   hintOf(offset: number): CrashHint | undefined {
     const { begun, unknown } = this.#byHint
@@ -75,13 +80,17 @@ export class CrashSuspects {
 
   /** Sums up the messages that were running in a lost process. Must be called before their attempts count. @internal */
   lostWorkOf(running: Iterable<number>): LostWork {
-    const work = { count: 0, hasSuspects: false, spentInterruptions: 0 }
+    const work = { count: 0, hasSuspects: false, crashes: 0 }
     for (const offset of running) {
       work.count++
       if (!this.#attempts.hasCrashed(offset)) continue
       work.hasSuspects = true
-      if (this.isAtLastStart(offset) && this.#mayBeSpared(offset))
-        work.spentInterruptions = Math.max(work.spentInterruptions, this.#attempts.interruptionsOf(offset))
+      const isLast = this.isAtLastStart(offset)
+      if (this.#mayBeSpared(offset) ? isLast : !isLast && this.#limits.get(offset) !== undefined)
+        work.crashes = Math.max(
+          work.crashes,
+          this.#attempts.interruptionsOf(offset) || this.#attempts.failuresOf(offset),
+        )
     }
     return work
   }
@@ -142,12 +151,12 @@ export class CrashSuspects {
 }
 
 /** Milliseconds until a message runs again after a crash. @param lost  as for {@link CrashSuspects.handleCrash} */
-export function delayMsAfter({ mustWait }: Loss, { followsCrash, failures }: Wait): number {
-  return mustWait && followsCrash ? Math.min(SUSPECT_WAIT_MS * 2 ** (failures - 2), SUSPECT_WAIT_MS_MAX) : 0
+export function delayMsAfter({ mustWait }: Loss, { followsCrash }: Wait): number {
+  return mustWait && followsCrash ? SUSPECT_WAIT_MS : 0
 }
 
 /** Whether a stored wait comes from {@link delayMsAfter}, and is not over. An operator may have set a longer one. */
 export function isDelayedAfterCrash({ reason, followsCrash, dueMs }: Wait, nowMs: number): boolean {
   if (!followsCrash || (reason !== 'lost' && reason !== 'requeued')) return false
-  return dueMs > nowMs && dueMs <= nowMs + SUSPECT_WAIT_MS_MAX
+  return dueMs > nowMs && dueMs <= nowMs + SUSPECT_WAIT_MS
 }
