@@ -58,6 +58,7 @@ export class MessageWaitReasons implements WaitFacts {
     // More workers would not help while handlers are refused.
     const isStalled = (cause.reason === 'busy' || cause.reason === 'window') && work?.messages.roomWaits.isStalled
     if (isStalled && this.#jobs.isNearlyFull()) return { reason: 'memory' }
+    if (cause.reason === 'limit' && this.#haveAbsentAllSlots(cause.tenant, work!)) return { reason: 'lostWorker' }
     if ((cause.reason !== 'busy' && cause.reason !== 'limit') || cause.isIsolating) return cause
     const behind = this.#findCancelled((other, member) =>
       cause.reason === 'busy'
@@ -69,6 +70,13 @@ export class MessageWaitReasons implements WaitFacts {
 
   cancelledAt(worker: Worker): number | undefined {
     return this.#findCancelled((_, member) => member === worker)
+  }
+
+  /** Whether only absent workers of an earlier leader count against the limit of a tenant, or else of the group. */
+  #haveAbsentAllSlots(tenant: string | undefined, { holders, messages }: GroupCoordinator): boolean {
+    if (!holders.absent.areAwaited(this.#now.nowMs)) return false
+    const own = tenant === undefined ? undefined : messages.ready.tenantQueues?.tenants.get(tenant)
+    return own ? own.inWork === own.absent : holders.inWork === messages.inherited.count
   }
 
   #findCancelled(hasSlot: (offset: number, member: Member) => boolean): number | undefined {

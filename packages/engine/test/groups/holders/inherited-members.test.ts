@@ -167,6 +167,15 @@ describe.each([{ inWorkMax: 10 }, { tenants: { by, inWorkMax: 10 } }])('under th
     },
   )
 
+  test.each([
+    [10, 'lostWorker'],
+    [9, 'limit'],
+  ])('beside an absent worker with %i slots, later jobs wait for: %s', (slots, reason) => {
+    const { bench, startsAfterCrash } = running({ ...twoSlots, slots })
+    startsAfterCrash()
+    expect(bench.engine.listing.waits.ofJobs(QUEUE, [idOf(250)], bench.nowMs).get(idOf(250))?.reason).toBe(reason)
+  })
+
   test('a worker that may exceed its slots counts as all that it may hold', () => {
     expect(running({ ...twoSlots, keepsSlots: false }).startsAfterCrash()).toBe(0)
   })

@@ -33,7 +33,7 @@ export function waitWords(
     tenant === undefined ? queuesCommand('set', [queue], option) : queuesCommand('set-tenant', [queue, tenant], option)
   const resume = tenant === undefined ? queuesCommand('resume', [queue]) : set('--resume')
   const jobs = (verb: string, state: string) => `gomqctl jobs ${verb} ${queueOption(queue)} --state ${state}`
-  const holder = `That job must finish or be cancelled first. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'running,retrying')}`
+  const holder = `That job must end first. A cancelled job holds up the others until its handler ends or is abandoned. To see it: ${heldBy ? `gomqctl jobs show ${heldBy}` : jobs('list', 'running,retrying')}`
   const named = worker === undefined ? '' : ` (${worker})`
   if (kind !== undefined || others === 'kinds') {
     const known = kind && !hidesNames ? kind : undefined
@@ -75,7 +75,7 @@ export function waitWords(
     ],
     lostWorker: [
       `a lost worker${named}`,
-      'Check its process and its network, or start another worker. Its jobs are freed after ackTimeoutMs.',
+      'Check its process and its network. The jobs and slots that it may hold are freed after ackTimeoutMs. Start another worker only if none is left.',
     ],
     noWorker: [
       'a worker to connect',
