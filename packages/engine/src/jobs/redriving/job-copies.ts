@@ -116,7 +116,11 @@ export class JobCopies {
       let copy = this.copyOf(job)
       if (copy === undefined) unlinked.push(job)
       // A dead-letter queue may have one of its own.
-      for (let last = job; copy?.state === 'dead' && copy.key > last.key; copy = this.copyOf(last)) last = copy
+      for (let last = job; copy?.state === 'dead' && copy.key > last.key; copy = this.copyOf(last)) {
+        const { key, kind } = copy
+        this.#groups.of(kind.group).whenReady(() => this.discard(key))
+        last = copy
+      }
       if (copy !== undefined) copies.push(copy)
     }
     this.#cancel(copies)

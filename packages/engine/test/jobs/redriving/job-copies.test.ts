@@ -1,0 +1,28 @@
+import { groupOfQueue } from '@gomq/protocol/internal'
+import { expect, test } from 'vitest'
+import { ALL_JOBS, OPERATOR, QUEUE, QueueBench, queueJob } from '../../support/queue-bench.js'
+
+const TARGET = groupOfQueue('target')
+
+test.each([false, true])('the retry of a job discards its dead copy (under a new leader: %s)', (isNew) => {
+  const bench = new QueueBench()
+  const policy = { deadLetterTargetArn: 'arn:aws:sqs:us-east-1:000000000000:target', maxReceiveCount: 1 }
+  bench.work(2, { settings: {} }, TARGET)
+  bench.work(1, { settings: {} }, QUEUE)
+  const labels = { 'sqs:RedrivePolicy': JSON.stringify(policy) }
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { labels }, undefined, nowMs))
+  bench.add(queueJob(1))
+  for (const id of [1, 2]) {
+    bench.settle(id, bench.takeHanded(id), 'dead')
+    bench.pass(1_000)
+    bench.leave(id)
+  }
+  expect(bench.state.groups.get(TARGET)!.dead.size).toBe(1)
+  if (isNew) bench.crash()
+  expect(bench.change('retry', 1)).toMatchObject([{ count: 1 }])
+  bench.crash()
+  const retried = bench.ask(({ jobCommands }, reply) =>
+    jobCommands.changeAll(OPERATOR, TARGET, { ...ALL_JOBS, states: ['dead'], action: 'retry' }, reply),
+  )
+  expect(retried).toMatchObject([{ count: 0 }])
+})
