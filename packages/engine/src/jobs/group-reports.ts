@@ -85,6 +85,10 @@ export class GroupReports implements JobsOfGroup {
     return this.#table.runs.of(this.#table.stored.keyAt(offset))?.postponements ?? 0
   }
 
+  hasTtl(offset: number): boolean {
+    return Boolean(this.#table.stored.kindAt(offset)?.ttlMs)
+  }
+
   childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {
     const { parents, stored } = this.#table
     const job = this.#table.ofMessage(this.#name, offset)

@@ -128,9 +128,11 @@ export class ModelQueue implements QueueCalls {
   passOver(chosen: number, beside: readonly number[]): Row[] {
     const started = this.#row(chosen)
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
+    // A job with a time to live keeps its place, so only that time bounds its starts.
+    const cost = started.ttlMs === undefined ? 1 : 0
     for (const row of line) {
       const isPassed = row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
-      row.passesLeft = isPassed ? (row.passesLeft ?? STARTS_PER_TURN * line.length) - 1 : undefined
+      row.passesLeft = isPassed ? (row.passesLeft ?? STARTS_PER_TURN * line.length) - cost : undefined
     }
     return line.filter(({ passesLeft = 0 }) => passesLeft < 0)
   }

@@ -1,5 +1,5 @@
 import { baseOffsetOf, Compression, compressionOf } from '@gomq/protocol'
-import { diesOfFailure } from '@gomq/protocol/internal'
+import { diesOfFailure, retentionOf } from '@gomq/protocol/internal'
 import type { HiddenRecords } from '../../access/letter-access.js'
 import type { ReadableBatches } from '../../delivery/readable-batches.js'
 import { countOf, filterRanges, offsetsOf, pairsOf, shifted } from '../../flat-ranges.js'
@@ -888,9 +888,15 @@ export class MessageStates {
   }
 
   #keepsComingBack(offset: number): boolean {
-    if (!this.jobs.rules.ownsMessages) return false
+    if (!this.jobs.rules.ownsMessages || this.#hasOwnTtl(offset)) return false
     const stored = this.attempts.failuresOf(offset) + this.jobs.postponementsAt(offset)
     return stored + (this.#releases.get(offset) ?? 0) >= RETURNS_TO_BACK
+  }
+
+  /** Such a job could expire at the back. Below `fromOffset`, a time to live stands for the retention period. */
+  #hasOwnTtl(offset: number): boolean {
+    if (!this.jobs.hasTtl(offset)) return false
+    return offset >= (retentionOf(this.#group.name, this.#port.settings().labels)?.fromOffset ?? 0)
   }
 
   /** Whether a message is postponed for no longer than a pause lasts. No later one may pass it when the pause ends. */

@@ -105,3 +105,14 @@ test("another tenant's turn does not let a job pass one of its own tenant that w
   const { run } = queueWith({ tenants }, ...jobs)
   expect(run(4, FAIL, ['x']) + run(3, DONE)).toBe('1111321')
 })
+
+test.each([
+  ['its own keeps its place', {}, '2222'],
+  ['a retention period goes to the back', { 'sqs:MessageRetentionPeriod': '60', 'sqs:RetentionAsTtl': '1' }, '2223'],
+])('a job whose time to live is %s', (_, labels, starts) => {
+  const { bench, run } = queueWith({}, {})
+  run(1, DONE)
+  bench.command(({ groups }, nowMs) => groups.put(QUEUE, { labels }, undefined, nowMs))
+  bench.add(queueJob(2, { ttlMs: 60_000 }), queueJob(3))
+  expect(run(4, FAIL)).toBe(starts)
+})
