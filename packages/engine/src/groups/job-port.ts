@@ -95,8 +95,8 @@ export interface JobsOfGroup {
   isDone(offset: number, by?: { readonly key: number | undefined; readonly attempt: number }): boolean | undefined
   /** @internal How often handlers have postponed the job. */
   postponementsAt(offset: number): number
-  /** @internal Whether the job has a time to live. */
-  hasTtl(offset: number): boolean
+  /** @internal The job's time to live; 0: it has none. */
+  ttlMsAt(offset: number): number
   /** Why the job must die without an attempt; undefined: no child has failed it. */
   childFailureAt(offset: number): { readonly cause: string } | undefined
   /** Whether an unfinished or dead parent needs the job. */

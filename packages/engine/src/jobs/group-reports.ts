@@ -85,8 +85,8 @@ export class GroupReports implements JobsOfGroup {
     return this.#table.runs.of(this.#table.stored.keyAt(offset))?.postponements ?? 0
   }
 
-  hasTtl(offset: number): boolean {
-    return Boolean(this.#table.stored.kindAt(offset)?.ttlMs)
+  ttlMsAt(offset: number): number {
+    return this.#table.stored.kindAt(offset)?.ttlMs ?? 0
   }
 
   childFailureAt(offset: number): ReturnType<JobsOfGroup['childFailureAt']> {

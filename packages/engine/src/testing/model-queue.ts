@@ -128,8 +128,8 @@ export class ModelQueue implements QueueCalls {
   passOver(chosen: number, beside: readonly number[]): Row[] {
     const started = this.#row(chosen)
     const line = this.rows.filter((row) => isOpen(row) && this.#shareLine(row, started))
-    // A job with a time to live keeps its place, so only that time bounds its starts.
-    const cost = started.ttlMs === undefined ? 1 : 0
+    // After half of its time to live a job keeps its place, so only that time bounds its starts.
+    const cost = this.hasExpired({ ...started, ttlMs: (started.ttlMs ?? NEVER) / 2 }) ? 0 : 1
     for (const row of line) {
       const isPassed = row !== started && this.mayStart(row) && !this.mayIsolate(row, beside) && !this.#hasRival(row)
       row.passesLeft = isPassed ? (row.passesLeft ?? STARTS_PER_TURN * line.length) - cost : undefined

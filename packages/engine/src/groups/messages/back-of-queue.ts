@@ -23,11 +23,23 @@ export class BackOfQueue {
   readonly #tenants: () => TenantQueues | undefined
   readonly #countMax: number
   readonly #places = new Map<number, Place>()
+  readonly #urgentMsOf: (offset: number) => number | undefined
+  /** Offsets, ranked by that time. */
+  readonly #urgent = new Ranking<number>()
   /** By priority level. */
   readonly #levels = new Map<number, Level>()
 
-  /** @param countMax  most jobs that leave at once */
-  constructor(jobs: JobsOfGroup, tenants: () => TenantQueues | undefined, countMax: number) {
+  /**
+   * @param countMax  most jobs that leave at once
+   * @param urgentMsOf  from when on a job waits for no other, because it could expire; undefined: never
+   */
+  constructor(
+    jobs: JobsOfGroup,
+    tenants: () => TenantQueues | undefined,
+    countMax: number,
+    urgentMsOf: (offset: number) => number | undefined,
+  ) {
+    this.#urgentMsOf = urgentMsOf
     this.#jobs = jobs
     this.#tenants = tenants
     this.#countMax = countMax
@@ -49,6 +61,8 @@ export class BackOfQueue {
     level.awake.add(line)
     this.#levels.set(index, level)
     this.#places.set(offset, { line, kind, dueMs })
+    const urgentMs = this.#urgentMsOf(offset)
+    if (urgentMs !== undefined) this.#urgent.set(offset, urgentMs)
   }
 
   /** @returns whether the job was here */
@@ -67,6 +81,7 @@ export class BackOfQueue {
       level.lines.delete(line.tenant)
       level.awake.delete(line)
     }
+    this.#urgent.delete(offset)
     return this.#places.delete(offset)
   }
 
@@ -84,6 +99,16 @@ export class BackOfQueue {
   /** Must be called when the messages or limits of a tenant have changed. */
   handleTenant(tenant: string): void {
     for (const { lines, awake } of this.#levels.values()) if (lines.has(tenant)) awake.add(lines.get(tenant)!)
+  }
+
+  /** Takes out the jobs that can wait no longer. */
+  takeUrgent(nowMs: number): number[] {
+    const taken: number[] = []
+    while (taken.length < this.#countMax && (this.#urgent.lowest ?? ANY_TIME) <= nowMs) {
+      taken.push(this.#urgent.first!)
+      this.delete(this.#urgent.first!)
+    }
+    return taken
   }
 
   /**

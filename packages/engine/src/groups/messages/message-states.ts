@@ -170,7 +170,12 @@ export class MessageStates {
     this.attempts = new Attempts(context.state, group, delivery.nowMs)
     this.jobs = context.jobPort.of(group.name)
     this.#aside = new SetAside(this.jobs)
-    this.#back = new BackOfQueue(this.jobs, () => this.ready.tenantQueues, port.perTurn)
+    this.#back = new BackOfQueue(
+      this.jobs,
+      () => this.ready.tenantQueues,
+      port.perTurn,
+      (offset) => this.#urgentMsOf(offset),
+    )
     this.policy = new RetryPolicy(port.settings, this.jobs, this.attempts, group)
     this.suspects = new CrashSuspects(this.attempts, this.policy)
     this.#expiry = new MessageExpiry(port, this.jobs)
@@ -471,7 +476,7 @@ export class MessageStates {
     const { ready } = this
     if (next === undefined && (this.#port.reads.isAnyPending || ready.isReadingAhead || ready.hasRedeliveries))
       return false
-    const offsets = this.#back.take(demand, next)
+    const offsets = [...this.#back.takeUrgent(this.#port.context.delivery.nowMs), ...this.#back.take(demand, next)]
     for (const offset of offsets) ready.addGivenBack(offset, offset + 1)
     return offsets.length > 0
   }
@@ -888,15 +893,17 @@ export class MessageStates {
   }
 
   #keepsComingBack(offset: number): boolean {
-    if (!this.jobs.rules.ownsMessages || this.#hasOwnTtl(offset)) return false
+    if (!this.jobs.rules.ownsMessages) return false
     const stored = this.attempts.failuresOf(offset) + this.jobs.postponementsAt(offset)
     return stored + (this.#releases.get(offset) ?? 0) >= RETURNS_TO_BACK
   }
 
-  /** Such a job could expire at the back. Below `fromOffset`, a time to live stands for the retention period. */
-  #hasOwnTtl(offset: number): boolean {
-    if (!this.jobs.hasTtl(offset)) return false
-    return offset >= (retentionOf(this.#group.name, this.#port.settings().labels)?.fromOffset ?? 0)
+  /** When half of the job's own time to live has passed. Below `fromOffset`, that stands for the retention period. */
+  #urgentMsOf(offset: number): number | undefined {
+    const ttlMs = this.jobs.ttlMsAt(offset)
+    if (ttlMs === 0 || offset < (retentionOf(this.#group.name, this.#port.settings().labels)?.fromOffset ?? 0))
+      return undefined
+    return (this.jobs.storedAt(offset)?.atMs ?? 0) + ttlMs / 2
   }
 
   /** Whether a message is postponed for no longer than a pause lasts. No later one may pass it when the pause ends. */

@@ -107,12 +107,14 @@ test("another tenant's turn does not let a job pass one of its own tenant that w
 })
 
 test.each([
-  ['its own keeps its place', {}, '2222'],
-  ['a retention period goes to the back', { 'sqs:MessageRetentionPeriod': '60', 'sqs:RetentionAsTtl': '1' }, '2223'],
+  ['its own leaves the back at half of it', {}, '22'],
+  ['a retention period stays at the back', { 'sqs:MessageRetentionPeriod': '60', 'sqs:RetentionAsTtl': '1' }, '33'],
 ])('a job whose time to live is %s', (_, labels, starts) => {
   const { bench, run } = queueWith({}, {})
   run(1, DONE)
   bench.command(({ groups }, nowMs) => groups.put(QUEUE, { labels }, undefined, nowMs))
   bench.add(queueJob(2, { ttlMs: 60_000 }), queueJob(3))
-  expect(run(4, FAIL)).toBe(starts)
+  expect(run(4, FAIL)).toBe('2223')
+  bench.pass(30_000)
+  expect(run(2, FAIL)).toBe(starts)
 })
