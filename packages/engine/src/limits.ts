@@ -92,6 +92,12 @@ export const SUBSCRIPTIONS_PER_CLIENT_MAX = 10_000
 /** Bytes of one read for a subscription that catches up. Keeps the reads short and limits the memory. */
 export const READ_BYTES_MAX: number = 512 * 1024
 
+/**
+ * Small batches take long for their bytes, and a publish waits for several such reads. So for a time after each
+ * publish, a subscription whose batches are small on average reads less at once.
+ */
+export const SHORT_READS = { afterPublishMs: 1_000, batchBytesMax: 8_192, bytesMax: 65_536 } as const
+
 /** Bytes of one read if only a few records are wanted. Keeps a read of one old record from reading many others. */
 export const SPARSE_READ_BYTES_MAX: number = 16 * 1024
 

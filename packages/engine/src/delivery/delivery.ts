@@ -23,7 +23,7 @@ import { type HiddenRecords, hiddenLetters } from '../access/letter-access.js'
 import type { Authorizer } from '../authorizer.js'
 import type { EventLoopTurns } from '../event-loop-turns.js'
 import { offsetsOf } from '../flat-ranges.js'
-import { ENDED_PER_TURN, READ_BYTES_MAX, SPARSE_READ_BYTES_MAX } from '../limits.js'
+import { ENDED_PER_TURN, READ_BYTES_MAX, SHORT_READS, SPARSE_READ_BYTES_MAX } from '../limits.js'
 import type { EngineReadResult, Outbox } from '../outbox.js'
 import type { CommittedState } from '../state/committed-state.js'
 import { countSkipped, type SkippedOffsets } from '../state/skipped-offsets.js'
@@ -71,6 +71,8 @@ export class Delivery {
   readonly #status = new Map<string, Uint8Array>()
   readonly #reads = new Map<number, Subscription>()
   #nextToken = 1
+  /** When a message last committed. */
+  #publishedMs = Number.NEGATIVE_INFINITY
   readonly #skipped: readonly SkippedOffsets[]
   #logStartOffset: Offset
   #highWatermark: Offset
@@ -163,6 +165,7 @@ export class Delivery {
   /** Called when a batch has committed. Tailing subscriptions get it now; the others read it later. */
   handleCommitted(batch: Uint8Array, topic: string): void {
     this.#highWatermark = nextOffsetOf(batch)
+    this.#publishedMs = this.nowMs
     for (const subscription of this.#matching(topic)) {
       if (subscription.state !== 'tailing') continue
       subscription.position = baseOffsetOf(batch)
@@ -231,8 +234,13 @@ export class Delivery {
       redelivers && subscription.readsAllTopics
         ? { wants: () => true }
         : { wants: (topic: string) => subscription.wants(topic), filters: subscription.filters }
-    const bytesMax = redelivers ? SPARSE_READ_BYTES_MAX : READ_BYTES_MAX
+    const bytesMax = redelivers ? SPARSE_READ_BYTES_MAX : this.#readBytesOf(subscription)
     this.#outbox.read(token, { from: position, bytesMax, ...wanted })
+  }
+
+  #readBytesOf({ readsSmallBatches }: Subscription): number {
+    const isShort = readsSmallBatches && this.nowMs - this.#publishedMs < SHORT_READS.afterPublishMs
+    return isShort ? SHORT_READS.bytesMax : READ_BYTES_MAX
   }
 
   /** Whether the subscription has too many ranges of unacknowledged offsets to get more messages. */
@@ -272,6 +280,8 @@ export class Delivery {
    * @returns whether there may be more to do; false if the subscription has no credit or its connection is blocked
    */
   #take(subscription: Subscription, batches: readonly Uint8Array[], nextOffset: Offset, isThinned: boolean): boolean {
+    const bytes = batches.reduce((sum, { byteLength }) => sum + byteLength, 0)
+    subscription.readsSmallBatches = bytes < SHORT_READS.batchBytesMax * batches.length
     const { retainedTo, resumeAt } = subscription
     // Above `retainedTo` it is not yet known which retained messages the subscription gets, so nothing may be skipped
     // there.
