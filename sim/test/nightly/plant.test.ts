@@ -29,7 +29,7 @@ const EXPECTED: { readonly [plant in (typeof PLANTS)[number]]: Expected } = {
   unpinned: { invariant: /retained is the newest/, seed: 6 },
   'wide-floor': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
   'high-floors': { invariant: /no lost write/, seed: 1, steps: FEW_STEPS },
-  'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 9 },
+  'beyond-snapshot': { invariant: /the broker goes on|no duplicates|policies stay|no lost write/, seed: 34 },
   'parted-units': { invariant: /atomic units are whole/, seed: 3, faults: ['crash'] },
   'shared-file': {
     ...{ invariant: /the broker goes on|no lost write|one value per offset/, seed: 23 },
