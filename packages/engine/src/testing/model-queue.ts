@@ -370,6 +370,8 @@ export class ModelQueue implements QueueCalls {
 
   configure(settings: Settings): void {
     if (this.settings.tenants) for (const row of this.rows) row.hadFairShare = row.queued !== undefined
+    // The tenants' lines become one, so each job has others before it.
+    if (this.settings.tenants && !settings.tenants) for (const row of this.rows) row.passesLeft = undefined
     this.settings = settings
   }
 

@@ -198,3 +198,10 @@ test.for<Deed>([{ does: 'cancel', job: 0 }, giveUp])(
       end,
     ),
 )
+
+test('an updated retry gets its turn among workers that take one job and leave (seed 139)', () =>
+  run({}, add({}), fail, { does: 'update', job: 0, update: { value: 'b' } }, wait, {
+    does: 'churn',
+    outcome: { is: 'done', result: null },
+    newJob: {},
+  }))

@@ -342,6 +342,9 @@ export class ReadyQueue {
     this.#port.reads.forget()
     for (const level of this.#levels) {
       level.release(this.#port.highWatermark)
+      // Workers that take one job and leave could pass these each time while they are read again.
+      for (const { offsets } of this.#port.jobs.rules.ownsMessages ? level.redeliveries.slices : [])
+        this.#givenBackEnd = Math.max(this.#givenBackEnd, offsets.at(-1)!)
       level.redeliveries.release()
     }
   }
