@@ -27,14 +27,14 @@ import { endsOf, type JobEnd, packProgress, packResult } from '../jobs/job-resul
 import * as internal from '../member-keys.js'
 import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
 import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../options/option-rules.js'
+import { JobHold } from '../payload-updates/job-hold.js'
+import { lateSaves } from '../payload-updates/late-saves.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
 import { detailsOf, messageOf, reasonOf } from '../thrown-value.js'
 import { nextTurn } from '../timer.js'
-import { JobHold } from './job-hold.js'
 import { JobSaves } from './job-saves.js'
-import { lateSaves } from './late-saves.js'
 import { WatchedCall } from './watched-call.js'
 
 /** Options of `message.ack` and `transaction.ack`. */

@@ -14,6 +14,7 @@ import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'
+import { SAVE_TIME_MS } from '../payload-updates/job-hold.js'
 import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
@@ -21,7 +22,6 @@ import { MessageIterator, type MessageSource } from '../subscribing/message-iter
 import { ReaderQueue } from '../subscribing/reader-queue.js'
 import { silent } from '../subscribing/silent.js'
 import type { GroupMessage, GroupMessageOwner } from './group-message.js'
-import { SAVE_TIME_MS } from './job-hold.js'
 
 /** What a subscription to a group needs from its client. */
 export interface GroupSubscriptionOwner extends JobPort {

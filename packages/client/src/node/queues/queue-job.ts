@@ -17,10 +17,10 @@ import { isPermanent, markRefused } from '../groups/refused-saves.js'
 import { printAs } from '../jobs/printing.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
+import { type UpdatedPayload, updatedPayloadOf } from '../payload-updates/updated-payload.js'
+import { type Objects, type Origin, objectsIn, ValueHistory } from '../payload-updates/value-history.js'
 import { silent } from '../subscribing/silent.js'
 import type { StandardSchema } from '../typed/standard-schema.js'
-import { type Checkpoint, checkpointOf } from './checkpoint.js'
-import { type Objects, type Origin, objectsIn, ValueHistory } from './value-history.js'
 
 /** A handler's save. Only the handler's own thread can tell where its objects come from. */
 interface Save extends JobUpdate {
@@ -124,7 +124,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     const { origins, ...given } = save
     const before = this[internal.record]
     const wanted = this[internal.valueIn](updatedRecord(before, given.value!))
-    const send = async (found: Checkpoint | undefined) => {
+    const send = async (found: UpdatedPayload | undefined) => {
       const update = found === undefined || isDeepStrictEqual(found.payload, wanted) ? given : updateTo(found.payload)
       const isCheckedElsewhere = this[internal.group] === undefined
       const checked =
@@ -134,7 +134,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
       if (checked !== undefined) this[internal.withValue](checked.value)
       return checked
     }
-    const answer = this.#checkpointOf(wanted, origins, isInThread)
+    const answer = this.#updatedPayloadOf(wanted, origins, isInThread)
     if (!(answer instanceof Promise) && this.#checking === undefined) return send(answer)
     const saving = Promise.allSettled([this.#checking, answer]).then(async () => send(await answer))
     this.#checking = saving
@@ -162,16 +162,16 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     return Object.defineProperty(this, 'value', { value, configurable: true })
   }
 
-  #checkpointOf(
+  #updatedPayloadOf(
     wanted: unknown,
     origins: readonly Origin[],
     isInThread: boolean,
-  ): Checkpoint | Promise<Checkpoint> | undefined {
+  ): UpdatedPayload | Promise<UpdatedPayload> | undefined {
     if (this.#schema === undefined) return undefined
     if (this.#history === undefined) return { payload: wanted, value: wanted }
     const versions = this.#history.versions((record) => this[internal.valueIn](record), isInThread)
     const isStrict = this[internal.isStrict]
-    return checkpointOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
+    return updatedPayloadOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
   }
 
   async #update(change: { readonly value: T }): Promise<void> {

@@ -4,8 +4,8 @@ import { groupOfQueue, JOB_HEADER, type JobTraits, jobTopicOf, NO_PRODUCER } fro
 import { crc32 } from '@gomq/protocol/node'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { GroupMessage } from '../../../src/node/groups/group-message.js'
-import { SAVE_TIME_MS } from '../../../src/node/groups/job-hold.js'
 import * as internal from '../../../src/node/member-keys.js'
+import { SAVE_TIME_MS } from '../../../src/node/payload-updates/job-hold.js'
 
 /** A worker, and what it has sent to the broker. */
 function worker(isStrict = false, own: JobTraits = {}) {

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import * as v from 'valibot'
 import { afterEach, expect, test, vi } from 'vitest'
 import { z } from 'zod'
-import { checkpointOf } from '../../../src/node/queues/checkpoint.js'
-import { objectsIn, ValueHistory } from '../../../src/node/queues/value-history.js'
+import { updatedPayloadOf } from '../../../src/node/payload-updates/updated-payload.js'
+import { objectsIn, ValueHistory } from '../../../src/node/payload-updates/value-history.js'
 import type { StandardSchema } from '../../../src/node/typed/standard-schema.js'
 import { asArriving } from '../../../src/session/value-codec.js'
 
@@ -24,7 +24,7 @@ async function save(schema: StandardSchema, input: unknown, wanted: unknown, isS
   const history = new ValueHistory()
   history.add(undefined as never, value)
   const given = typeof wanted === 'function' ? wanted(value) : wanted
-  return checkpointOf(schema, {
+  return updatedPayloadOf(schema, {
     // Each warning is printed once for a queue.
     queue: `payouts-${testCount}`,
     versions: history.versions(() => input, false),

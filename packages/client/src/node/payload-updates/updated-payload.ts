@@ -35,7 +35,7 @@ export interface CheckpointRequest {
 }
 
 /** The payload to store, and what the schema makes of it. */
-export interface Checkpoint {
+export interface UpdatedPayload {
   readonly payload: unknown
   readonly value: unknown
 }
@@ -44,7 +44,7 @@ export interface Checkpoint {
 type Parsing<T> = Generator<unknown, T, SchemaResult<unknown>>
 
 /** What the schema makes of a payload. `output` is a copy of `value`. */
-interface Run extends Checkpoint {
+interface Run extends UpdatedPayload {
   readonly output?: unknown
   readonly failure?: { readonly error: unknown; readonly issueCount: number }
 }
@@ -63,9 +63,12 @@ interface Candidate extends Run {
  *
  * @throws GomqError INVALID_ARGUMENT  the schema would refuse a change, or convert it again
  */
-export function checkpointOf(schema: StandardSchema, request: CheckpointRequest): Checkpoint | Promise<Checkpoint> {
+export function updatedPayloadOf(
+  schema: StandardSchema,
+  request: CheckpointRequest,
+): UpdatedPayload | Promise<UpdatedPayload> {
   const steps = find(request)
-  const advance = (step: IteratorResult<unknown, Checkpoint>): Checkpoint | Promise<Checkpoint> => {
+  const advance = (step: IteratorResult<unknown, UpdatedPayload>): UpdatedPayload | Promise<UpdatedPayload> => {
     if (step.done) return step.value
     const onResult = (result: SchemaResult<unknown>) => advance(steps.next(result))
     const onError = (error: unknown) => advance(steps.throw(error))
@@ -81,7 +84,7 @@ export function checkpointOf(schema: StandardSchema, request: CheckpointRequest)
   return advance(steps.next())
 }
 
-function* find(request: CheckpointRequest): Parsing<Checkpoint> {
+function* find(request: CheckpointRequest): Parsing<UpdatedPayload> {
   const found = yield* bestCandidate(request)
   if (found.failure !== undefined) throw found.failure.error
   const warnings: string[] = []
