@@ -679,6 +679,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     [['unsafe', 'Each retry charged a card again.', 'A job is dead at once if its handler does not catch']],
   ),
   ...withoutCalls(
+    ['0.8.0'],
+    [
+      ['wrong', 'Valid readings of devices became dead letters.', 'A typed topic accepts text whose JSON fits'],
+      ['wrong', 'Orders were paid before they were created.', 'Publishes with the same key keep their order'],
+    ],
+  ),
+  ...withoutCalls(
     ['0.5.0', '0.6.0', '0.7.0', '0.8.0'],
     [['unsafe', 'Other jobs never started.', 'A job that keeps coming back goes behind the waiting jobs']],
   ),

@@ -83,3 +83,46 @@ test('the key and the headers of a message can be passed on, also with a value o
     ['k', { tenant: 'acme', 'content-type': 'application/msgpack' }, { id: 7 }],
   ])
 })
+
+test('a typed topic tries refused text as JSON, and a refused empty payload as null', async () => {
+  const { mq } = await start()
+  let topics = 0
+  const read = async (schema: z.ZodType, payload: unknown, headers = {}) => {
+    const name = `read/${topics++}`
+    await mq.publish(name, payload, { headers })
+    const messages = await mq.topic(name, schema).subscribe({ from: 'earliest', parseJson: true })
+    return (await messages.next()).value!.value
+  }
+  expect(await read(Order, '{"id":7}')).toEqual({ id: 7, currency: 'EUR' })
+  expect(await read(z.number(), '21.5')).toBe(21.5)
+  expect(await read(z.number().or(z.string()), '21.5')).toBe('21.5')
+  await expect(read(Order, '{"id":-1}')).rejects.toMatchObject({ issues: [{ path: ['id'] }] })
+  await expect(read(Order.nullable(), '{"id"')).rejects.toThrow(/received string; to skip/)
+  expect(await read(Order.nullable(), '')).toBe(null)
+  expect(await read(Order.nullable(), new Uint8Array())).toBe(null)
+  expect(await read(Order.nullable(), '', { 'content-type': 'application/json' })).toBe(null)
+  expect(await read(z.string().nullable(), '')).toBe('')
+  await expect(read(Order, '')).rejects.toThrow(/tombstone.*let the schema allow null/)
+})
+
+test("parseJson: 'always' parses text without a content type", async () => {
+  const { mq } = await start()
+  for (const payload of ['{"id":1}', { id: 2 }, '', 'on']) await mq.publish('plain', payload)
+  for (const group of [{}, { group: 'g' }]) {
+    const messages = await mq.subscribe('plain', { ...group, from: 'earliest', parseJson: 'always' })
+    const next = async () => (await messages.next()).value!.value
+    expect([await next(), await next(), await next()]).toEqual([{ id: 1 }, { id: 2 }, null])
+    await expect(next()).rejects.toThrow("parseJson is 'always', but")
+  }
+})
+
+test('typed publishes with one key keep their order across topics, although a schema is async', async () => {
+  const { mq, stored } = await start()
+  const created = mq.topic(
+    'orders/created',
+    Order.refine(async () => true),
+  )
+  const paid = mq.topic('orders/paid', Order)
+  await Promise.all([created, paid].map((topic) => topic.publish({ id: 1 }, { key: 'a' })))
+  expect((await stored('orders/#')).map(({ topic }) => topic)).toEqual([created.name, paid.name])
+})

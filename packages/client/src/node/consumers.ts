@@ -49,7 +49,7 @@ export class Consumers {
       handleLag: (subscription, lagRecords) => this.#driver.listeners.tell('lag', { subscription, lagRecords }),
       handleMissed: (subscription, from, to) =>
         this.#driver.listeners.tellMissed({ subscription, from, to }, request.name),
-      parsesJson: Boolean(options.parseJson),
+      parsesJson: options.parseJson ?? false,
       handleDropped: (subscription, count, isExact) =>
         this.#driver.listeners.tellDropped({ subscription, count, isExact }, request.name),
       handleRewound: (subscription, from, to) => this.#driver.listeners.tell('rewound', { subscription, from, to }),
@@ -98,7 +98,7 @@ export class Consumers {
     const subscription = new GroupSubscription<T>(
       {
         ...this.#port.groups,
-        parsesJson: Boolean(options.parseJson),
+        parsesJson: options.parseJson ?? false,
         messageBytesMax: () => this.#driver.encoder.messageBytesMax,
         flushSoon: () => this.#driver.acks.flushSoon(),
         flushAfterTurn: () => this.#driver.acks.flushAfterTurn(),

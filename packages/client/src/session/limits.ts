@@ -239,3 +239,6 @@ export const LONG_TOPICS_MS = 60_000
 
 /** Milliseconds for which a worker fetches nothing ahead after its follow-up jobs were promoted. */
 export const PROMOTED_EXACT_MS = 5_000
+
+/** Number of keys whose last batch the producer remembers. Keeps a lasting backlog from filling the memory. */
+export const ORDERED_KEYS_MAX = 65_536

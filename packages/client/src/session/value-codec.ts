@@ -103,14 +103,15 @@ export function isJson(headers: Headers | null): boolean {
 /**
  * Parses JSON into the same value that {@link decodeValue} returns for a published object.
  *
+ * @param expectedBy  why JSON is expected, for the error
  * @throws GomqError BAD_RECORD  the bytes are not valid JSON
  */
-export function decodeJson(bytes: Uint8Array): unknown {
+export function decodeJson(bytes: Uint8Array, expectedBy = 'the value has a content type of JSON'): unknown {
   try {
     return unpackValue(packValue(parseJson(decodeFileText(bytes), parseJsonText)))
   } catch (cause) {
     const why = GomqError.from(cause).message
-    throw new GomqError('BAD_RECORD', `the value has a content type of JSON, but ${why}; ${WAY_OUT}`, { cause })
+    throw new GomqError('BAD_RECORD', `${expectedBy}, but ${why}; ${WAY_OUT}`, { cause })
   }
 }
 

@@ -124,8 +124,8 @@ export interface ConnectOptions {
    */
   readonly bufferBytesMax?: number | undefined
   /**
-   * Whether the broker stores all messages in the order in which they are published. By default only messages to the
-   * same topic keep their order, which makes publishing to many topics several times as fast.
+   * Whether the broker stores all messages in the order in which they are published. By default only messages with the
+   * same topic or key keep their order, which makes publishing to many topics several times as fast.
    */
   readonly keepOrder?: boolean | undefined
   /**

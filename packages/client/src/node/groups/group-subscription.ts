@@ -37,7 +37,7 @@ export interface GroupSubscriptionOwner extends JobPort {
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
   readonly publish: MessageOwner['publish']
-  readonly parsesJson: boolean
+  readonly parsesJson: boolean | 'always'
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
   handleMissed(subscription: GroupSubscription, from: number, to: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void

@@ -141,9 +141,10 @@ export interface SubscribeOptions {
   readonly untilEnd?: boolean
   /**
    * If true, `message.value` parses a message whose header `content-type` is `application/json`, as MQTT 5 clients
-   * publish it. By default the value of such a message is its text.
+   * publish it. By default the value of such a message is its text. `'always'` parses all text, because MQTT 3.1.1 has
+   * no content type: `value` then throws for text that is not JSON, and is null for an empty payload.
    */
-  readonly parseJson?: boolean
+  readonly parseJson?: boolean | 'always'
   /**
    * Ends the subscription and its loops. If it fires before the broker has answered, `subscribe` rejects with ABORTED.
    */
@@ -218,7 +219,11 @@ export const SUBSCRIBE_RULES: RulesOf<SubscribeOptions> = optionRules<SubscribeO
     }),
     untilEnd: flag,
     // A program of 0.3.0 may have a parser of its own under this name.
-    parseJson: { ...flag, meaning: (value) => [Object(value) === value ? undefined : Boolean(value)] },
+    parseJson: {
+      expected: "true, false or 'always'",
+      accepts: (value) => value === 'always' || flag.accepts(value),
+      meaning: (value) => [Object(value) === value ? undefined : Boolean(value)],
+    },
     signal: abortSignal,
   },
   'subscribe without a group',

@@ -43,7 +43,7 @@ export interface MessageOwner {
   /** The highest QoS that the subscription's messages can have. */
   readonly qos: 0 | 1 | 2
   /** The subscription's option `parseJson`. */
-  readonly parsesJson: boolean
+  readonly parsesJson: boolean | 'always'
   /** Whether the message at this offset was retained before the subscription began. */
   isRetained(offset: Offset): boolean
   /** Publishes an answer to `request`. */
@@ -118,7 +118,7 @@ export class Message<T = unknown> {
   }
 
   /** @internal */
-  get [internal.parsesJson](): boolean {
+  get [internal.parsesJson](): boolean | 'always' {
     return this.#owner.parsesJson
   }
 
@@ -253,7 +253,10 @@ export class Message<T = unknown> {
 
   /** The {@link value} of a message with this content. @internal */
   [internal.valueIn]({ value, isText, headers }: DecodedRecord): T {
-    return (this.#owner.parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
+    const { parsesJson } = this.#owner
+    if (parsesJson === 'always' && value.length === 0) return null as T
+    if (parsesJson === 'always' && isText) return decodeJson(value, "parseJson is 'always'") as T
+    return (parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
   }
 
   #decoded(): DecodedRecord {

@@ -22,7 +22,7 @@ export interface SubscriptionOwner {
   flushLater(): void
   unsubscribe(state: SubscriptionState, forget: boolean): Promise<void>
   readonly publish: MessageOwner['publish']
-  readonly parsesJson: boolean
+  readonly parsesJson: boolean | 'always'
   handleLag(subscription: Subscription, lagRecords: number): void
   handleDropped?(subscription: Subscription, count: number, isExact: boolean): void
   handleMissed(subscription: Subscription, from: Offset, to: Offset): void

@@ -29,7 +29,7 @@ export type ToThread =
       readonly id: number
       readonly attempt: number
       readonly traits: GroupTraits
-      readonly parsesJson: boolean
+      readonly parsesJson: boolean | 'always'
       readonly resultBytesMax: number
       readonly batch: Uint8Array
       /** See `followUps.running`. */

@@ -1,5 +1,6 @@
 import type { Message } from '../subscribing/message.js'
-import type { SchemaResult, StandardSchema } from './standard-schema.js'
+import { readValue } from './read-value.js'
+import type { StandardSchema } from './standard-schema.js'
 import { InvalidMessageError } from './typed-message.js'
 
 /**
@@ -51,22 +52,12 @@ export class MessageChecker<T, M extends Message, Typed> {
    * @throws InvalidMessageError  the message does not match, and there is no `onInvalid`
    */
   async check(message: M): Promise<Typed | undefined> {
-    const result = await this.#read(message)
+    const result = await readValue(this.#schema, message)
     if (result.issues === undefined) return this.#typed(message, result.value)
     const isThrown = this.#onInvalid === undefined
     const error = new InvalidMessageError(message, result.issues, result.cause, isThrown)
     if (this.#onInvalid === undefined) throw error
     await this.#onInvalid(error)
     return undefined
-  }
-
-  async #read(message: M): Promise<SchemaResult<T> & { readonly cause?: unknown }> {
-    let value: unknown
-    try {
-      value = message.value
-    } catch (cause) {
-      return { issues: [], cause }
-    }
-    return await this.#schema['~standard'].validate(value)
   }
 }

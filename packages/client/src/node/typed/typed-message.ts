@@ -5,7 +5,11 @@ import type { AckOptions, GroupMessage, NackOptions, PostponeOptions } from '../
 import type { JobEnd } from '../jobs/job-results.js'
 import type { Message, ReplyOptions } from '../subscribing/message.js'
 import { messageOf } from '../thrown-value.js'
+import { isEmpty } from './read-value.js'
 import { issuesText, type SchemaIssue } from './standard-schema.js'
+
+const EMPTY_ADVICE =
+  '; its payload is empty, as in a tombstone or a cleared retained value; to receive it as null, let the schema allow null'
 
 /** A message whose value matches its topic's schema. */
 export class TypedMessage<T, M extends Message = Message> {
@@ -165,7 +169,8 @@ export class InvalidMessageError<M extends Message = Message> extends GomqError 
     const queue = queueOf(source.topic)
     const subject =
       queue === undefined ? `message at offset ${source.offset} of '${source.topic}'` : `job of '${queue}'`
-    const message = `the ${subject} does not fit its schema: ${reason}`
+    const advice = queue === undefined && isEmpty(source) ? EMPTY_ADVICE : ''
+    const message = `the ${subject} does not fit its schema: ${reason}${advice}`
     super('BAD_RECORD', isThrown ? `${message}; to skip it, call error.source.ack()` : message, { cause })
     this.issues = issues
     this.source = source

@@ -96,15 +96,18 @@ export class TypedTopic<S extends StandardSchema> {
   }
 
   /**
-   * Checks a value and publishes it. Typed publishes of a client to one topic keep the order of the calls, even if the
+   * Checks a value and publishes it. Typed publishes of a client with one topic or key keep their order, even if the
    * schema is async. `client.publish` and `client.close` do not wait for an async schema.
    *
    * @throws InvalidValueError  the value does not match the schema; nothing was sent. Its code is INVALID_ARGUMENT
    * @throws GomqError          as `client.publish`
    */
   async publish(value: SchemaInput<S>, options?: PublishOptions): Promise<PublishAck> {
-    return this.#order.run(this.name, this[internal.checkValue](value), () =>
-      this.#port.publish(this.name, value, options),
+    return this.#order.run(
+      this.name,
+      this[internal.checkValue](value),
+      () => this.#port.publish(this.name, value, options),
+      options?.key,
     )
   }
 

@@ -30,6 +30,7 @@ import { newBatchIds } from './batch-ids.js'
 import { BatchMemory } from './batch-memory.js'
 import { BatchQueue } from './batch-queue.js'
 import { DiskFullWait } from './disk-full-wait.js'
+import { KeyOrder } from './key-order.js'
 import { ParkedPublishes } from './parked-publishes.js'
 import { type BatchTail, type PublishAck, PublishBatch } from './publish-batch.js'
 import { type PublishRequest, withOwnBytes } from './publish-request.js'
@@ -104,6 +105,8 @@ export class Producer {
    */
   readonly #queue = new BatchQueue()
   readonly #openByTopic = new Map<string, PublishBatch>()
+  readonly #keyOrder = new KeyOrder()
+  #openedCount = 0
   /** Batches that were sent and have no answer, in the order of their sequence numbers. */
   #inflight: PublishBatch[] = []
   readonly #parked = new ParkedPublishes()
@@ -451,15 +454,24 @@ export class Producer {
   /** The batch for a message, a new one if necessary. */
   #batchFor(request: PublishRequest, timeoutMs: number, nowMs: number, turn: number): PublishBatch {
     let batch = this.#openByTopic.get(request.topic)
-    const mayGrow = (this.#port.keepsOrder !== true || batch === this.#queue.last) && batch?.turn === turn
+    const { key } = request
+    const mayGrow =
+      (this.#port.keepsOrder !== true || batch === this.#queue.last) &&
+      batch?.turn === turn &&
+      (key === null || this.#keyOrder.allows(key, batch.number))
     if (batch === undefined || !mayGrow || !batch.takes(request, timeoutMs, recordBytesBound(request), nowMs)) {
       // The earlier batch is sent first, so that messages of a topic keep their order.
       if (batch !== undefined) this.#seal(batch)
       const ids = request.dedupe && newBatchIds(request.dedupe, this.#port.random)
       batch = new PublishBatch(this.#builderFor(request), timeoutMs, nowMs, this.#port.wallMs?.(nowMs), turn, ids)
+      batch.number = ++this.#openedCount
       this.#queue.push(batch)
       this.#openByTopic.set(request.topic, batch)
     }
+    if (key === null) return batch
+    // A later message can pass this one only in another batch that is open now.
+    if (this.#openByTopic.size > 1) this.#keyOrder.add(key, batch.number)
+    else this.#keyOrder.forget()
     return batch
   }
 

@@ -77,6 +77,8 @@ export class PublishBatch {
   readonly timeoutMs: number
   /** When its publishes fail with TIMEOUT. */
   deadlineMs: number
+  /** Grows with each batch that the producer opens. @internal */
+  number = 0
   /** 0 until the batch is sent. */
   requestId = 0
   firstSequence = 0
