@@ -266,10 +266,20 @@ test('a tree of jobs runs in a full queue over HTTP', async () => {
   let count = 0
   for (let job = await take(); job !== undefined; job = await take(), count++) {
     const jobs = Array(6).fill({ body: job.value - 1, followUpOf: job.id })
-    if (job.value > 0) await post('jobs/add-all', { queue: 'tree', jobs })
+    if (job.value > 0) expect(await post('jobs/add-all', { queue: 'tree', jobs })).not.toHaveProperty('code')
     await post('groups/settle', { items: [{ receipt: job.receipt, outcome: 'done' }] })
   }
   expect(count).toBe(1 + 6 + 36 + 216)
+})
+
+test('the finished children of a handler take no room from its next ones', async () => {
+  const { post, take } = await treeWorld()
+  const jobs = Array(20).fill({ body: 0, followUpOf: (await take())!.id })
+  for (let round = 0; round < 6; round++) {
+    expect(await post('jobs/add-all', { queue: 'tree', jobs })).not.toHaveProperty('code')
+    for (const _ of jobs)
+      await post('groups/settle', { items: [{ receipt: (await take())!.receipt, outcome: 'done' }] })
+  }
 })
 
 test.for([true, false])('an HTTP worker says whether its job lacks room: %s', async (lacksRoom) => {

@@ -58,16 +58,21 @@ export class FollowUpCapacity {
   readonly #groups: GroupPort
   readonly #capacity: TableCapacity
   readonly #coming: TableUsage
+  readonly #held: TableUsage
   readonly #marks = new Map<string, Mark>()
   readonly #full: StoredSizes
   readonly #overfull: StoredSizes
 
-  /** @param coming  always the new jobs that have not committed */
-  constructor(context: EngineContext, groups: GroupPort, coming: TableUsage) {
+  /**
+   * @param coming  always the new jobs that have not committed
+   * @param held  always the ended jobs that are kept for the handlers that added them
+   */
+  constructor(context: EngineContext, groups: GroupPort, coming: TableUsage, held: TableUsage) {
     this.#context = context
     this.#groups = groups
     this.#capacity = context.budget.rooms.jobs
     this.#coming = coming
+    this.#held = held
     this.#full = new StoredSizes(context, 'full')
     this.#overfull = new StoredSizes(context, 'overfull')
   }
@@ -140,7 +145,10 @@ export class FollowUpCapacity {
   /** Whether all jobs, with the ended ones and these, fit into the last of the memory. */
   #hasMemoryForUrgent(added: TableUsage): boolean {
     const { keptJobs } = this.#context.budget
-    return keptJobs.memoryDepthOf(keptJobs.totalWith(sumOf(this.#coming, added))) <= DEPTH_MAX.urgent
+    const total = keptJobs.totalWith(sumOf(this.#coming, added))
+    // A limit of entries drops no held job, so these would take the room, and the more the faster workers are.
+    const counted = Number.isFinite(keptJobs.bytesMax) ? total : restOf(total, this.#held)
+    return keptJobs.memoryDepthOf(counted) <= DEPTH_MAX.urgent
   }
 
   #markOf(backlog: string, size: TableUsage, depth: number): Mark {

@@ -49,8 +49,8 @@ export class JobCapacity {
 
   constructor(context: EngineContext, groups: GroupPort, parents: JobParents) {
     this.#context = context
-    this.#followUps = new FollowUpCapacity(context, groups, this.#coming)
     this.spared = new SparedJobs(context, groups)
+    this.#followUps = new FollowUpCapacity(context, groups, this.#coming, this.spared.held)
     this.#parents = parents
     this.#capacity = context.budget.rooms.jobs
     this.#reserve = new TableReserve(context.state.jobs.lasting.backlogs, (held) => this.#capacity.fillOf(held))
