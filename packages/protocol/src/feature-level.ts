@@ -40,6 +40,9 @@ export const PINNED_SETTINGS_LEVEL = 8
 /** The feature of a broker that knows `pin`, `unpin` and `isProvisional` in QUEUEREQ. */
 export const PINNED_SETTINGS_FEATURE = 'pinned-settings'
 
+/** The feature of a broker that knows `otherJobs` in QUEUEREQ. */
+export const HOLD_LISTS_FEATURE = 'hold-lists'
+
 /** The feature of a broker that knows the actions `hold` and `unhold` of QUEUEREQ. */
 export const JOB_HOLDS_FEATURE = 'job-holds'
 

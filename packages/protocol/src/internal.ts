@@ -11,6 +11,7 @@ export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export {
+  HOLD_LISTS_FEATURE,
   JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOB_ROWS_LEVEL,

@@ -559,6 +559,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         unpin: null,
         isProvisional: null,
         holdMs: null,
+        otherJobs: null,
         id: null,
         settings: null,
       },

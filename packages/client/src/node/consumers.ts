@@ -105,6 +105,7 @@ export class Consumers {
         flushNow: () => this.#driver.flushNow(),
         isFlushDue: () => this.#driver.isFlushDue,
         leave,
+        hold: (hold) => this.#driver.session.hold(hold),
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>
           this.#driver.listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),

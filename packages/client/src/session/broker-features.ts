@@ -13,7 +13,6 @@ import {
   hasBurst,
   hasQuota,
   isOfQueue,
-  JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
   PINNED_SETTINGS_FEATURE,
@@ -44,7 +43,6 @@ export type Need =
   | 'flows'
   | 'queueCalls'
   | 'pins'
-  | 'holds'
 
 /** What a request uses. The entries that are not set come from conditions such as `isUsed && 'flows'`. */
 export type Needs = readonly (Need | false | null | undefined)[]
@@ -97,7 +95,6 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     'has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it',
   ],
   pins: [PINNED_SETTINGS_FEATURE, 'cannot pin settings; that came with @gomq/broker 0.8.0; upgrade it'],
-  holds: [JOB_HOLDS_FEATURE, 'cannot hold a postponed job; that came with @gomq/broker 0.8.0'],
   queueCalls: [
     QUEUE_CALLS_FEATURE,
     'has no queue.set, queue.workers and queue.delete, and no update of a running job; they came with @gomq/broker 0.7.0; upgrade it',

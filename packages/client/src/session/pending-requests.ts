@@ -36,10 +36,8 @@ const LOST_RUN = 'the connection was lost before the broker answered; the schedu
 const LOST_COUNT =
   'the connection was lost before the broker answered; none of the messages waits any more, but only @gomq/broker 0.4.0 or newer can tell how many this call changed'
 
-const HOLD_ACTIONS = ['hold', 'unhold']
-
 /** The actions of QUEUEREQ that may run twice, and so need no stored answer. */
-const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers', ...HOLD_ACTIONS]
+const REPEATABLE_ACTIONS = ['counts', 'list', 'get', 'create', 'logs', 'queues', 'total', 'workers']
 
 /** A request that can be repeated, without its request id. */
 export type BrokerRequest =
@@ -98,8 +96,6 @@ interface Asked {
 export class PendingRequests {
   readonly #port: PendingRequestsPort
   #asked = new Map<number, Asked>()
-  /** The requests `hold` that no `unhold` has followed, by job and attempt. */
-  readonly #holds = new Map<string, Omit<QueuereqPacket, 'requestId'>>()
 
   constructor(port: PendingRequestsPort) {
     this.#port = port
@@ -124,11 +120,6 @@ export class PendingRequests {
     nowMs: number,
     timeoutMs: number = this.#port.requestTimeoutMs,
   ): void {
-    if (request.type === PacketType.QUEUEREQ && HOLD_ACTIONS.includes(request.action)) {
-      const name = JSON.stringify([request.id, request.holder])
-      if (request.action === 'hold') this.#holds.set(name, request)
-      else this.#holds.delete(name)
-    }
     const call = isCall(request) ? this.#port.openCall() : undefined
     const deadlineMs = nowMs + timeoutMs
     this.#send(
@@ -144,13 +135,6 @@ export class PendingRequests {
       },
       nowMs,
     )
-  }
-
-  /** Must be called on a new connection before any JOIN, after which the broker would hand out the held jobs. */
-  repeatHolds(): void {
-    const { nextRequestId, send } = this.#port
-    for (const hold of this.#holds.values())
-      if (refusalOfNeeds(this.#port, () => needsOf(hold)) === undefined) send({ ...hold, requestId: nextRequestId() })
   }
 
   /**
@@ -318,7 +302,6 @@ function needsOf(request: BrokerRequest): Needs {
     case PacketType.QUEUEREQ:
       return [
         (request.pin || request.unpin || request.isProvisional) && 'pins',
-        HOLD_ACTIONS.includes(request.action) && 'holds',
         (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',
         (request.withChildren || request.selection?.isByEnd) && 'flows',
         needsJobRows(request) && 'jobCommands',

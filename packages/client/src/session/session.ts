@@ -15,6 +15,7 @@ import {
   randomIdentity,
 } from '@gomq/protocol'
 import { ConnectRequest, type ConnectRequestOptions } from './connect-request.js'
+import type { HoldRequest } from './groups/hold-requests.js'
 import { Membership, type MembershipListener, type MembershipRequest } from './groups/membership.js'
 import { Memberships, type MembershipsPort } from './groups/memberships.js'
 import { KeepAlive } from './keep-alive.js'
@@ -296,6 +297,11 @@ export class ClientSession {
     this.#requests.ask(request, waiter, nowMs, timeoutMs)
   }
 
+  /** See `HoldRequests.add`. */
+  hold(request: HoldRequest): () => void {
+    return this.#memberships.holds.add(request)
+  }
+
   /** See {@link Memberships.leave}. */
   leave(membership: Membership, waiter: Waiter<void>, nowMs: number): void {
     this.#nowMs = nowMs
@@ -433,7 +439,6 @@ export class ClientSession {
       this.#subscriptions.handleLogParted(partingOffset(this.#logRuns, logRuns))
       this.#logRuns = logRuns
       this.#subscriptions.handleConnected()
-      this.#requests.repeatHolds()
       this.#memberships.handleConnected()
       this.#requests.handleConnected(this.#nowMs)
       const batchBytesMax = frameBytesMaxFor(packet.messageBytesMax) - PUBLISH_HEAD_BYTES_MAX

@@ -151,14 +151,3 @@ test('a schedule with bounds is not sent to a broker that would ignore them', ()
   const outcome = ask({ type: PacketType.SCHEDULE, name: 's', settings: { maxRuns: 1 }, message: new Uint8Array() })
   expect([outcome.error?.message, sent]).toEqual([expect.stringContaining('0.6.0'), []])
 })
-
-test('only the holds that have not ended are repeated, and only to a broker that knows them', () => {
-  const { requests, sent, line, ask } = asking()
-  const job = { type: PacketType.QUEUEREQ, group: '$queues/q', id: 'a', selection: null, settings: null } as const
-  for (const handout of [1, 2]) ask({ ...job, action: 'hold', holder: { member: 1, handout } })
-  ask({ ...job, action: 'unhold', holder: { member: 1, handout: 1 } })
-  requests.repeatHolds()
-  line.hasLists = false
-  requests.repeatHolds()
-  expect(sent.slice(3)).toMatchObject([{ action: 'hold', holder: { handout: 2 } }])
-})

@@ -88,6 +88,12 @@ export interface JobUpdate {
   readonly priority: number | null
 }
 
+/** A job, and the handout by which a member has it. */
+interface HeldJob {
+  readonly id: string
+  readonly handout: number
+}
+
 /** The delivery by which a worker has a job. It stays the same over reconnects. */
 export interface JobHolder {
   /** The `member` of its JOIN. */
@@ -167,6 +173,8 @@ export interface QueuereqPacket {
   readonly isProvisional?: boolean | null | undefined
   /** For `hold`. */
   readonly holdMs?: number | null | undefined
+  /** For `hold` and `unhold`, with the feature `hold-lists`: further jobs of the same member. */
+  readonly otherJobs?: HeldJob[] | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -278,6 +286,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     unpin: addedLater(settingNamesField),
     isProvisional: addedLater(bool),
     holdMs: addedLater(u32),
+    otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), handout: counter }), LISTED_JOBS_MAX)),
   },
 }
 

@@ -1,6 +1,7 @@
 import { DeliveredRecords, GomqError, type GroupSettings } from '@gomq/protocol'
 import { columnOf, type DescribedJob, JOB_STATES, nounsOf } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
+import type { HoldRequest } from '../../session/groups/hold-requests.js'
 import {
   type HeldMessage,
   type Membership,
@@ -14,7 +15,6 @@ import type { HookedDeliveries } from '../hooks.js'
 import { askAboutJob, type JobPort } from '../jobs/job.js'
 import { askAboutQueue } from '../jobs/job-details.js'
 import * as internal from '../member-keys.js'
-import { SAVE_TIME_MS } from '../payload-updates/job-hold.js'
 import { messageClassOf } from '../queues/queue-job.js'
 import type { MessageOwner } from '../subscribing/message.js'
 import { BATCH_MESSAGES_MAX, MessageBatches } from '../subscribing/message-batches.js'
@@ -36,6 +36,8 @@ export interface GroupSubscriptionOwner extends JobPort {
   /** Whether acknowledgements are sent in the next microtasks. */
   isFlushDue(): boolean
   leave(membership: Membership): Promise<void>
+  /** See `HoldRequests.add`. @internal */
+  hold(request: HoldRequest): () => void
   readonly publish: MessageOwner['publish']
   readonly parsesJson: boolean | 'always'
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
@@ -91,12 +93,6 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
       ack: () => undefined,
       transacted: () => undefined,
       settled: () => Promise.resolve(),
-    }
-    const askAsHolder = async (held: HeldMessage, question: Parameters<typeof askAboutQueue>[2], timeoutMs: number) => {
-      const { membership, number } = held.handout
-      const holder = { member: membership.key, handout: number }
-      const port = { ask: (request: BrokerRequest) => owner.ask(request, timeoutMs) }
-      return askAboutQueue(port, membership.request.group, { ...question, holder })
     }
     this.#groupOwner = {
       group: () => this.#membership.request.group,
@@ -155,12 +151,17 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
         held.handout.membership.log(held, line)
         owner.flushAfterTurn()
       },
-      save: async (held, id, update) =>
-        void (await askAsHolder(held, { action: 'update', id, update }, Number.POSITIVE_INFINITY)),
-      hold: (held, id, holdMs) => {
-        // Without a hold, as on an older broker, the job is given back all the same.
-        void silent(askAsHolder(held, { action: 'hold', id, holdMs }, SAVE_TIME_MS))
-        return () => void silent(askAsHolder(held, { action: 'unhold', id }, SAVE_TIME_MS))
+      save: async ({ handout: { membership, number } }, id, update) => {
+        const holder = { member: membership.key, handout: number }
+        const port = { ask: (request: BrokerRequest) => owner.ask(request, Number.POSITIVE_INFINITY) }
+        await askAboutQueue(port, membership.request.group, { action: 'update', id, update, holder })
+      },
+      hold: ({ handout: { membership, number } }, id, holdMs) => {
+        const end = owner.hold({ group: membership.request.group, member: membership.key, handout: number, id, holdMs })
+        return () => {
+          end()
+          owner.flushAfterTurn()
+        }
       },
       children: async (id, from) =>
         (await askAboutJob(owner, this.#membership.request.group, id, { action: 'children', from })).jobs,

@@ -1,11 +1,10 @@
-import type { JobHolder } from '@gomq/protocol/internal'
+import type { JobHolder, QueuereqPacket } from '@gomq/protocol/internal'
 import { checkWorksIn } from '../../access/group-access.js'
 import type { Principal } from '../../access/principal.js'
 import type { Connection } from '../../connection.js'
 import type { EngineContext } from '../../engine-context.js'
 import type { GroupPort } from '../../groups/group-port.js'
 import type { CommandWaits } from './command-waits.js'
-import { findJob, type JobAddress } from './job-address.js'
 
 /**
  * Keeps the next attempt of a job from starting while the handler that gave it back may still save a checkpoint. A hold
@@ -22,29 +21,41 @@ export class JobHolds {
     this.#waits = waits
   }
 
-  /** Does nothing if another attempt has or holds the job. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
-  hold(connection: Connection, principal: Principal, address: JobAddress, holder: JobHolder, ms: number): void {
-    const { jobs, state, connections } = this.#context
-    const { key, kind, offset } = findJob(jobs, principal, address)
-    const [stored, group, id] = [state.groups.get(kind.group), this.#groups.of(kind.group), address.id!]
-    if (stored === undefined) return
-    checkWorksIn(principal, stored)
+  /** Handles `hold` and `unhold`. Skips a job that is gone. @throws GomqError NOT_AUTHORIZED */
+  handle(connection: Connection, principal: Principal, packet: QueuereqPacket): void {
+    const { action, group, holder, holdMs, otherJobs } = packet
+    if (holder == null) return
+    const stored = this.#context.state.groups.get(group)
+    if (action === 'hold' && stored !== undefined) checkWorksIn(principal, stored)
+    for (const { id, handout } of [{ id: packet.id ?? '', handout: holder.handout }, ...(otherJobs ?? [])]) {
+      const attempt = { member: holder.member, handout }
+      if (action === 'unhold') this.#unhold(connection, id, attempt)
+      else if (stored !== undefined) this.#hold(connection, group, id, attempt, holdMs ?? 0)
+    }
+  }
+
+  /** Does nothing if another attempt has or holds the job. */
+  #hold(connection: Connection, name: string, id: string, holder: JobHolder, ms: number): void {
+    const { jobs, connections } = this.#context
+    const job = jobs.withId(id)
+    if (job?.kind.group !== name) return
+    const [{ key, offset }, group] = [job, this.#groups.of(name)]
     const earlier = jobs.holds.get(id)
     const isTaken = group.holderOf(offset).member !== undefined || (earlier !== undefined && !isOf(earlier, holder))
     if (isTaken && !group.isHeldBy(offset, holder)) return
-    const hold = { holder, connectionId: connection.id, release: this.#waits.withhold(kind.group, [key], false) }
+    const hold = { holder, connectionId: connection.id, release: this.#waits.withhold(name, [key], false) }
     earlier?.release()
     jobs.holds.set(id, hold)
     const lasts = () => jobs.holds.get(id) === hold
     this.#waits.waitWhile(
       () => lasts() && (connections.get(connection.id) !== undefined || group.isAway(holder.member)),
-      () => lasts() && this.unhold(connection, id, holder),
+      () => lasts() && this.#unhold(connection, id, holder),
       ms,
     )
   }
 
   /** Does nothing unless this attempt holds the job, over this connection. */
-  unhold(connection: Connection, id: string, holder: JobHolder): void {
+  #unhold(connection: Connection, id: string, holder: JobHolder): void {
     const { jobs } = this.#context
     const hold = jobs.holds.get(id)
     if (hold?.connectionId !== connection.id || !isOf(hold, holder)) return

@@ -80,10 +80,8 @@ export class QueueRequests {
       case 'workers':
         return this.#listWorkers(principal, group, answer)
       case 'hold':
-        if (holder) holds.hold(connection, principal, address, holder, packet.holdMs ?? 0)
-        return answer({})
       case 'unhold':
-        if (holder) holds.unhold(connection, address.id, holder)
+        holds.handle(connection, principal, packet)
         return answer({})
       case 'update':
         if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))

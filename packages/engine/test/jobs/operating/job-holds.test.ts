@@ -21,6 +21,11 @@ function running() {
       const holder = { member, handout }
       bench.packet(connectionId, { ...request, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
     },
+    sendList(action: 'hold' | 'unhold') {
+      const jobs = { id: idOf(9), otherJobs: [{ id: idOf(1), handout: handed[0]!.handout }] }
+      const holder = { member: 1, handout: 99 }
+      bench.packet(1, { ...request, ...jobs, requestId: bench.requestId(), action, holder, holdMs: HOLD_MS })
+    },
     giveBack: () => bench.settle(1, handed, 'returned'),
     startsWithin(ms: number) {
       bench.pass(ms)
@@ -66,5 +71,14 @@ test('no worker holds the job that another one runs', () => {
   const { send, giveBack, startsWithin } = running()
   send(2, 'hold')
   giveBack()
+  expect(startsWithin(100)).toBe(true)
+})
+
+test('one request holds or frees several jobs, even if one of them is gone', () => {
+  const { sendList, giveBack, startsWithin } = running()
+  sendList('hold')
+  giveBack()
+  expect(startsWithin(2_000)).toBe(false)
+  sendList('unhold')
   expect(startsWithin(100)).toBe(true)
 })
