@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { GomqClient, ConnectOptions as GomqOptions, Job, OutgoingMessage, Queue } from '@gomq/client'
+import type { GomqClient, ConnectOptions as GomqOptions, Job, OutgoingMessage, Queue, QueueJob } from '@gomq/client'
 import { PROFILE_ARGS } from '../profile/server-profile.js'
 import { ServerProcess } from '../servers/server-process.js'
 import { PATIENT } from '../state/fill.js'
@@ -28,7 +28,13 @@ const PORTIONS_UNDER_WAY = 8
 
 const SERVICE_DELAY_MS = 100
 
-const QUEUE_SETTINGS = { queue: { tenants: false }, mix: { tenants: true }, events: { events: true } }
+const QUEUE_SETTINGS = {
+  queue: { tenants: false },
+  mix: { tenants: true },
+  events: { events: true },
+  nacks: {},
+  batchNacks: {},
+}
 
 /** Path of the broker's built, bundled program. */
 const BROKER_MAIN: string = fileURLToPath(new URL('../bin/gomq.js', BROKER_URL))
@@ -167,7 +173,12 @@ function workOnJobs(
     onOrder(value)
     return value.id
   }
-  return mq.queue<Order>(GROUP, QUEUE_SETTINGS[variant]).work(handler, { concurrency }).ready
+  const nackOnce = (job: QueueJob<Order>) => (job.attempt === 1 ? job.nack({ delayMs: 0 }) : handler(job))
+  const queue = mq.queue<Order>(GROUP, QUEUE_SETTINGS[variant])
+  if (variant === 'batchNacks')
+    return queue.work(async (jobs) => void (await Promise.all(jobs.map(nackOnce))), { batch: { size: concurrency } })
+      .ready
+  return queue.work(variant === 'nacks' ? nackOnce : handler, { concurrency }).ready
 }
 
 /**

@@ -119,8 +119,8 @@ export interface JobCalls {
   call(order: object, variant: JobVariant): Promise<unknown>
 }
 
-/** Jobs that return a result and are kept: all alike, with mixed traits, or in a queue that has events. */
-export type JobVariant = 'queue' | 'mix' | 'events'
+/** Jobs that are kept: all alike, with mixed traits, in a queue that has events, or each with one `nack`. */
+export type JobVariant = 'queue' | 'mix' | 'events' | 'nacks' | 'batchNacks'
 
 /**
  * The cases of the workload `service`. `ids`: each job has an id. `topics`: the jobs have many topics. `delays`: each

@@ -2,7 +2,7 @@ import { connections } from './connections.js'
 import { group, worker } from './group.js'
 import { http } from './http.js'
 import { idle } from './idle.js'
-import { add, events, everyday, few, mix, results } from './jobs.js'
+import { add, events, everyday, few, mix, nacks, results } from './jobs.js'
 import { awaited, latency, mixed } from './latency.js'
 import { service } from './service.js'
 import {
@@ -29,6 +29,7 @@ export const WORKLOADS: readonly Workload[] = [
   add,
   mix,
   events,
+  nacks,
   results,
   everyday,
   few,

@@ -63,6 +63,20 @@ export const events: Workload = {
   ],
 }
 
+/** What a short retry costs. */
+export const nacks: Workload = {
+  name: 'nacks',
+  about:
+    'as `add` with 1,000 callers, but each job calls `nack({ delayMs: 0 })` once: 10 and 100 at a time, and in batches of 100',
+  by: 'rate',
+  systems: ['gomq'],
+  run: async (system, context) => [
+    await adding(system, context, 'nacks 10', { callers: 1000, concurrency: 10, variant: 'nacks' }),
+    await adding(system, context, 'nacks 100', { callers: 1000, concurrency: 100, variant: 'nacks' }),
+    await adding(system, context, 'nacks batch', { callers: 1000, concurrency: 100, variant: 'batchNacks' }),
+  ],
+}
+
 /** Callers that wait for the results of their jobs. */
 export const results: Workload = {
   name: 'results',
