@@ -676,7 +676,14 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   ),
   ...withoutCalls(
     ['0.7.0', '0.8.0'],
-    [['unsafe', 'Each retry charged a card again.', 'A job is dead at once if its handler does not catch']],
+    [
+      ['unsafe', 'Each retry charged a card again.', 'A job is dead at once if its handler does not catch'],
+      [
+        'unsafe',
+        'A cursor that was saved on abort was lost.',
+        'At its timeout, `worker.close()` aborts the handlers first',
+      ],
+    ],
   ),
   ...withoutCalls(
     ['0.8.0'],
@@ -709,6 +716,13 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       ['unsafe', 'An outage killed a parent with one attempt.', '`job.results()` waits through an outage'],
     ],
   ),
+  {
+    ground: 'added',
+    reason: 'The old test lists all members of a job.',
+    line: 'A job has the new members `checkpoint` and `saveCheckpoint`',
+    releases: ['0.8.0'],
+    shownBy: ['public objects have only these property names, also in a thread'],
+  },
   ...ACCEPTED_TYPE_CHANGES.map(({ declarations: _, ...change }) => ({ ...change, shownBy: [] })),
 ]
 

@@ -1,5 +1,6 @@
 import { connect } from '@gomq/client'
 import { expect, test } from 'vitest'
+import { deployFiveTimes } from '../support/clients/deployments.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
 
@@ -24,4 +25,12 @@ test('a worker hears from the next leader of a job that was interrupted too ofte
   await using worker = queue.work(() => {})
   const heard = new Promise((resolve) => worker.on('dead', ({ message }) => resolve([message.jobId, message.attempt])))
   expect(await heard).toEqual([job.id, 2])
+})
+
+test('five deployments and a failover repeat no step of ten long jobs', async () => {
+  await using cluster = await ClusterProcesses.start()
+  await cluster.settled()
+  const leader = await cluster.leader()
+  await using mq = await connect(cluster.others(leader)[0]!.url)
+  await deployFiveTimes(mq, (round) => round === 2 && leader.kill())
 })

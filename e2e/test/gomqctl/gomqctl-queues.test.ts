@@ -147,3 +147,15 @@ test('an operator turns events on, and an export has them only on request', asyn
   })
   expect((await run(`log export --live ${broker.dataDirectory} -t $events/told`)).out).toMatch(id)
 })
+
+test('jobs show prints a checkpoint, and jobs retry can clear it', async () => {
+  await using mq = await connect(broker.url)
+  const queue = mq.queue('resumed')
+  const job = await queue.add(1)
+  const worker = queue.work((own) => own.saveCheckpoint({ row: 7 }).then(() => own.fail()))
+  await expect(job.result()).rejects.toMatchObject({ code: 'JOB_DEAD' })
+  await worker.close()
+  expect((await run(`jobs show ${job.id}`)).out).toContain('checkpoint: {"row":7}')
+  await run(`jobs retry ${job.id} --clear-checkpoint`)
+  expect(await job.get()).not.toHaveProperty('checkpoint')
+})

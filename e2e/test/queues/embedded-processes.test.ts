@@ -37,6 +37,26 @@ test('after kill -9, an embedded broker does not wait for its own worker, and ke
   expect(await run(project, restarted)).toEqual(['first, resumed', 'second'])
 })
 
+test('after kill -9 of a worker, only the step in progress repeats', async () => {
+  using project = new LinkedProject()
+  const source = `
+    import { writeSync } from 'node:fs'
+    import { connect } from 'gomq'
+    const { url } = await startBroker({ dataDir: 'data' })
+    const payouts = (await connect(url)).queue('payouts', { maxInterruptions: 1 })
+    const added = await payouts.add(5, { unique: 'june' })
+    payouts.work(async (job) => {
+      for (let row = job.checkpoint ?? 0; row < job.value; row++) {
+        writeSync(1, row + ' ')
+        if (row === 2 && !added.isDuplicate) process.kill(process.pid, 'SIGKILL')
+        await job.saveCheckpoint(row + 1)
+      }
+    })
+    await added.result()
+    process.exit()`
+  expect([await run(project, source), await run(project, source)]).toEqual([['0 1 2'], ['2 3 4']])
+})
+
 test('under node:cluster, each embedded broker has its own ports', async () => {
   using project = new LinkedProject()
   const source = `

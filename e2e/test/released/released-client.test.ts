@@ -121,6 +121,25 @@ describe.each(RELEASED)('release %s', (version) => {
         await expect(call(), `${call}`).rejects.toMatchObject({ code: 'UNSUPPORTED_FEATURE' })
     })
 
+  if (version === '0.8.0')
+    test('its broker is too old for checkpoints, and its worker runs a job that has one', async () => {
+      await using mq = await today.connect(brokers[1]!.url)
+      mq.queue('long').work((job) => job.saveCheckpoint(2).catch(({ message }) => message))
+      expect(await (await mq.queue('long').add(1)).result()).toMatch('has no checkpoints')
+
+      await using broker = await BrokerProcess.start()
+      await using ours = await today.connect(broker.url)
+      const job = await ours.queue('long').add(1)
+      const worker = ours.queue('long').work((own) => {
+        void worker.close()
+        return own.saveCheckpoint(2)
+      })
+      await worker.done
+      await using old = await released.connect(broker.url)
+      old.queue('long').work(({ value }) => value)
+      expect(await job.result()).toBe(1)
+    })
+
   if (version === '0.6.0')
     test('its broker is too old for quotas and saves, and its worker gets a saved value under a quota', async () => {
       const rate = { count: 9, perMs: 31 * 86_400_000, burst: 9 }

@@ -197,3 +197,8 @@ export function text(lengthMax: number, description: string): Field<string> {
 export function isUnicode(value: string): boolean {
   return !/\p{Surrogate}/u.test(value)
 }
+
+/** A field that takes any JSON value. */
+export function anyValue(description: string): Field<unknown> {
+  return { schema: { description }, parse: (value) => value }
+}

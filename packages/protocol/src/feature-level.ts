@@ -46,6 +46,12 @@ export const HOLD_LISTS_FEATURE = 'hold-lists'
 /** The feature of a broker that knows the actions `hold` and `unhold` of QUEUEREQ. */
 export const JOB_HOLDS_FEATURE = 'job-holds'
 
+/** The lowest feature level at which a job may have a checkpoint. */
+export const CHECKPOINTS_LEVEL = 9
+
+/** The feature of a broker that knows `checkpoint` and `clearsCheckpoint` in QUEUEREQ. */
+export const CHECKPOINTS_FEATURE = 'checkpoints'
+
 /** The first release that can read logs of a feature level from 1 to {@link FEATURE_LEVEL_MAX}. */
 export function releaseOfLevel(level: number): string {
   return RELEASES[level - FEATURE_LEVEL_MIN]!

@@ -11,6 +11,8 @@ export { lacksKey } from './batch/record-reader.js'
 export { checkHeaderCount } from './batch/record-writer.js'
 export { BoundedMap } from './bounded-map.js'
 export {
+  CHECKPOINTS_FEATURE,
+  CHECKPOINTS_LEVEL,
   HOLD_LISTS_FEATURE,
   JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
@@ -90,6 +92,7 @@ export {
   isJobEnd,
   isNoRoomForJobs,
   JOB_AFTER_MAX,
+  JOB_CHECKPOINT_BYTES_MAX,
   JOB_HEADER,
   JOB_ID_PATTERN,
   JOB_KEEP_MS_DEFAULT,

@@ -560,6 +560,7 @@ export const samplePackets: [name: string, packet: Packet][] = [
         isProvisional: null,
         holdMs: null,
         otherJobs: null,
+        clearsCheckpoint: null,
         id: null,
         settings: null,
       },

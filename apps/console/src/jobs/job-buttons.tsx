@@ -21,6 +21,16 @@ export function JobButtons({ job, onDone }: { readonly job: JobInfo; readonly on
           onDone={onDone}
         />
       )}
+      {state === 'dead' && job.checkpoint !== undefined && (
+        <Change
+          label="Start over"
+          question="Clear its checkpoint and retry? Finished steps run again."
+          operation="retryJob"
+          input={{ id, clearCheckpoint: true }}
+          done={() => 'The job is retried from the beginning.'}
+          onDone={onDone}
+        />
+      )}
       {RUN_STATES.includes(state) && (
         <Change
           label="Run now"

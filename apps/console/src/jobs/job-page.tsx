@@ -84,6 +84,16 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
               onDone()
             }}
           />
+          {job.checkpoint !== undefined && (
+            <>
+              <h2>Checkpoint</h2>
+              <LongValue
+                content={checkpointOf(job)}
+                fileName={`checkpoint-${id}`}
+                whole={async () => checkpointOf(job)}
+              />
+            </>
+          )}
           {result !== null && (
             <>
               <h2>Result</h2>
@@ -114,6 +124,10 @@ function Details({ job, onDone }: { readonly job: JobInfo; readonly onDone: () =
 
 function contentOf({ value, encoding = 'bad', length }: JobInfo): Content {
   return { value, encoding, length }
+}
+
+function checkpointOf({ checkpoint }: JobInfo): Content {
+  return { value: checkpoint, encoding: 'json' }
 }
 
 function resultOf({ result, resultLength }: JobInfo): Content {

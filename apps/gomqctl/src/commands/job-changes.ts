@@ -53,6 +53,7 @@ type Change = (typeof CHANGES)[number] | typeof CANCEL
 interface ChangeOptions extends QueryOptions, DryRunInput {
   readonly allQueues?: boolean
   readonly children?: boolean
+  readonly clearCheckpoint?: boolean
 }
 
 /** Adds `jobs cancel`, `retry`, `run` and `remove`. Each is for the named jobs, or for all that match. */
@@ -75,24 +76,23 @@ Name jobs, or select them with the options. 'gomqctl jobs list' has the same opt
       action: async ({ reporter, globals }, named: string[], options: ChangeOptions) => {
         if (named.length === 0) return changeMatching(change, options, globals, reporter)
         refuseSelection(options)
-        const { children } = options
+        const { children, clearCheckpoint } = options
+        const more = { ...(children && { children }), ...(clearCheckpoint && { clearCheckpoint }) }
         const unique = [...new Set(named)]
         for (const [i, job] of unique.entries())
-          await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...(children && { children }) })).catch(
-            (error) => {
-              if (unique.length > 1)
-                reporter.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
-              // The broker's advice names the client's method.
-              if (error.code === 'WRONG_JOB_STATE')
-                error.message = error.message.replace('runNow', "'gomqctl jobs run'")
-              throw error
-            },
-          )
+          await forJob(job, options, (choice) => ask(globals, one, { ...choice, ...more })).catch((error) => {
+            if (unique.length > 1)
+              reporter.report(`${changedText(change, i)}; the command has stopped at ${JSON.stringify(job)}`)
+            // The broker's advice names the client's method.
+            if (error.code === 'WRONG_JOB_STATE') error.message = error.message.replace('runNow', "'gomqctl jobs run'")
+            throw error
+          })
         reporter.report(changedText(change, unique.length))
         if (globals.json) await print(`${JSON.stringify({ [field]: unique.length })}\n`)
       },
     })
     addSelection(command).argument('[jobs...]', `each by ${JOB_HELP}`)
+    if (verb === 'retry') command.option('--clear-checkpoint', 'start the named jobs from the beginning')
     if (verb === 'remove') command.option('--children', CHILDREN_HELP)
   }
 }
@@ -146,6 +146,7 @@ async function changeMatching(
   const { verb, all, field, done } = change
   const { queue, group, allQueues, state, dryRun, children } = options
   if (verb === 'remove' || verb === 'cancel' ? state === undefined : !isSelected(options)) throw usageError(EITHER)
+  if (options.clearCheckpoint) throw usageError('--clear-checkpoint is for named jobs; name them')
   if (children) throw usageError('--children is for named jobs; name the parents')
   if ((queue ?? group ?? allQueues) === undefined)
     throw usageError('name the jobs with --queue or --group, or give --all-queues')

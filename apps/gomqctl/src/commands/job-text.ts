@@ -65,6 +65,7 @@ export function jobLines({ id, group, topic, offset, state, attempt, at, ...job 
     job.worker != null && `  worker: ${job.worker}`,
     job.children > 0 && `  jobs before it: ${job.children}`,
     job.progress !== null && `  progress: ${JSON.stringify(job.progress)}`,
+    job.checkpoint !== undefined && `  checkpoint: ${JSON.stringify(job.checkpoint)}`,
     job.result !== null && `  result: ${JSON.stringify(job.result)}`,
     job.error !== null && `  error: ${errorText({ group, state, error: job.error })}`,
     job.cancelledBy != null && `  cancelled by: ${job.cancelledBy}`,

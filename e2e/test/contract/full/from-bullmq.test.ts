@@ -290,7 +290,7 @@ const IN_A_HANDLER: Record<string, Check> = {
     expect(made).toEqual([0, 1])
   },
   'job.updateData({ step: 2 })': async (row, { queue }) => {
-    const handler = (job: QueueJob) => (job.attempt === 1 ? row.run({ job }).then(fail) : job.value)
+    const handler = (job: QueueJob) => (job.attempt === 1 ? row.run({ job }).then(fail) : job.checkpoint)
     expect(await (await handled(queue, handler, { retry: { delaysMs: [1] } })).result()).toEqual({ step: 2 })
   },
   'job.updateProgress(40)': async (row, { queue }) => {
@@ -306,9 +306,9 @@ const IN_A_HANDLER: Record<string, Check> = {
   },
   'job.failedReason of the previous attempt': async (row, { queue }) => {
     const handler = (job: QueueJob) =>
-      job.attempt === 1 ? fail().catch((error) => row.run({ job, error }).then(fail)) : job.value
+      job.attempt === 1 ? fail().catch((error) => row.run({ job, error }).then(fail)) : job.checkpoint
     const job = await handled(queue, handler, { retry: { delaysMs: [1] } })
-    expect(await job.result()).toEqual({ ...data, lastError: 'no answer' })
+    expect(await job.result()).toEqual({ lastError: 'no answer' })
   },
   "throw new UnrecoverableError('no such user')": async (row, { queue }) => {
     const job = await handled(queue, (job) => row.run({ job }))
@@ -763,7 +763,7 @@ const SMALLER_DIFFERENCES: Record<string, Check> = {
       worker.on('failed', ({ message }) => resolve(row.run({ job: message, value: 'new' }))),
     )
     const [job] = await Promise.all([queue.add(data, SLOW_RETRY), expect(updated).rejects.toThrow()])
-    expect((await job.get()).value).toEqual(data)
+    expect(await job.get()).not.toHaveProperty('checkpoint')
   },
   'a result that cannot be encoded fails the job': async (row, { queue }) => {
     const job = await handled(queue, () => Symbol('no data'))
@@ -822,13 +822,13 @@ const NOT_BUILT: Record<string, Check> = {
     expect(await (await fetch(broker.httpUrl + row.text(), request)).json()).toMatchObject({ items: [{ id }] })
   },
   'job.attemptsStarted, maxStartedAttempts': async (row, { mq }) => {
-    const queue = mq.queue<{ starts: number }>('emails')
+    const queue = mq.queue('emails')
     queue.work(async (job) => {
-      if (job.value.starts === 2) return job.attempt
+      if (job.checkpoint === 2) return job.attempt
       await row.run({ job })
       return job.postpone(1)
     })
-    expect(await (await queue.add({ starts: 0 })).result()).toBe(1)
+    expect(await (await queue.add(data)).result()).toBe(1)
   },
   'children for an existing parent, job.moveToWaitingChildren()': async (row, { queue }) => {
     const ran: unknown[] = []

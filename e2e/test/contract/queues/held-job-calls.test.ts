@@ -17,6 +17,7 @@ const CALLS: Record<string, (job: QueueJob, mq: GomqClient) => unknown> = {
   progress: (job) => job.progress(1),
   log: (job) => job.log('line'),
   update: (job) => job.update({ value: 'saved' }),
+  saveCheckpoint: (job) => job.saveCheckpoint(1),
   results: async (job) => expect(await allOf(job.results())).toMatchObject([{ result: 7 }]),
   transaction: (job, mq) => {
     const transaction = mq.transaction()

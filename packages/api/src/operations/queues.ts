@@ -1,5 +1,6 @@
 import { GROUP_PRIORITY_MAX } from '@gomq/protocol'
 import {
+  JOB_CHECKPOINT_BYTES_MAX,
   JOB_KIND_BYTES_MAX,
   JOB_NAME_BYTES_MAX,
   JOB_WAIT_MS_MAX,
@@ -7,7 +8,7 @@ import {
   RECEIPT_LENGTH_MAX,
   TENANT_BYTES_MAX,
 } from '@gomq/protocol/internal'
-import { digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
+import { anyValue, digits, type Field, flag, oneOf, refuse, text, wholeNumber } from '../field.js'
 import {
   type CheckedPage,
   type Listing,
@@ -290,7 +291,16 @@ const jobChange = (path: string, summary: string): JobChange => ({
   problems: [403, 404, 409, 507],
 })
 
-export const retryJob: JobChange = jobChange('/v1/jobs/retry', 'Retries a dead job, and resets its attempts.')
+export const retryJob: Operation<
+  JobChoice & { readonly clearCheckpoint?: boolean | undefined },
+  { readonly isChanged: true }
+> = {
+  ...jobChange('/v1/jobs/retry', 'Retries a dead job, and resets its attempts.'),
+  input: {
+    ...CHOICE_FIELDS,
+    clearCheckpoint: oneOf([true, false], 'Removes its checkpoint, so that it starts from the beginning.', false),
+  },
+}
 
 export const runJob: JobChange = jobChange('/v1/jobs/run', 'Runs a delayed or retrying job now.')
 
@@ -305,8 +315,10 @@ export interface JobUpdateInput extends Partial<Pick<MessageContent, 'body' | 'e
   readonly delayMs?: number | string | undefined
   readonly deliverAt?: number | string | undefined
   readonly priority?: number | undefined
-  /** For a running job: the receipt of its worker, which may change only the body. */
+  /** For a running job: the receipt of its worker, which may change only the body or the checkpoint. */
   readonly receipt?: string | undefined
+  /** With `receipt`: any JSON value, which later attempts get beside the payload. */
+  readonly checkpoint?: unknown
 }
 
 export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChanged: true }> = {
@@ -328,7 +340,10 @@ export const updateJob: Operation<JobChoice & JobUpdateInput, { readonly isChang
     priority: wholeNumber(0, GROUP_PRIORITY_MAX, 'Higher priorities run first.'),
     receipt: text(
       RECEIPT_LENGTH_MAX,
-      'From `POST /v1/groups/take`. With it, a worker stores the `body` of its running job for later attempts.',
+      'From `POST /v1/groups/take`. With it, a worker stores the `checkpoint` or the `body` of its running job.',
+    ),
+    checkpoint: anyValue(
+      `With \`receipt\`: any JSON value of up to ${JOB_CHECKPOINT_BYTES_MAX} bytes, which later attempts get.`,
     ),
   },
   example: '{"id": ..., "body": ...}',

@@ -22,6 +22,7 @@ import {
 } from '@gomq/protocol/internal'
 import type { Field } from '../field.js'
 import {
+  anyValue,
   bodySchema,
   oneOf,
   parseFields,
@@ -70,6 +71,8 @@ export interface TakenItem extends MessageJson {
   readonly kind?: string
   /** Present if the job has a time limit. So many ms after this answer its lease ends, even if it is extended. */
   readonly attemptTimeoutMs?: number
+  /** Present if an earlier attempt of the job has saved a checkpoint. */
+  readonly checkpoint?: unknown
   /** Present if the group has tenants, or if the job of a queue has one. */
   readonly tenant?: string
   /** After so many ms the attempt counts as failed, unless the message is settled or its lease is extended. */
@@ -144,8 +147,6 @@ const leaseMs = (byDefault: string) =>
     GROUP_ACK_TIMEOUT_MS_MAX,
     `Milliseconds from now after which the attempt counts as failed; by default ${byDefault}.`,
   )
-
-const anyValue = (description: string) => ({ schema: { description }, parse: (value: unknown) => value })
 
 const log: Field<readonly string[]> = {
   schema: {
@@ -269,6 +270,7 @@ export const takeMessages: Operation<
           topic: string(),
           id: optional(string('The id of the job. Missing: the message is not a job.')),
           kind: optional(string('The kind of the job of a queue. Missing: it has none.')),
+          checkpoint: optional({ schema: { description: 'What an earlier attempt of the job has saved last.' } }),
           attemptTimeoutMs: optional(
             count("The job's attempt timeout, if it has one. No lease can be extended beyond it."),
           ),

@@ -67,6 +67,8 @@ export interface JobInfo extends WorkerProcess {
   readonly parents?: readonly string[]
   /** Its own, or else that of its queue or group. */
   readonly maxAttempts?: number
+  /** Its last checkpoint, as JSON. Missing if it has none. */
+  readonly checkpoint?: unknown
   /** The newest lines that its handlers have logged, the oldest first. Missing in a list, and if there are none. */
   readonly logs?: readonly { readonly attempt: number; readonly at: number; readonly text: string }[]
 }
@@ -121,6 +123,7 @@ export const JOB_SHAPE: Shape<JobInfo> = object<JobInfo>({
     list(string(), 'The ids of up to ten parents that still need it. Missing in a list, and if you may see none.'),
   ),
   maxAttempts: optional(count("The job's own limit, or else that of its queue or group.")),
+  checkpoint: optional({ schema: { description: 'Its last checkpoint. Missing if it has none.' } }),
   logs: optional(
     list(
       object<NonNullable<JobInfo['logs']>[number]>({

@@ -17,16 +17,20 @@ type FormerName = 'access' | 'acknowledge' | 'cancel' | 'fencePort' | 'group' | 
 
 /** Lets older packages read these members by name. A program may still assign fields of these names. */
 export function keepFormerNames(type: { readonly prototype: object }, ...names: FormerName[]): void {
-  for (const name of names)
-    Object.defineProperty(type.prototype, name, {
-      configurable: true,
-      get() {
-        return this[KEYS[name]]
-      },
-      set(value) {
-        Object.defineProperty(this, name, { value, configurable: true, enumerable: true, writable: true })
-      },
-    })
+  for (const name of names) defineAssignable(type, name, (self) => Object(self)[KEYS[name]])
+}
+
+/** Defines a getter that a program can replace on an object by assigning a field of that name. */
+export function defineAssignable<T>(type: { readonly prototype: T }, name: string, read: (self: T) => unknown): void {
+  Object.defineProperty(type.prototype, name, {
+    configurable: true,
+    get() {
+      return read(this)
+    },
+    set(value) {
+      Object.defineProperty(this, name, { value, configurable: true, enumerable: true, writable: true })
+    },
+  })
 }
 
 /** An internal member of an object of any release; undefined if it has none. */

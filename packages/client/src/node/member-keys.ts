@@ -30,6 +30,8 @@ export const checkWith: unique symbol = Symbol.for('gomq.member.checkWith')
 /** A member of `Worker`. */
 export const checksFirst: unique symbol = Symbol.for('gomq.member.checksFirst')
 /** A member of `GroupMessage`. */
+export const checkpoint: unique symbol = Symbol.for('gomq.member.checkpoint')
+/** A member of `GroupMessage`. */
 export const childrenFrom: unique symbol = Symbol.for('gomq.member.childrenFrom')
 /** A member of `GroupMessage`. */
 export const endCancelled: unique symbol = Symbol.for('gomq.member.endCancelled')
@@ -115,6 +117,8 @@ export const resultBytesMax: unique symbol = Symbol.for('gomq.member.resultBytes
 export const saves: unique symbol = Symbol.for('gomq.member.saves')
 /** A member of `QueueJob`. */
 export const saveWith: unique symbol = Symbol.for('gomq.member.saveWith')
+/** A member of `GroupMessage`. */
+export const sendCheckpoint: unique symbol = Symbol.for('gomq.member.sendCheckpoint')
 /** A member of `GroupMessage`. */
 export const sendUpdate: unique symbol = Symbol.for('gomq.member.sendUpdate')
 /** A member of `GroupMessage`. */

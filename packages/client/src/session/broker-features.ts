@@ -9,6 +9,7 @@ import {
   SCHEDULES_FEATURE,
 } from '@gomq/protocol'
 import {
+  CHECKPOINTS_FEATURE,
   FENCES_FEATURE,
   hasBurst,
   hasQuota,
@@ -42,6 +43,7 @@ export type Need =
   | 'events'
   | 'flows'
   | 'queueCalls'
+  | 'checkpoints'
   | 'pins'
 
 /** What a request uses. The entries that are not set come from conditions such as `isUsed && 'flows'`. */
@@ -94,6 +96,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     QUEUE_CALLS_FEATURE,
     'has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it',
   ],
+  checkpoints: [CHECKPOINTS_FEATURE, 'has no checkpoints; they came with @gomq/broker 0.9.0; upgrade it'],
   pins: [PINNED_SETTINGS_FEATURE, 'cannot pin settings; that came with @gomq/broker 0.8.0; upgrade it'],
   queueCalls: [
     QUEUE_CALLS_FEATURE,

@@ -301,6 +301,7 @@ function needsOf(request: BrokerRequest): Needs {
       return [...needsOfGroup(request.group, { rate: request.change?.rate || false }), 'tenants']
     case PacketType.QUEUEREQ:
       return [
+        (request.update?.checkpoint || request.clearsCheckpoint) && 'checkpoints',
         (request.pin || request.unpin || request.isProvisional) && 'pins',
         (request.holder || ['set', 'workers', 'delete'].includes(request.action)) && 'queueCalls',
         (request.withChildren || request.selection?.isByEnd) && 'flows',

@@ -14,7 +14,7 @@ export interface JobPort {
   /** Whether the largest backlog is full, or a job was refused a moment ago. */
   isRefusing(): boolean
   /**
-   * Puts the new values of updated jobs into a read that began at `from`. The read may get shorter.
+   * Puts the new values and the checkpoints of jobs into a read that began at `from`. The read may get shorter.
    * @param then  called at once if it has no such job
    */
   withNewValues(from: number, read: EngineReadResult, then: (read: EngineReadResult) => void): void

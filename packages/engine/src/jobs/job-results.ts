@@ -72,7 +72,7 @@ export class JobResults {
 }
 
 /**
- * The offsets of the results, failed attempts, lines and copies that a control batch records for some jobs.
+ * The offsets of the results, failed attempts, lines, checkpoints and copies of some jobs in a control batch.
  * @param isMeant  gets the offset at which a job was added, and the one at which it ran
  * @param updated  collects the keys of those that were updated, whose later messages count too
  */
@@ -87,6 +87,7 @@ export function resultsIn(
   return decodeControlBatch(batch).flatMap((record) => {
     if (record.kind === 'jobsFailed') return among(record.failures)
     if (record.kind === 'jobsLogged') return among(record.lines)
+    if (record.kind === 'jobCheckpoint') return record.at !== null && isOwn(record.key, record.offset) ? record.at : []
     if (record.kind === 'jobsChanged')
       return record.changes
         .filter(({ key, offset }) => isOwn(key, offset))
@@ -95,6 +96,13 @@ export function resultsIn(
     updated.add(record.key)
     return [record.key, ...record.copies]
   })
+}
+
+/** The batch that stores a checkpoint among the results of a group. */
+export function checkpointBatch(group: string, value: Uint8Array, nowMs: number, crc32: Crc32): Uint8Array {
+  const builder = new BatchBuilder(RESULTS_PREFIX + group, 1, RESULT_TTL_MS)
+  builder.append({ timestampDeltaMs: 0, key: null, value, headers: null })
+  return builder.finish({ baseTimestampMs: nowMs, ...NO_PRODUCER }, crc32)
 }
 
 /** The line in a record of {@link JobResults.addLines}. */

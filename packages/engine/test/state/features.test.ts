@@ -62,7 +62,7 @@ const LOG: readonly Uint8Array[] = [
   control({ ...sample('jobsDropped'), before: 700, isDeleted: false, isPurged: true }),
   ...RECORDS.filter(
     ({ kind }) =>
-      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
+      !/^(forget|remove|deathsHeard|jobsFailed|jobsLogged|jobUpdated|jobCheckpoint|flowEnded|jobsDroppedEarly|roster|ratesSpent|queuesSampled|backlogSize|usersFile)/.test(
         kind,
       ),
   ).map((record) => control(record)),
@@ -93,6 +93,7 @@ const LOG: readonly Uint8Array[] = [
   }),
   control({ kind: 'usersFile', names: ['bob'], isInFile: false }),
   control({ ...sample('roster'), slots: [2] }),
+  control(sample('jobCheckpoint')),
 ]
 
 const partsOf = (features: Features) => featuresOf(features).flatMap(({ snapshot }) => snapshot)

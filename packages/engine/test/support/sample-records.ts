@@ -225,6 +225,7 @@ export const RECORDS: ControlRecord[] = [
   { kind: 'jobsFailed', failures: [[812, 812, 940]] },
   { kind: 'flowEnded', keys: [812, 813], isRemoval: true, by: 'ann' },
   { kind: 'jobsLogged', lines: [[812, 812, 941]] },
+  { kind: 'jobCheckpoint', key: 812, offset: 812, at: 960 },
   {
     kind: 'jobUpdated',
     key: 812,

@@ -189,8 +189,9 @@ test('a method saves its place, and its retry waits until the daily quota is rai
   @Injectable()
   class Importer {
     @GomqQueueWorker('imports', daily(1))
-    async run(page: number, job: QueueJob<number>) {
-      if (job.attempt > 1) return page
+    async run(page: number, job: QueueJob<number, string>) {
+      if (job.attempt > 1) return [page, job.checkpoint]
+      await job.saveCheckpoint('row 3')
       await job.update({ value: page + 1 })
       throw new Error('the source is away')
     }
@@ -202,5 +203,5 @@ test('a method saves its place, and its retry waits until the daily quota is rai
     .poll(() => admin(app.get(GomqClient)).jobs.get(job.id))
     .toMatchObject({ attempt: 1, wait: { reason: 'rate' } })
   await imports.set(daily(2))
-  expect(await job.result()).toBe(8)
+  expect(await job.result()).toEqual([8, 'row 3'])
 })

@@ -10,7 +10,7 @@ const headerTexts = new TextCache()
 /**
  * Decodes the record in `bytes` from `start` to `end`. The value and binary parts are views, not copies.
  *
- * Fields after the fifth are ignored, so that later versions can add some.
+ * Fields after the sixth are ignored, so that later versions can add some.
  * @throws GomqError BAD_RECORD  the bytes are not a valid record; other records of the batch are not affected
  */
 export function decodeRecord(bytes: Uint8Array, start: number, end: number): DecodedRecord {
@@ -77,7 +77,9 @@ function decodeAnyRecord(bytes: Uint8Array, start: number, end: number): Decoded
   if (fields === 4) reader.expectEnd()
   const origin = fields === 4 ? undefined : reader.origin()
   const record = { timestampDeltaMs, key, value, isText, headers }
-  return origin === undefined ? record : { ...record, origin }
+  const stored = origin === undefined ? record : { ...record, origin }
+  const checkpoint = fields > 5 ? reader.checkpoint() : undefined
+  return checkpoint === undefined ? stored : { ...stored, checkpoint }
 }
 
 /** Reads one record, and checks each length against its end. */
@@ -167,6 +169,15 @@ class RecordReader {
   origin(): number | string | undefined {
     try {
       return this.isText() ? this.#text('the origin') : this.integer()
+    } catch {
+      return undefined
+    }
+  }
+
+  /** Undefined for any other content, as in {@link origin}. */
+  checkpoint(): Uint8Array | undefined {
+    try {
+      return this.isText() ? undefined : this.bytes('the checkpoint')
     } catch {
       return undefined
     }

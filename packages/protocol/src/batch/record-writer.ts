@@ -15,6 +15,7 @@ export function recordBytesBound(record: RecordInput): number {
   let bytes = FRAMING_BYTES_MAX + bound(record.value)
   if (record.key !== null) bytes += bound(record.key)
   if (record.origin !== undefined) bytes += 9 + bound(String(record.origin))
+  if (record.checkpoint !== undefined) bytes += 1 + 5 + record.checkpoint.byteLength
   if (record.headers === MSGPACK_HEADERS) bytes += msgpackHeaders.byteLength
   else if (record.headers !== null) {
     for (const name of Object.keys(record.headers))
@@ -33,14 +34,14 @@ export function recordOverheadBytes(key: string | Uint8Array | null, headers: He
 
 /**
  * Writes a record at `at` and returns the position after it. In msgpack it is an array of timestamp delta, key, value,
- * headers and perhaps origin. The encoding is written by hand, because a general encoder takes three times as long.
+ * headers and perhaps origin and checkpoint. It is encoded by hand: a general encoder takes three times as long.
  *
  * @param target  must have room for {@link recordBytesBound} bytes
  * @throws GomqError LIMIT_EXCEEDED  more than 64 headers
  */
 export function writeRecord(target: Uint8Array, at: number, record: RecordInput): number {
-  const { origin } = record
-  target[at++] = origin === undefined ? 0x94 : 0x95
+  const { origin, checkpoint } = record
+  target[at++] = checkpoint !== undefined ? 0x96 : origin === undefined ? 0x94 : 0x95
   at = writeInteger(target, at, record.timestampDeltaMs)
   if (record.key === null) target[at++] = 0xc0
   else at = writeBytesOrText(target, at, record.key)
@@ -51,8 +52,11 @@ export function writeRecord(target: Uint8Array, at: number, record: RecordInput)
     target.set(msgpackHeaders, at)
     at += msgpackHeaders.byteLength
   } else at = writeHeaders(target, at, record.headers)
-  if (origin === undefined) return at
-  return typeof origin === 'string' ? writeText(target, at, origin) : writeInteger(target, at, origin)
+  if (origin !== undefined)
+    at = typeof origin === 'string' ? writeText(target, at, origin) : writeInteger(target, at, origin)
+  if (checkpoint === undefined) return at
+  if (origin === undefined) target[at++] = 0xc0
+  return writeBin(target, at, checkpoint)
 }
 
 /** @throws GomqError LIMIT_EXCEEDED  a record cannot have that many headers */

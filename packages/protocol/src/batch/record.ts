@@ -19,6 +19,8 @@ export interface DecodedRecord {
    * offset at which it was delayed, or the name and due time of its schedule.
    */
   readonly origin?: number | string
+  /** The checkpoint of a job, as msgpack. The broker adds it when it delivers or describes the job. */
+  readonly checkpoint?: Uint8Array
 }
 
 /** A record as a producer writes it. */
@@ -35,6 +37,8 @@ export interface RecordInput {
   readonly headers: Headers | null
   /** See {@link DecodedRecord.origin}. */
   readonly origin?: number | string | undefined
+  /** See {@link DecodedRecord.checkpoint}. */
+  readonly checkpoint?: Uint8Array | undefined
 }
 
 /** Size of the smallest record: an array of four with an empty value. */

@@ -76,6 +76,9 @@ export const TRANSACTION_ELEMENTS_MAX = 1_000_000
 /** The largest value of a job's progress, in bytes. The broker has it in memory. */
 export const JOB_PROGRESS_BYTES_MAX = 1_024
 
+/** The largest checkpoint of a job, in bytes of msgpack. Each delivery of the job carries it. */
+export const JOB_CHECKPOINT_BYTES_MAX = 65_536
+
 /** The most lines that the log of a job keeps: the newest. The broker has the place of each in memory. */
 export const JOB_LOG_LINES_MAX = 200
 

@@ -86,6 +86,8 @@ export interface JobUpdate {
   /** When it is due, as the `delay` of a batch; 0: now. */
   readonly delay: number | null
   readonly priority: number | null
+  /** As msgpack. Only a holder sends it, with no other change. It needs the feature `checkpoints`. */
+  readonly checkpoint?: Uint8Array | null | undefined
 }
 
 /** A job, and the handout by which a member has it. */
@@ -175,6 +177,8 @@ export interface QueuereqPacket {
   readonly holdMs?: number | null | undefined
   /** For `hold` and `unhold`, with the feature `hold-lists`: further jobs of the same member. */
   readonly otherJobs?: HeldJob[] | null | undefined
+  /** For `retry` of one job, with the feature `checkpoints`: removes its checkpoint. */
+  readonly clearsCheckpoint?: boolean | null | undefined
 }
 
 /** All that the broker knows of a job. */
@@ -277,6 +281,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
         value: nullable(tuple<NonNullable<JobUpdate['value']>>({ bytes, format: oneOf('text', 'bytes', 'msgpack') })),
         delay: nullable(counter),
         priority: nullable(integer(0, GROUP_PRIORITY_MAX)),
+        checkpoint: addedLater(bytes),
       }),
     ),
     soonMs: addedLater(u32),
@@ -287,6 +292,7 @@ export const QUEUEREQ: PacketTable<QueuereqPacket> = {
     isProvisional: addedLater(bool),
     holdMs: addedLater(u32),
     otherJobs: addedLater(list(tuple<HeldJob>({ id: text(JOB_NAME_BYTES_MAX), handout: counter }), LISTED_JOBS_MAX)),
+    clearsCheckpoint: addedLater(bool),
   },
 }
 

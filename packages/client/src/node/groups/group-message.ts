@@ -96,6 +96,9 @@ export interface HeldState extends Pick<HeldMessage, 'isSettled' | 'isDying' | '
   readonly handout: { readonly attempt: number }
 }
 
+/** Called when a checkpoint is stored. The handler gets what it throws. @internal */
+export type CheckpointListener = (message: GroupMessage) => void
+
 /** What a message of a group needs from its subscription. */
 export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   /** Name of the group. A handler in a thread does not know it. */
@@ -110,7 +113,7 @@ export interface GroupMessageOwner<Held extends HeldState = HeldMessage> {
   progress(held: Held, value: Uint8Array): void
   /** Adds a line to the log of a job. */
   log?(held: Held, line: string): void
-  /** Stores the value of a running job. In a thread it resolves with what `QueueJob.saveWith` has returned. */
+  /** Stores the value or checkpoint of a running job. In a thread it resolves as `QueueJob.saveWith` does. */
   save?(held: Held, jobId: string, update: JobUpdate): Promise<{ readonly value: unknown } | undefined>
   /** Lets no worker get a job that is about to be given back, until the returned function is called or for `ms`. */
   hold?(held: Held, jobId: string, ms: number): () => void
@@ -151,6 +154,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #handler: 'running' | 'ended' | undefined
   #saves: JobSaves | undefined
   #hasSavedPastLimit = false
+  #usesCheckpoints = false
+  /** The last one that this attempt has stored. */
+  #checkpoint: Uint8Array | undefined
+  #onCheckpoint: CheckpointListener | undefined
   /** Set if a running handler has given its job back. */
   #hold: JobHold | undefined
   /** The queue's option `strictCheckpoints`. */
@@ -370,6 +377,21 @@ export class GroupMessage<T = unknown> extends Message<T> {
     return undefined
   }
 
+  /** As msgpack. @internal */
+  get [internal.checkpoint](): Uint8Array | undefined {
+    return this.#checkpoint ?? this[internal.record].checkpoint
+  }
+
+  /** @internal */
+  async [internal.sendCheckpoint](checkpoint: Uint8Array): Promise<void> {
+    if (this.isSettled)
+      throw this.#loss ?? this.#givenUpBy ?? this.#reassigned('it has an outcome; call saveCheckpoint first')
+    this.#usesCheckpoints = true
+    await this[internal.sendUpdate]({ value: null, delay: null, priority: null, checkpoint })
+    this.#checkpoint = checkpoint
+    if (this.#handler === 'running') this.#onCheckpoint?.(this)
+  }
+
   /** Undefined before the first save or read. @internal */
   get [internal.saves](): JobSaves | undefined {
     return this.#saves
@@ -471,7 +493,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
   }
 
   /** Called before the handler starts. Keeps the message until the program settles it. @internal */
-  [internal.keep](isStrict = false): void {
+  [internal.keep](isStrict = false, onCheckpoint?: CheckpointListener): void {
+    this.#onCheckpoint = onCheckpoint
     this.#isStrict = isStrict
     this.#handler = 'running'
     lateSaves.handleBegun(this)
@@ -557,6 +580,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
     )
     next.#handler = 'running'
     next.#isStrict = this.#isStrict
+    next.#checkpoint = this.#checkpoint
+    next.#onCheckpoint = this.#onCheckpoint
     return next
   }
 
@@ -635,7 +660,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   #settle(outcome: SettleOutcome, details?: SettleDetails, reason?: unknown, result?: PackedResult): Promise<void> {
     if (this.#givenUpBy !== undefined) return silent(Promise.reject(this.#givenUpBy))
-    if (outcome === 'done' || outcome === 'dead' || !this.#maySave)
+    if (outcome === 'done' || outcome === 'dead' || this.#usesCheckpoints || !this.#maySave)
       return this.#report(outcome, details, reason, result)
     const { ackTimeoutMs = 0, retry } = this[internal.traits]
     this.#hold = new JobHold({

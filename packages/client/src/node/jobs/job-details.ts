@@ -61,6 +61,8 @@ export interface JobDetails<Value = unknown, Result = unknown, Progress = unknow
   readonly pid?: number
   /** What its handler has last passed to `progress`, even after the job finished. */
   readonly progress: Progress | undefined
+  /** What its handler has last passed to `saveCheckpoint`. Missing if the job has no checkpoint. */
+  readonly checkpoint?: unknown
   /** The last error, why the job was cancelled, or why a job that is done has no result; null if there is none. */
   readonly error: string | null
   /** The `code` of that error; null if it has none. */
@@ -85,7 +87,7 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
   const queue = queueOf(job.group)
   const { id, state, attempt, atMs, error, code } = job
   const { kind = null, tenant = null, priority = 0 } = jobTraitsOf(job.topic)
-  const { value, key, headers, addedAt } = contentOf(message, isOfQueue(job.group))
+  const { value, key, headers, addedAt, checkpoint } = contentOf(message, isOfQueue(job.group))
   const [dueMs, endedMs] = isJobEnd(state) ? [null, atMs] : [atMs, null]
   return {
     id,
@@ -106,6 +108,7 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
     progress: orBytes(job.progress, unpacked) as Progress,
     error,
     code,
+    ...(checkpoint !== undefined && { checkpoint }),
     ...partsOfProcess(described.process),
     ...(maxAttempts != null && { maxAttempts }),
     ...(queue !== undefined && { queue }),
@@ -117,14 +120,20 @@ export function detailsOf<Value, Result, Progress>(described: DescribedJob): Job
 export function contentOf(
   message: Uint8Array | null,
   parsesJson: boolean,
-): Pick<JobDetails, 'value' | 'key' | 'headers' | 'addedAt'> {
+): Pick<JobDetails, 'value' | 'key' | 'headers' | 'addedAt' | 'checkpoint'> {
   const records = message && DeliveredRecords.ofBatch(message, crc32)
   try {
     if (records === null) return { value: undefined, key: null, headers: {}, addedAt: null }
-    const { key, value: bytes, isText, headers: all, timestampDeltaMs } = records.record(0)
+    const { key, value: bytes, isText, headers: all, timestampDeltaMs, checkpoint } = records.record(0)
     const decode = () => (parsesJson && isJson(all) ? decodeJson(bytes) : decodeValue(bytes, isText, all))
     const { [JOB_HEADER]: _, ...headers } = all ?? {}
-    return { value: orBytes(bytes, decode), key, headers, addedAt: dateOf(records.baseTimestampMs + timestampDeltaMs) }
+    return {
+      value: orBytes(bytes, decode),
+      key,
+      headers,
+      addedAt: dateOf(records.baseTimestampMs + timestampDeltaMs),
+      ...(checkpoint && { checkpoint: orBytes(checkpoint, unpacked) }),
+    }
   } catch {
     return { value: message, key: null, headers: {}, addedAt: null }
   }

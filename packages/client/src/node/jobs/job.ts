@@ -27,6 +27,7 @@ import {
   checkOptions,
   duration,
   isRecord,
+  type OptionRules,
   oneOf,
   optionRules,
   warnOfLoss,
@@ -86,6 +87,7 @@ export interface JobEndOptions {
   readonly children?: boolean | undefined
 }
 
+const RETRY_RULES = optionRules({ clearCheckpoint: oneOf(true, false) }, 'job.retry')
 const END_RULES = optionRules<JobEndOptions>({ children: oneOf(true, false) }, 'job.cancel or job.remove')
 
 /** A line that a handler has passed to `job.log`. */
@@ -153,7 +155,6 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
       status: null,
       get: null,
       logs: null,
-      retry: () => undefined,
       runNow: () => undefined,
     })
     printAs(Job, 'Job', (job) => {
@@ -315,13 +316,16 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
   }
 
   /**
-   * Retries a dead job, with all its attempts. Resolves when the broker has stored that.
+   * Retries a dead job, with all its attempts. Resolves when the broker has stored that. The job goes on from its
+   * checkpoint, unless you pass `{ clearCheckpoint: true }`.
    *
    * @throws GomqError WRONG_JOB_STATE  the job is not dead
    * @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED  as {@link cancel}
+   * @typeParam Ignored  any other argument, which the method gets as a callback
    */
-  async retry(): Promise<void> {
-    await this.#do('retry')
+  async retry<Ignored = never>(options?: { readonly clearCheckpoint?: boolean } | Ignored): Promise<void> {
+    if (isDryRun('job.retry', options)) return
+    await this.#do('retry', isSet(options, 'clearCheckpoint', RETRY_RULES) ? { clearsCheckpoint: true } : {})
   }
 
   /**
@@ -395,7 +399,7 @@ export class Job<Result = unknown, Progress = unknown, Value = unknown> {
 
   async #do(
     action: QueuereqPacket['action'],
-    more?: Pick<QueuereqPacket, 'update' | 'withChildren'>,
+    more?: Pick<QueuereqPacket, 'update' | 'withChildren' | 'clearsCheckpoint'>,
   ): Promise<QueuerespPacket> {
     if (this.#commit !== undefined) await whenCommitted(this.#commit)
     return askAboutQueue(this.#port, this.group, { action, id: this.#storedId(), ...more })
@@ -435,7 +439,7 @@ export function foundJob<Result, Progress>(finding: Promise<Job<Result, Progress
     get: async () => (await finding).get(),
     update: async (change: JobUpdateOptions) => (await finding).update(change),
     logs: async () => (await finding).logs(),
-    retry: async (...extra: []) => (await finding).retry(...extra),
+    retry: async (options?: unknown) => (await finding).retry(options),
     runNow: async (...extra: []) => (await finding).runNow(...extra),
     remove: async (options?: unknown) => (await finding).remove(options),
     async *watch(options?: JobWaitOptions) {
@@ -478,10 +482,14 @@ async function whenCommitted(commit: JobCommit): Promise<void> {
 
 /** Released programs may use `cancel` and `remove` as callbacks, which get any argument. */
 function scopeOf(options: unknown): { withChildren?: true } {
-  if (isRecord(options) && Object.hasOwn(options!, 'children'))
-    return checkOptions(options as JobEndOptions, END_RULES).children ? { withChildren: true } : {}
-  warnOfNames(options, END_RULES)
-  return {}
+  return isSet(options, 'children', END_RULES) ? { withChildren: true } : {}
+}
+
+/** Reads a flag from an argument that may be anything, as that of a callback. */
+function isSet(options: unknown, name: string, rules: OptionRules): boolean {
+  if (isRecord(options) && Object.hasOwn(options!, name)) return Boolean(checkOptions(Object(options), rules)[name])
+  warnOfNames(options, rules)
+  return false
 }
 
 function statusOf<Progress>(job: ListedJob): JobStatus<Progress> {

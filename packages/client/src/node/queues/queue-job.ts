@@ -1,7 +1,8 @@
 import { format, isDeepStrictEqual } from 'node:util'
-import { type DecodedRecord, MESSAGE_BYTES_LIMIT } from '@gomq/protocol'
+import { type DecodedRecord, MESSAGE_BYTES_LIMIT, packValue } from '@gomq/protocol'
 import {
   isOfQueue,
+  JOB_CHECKPOINT_BYTES_MAX,
   type JobUpdate,
   jobTraitsOf,
   jobUpdateOf,
@@ -12,8 +13,10 @@ import {
 } from '@gomq/protocol/internal'
 import { unsupported } from '../../session/broker-features.js'
 import { encodeValue } from '../../session/value-codec.js'
+import { defineAssignable } from '../former-names.js'
 import { GroupMessage } from '../groups/group-message.js'
 import { isPermanent, markRefused } from '../groups/refused-saves.js'
+import { unpacked } from '../jobs/job-results.js'
 import { printAs } from '../jobs/printing.js'
 import * as internal from '../member-keys.js'
 import { isRecord, refuse, warnOfLoss } from '../options/option-rules.js'
@@ -27,12 +30,30 @@ interface Save extends JobUpdate {
   readonly origins: readonly Origin[]
 }
 
-/** What the handler of a queue gets: the message of a job, with the job's id and traits. */
-export class QueueJob<T = unknown> extends GroupMessage<T> {
+/**
+ * What the handler of a queue gets: the message of a job, with the job's id and traits.
+ *
+ * @typeParam State  type of its checkpoint. A handler declares it: `(job: QueueJob<Payout, number>) => ...`
+ */
+export class QueueJob<
+  T = unknown,
+  // biome-ignore lint/suspicious/noExplicitAny: with `unknown`, no handler could declare the type of its checkpoint
+  State = any,
+> extends GroupMessage<T> {
   static {
     printAs(QueueJob, 'QueueJob', (job) => ({ ...job.toJSON(), value: valueOrError(job) }))
+    defineAssignable(
+      QueueJob,
+      'checkpoint',
+      (job: QueueJob) => (job.#state ??= unpacked(job[internal.checkpoint] ?? null)),
+    )
   }
 
+  /** What this or an earlier attempt has last stored with {@link saveCheckpoint}; undefined before that. */
+  declare checkpoint?: State | undefined
+
+  /** The decoded checkpoint. */
+  #state: unknown
   /** The schema of its queue or kind. In a thread there is none, because the main thread checks. */
   #schema: StandardSchema | undefined
   /** The last save that waits for an async schema. */
@@ -93,7 +114,29 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
   }
 
   /**
-   * Saves a checkpoint: stores the value that later attempts get. Resolves when it is on disk, and `job.value`
+   * Stores how far the job has come, beside its payload. Later attempts get it as `job.checkpoint`. Resolves when it is
+   * on disk, and waits during an outage. Let its errors end the handler. After INVALID_ARGUMENT or MESSAGE_TOO_LARGE
+   * the job is then dead at once.
+   *
+   *     for (let row = job.checkpoint ?? 0; row < rows.length; row++) {
+   *       await pay(rows[row])
+   *       await job.saveCheckpoint(row + 1)
+   *     }
+   *
+   * @param checkpoint  any value that can be published, of up to 64 KiB. No schema checks or converts it
+   * @throws GomqError ABORTED  the worker is closing. The checkpoint is stored, and another worker goes on from it
+   * @throws GomqError MESSAGE_REASSIGNED, JOB_CANCELLED  the attempt has an outcome, or this worker has lost the job
+   * @throws GomqError UNSUPPORTED_FEATURE  a broker is older than @gomq/broker 0.9.0
+   * @throws GomqError INVALID_ARGUMENT, MESSAGE_TOO_LARGE, NO_SUCH_JOB
+   */
+  saveCheckpoint(checkpoint: State): Promise<void> {
+    return this.#watched(this.#saveCheckpoint(checkpoint))
+  }
+
+  /**
+   * Replaces the payload that later attempts get. To resume a long job, use {@link saveCheckpoint} instead.
+   *
+   * Resolves when it is on disk, and `job.value`
    * then has it too. Call it as often as you like; each value replaces the one before. It waits during an
    * outage, and works until the handler returns or another attempt has the job. If the handler does not catch
    * INVALID_ARGUMENT or MESSAGE_TOO_LARGE, the job is dead at once.
@@ -106,13 +149,7 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
    * @throws GomqError MESSAGE_TOO_LARGE, NO_SUCH_JOB
    */
   update(change: { readonly value: T }): Promise<void> {
-    const saving: Promise<void> = this.#update(change).catch((error) => {
-      // The end of a job must not end a process that has not awaited the call.
-      if (['MESSAGE_REASSIGNED', 'JOB_CANCELLED', 'NO_SUCH_JOB'].includes(error?.code)) void silent(saving)
-      if (isPermanent(error)) markRefused(this, error)
-      throw error
-    })
-    return saving
+    return this.#watched(this.#update(change))
   }
 
   /** Checks and stores a value, in the order of the calls. @returns what the schema has made of it @internal */
@@ -172,6 +209,26 @@ export class QueueJob<T = unknown> extends GroupMessage<T> {
     const versions = this.#history.versions((record) => this[internal.valueIn](record), isInThread)
     const isStrict = this[internal.isStrict]
     return updatedPayloadOf(this.#schema, { queue: this.queue, versions, origins, wanted, isInThread, isStrict })
+  }
+
+  #watched(save: Promise<void>): Promise<void> {
+    const saving: Promise<void> = save.catch((error) => {
+      // The end of a job must not end a process that has not awaited the call.
+      if (['MESSAGE_REASSIGNED', 'JOB_CANCELLED', 'NO_SUCH_JOB', 'ABORTED'].includes(error?.code)) void silent(saving)
+      if (isPermanent(error)) markRefused(this, error)
+      throw error
+    })
+    return saving
+  }
+
+  async #saveCheckpoint(checkpoint: State): Promise<void> {
+    if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
+    const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
+    // The bytes may be a view of a large buffer.
+    await this[internal.sendCheckpoint](new Uint8Array(bytes))
+    this.#state = undefined
+    // A value that the handler has assigned would hide the stored one.
+    delete this.checkpoint
   }
 
   async #update(change: { readonly value: T }): Promise<void> {

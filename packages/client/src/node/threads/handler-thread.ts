@@ -245,6 +245,7 @@ function callMethod(message: GroupMessage, method: MessageMethod, argument: unkn
   if (method === 'release') return message.release()
   if (method === 'ackWith') return message[internal.ackWith](argument as never)
   if (method === 'childrenFrom') return message[internal.childrenFrom](argument as number)
+  if (method === 'sendCheckpoint') return message[internal.sendCheckpoint](argument as Uint8Array)
   if (method === 'saveWith') return (message as QueueJob)[internal.saveWith](argument as never, true)
   const { value, options } = argument as { value: unknown; options: ReplyOptions }
   return message.reply(value, options)

@@ -93,7 +93,8 @@ function workOn({ id, attempt, traits, parsesJson, resultBytesMax, batch }: Orde
       if (current?.id === id && sharedProgress.write(id, value)) send({ kind: 'progress' })
     },
     log: (_place, line) => send({ kind: 'log', id, line }),
-    save: (_place, _jobId, update) => call(id, 'saveWith', update),
+    save: (_place, _jobId, update) =>
+      update.checkpoint ? call(id, 'sendCheckpoint', update.checkpoint) : call(id, 'saveWith', update),
     children: (_jobId, from) => call(id, 'childrenFrom', from),
     transacted: () => {
       const why = 'a message in a thread belongs to the connection of the program: it cannot be in a transaction here'

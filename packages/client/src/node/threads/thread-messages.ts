@@ -41,7 +41,16 @@ export type ToThread =
   | { readonly kind: 'answer'; readonly call: number; readonly result?: unknown; readonly error?: PlainError }
 
 /** Methods of a message that a handler in a thread may call. */
-export type MessageMethod = 'ackWith' | 'childrenFrom' | 'nack' | 'fail' | 'release' | 'postpone' | 'reply' | 'saveWith'
+export type MessageMethod =
+  | 'ackWith'
+  | 'childrenFrom'
+  | 'nack'
+  | 'fail'
+  | 'release'
+  | 'postpone'
+  | 'reply'
+  | 'saveWith'
+  | 'sendCheckpoint'
 
 /** Messages from the thread. */
 export type FromThread =

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
 import { isOfQueue, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
 import { onAbort } from '../abort.js'
-import type { GroupMessage } from '../groups/group-message.js'
+import type { CheckpointListener, GroupMessage } from '../groups/group-message.js'
 import { GROUP_RULES, type GroupOptions } from '../groups/group-options.js'
 import type { GroupSubscription } from '../groups/group-subscription.js'
 import { diesOfRefusal } from '../groups/refused-saves.js'
@@ -73,6 +73,9 @@ const SOON_MS = 600_000
 
 /** Milliseconds that a worker without running handlers has to leave its group after its signal has fired. */
 const STOPPING_MS = 1_000
+
+/** Milliseconds that handlers have to end after the timeout of `close` has aborted their signals. */
+const ABORTING_MS = 1_000
 
 /** If handlers block the event loop for this many ms, the worker yields to it before the next handler starts. */
 const COMPUTED_MS = 100
@@ -159,6 +162,10 @@ export class Worker<T = unknown> {
   #turnedMs: number = performance.now()
   #isClosing = false
   #isCancelled = false
+  /** Set when the time for the handlers is over. Their outcomes no longer count. */
+  #interruption: GomqError | undefined
+  /** The jobs that went back at a checkpoint. */
+  readonly #yielded = new WeakSet<object>()
 
   /** @ignore */
   constructor(
@@ -254,11 +261,12 @@ export class Worker<T = unknown> {
   }
 
   /**
-   * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. After
-   * `timeoutMs` it stops waiting: `message.signal` aborts, and the messages go to other workers without counting the
-   * attempt. They become dead letters with `maxInterruptions: 0`, or with `maxAttempts: 1` alone. Waits without a limit
-   * by default. If it is called several times, the earliest deadline applies. If no broker can be reached, it waits for
-   * `ackTimeoutMs`, but at least 30 seconds; then the unconfirmed messages come again.
+   * Stops taking messages, gives back those that no handler has started, and waits for the running handlers. A job goes
+   * back at its next `saveCheckpoint`. After `timeoutMs`, `message.signal` aborts. When their handlers have ended, or
+   * one second later, the messages go to other workers without counting the attempt. They become dead letters with
+   * `maxInterruptions: 0`, or with `maxAttempts: 1` alone. Waits without a limit by default. If it is called several
+   * times, the earliest deadline applies. If no broker can be reached, it waits for `ackTimeoutMs`, but at least 30
+   * seconds; then the unconfirmed messages come again.
    *
    * @throws GomqError  the error that had already ended the worker
    */
@@ -267,8 +275,12 @@ export class Worker<T = unknown> {
     this.#stop()
     if (typeof timeoutMs === 'number' && timeoutMs !== Number.POSITIVE_INFINITY) {
       const reason = `the worker was closed, and its handler did not end within ${timeoutMs} ms`
-      const stopTimer = after(timeoutMs, () => this.#leaveNow(reason))
-      this.done.then(stopTimer, stopTimer)
+      let stopTimer = after(timeoutMs, () => {
+        this.#interrupt(reason)
+        stopTimer = after(this.#running.some(Boolean) ? ABORTING_MS : 0, () => this.#leaveNow(reason))
+      })
+      const stop = () => stopTimer()
+      this.done.then(stop, stop)
     }
     await this.done
   }
@@ -324,16 +336,34 @@ export class Worker<T = unknown> {
     this.done.then(stop, stop)
   }
 
+  /** Aborts the handlers. Each keeps its message until it ends, so that it can save where it has stopped. */
+  #interrupt(reason: string): void {
+    this.#isCancelled = true
+    this.#interruption ??= new GomqError('ABORTED', reason)
+    for (const message of this.#running) message?.[internal.cancel](this.#interruption, true)
+  }
+
   /** Ends the worker, even if handlers still run. */
   #leaveNow(reason: string): void {
-    this.#isCancelled = true
-    for (const message of this.#running) {
-      if (message === undefined) continue
-      const error = new GomqError('ABORTED', reason)
-      message[internal.cancel](error)
-      this.#abandon(message, reason, error)
-    }
+    this.#interrupt(reason)
+    for (const message of this.#running) if (message !== undefined) this.#abandonInterrupted(message)
     this.#leave()
+  }
+
+  #abandonInterrupted(message: GroupMessage<T>): void {
+    this.#abandon(message, this.#interruption!.message, this.#interruption)
+  }
+
+  /** A closing worker gives a job back at its checkpoint, where no step repeats. @throws GomqError ABORTED */
+  readonly #yieldIfClosing: CheckpointListener = (job) => {
+    if (!this.#isClosing || job.isSettled || runsOnce(job)) return
+    // An attempt that has passed its time limit must fail.
+    if (job[internal.isGivenUp] && this.#interruption === undefined) return
+    const error = new GomqError('ABORTED', 'the worker is closing; another worker goes on from the checkpoint')
+    this.#yielded.add(job)
+    job[internal.giveUp]('returned', error.message)
+    job[internal.askToStop](error)
+    throw error
   }
 
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
@@ -407,7 +437,7 @@ export class Worker<T = unknown> {
       if (answer !== 'never') {
         this.#running[loop] = message
         // Keeps the message while the handler runs. A process that stops responding still loses it.
-        message[internal.keep](this[internal.isStrict])
+        message[internal.keep](this[internal.isStrict], this.#yieldIfClosing)
         if (this.#listeners.has('lost')) this.#watch(message)
         this.#calls.renew(call, message)
         if (!this[internal.checksFirst]) this[internal.tellActive](message)
@@ -495,7 +525,11 @@ export class Worker<T = unknown> {
       await subscription[internal.answerFor](waiting)
     }
     const begun = taken.filter(({ [internal.held]: held }) => !held.isSettled && held.lostBy === undefined)
-    for (const message of begun) run(message)[internal.keep](this[internal.isStrict])
+    // The error would end the call for all its jobs.
+    const onCheckpoint: CheckpointListener = (job) => {
+      if (this.#isClosing && !begun.some(runsOnce)) this.#yieldIfClosing(job)
+    }
+    for (const message of begun) run(message)[internal.keep](this[internal.isStrict], onCheckpoint)
     if (!this[internal.checksFirst]) for (const message of begun) this[internal.tellActive](message)
     const fail = (message: GroupMessage<T>, error: unknown) => {
       if (message.isSettled) void this.#finishInBatch(message)
@@ -531,12 +565,15 @@ export class Worker<T = unknown> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
+    const hasYielded = this.#isClosing && messages.some((each) => this.#yielded.has(each))
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))
       if (thrown !== undefined && !message.isSettled) {
-        if (diesOfRefusal(message, thrown.error)) this.#handleFailure(message, thrown.error)
-        // The signal of a late job may have caused the error, so the other jobs keep their attempts.
-        else if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
+        if (this.#interruption !== undefined || diesOfRefusal(message, thrown.error))
+          this.#handleFailure(message, thrown.error)
+        // A late job, or one that went back, may have caused the error, so the other jobs keep their attempts.
+        else if ((late.size > 0 || hasYielded) && !message.signal.aborted)
+          this.#abandon(message, thrown.error, thrown.error)
         else open.push(message)
       } else if (message[internal.unheededCall] === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
@@ -650,6 +687,8 @@ export class Worker<T = unknown> {
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown): void {
     if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
+    // A handler may return early because of its signal.
+    if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     if (message[internal.isGivenUp]) return
     const listeners = this.#listeners
     const hasListener =
@@ -674,7 +713,8 @@ export class Worker<T = unknown> {
 
   #handleFailure(message: GroupMessage<T>, error: unknown): void {
     if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
-    if (message[internal.lostBy] !== undefined) return
+    if (message[internal.lostBy] !== undefined || this.#yielded.has(message)) return
+    if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
     if (!message.isSettled && diesOfRefusal(message, error)) message[internal.giveUp]('dead', error)

@@ -174,6 +174,7 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'jobsChanged':
         for (const { key } of record.changes) this.#handleChanged(jobs.committed(key))
         if (jobs.parents.heldCount > 0) for (const { key } of record.changes) this.#lookAtParents(key)
+        if (state.jobs.checkpoints.byKey.size > 0) for (const { key } of record.changes) this.#rereadForCheckpoint(key)
         return
       case 'flowEnded':
         for (const key of record.keys) jobs.parents.soonEnding.delete(key)
@@ -208,6 +209,14 @@ export class JobSweeper implements Timed, TableWatcher {
       case 'retentionTick':
         if (record.isDeletion) for (const name of state.jobs.groupNames) this.#sweepGroup(name)
     }
+  }
+
+  /** A group buffers the new message of a requeued job as it commits, but only a read adds the checkpoint. */
+  #rereadForCheckpoint(key: number): void {
+    const { jobs } = this.#context.state
+    const job = jobs.checkpoints.byKey.has(key) ? jobs.get(key) : undefined
+    if (job?.stage === 'queued')
+      this.#parts.groups.of(job.kind.group).handleUpdated(job.offset, { priority: false, value: true })
   }
 
   restore({ key, stage, offset, kind }: Job, member?: null): PassingEvent {

@@ -47,6 +47,8 @@ interface Step extends SelectedJobs, Pick<BulkChange, 'action' | 'dryRun'> {
   readonly states?: readonly JobState[]
   /** The caller, if the one job is removed with its descendants. */
   readonly flowRemover?: Principal | undefined
+  /** Whether a retried job loses its checkpoint. */
+  readonly clearsCheckpoint?: boolean
 }
 
 /** What the rows do not tell. */
@@ -83,8 +85,8 @@ export class JobCommands {
   }
 
   /** Opens a dead job again, with all its attempts. @throws GomqError NO_SUCH_JOB, NOT_AUTHORIZED */
-  retry(principal: Principal, address: JobAddress, reply: ChangeReply): void {
-    this.#changeOne(principal, 'retry', address, reply)
+  retry(principal: Principal, address: JobAddress, reply: ChangeReply, clearsCheckpoint = false): void {
+    this.#changeOne(principal, 'retry', address, reply, { clearsCheckpoint })
   }
 
   /** Ends the wait of a delayed or retrying job. It has its place before any job that follows the answer. */
@@ -94,7 +96,7 @@ export class JobCommands {
 
   /** Cancels a job that does not run, and forgets it. If its parent needs it, it stays until the parent is done. */
   remove(principal: Principal, address: JobAddress, reply: ChangeReply, withChildren = false): void {
-    this.#changeOne(principal, 'remove', address, reply, withChildren ? principal : undefined)
+    this.#changeOne(principal, 'remove', address, reply, { flowRemover: withChildren ? principal : undefined })
   }
 
   /**
@@ -143,7 +145,7 @@ export class JobCommands {
     action: Step['action'],
     address: JobAddress,
     reply: ChangeReply,
-    flowRemover?: Principal,
+    more?: Pick<Step, 'flowRemover' | 'clearsCheckpoint'>,
   ): void {
     const { jobs } = this.#context
     const { key, kind } = findJob(jobs, principal, address)
@@ -152,7 +154,7 @@ export class JobCommands {
       this.#parts.waits.whenSure(kind.group, mayBeHeld(jobs.get(key)?.stage), () =>
         jobs.isPending(key)
           ? ask()
-          : this.#change({ groups: [kind.group], action, keys: [key], next: null, flowRemover }, reply),
+          : this.#change({ groups: [kind.group], action, keys: [key], next: null, ...more }, reply),
       )
     ask()
   }
@@ -213,6 +215,7 @@ export class JobCommands {
     if (dryRun || chosen.length === 0) return queue.whenCommitted(() => reply(result))
     if (action === 'remove') this.#remove(chosen, facts, [...flow, ...recordsOf(reply, result)], reply.by)
     else if (action === 'cancel') this.#cancel(chosen, recordsOf(reply, result), reply.by)
+    else if (step.clearsCheckpoint) this.#startOver(chosen[0]!, facts, recordsOf(reply, result))
     else this.#hurry(chosen, facts, recordsOf(reply, result))
     this.#parts.groups.flush()
     if (flow.length > 0 || (action === 'retry' && chosen.some(hasDiedOfChild)))
@@ -288,6 +291,18 @@ export class JobCommands {
     const unpublished = offsetsAt(chosen, 'delayed')
     const due = unpublished.length > 0 ? this.#parts.delayed.hurry(unpublished, nowMs) : undefined
     this.#parts.cancelling.flush(due ? [due.record, ...records] : records, nowMs, due?.handleCommitted)
+  }
+
+  /** Retries a job without its checkpoint. Reads still add that until the commit, so no worker gets the job before. */
+  #startOver(job: JobRow, facts: Facts, records: readonly ControlRecord[]): void {
+    const { key, offset, kind } = job
+    if (!this.#context.state.jobs.checkpoints.byKey.has(key)) return this.#hurry([job], facts, records)
+    const release = this.#parts.waits.withhold(kind.group, [key], false)
+    this.#hurry([job], facts, [{ kind: 'jobCheckpoint', key, offset, at: null }, ...records])
+    this.#context.queue.whenCommitted(() => {
+      this.#parts.groups.of(kind.group).handleUpdated(offset, { priority: false, value: true })
+      release()
+    })
   }
 
   #cancel(chosen: readonly JobRow[], records: readonly ControlRecord[], by?: string): void {

@@ -3,6 +3,7 @@ import type { LoggedLine } from '@gomq/protocol/internal'
 import {
   attemptsMaxOf,
   batchOfRanges,
+  batchWithRecords,
   type DescribedJob,
   isJobEnd,
   jobTraitsOf,
@@ -126,20 +127,22 @@ export class JobReports {
       ...this.report(job, true),
       known: this.#knownOf(principal, job),
       source: this.#context.state.jobs.updates.sourceOf(job.offset),
+      checkpointAt: this.#context.state.jobs.checkpoints.byKey.get(job.key) ?? NO_DETAIL,
     }))
     const readFirst = (count: number) => {
       const some = reports.slice(0, count)
-      const offsets = some.flatMap((report) => [report.source, ...offsetsOf(report)])
+      const offsets = some.flatMap((report) => [report.source, report.checkpointAt, ...offsetsOf(report)])
       this.#reads.read(offsets, count > 1 ? JOB_PAGE_BYTES_MAX : Number.POSITIVE_INFINITY, (find) => {
         const page: JobDetails[] = []
         for (const report of some) {
           const [job, stored] = [completed(report, find), find(report.source)]
           if (job === undefined || stored === undefined) break
+          if (report.checkpointAt !== NO_DETAIL && find(report.checkpointAt) === undefined) break
           if (job instanceof GomqError) return then(page.length > 0 ? page : job)
           if (stored instanceof GomqError) return then(page.length > 0 ? page : stored)
           const { progress, ...known } = report.known
-          const message =
-            stored && batchOfRanges(stored.batch, [stored.index, stored.index + 1], this.#context.options.crc32)
+          const checkpoint = decodedAt(report.checkpointAt, find, ({ value }) => value)
+          const message = stored && this.#messageOf(stored.batch, stored.index, checkpoint)
           page.push({ job: { ...job, progress }, ...known, message })
         }
         // The log is read in its own order, which may not be that of the page.
@@ -156,6 +159,14 @@ export class JobReports {
     this.#reads.read(offsets, Number.POSITIVE_INFINITY, (find) =>
       then(offsets.flatMap((at) => decodedAt(at, find, lineIn) ?? [])),
     )
+  }
+
+  /** A batch with only the message of a job. */
+  #messageOf(batch: Uint8Array, index: number, checkpoint: Uint8Array | undefined): Uint8Array {
+    const { crc32 } = this.#context.options
+    const message = batchOfRanges(batch, [index, index + 1], crc32)
+    if (checkpoint === undefined) return message
+    return batchWithRecords(message, [0, 1], new Map([[0, { ...storedRecord(message, 0), checkpoint }]]), crc32)
   }
 
   /** What {@link describe} knows without the log. */

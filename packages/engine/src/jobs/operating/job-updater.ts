@@ -10,7 +10,9 @@ import {
 import {
   BLOCKED_DUE_MS,
   CANCEL_REASONS,
+  CHECKPOINTS_LEVEL,
   endOfDelay,
+  JOB_CHECKPOINT_BYTES_MAX,
   JOB_ROWS_LEVEL,
   type JobUpdate,
   jobErrorText,
@@ -39,7 +41,7 @@ import { allows } from '../../state/jobs/job-transition.js'
 import { UPDATED_BYTES } from '../../state/jobs/job-updates.js'
 import { storedRecord } from '../../stored-record.js'
 import type { JobCapacity } from '../job-capacity.js'
-import { RESULT_TTL_MS } from '../job-results.js'
+import { checkpointBatch, RESULT_TTL_MS } from '../job-results.js'
 import { fateOf } from '../maintenance/job-fate.js'
 import type { JobSweepParts } from '../maintenance/job-sweeper.js'
 import { type CommandWaits, mayBeHeld } from './command-waits.js'
@@ -60,6 +62,13 @@ interface JobUpdatingParts extends Omit<JobSweepParts, 'parents'> {
 /** Ends an update. */
 type End = (error?: GomqError) => void
 
+/** What a worker's save writes. */
+interface Saved {
+  readonly batch: Uint8Array
+  /** The record that points to the batch at this offset. */
+  recordAt(offset: number): ControlRecord
+}
+
 /** What an update changes. */
 interface Change {
   readonly kind: JobAttributes
@@ -77,6 +86,7 @@ interface Change {
  *     value             [940 in $results][812 has the copy 940]
  *     time, priority    [the group must not run 812][812 is due at 12:00][812 is delayed]
  *     save              [955 in $results][812 has the copy 955, and 940 no more]
+ *     checkpoint        [960 in $results][812 has the checkpoint 960]
  */
 export class JobUpdater {
   readonly #context: EngineContext
@@ -95,6 +105,7 @@ export class JobUpdater {
     const { waits } = this.#parts
     const { key, kind } = findJob(jobs, principal, address)
     checkChangesJob(principal, kind, 'update')
+    if (update.checkpoint) refuse('only the worker that runs a job can save its checkpoint; send the receipt')
     this.#check(kind, update)
     if (update.value !== null) principal.publishes(kind.topic)
     this.#inOrder(key, kind, true, reply, (end) =>
@@ -107,8 +118,8 @@ export class JobUpdater {
   }
 
   /**
-   * Stores a value for the worker that runs the job. It counts if the worker has the job when it arrives, or has run
-   * it last. The next attempt waits for it.
+   * Stores a value or a checkpoint for the worker that runs the job. It counts if the worker has the job when it
+   * arrives. A value also counts if the worker has run the job last. The next attempt waits for it.
    * @throws GomqError  as {@link update}
    */
   save(
@@ -126,21 +137,27 @@ export class JobUpdater {
     this.#check(kind, update)
     if ((update.delay ?? update.priority) !== null)
       refuse('a running job takes only a new value; to let it wait, postpone it')
+    const { checkpoint } = update
     let isHeld = group.isHeldBy(offset, holder)
     const isUnknown = () => (isHeld ??= group.isHeldBy(offset, holder)) === undefined
-    const hasRunLast = () => {
+    const maySaveLate = () => {
+      if (checkpoint) return false
       const [job, run] = [jobs.get(key), jobs.runs.of(key)]
       if (job === undefined || run === undefined || !isPublished(job) || group.holderOf(offset).isBegun) return false
       if (job.state === 'dead' && whyDiscarded(state, job) !== undefined) return false
       return group.wasLastRunBy(offset, holder, run)
     }
     // A worker that has only fetched the job gives it back, because it has the old value.
-    const isFetched = () => isHeld === false && hasRunLast() && group.holderOf(offset).isInWork
+    const isFetched = () => isHeld === false && maySaveLate() && group.holderOf(offset).isInWork
     const isUndecided = () => isUnknown() || isFetched()
     this.#inOrder(key, kind, isFetched(), reply, (end) =>
       this.#parts.waits.waitWhile(isUndecided, () => {
-        if (!isHeld && (!hasRunLast() || group.holderOf(offset).isInWork)) return end(lost(jobs.get(key)))
-        this.#withBatch(principal, key, update, end, (batch) => this.#storeSaved(key, offset, batch!, reply, end))
+        if (!isHeld && (!maySaveLate() || group.holderOf(offset).isInWork)) return end(lost(jobs.get(key)))
+        this.#withBatch(principal, key, update, end, (batch) => {
+          const savedOf = (job: JobRow) =>
+            checkpoint ? this.#savedCheckpoint(job, checkpoint) : this.#savedValue(job, batch!)
+          this.#storeSaved(key, offset, savedOf, reply, end)
+        })
       }),
     )
   }
@@ -186,29 +203,44 @@ export class JobUpdater {
   }
 
   /**
-   * The value replaces the one before it, which the cleaner removes. The row takes no step. A full table of jobs
-   * refuses no save, because only jobs that end make room in it.
+   * The value or checkpoint replaces the one before it, which the cleaner removes. The row takes no step. A full table
+   * of jobs refuses no save, because only jobs that end make room in it.
    * @throws GomqError
    */
-  #storeSaved(key: number, offset: number, batch: Uint8Array, reply: Reply<ChangedJobs>, end: End): void {
-    const { jobs, state, queue, delivery, reserve, needFeatureLevel } = this.#context
+  #storeSaved(key: number, offset: number, savedOf: (job: JobRow) => Saved, reply: Reply<ChangedJobs>, end: End): void {
+    const { jobs, state, queue, reserve } = this.#context
     const { groups } = this.#parts
     const job = jobs.get(key)
     if (job === undefined || state.erasures.has(offset)) throw noLongerKept()
     if (job.offset !== offset || job.stage === 'delayed' || job.stage === 'cancelled') throw lost(job)
     if (reserve.noRoom !== undefined) throw reserve.noRoom
-    const { group, topic } = job.kind
-    const { updates } = state.jobs
-    const replaced = updates.sources.get(offset)
-    needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
+    const { batch, recordAt } = savedOf(job)
     groups.flush()
-    const copies = [...updates.copiesOf(key).filter((copy) => copy !== replaced), queue.logEndOffset]
+    groups.write(
+      [{ batch, topic: topicOf(batch) }],
+      [recordAt(queue.logEndOffset), ...recordsOf(reply, UPDATED)],
+      () => {
+        groups.of(job.kind.group).handleUpdated(offset, { priority: false, value: true })
+        end()
+      },
+    )
+  }
+
+  #savedValue({ key, offset, kind, wait }: JobRow, batch: Uint8Array): Saved {
+    const { state, delivery, needFeatureLevel } = this.#context
+    const { updates } = state.jobs
+    needFeatureLevel(QUEUE_CALLS_LEVEL, 'updating a running job', delivery.nowMs)
+    const kept = updates.copiesOf(key).filter((copy) => copy !== updates.sources.get(offset))
     const { placedAt = key } = updates.byKey.get(key) ?? {}
-    const record = { kind: 'jobUpdated', key, topic, copies, placedAt, dueMs: job.wait?.dueMs ?? 0 } as const
-    groups.write([{ batch, topic: topicOf(batch) }], [record, ...recordsOf(reply, UPDATED)], () => {
-      groups.of(group).handleUpdated(offset, { priority: false, value: true })
-      end()
-    })
+    const record = { kind: 'jobUpdated', key, topic: kind.topic, placedAt, dueMs: wait?.dueMs ?? 0 } as const
+    return { batch, recordAt: (at) => ({ ...record, copies: [...kept, at] }) }
+  }
+
+  #savedCheckpoint({ key, offset, kind }: JobRow, checkpoint: Uint8Array): Saved {
+    const { options, delivery, needFeatureLevel } = this.#context
+    needFeatureLevel(CHECKPOINTS_LEVEL, 'saving a checkpoint', delivery.nowMs)
+    const batch = checkpointBatch(kind.group, checkpoint, delivery.nowMs, options.crc32)
+    return { batch, recordAt: (at) => ({ kind: 'jobCheckpoint', key, offset, at }) }
   }
 
   /** Takes the step of a job whose group is ready. @returns the records that the caller must flush at once */
@@ -235,12 +267,19 @@ export class JobUpdater {
       : [{ kind: 'delays', due: [key, key + 1, blocks ? BLOCKED_DUE_MS : dueMs] }, requeued]
   }
 
-  #check({ group }: JobAttributes, { value, delay, priority }: JobUpdate): void {
+  #check({ group }: JobAttributes, { value, delay, priority, checkpoint }: JobUpdate): void {
     const { nowMs } = this.#context.delivery
     const { messageBytesMax } = this.#context.options.limits
     if (!jobRulesOf(group).ownsMessages)
       refuse('only the job of a queue can be updated; cancel this one, and add a new job')
-    if ((value ?? delay ?? priority) === null) refuse('the update is empty; give a value, a time or a priority')
+    if (checkpoint && value) refuse('save either a checkpoint or a new value')
+    if (checkpoint && checkpoint.byteLength > JOB_CHECKPOINT_BYTES_MAX)
+      throw new GomqError(
+        'MESSAGE_TOO_LARGE',
+        `the checkpoint has ${checkpoint.byteLength} bytes; the limit is ${JOB_CHECKPOINT_BYTES_MAX}`,
+      )
+    if ((checkpoint ?? value ?? delay ?? priority) === null)
+      refuse('the update is empty; give a value, a time or a priority')
     if (endOfDelay(delay ?? 0, nowMs) - nowMs > DELAY_MS_MAX) refuse('a job can be delayed for at most ten years')
     if (value !== null && value.bytes.byteLength > messageBytesMax)
       throw new GomqError(
@@ -254,7 +293,7 @@ export class JobUpdater {
     if (message === null) throw noLongerKept()
     const attributes = attributesOf(message) & (Attribute.QOS_MASK | Attribute.KEYED)
     const builder = new BatchBuilder(RESULTS_PREFIX + group, attributes, RESULT_TTL_MS)
-    builder.append(updatedRecord(storedRecord(message, 0), value))
+    builder.append({ ...updatedRecord(storedRecord(message, 0), value), checkpoint: undefined })
     return builder.finish({ baseTimestampMs: baseTimestampMsOf(message), ...NO_PRODUCER }, this.#context.options.crc32)
   }
 

@@ -93,6 +93,8 @@ export class QueueRequests {
       case 'retry':
       case 'runNow':
       case 'remove':
+        if (id !== null && action === 'retry')
+          return once((reply) => commands.retry(principal, address, reply, packet.clearsCheckpoint === true))
         if (id !== null)
           return once((reply) => commands[action](principal, address, reply, packet.withChildren === true))
         return once((reply) => commands.changeAll(principal, group, { ...selectionOf(packet), action }, reply))
@@ -155,8 +157,13 @@ function selectionOf({ selection }: QueuereqPacket): NonNullable<QueuereqPacket[
   throw new GomqError('INVALID_ARGUMENT', 'the request needs a selection of jobs')
 }
 
-/** The value is copied, because it is a view of a frame. */
+/** The bytes are copied, because they are a view of a frame. */
 function updateOf({ update }: QueuereqPacket): JobUpdate {
-  const { value = null, delay = null, priority = null } = update ?? {}
-  return { value: value && { ...value, bytes: new Uint8Array(value.bytes) }, delay, priority }
+  const { value = null, delay = null, priority = null, checkpoint } = update ?? {}
+  return {
+    value: value && { ...value, bytes: new Uint8Array(value.bytes) },
+    delay,
+    priority,
+    checkpoint: checkpoint && new Uint8Array(checkpoint),
+  }
 }

@@ -1,4 +1,5 @@
 import {
+  CHECKPOINTS_LEVEL,
   isOfQueue,
   JOB_ROWS_LEVEL,
   type JobColumns,
@@ -9,6 +10,7 @@ import {
 import type { RecordFormats } from '../feature.js'
 import { FLOW_ENDED_TYPE, type FlowEndedRecord } from './ending-jobs.js'
 import { type JobAttributes, type JobRun, type JobStage, type JobStep, type JobWait, STAGES } from './job.js'
+import { JOB_CHECKPOINT_TYPE, type JobCheckpointRecord } from './job-checkpoints.js'
 import type { JobUpdatedRecord } from './job-updates.js'
 import { JOB_UPDATES_TYPE } from './job-updates.js'
 import { MESSAGE_KEYS_TYPE, type MessageKeysRecord } from './message-keys.js'
@@ -85,6 +87,7 @@ export type JobRecord =
   /** The same for the lines of logs. */
   | { readonly kind: 'jobsLogged'; readonly lines: readonly KeptLocation[] }
   | JobUpdatedRecord
+  | JobCheckpointRecord
   | FlowEndedRecord
   | { readonly kind: 'jobsForgotten'; readonly keys: readonly number[] }
   /**
@@ -230,6 +233,12 @@ export const JOB_RECORDS: RecordFormats<JobRecord> = {
       copies,
       placedAt,
     }),
+  },
+  jobCheckpoint: {
+    type: JOB_CHECKPOINT_TYPE,
+    level: CHECKPOINTS_LEVEL,
+    toBody: ({ key, offset, at }) => [key, offset, at],
+    fromBody: ([key, offset, at]) => ({ kind: 'jobCheckpoint', key, offset, at }),
   },
   flowEnded: {
     type: FLOW_ENDED_TYPE,

@@ -1,5 +1,6 @@
 import { invariant, type Offset } from '@gomq/protocol'
 import {
+  CHECKPOINTS_LEVEL,
   isJobEnd,
   JOB_LOG_LINES_MAX,
   JOB_ROWS_LEVEL,
@@ -15,6 +16,7 @@ import { type Row, type StateRows, sparseRows } from '../state-rows.js'
 import { EndingJobs } from './ending-jobs.js'
 import { afterStep, type Job, type JobAttributes, type JobStep, type JobWait, NO_DETAIL } from './job.js'
 import { JobKinds } from './job-attributes.js'
+import { JOB_CHECKPOINT_TYPE, JobCheckpoints } from './job-checkpoints.js'
 import { JobNames } from './job-names.js'
 import {
   attributesOf,
@@ -37,7 +39,7 @@ import { JOB_ROWS_KIND, readJobRow, rowOfJob } from './snapshot-job-row.js'
 /** Longest batch that is searched for names and children. It is asked about again for each part that is handed out. */
 const SEARCHED_MAX = 64
 
-/** Memory for the place of a failed attempt or of a line, with its pin. */
+/** Memory for the place of a failed attempt, a line or a checkpoint, with its pin. */
 const PLACE_BYTES = 130
 /** Memory for the id of a parent that is still to come. */
 const LATER_PARENT_BYTES = 90
@@ -129,6 +131,12 @@ export class Jobs implements Feature {
     { kind: 84, level: QUEUE_CALLS_LEVEL, ...this.#waitPart('onChildFailure', (rows) => rows.text() as StoppingRule) },
     { kind: 223, isSkippable: true, ...this.#waitPart('borrowed', (rows) => rows.numbers()) },
     this.ending.snapshot,
+    {
+      kind: JOB_CHECKPOINT_TYPE,
+      level: CHECKPOINTS_LEVEL,
+      entries: (): Iterable<Row> => this.checkpoints.byKey.entries(),
+      restore: (rows) => this.#setCheckpoint(rows.number(), rows.number()),
+    },
   ]
   /** Gets every control record after it is applied. Only a leader sets it. */
   watcher: ((record: object) => void) | undefined
@@ -143,8 +151,10 @@ export class Jobs implements Feature {
   readonly #moved = new OffsetNumbers()
   readonly #failures = new Map<number, readonly number[]>()
   readonly #lines = new Map<number, readonly number[]>()
-  /** The offsets of the results, the failed attempts and the lines. The values are not used. */
+  /** The offsets of the results, the failed attempts, the lines and the checkpoints. The values are not used. */
   readonly #results = new OffsetNumbers()
+  /** @internal */
+  readonly checkpoints: JobCheckpoints = new JobCheckpoints(this.#results)
   /** @unstable */
   readonly kinds: JobKinds = new JobKinds()
   readonly #onCancelled: (group: string, offset: number) => void
@@ -284,6 +294,7 @@ export class Jobs implements Feature {
       for (const [key, , at] of record.failures) this.#pin(this.#failures, key, [at])
     else if (record.kind === 'jobsLogged') for (const [key, , at] of record.lines) this.#pin(this.#lines, key, [at])
     else if (record.kind === 'jobUpdated') this.#resize(record.key, () => this.#update(record))
+    else if (record.kind === 'jobCheckpoint') this.#setCheckpoint(record.key, record.at)
     else if (record.kind === 'flowEnded') this.ending.apply(record)
     else if (record.kind === 'jobsForgotten') for (const key of record.keys) this.#forget(key)
     else if (record.kind === 'jobsDropped') {
@@ -384,6 +395,10 @@ export class Jobs implements Feature {
     this.updates.set(key, record)
   }
 
+  #setCheckpoint(key: number, at: number | null): void {
+    this.#resize(key, () => this.checkpoints.set(key, at))
+  }
+
   #forget(key: number): void {
     const row = this.rows.rowOfKey(key)
     if (row === NO_ROW) return
@@ -399,6 +414,7 @@ export class Jobs implements Feature {
     for (const offset of this.linesOf(key)) this.#results.delete(offset)
     this.#lines.delete(key)
     this.updates.forget(key)
+    this.checkpoints.set(key, null)
     this.runs.forget(key)
     this.ending.handleChanged(key, undefined)
     this.messageKeys.forget(key)
@@ -418,6 +434,7 @@ export class Jobs implements Feature {
     if (stage === 'cancelled') this.#onCancelled(groupName, offset)
     if (offset !== key) this.#moved.set(offset, key)
     this.updates.enter(key, offset)
+    this.checkpoints.enter(key, offset)
     if (stage === 'done' && detail !== NO_DETAIL) this.#results.set(detail, 0)
     if (!isJobEnd(stage)) {
       group.open.set(offset, key)
@@ -432,6 +449,7 @@ export class Jobs implements Feature {
     const { stage, offset, detail } = this.rows.stepAt(row)
     if (offset !== key) this.#moved.delete(offset)
     this.updates.leave(offset)
+    this.checkpoints.leave(offset)
     if (stage === 'done') this.#results.delete(detail)
     const group = this.#groups.get(this.rows.kindAt(row).group)!
     if (stage === 'delayed' || stage === 'blocked') group.unpublishedCount--
@@ -448,9 +466,9 @@ export class Jobs implements Feature {
 
   /** @unstable The memory that a job takes besides its row. */
   extraBytesOf(key: number): number {
-    const placed = this.#failures.size + this.#lines.size + this.updates.byKey.size
+    const placed = this.#failures.size + this.#lines.size + this.updates.byKey.size + this.checkpoints.byKey.size
     if (this.#names.size + this.#waits.size + this.#laterParents.size + placed === 0) return 0
-    const places = this.failuresOf(key).length + this.linesOf(key).length
+    const places = this.failuresOf(key).length + this.linesOf(key).length + Number(this.checkpoints.byKey.has(key))
     const more = PLACE_BYTES * places + this.updates.bytesOf(key) + (this.awaitsParent(key) ? LATER_PARENT_BYTES : 0)
     return extraBytesOfJob(this.#names.get(key), this.#waits.get(key)?.after.length ?? 0) + more
   }
@@ -467,7 +485,9 @@ export class Jobs implements Feature {
 
   /** @unstable All that the log keeps for a job besides its message and its end. */
   extrasOf(key: number): number[] {
-    return [...this.failuresOf(key), ...this.linesOf(key), ...this.updates.copiesOf(key)]
+    return [...this.failuresOf(key), ...this.linesOf(key), ...this.updates.copiesOf(key)].concat(
+      this.checkpoints.byKey.get(key) ?? [],
+    )
   }
 
   /** Adds to the failed attempts or the lines of a job. The oldest make room. */

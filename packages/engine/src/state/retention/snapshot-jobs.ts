@@ -1,5 +1,6 @@
 import { isOfQueue } from '@gomq/protocol/internal'
 import { resultOffsetOf } from '../jobs/job.js'
+import { JOB_CHECKPOINT_TYPE } from '../jobs/job-checkpoints.js'
 import { JOB_FAILURES_TYPE, JOB_LINES_TYPE } from '../jobs/job-records.js'
 import { JOB_UPDATES_TYPE, readUpdated } from '../jobs/job-updates.js'
 import { MESSAGE_KEYS_TYPE } from '../jobs/message-keys.js'
@@ -13,7 +14,7 @@ export interface SnapshotJob {
   readonly offset: number
   readonly topic: string
   readonly resultOffset: number | undefined
-  /** Of its failed attempts, its lines, and the copies that updates have left. */
+  /** Of its failed attempts, its lines, its checkpoint, and the copies that updates have left. */
   readonly extraOffsets: readonly number[]
   /** Whether the key of its message has one of the wanted hashes. */
   readonly hasKey: boolean
@@ -29,6 +30,7 @@ export function* jobsInSnapshot(entries: readonly Uint8Array[], hashes: readonly
   for (const entry of entries) {
     for (const type of [JOB_FAILURES_TYPE, JOB_LINES_TYPE])
       for (const rows of rowsOf(entry, type)) add(rows.number(), rows.numbers())
+    for (const rows of rowsOf(entry, JOB_CHECKPOINT_TYPE)) add(rows.number(), [rows.number()])
     for (const [key, { copies }] of Array.from(rowsOf(entry, JOB_UPDATES_TYPE), readUpdated)) add(key, copies)
     for (const rows of hashes.length === 0 ? [] : rowsOf(entry, MESSAGE_KEYS_TYPE))
       hasKeyByJob.set(rows.number(), hashes.includes(rows.number()))

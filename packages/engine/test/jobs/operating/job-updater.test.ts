@@ -161,6 +161,21 @@ test('any number of saves keeps one value in memory and in the log', () => {
   expect(save(bench, 'more', 1, handed[0]!.handout)).toEqual(refused('DISK_FULL'))
 })
 
+test('the cleaner keeps only the last checkpoint, which has no copy of the payload', () => {
+  const { bench, handed } = fetched()
+  const address = { group: QUEUE, id: idOf(1), name: null }
+  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  for (let row = 0; row < 5; row++) {
+    const update = { value: null, delay: null, priority: null, checkpoint: new TextEncoder().encode(`row ${row}`) }
+    expect(bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))).toEqual(
+      UPDATED,
+    )
+  }
+  bench.clean()
+  expect(bench.log.flatMap((batch) => new TextDecoder().decode(batch).match(/row \d/) ?? [])).toEqual(['row 4'])
+  expect(bench.state.jobs.updates.byKey.size).toBe(0)
+})
+
 test('neither another worker nor an earlier delivery to the same one can save', () => {
   const { bench, handed } = fetched()
   bench.settle(1, handed, 'returned')

@@ -16,6 +16,7 @@ import type { Broker } from '../../../broker.js'
 import { commandAnswer } from '../command-answer.js'
 import type { Caller, Handlers } from '../handler.js'
 import { groupNamedBy } from '../jobs/job-address.js'
+import { checkpointJson } from '../jobs/job-json.js'
 import { messageJson } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
 
@@ -122,7 +123,7 @@ function itemsOf({ parts, messages, leaseMs, tenants }: Taken, { hold }: Caller)
         kind,
         tenant,
       }
-      items.push(Object.assign(item, message) as TakenItem)
+      items.push(Object.assign(item, message, checkpointJson(records, index)) as TakenItem)
     }
   }
   return items

@@ -1,6 +1,6 @@
 import type { JobInfo } from '@gomq/api/internal'
 import type { JobDetails } from '@gomq/engine/internal'
-import { jsonOf, unpackValue } from '@gomq/protocol'
+import { type DeliveredRecords, jsonOf, unpackValue } from '@gomq/protocol'
 import { JOB_HEADER, jobTraitsOf, type ListedJob, partsOfProcess, queueOf } from '@gomq/protocol/internal'
 import { messageJson, withShortValue } from '../messages/message-json.js'
 import { storedRecords } from '../messages/stored-records.js'
@@ -54,7 +54,8 @@ export function withShortValues(job: JobInfo, lengthMax: number | undefined): Jo
 }
 
 function contentJson(batch: Uint8Array): Partial<JobInfo> {
-  const { value, encoding, key, headers: all, timestamp } = messageJson(batch, storedRecords(batch), 0)
+  const records = storedRecords(batch)
+  const { value, encoding, key, headers: all, timestamp } = messageJson(batch, records, 0)
   const { [JOB_HEADER]: _, ...headers } = all ?? {}
   return {
     value,
@@ -62,6 +63,17 @@ function contentJson(batch: Uint8Array): Partial<JobInfo> {
     addedAt: timestamp,
     ...(key !== undefined && { key }),
     ...(Object.keys(headers).length > 0 && { headers }),
+    ...checkpointJson(records, 0),
+  }
+}
+
+/** The field `checkpoint` for the message of a job. Empty if it has none, or cannot be decoded. */
+export function checkpointJson(records: DeliveredRecords, index: number): Pick<JobInfo, 'checkpoint'> {
+  try {
+    const { checkpoint } = records.record(index)
+    return checkpoint === undefined ? {} : { checkpoint: valueJson(checkpoint) }
+  } catch {
+    return {}
   }
 }
 

@@ -12,7 +12,7 @@ import {
   refuse,
 } from '@gomq/api/internal'
 import type { BulkChange, ChangedJobs, JobFilter, JobPage } from '@gomq/engine/internal'
-import type { DelayOptions } from '@gomq/protocol'
+import { type DelayOptions, packValue } from '@gomq/protocol'
 import type { JobUpdate } from '@gomq/protocol/internal'
 import {
   isJobEnd,
@@ -53,6 +53,8 @@ const COUNT_AGAIN_MS = 100
 /** A cursor of a list by end begins with the sum of this and the time of the last job, which has 15 digits. */
 const END_MARK = 9e14
 
+type OneJobChange = Parameters<Handlers['removeJob']>[0] & Parameters<Handlers['retryJob']>[0]
+
 /** How far a change of many jobs has come. It is stored with each step, so that a resent request goes on from there. */
 interface Progress extends ChangedJobs {
   /** Where it has begun. */
@@ -80,14 +82,19 @@ export function queueHandlers(
   | 'removeJobs'
 > {
   const change =
-    (command: 'retry' | 'runNow' | 'remove'): Handlers['removeJob'] =>
-    async ({ children, ...choice }, caller) => {
+    (command: 'retry' | 'runNow' | 'remove'): Handlers['removeJob'] & Handlers['retryJob'] =>
+    async ({ children, clearCheckpoint, ...choice }: OneJobChange, caller: Caller) => {
       const { answer } = await storedChange(
         broker,
         caller.memory,
         (_: ChangedJobs) => ({ answer: { isChanged: true as const } }),
         ({ jobCommands }, _, reply) =>
-          jobCommands[command](caller.requester, addressOf(choice), givenBy(caller, reply), children),
+          jobCommands[command](
+            caller.requester,
+            addressOf(choice),
+            givenBy(caller, reply),
+            command === 'retry' ? clearCheckpoint : children,
+          ),
       )
       return answer
     }
@@ -280,12 +287,13 @@ export function openCountOf(counts: JobCounts): number {
   return JOB_STATES.reduce((sum, state) => sum + (isJobEnd(state) ? 0 : counts[state]), 0)
 }
 
-function updateOf({ body, encoding, headers, priority, ...time }: JobUpdateInput): JobUpdate {
+function updateOf({ body, encoding, headers, priority, checkpoint, ...time }: JobUpdateInput): JobUpdate {
   const isMsgpack = ([name, value]: [string, string]) => encoding === 'base64' && MSGPACK_HEADERS[name] === value
   if (!Object.entries(headers ?? {}).every(isMsgpack)) refuse('an update keeps the headers of its job; leave them out')
   const content =
     body === undefined ? undefined : contentOf({ body, encoding, headers } as Parameters<typeof contentOf>[0])
-  return jobUpdateOf(content, time as DelayOptions, priority)
+  const packed = checkpoint === undefined ? undefined : packValue(checkpoint, { name: 'checkpoint' })
+  return { ...jobUpdateOf(content, time as DelayOptions, priority), checkpoint: packed }
 }
 
 function filterOf(

@@ -265,26 +265,28 @@ test.each(['a restored broker', 'an unrelated broker'])(
   },
 )
 
-test.for(['key', 'offset'])(
-  'an erasure by %s takes each value that a worker has saved, and refuses more',
-  async (how) => {
-    const { disk, start, keysWith } = scene()
-    const broker = await start(disk)
-    await broker.call('addJob', { queue: 'q', key: 'ann', body: 'secret' })
-    const { id, receipt, offset } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
-    const save = (place: number) => broker.call('updateJob', { id, receipt, body: `secret ${place}` })
-    for (let place = 0; place < 6; place++) {
-      await save(place)
-      if (place === 2) await broker.call('startScrub', {})
-      await broker.pass(500)
-    }
-    expect(keysWith('secret 1')).not.toEqual([])
-    await broker.call('eraseMessages', { filter: 'q', ...(how === 'key' ? { key: 'ann' } : { offsets: [offset] }) })
-    await expect(save(9)).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+test.for([
+  ['key', 'body'],
+  ['offset', 'body'],
+  ['key', 'checkpoint'],
+  ['offset', 'checkpoint'],
+] as const)('an erasure by %s takes each %s that a worker has saved, and refuses more', async ([how, field]) => {
+  const { disk, start, keysWith } = scene()
+  const broker = await start(disk)
+  await broker.call('addJob', { queue: 'q', key: 'ann', body: 'secret' })
+  const { id, receipt, offset } = (await broker.call('takeMessages', { queue: 'q', leaseMs: 600_000 })).items[0]!
+  const save = (place: number) => broker.call('updateJob', { id, receipt, [field]: `secret ${place}` })
+  for (let place = 0; place < 6; place++) {
+    await save(place)
+    if (place === 2) await broker.call('startScrub', {})
     await broker.pass(500)
-    expect(keysWith('secret')).toEqual([])
-  },
-)
+  }
+  expect(keysWith('secret 1')).not.toEqual([])
+  await broker.call('eraseMessages', { filter: 'q', ...(how === 'key' ? { key: 'ann' } : { offsets: [offset] }) })
+  await expect(save(9)).rejects.toMatchObject({ code: 'NO_SUCH_JOB' })
+  await broker.pass(500)
+  expect(keysWith('secret')).toEqual([])
+})
 
 test('an erasure finds the replaced values of a job whose delayed message has left the log', async () => {
   const { disk, startPlain } = scene()

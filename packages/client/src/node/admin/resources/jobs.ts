@@ -71,8 +71,8 @@ export class JobsAdmin {
     await this.#calls.call('updateJob', choiceOf(job), withBase64(change))
   }
 
-  /** Retries a dead job, with all its attempts. */
-  async retry(job: string | JobChoice, options?: CallOptions): Promise<void> {
+  /** Retries a dead job, with all its attempts. With `clearCheckpoint` it starts from the beginning. */
+  async retry(job: string | JobChoice, options?: { readonly clearCheckpoint?: boolean } & CallOptions): Promise<void> {
     await this.#calls.call('retryJob', choiceOf(job), options)
   }
 
