@@ -312,6 +312,15 @@ importers:
         specifier: ^4.6.7
         version: 4.6.7
 
+  examples/devices:
+    dependencies:
+      gomq:
+        specifier: link:../..
+        version: link:../..
+      zod:
+        specifier: ^4.6.7
+        version: 4.6.7
+
   examples/nest:
     dependencies:
       '@gomq/client':

@@ -48,6 +48,10 @@ export interface EngineContext {
   isRemoved(topic: string, batch: Uint8Array): boolean
   /** Sends a packet to a connection. Does nothing if it has closed. @param charge  must be stored first */
   send(connectionId: number, packet: EngineAnswer, charge?: RateCharge): void
+  /** Whether a group has the topic's QoS 0 messages stored. @internal */
+  storesQos0(topic: string): boolean
+  /** Number of QoS 0 messages that the group has missed under this leader. @internal */
+  missedQos0(group: string): number
   /** Passes an unlogged batch to the groups of its topic. */
   shareUnlogged(batch: Uint8Array, topic: string): void
   /** Ends a connection with a reason. Its will is published. */

@@ -34,6 +34,12 @@ export const QUEUE_CALLS_FEATURE = 'queue-calls'
 /** The feature of a broker that keeps the order of pipelined transactions when a client resends them. */
 export const PIPELINING_FEATURE = 'pipelining'
 
+/** The lowest feature level with `storeQos0`, and at which the topic can stand for a missing key. */
+export const DEVICES_LEVEL = 9
+
+/** The feature of a broker that knows the settings `storeQos0` and `orderBy: 'keyOrTopic'`. */
+export const DEVICES_FEATURE = 'devices'
+
 /** The lowest feature level with pinned settings. An earlier leader would let a worker change them. */
 export const PINNED_SETTINGS_LEVEL = 8
 

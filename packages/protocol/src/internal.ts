@@ -13,6 +13,8 @@ export { BoundedMap } from './bounded-map.js'
 export {
   CHECKPOINTS_FEATURE,
   CHECKPOINTS_LEVEL,
+  DEVICES_FEATURE,
+  DEVICES_LEVEL,
   HOLD_LISTS_FEATURE,
   JOB_HOLDS_FEATURE,
   JOB_ROWS_FEATURE,
@@ -182,6 +184,7 @@ export { errorMessage } from './text/error-message.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
+export { compactionKeyOf } from './topics/policy.js'
 export {
   groupOfQueue,
   isOfQueue,

@@ -8,7 +8,7 @@ import { messagesText, momentText } from '../words.js'
 
 /** What is wrong with a group, by the rules of the broker. */
 export function GroupAlerts({ group }: { readonly group: GroupInfo }): JSX.Element {
-  const { name, pausedUntil, missed, missedAt } = group
+  const { name, pausedUntil, missed, missedAt, missedQos0, storeQos0 } = group
   const troubles = usePolled(call('getTroubles', { group: name })).answer?.troubles ?? []
   return (
     <>
@@ -18,6 +18,12 @@ export function GroupAlerts({ group }: { readonly group: GroupInfo }): JSX.Eleme
         </p>
       )}
       {pausedUntil !== undefined && <p>A consumer has paused it until {momentText(pausedUntil, brokerNowMs())}.</p>}
+      {missedQos0 !== undefined && (
+        <p class={storeQos0 ? 'dim' : 'warn'}>
+          The group has missed {messagesText(missedQos0)} with QoS 0.
+          {!storeQos0 && ' To get such messages, turn on "Store QoS 0" in its settings.'}
+        </p>
+      )}
       {missed !== undefined && !troubles.some(({ kind }) => kind === 'missed') && (
         <p class="bad">
           The group has missed {messagesText(missed)} that a policy removed before delivery, most recently at{' '}

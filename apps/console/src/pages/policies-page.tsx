@@ -18,7 +18,7 @@ const LIMITS = [
 ] as const
 
 type Limits<Amount> = Readonly<Record<(typeof LIMITS)[number][0], Amount>> &
-  Pick<PolicyInfo, 'isCompacted' | 'isAckedRemoved'>
+  Pick<PolicyInfo, 'isCompacted' | 'isCompactedByTopic' | 'isAckedRemoved'>
 
 const NO_LIMITS: Limits<Typed> = {
   maxAgeMs: null,
@@ -79,12 +79,14 @@ export function PoliciesPage(): JSX.Element {
 
 /** What a policy keeps: `7d, 10,000 messages`. */
 function keptText(limits: Limits<number | null> | PolicyInfo): string {
-  const { maxAgeMs, maxBytes, maxCount, keepAckedMs, isAckedRemoved, isCompacted } = limits
+  const { maxAgeMs, maxBytes, maxCount, keepAckedMs, isAckedRemoved, isCompacted, isCompactedByTopic } = limits
   const parts = [
     maxAgeMs !== null && spanText(maxAgeMs / 1000),
     maxBytes !== null && bytesText(maxBytes),
     maxCount !== null && messagesText(maxCount),
-    isCompacted && 'the last message of each key',
+    isCompactedByTopic
+      ? 'the last message of each key, or of each topic without a key'
+      : isCompacted && 'the last message of each key',
     keepAckedMs != null
       ? `until all have acknowledged it and it is ${spanText(keepAckedMs / 1000)} old`
       : isAckedRemoved && 'until all have acknowledged it',
@@ -131,6 +133,11 @@ function PolicyForm(props: {
         label="Only the last message of each key"
         isChecked={limits.isCompacted}
         onChange={(isCompacted) => set({ isCompacted })}
+      />
+      <CheckField
+        label="Compact by topic if a message has no key"
+        isChecked={limits.isCompactedByTopic ?? false}
+        onChange={(isCompactedByTopic) => set({ isCompactedByTopic })}
       />
       <CheckField
         label="Remove messages once all readers are done"

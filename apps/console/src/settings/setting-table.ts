@@ -72,8 +72,8 @@ const SETTINGS: Settings = {
   },
   orderBy: {
     title: 'Order',
-    hint: 'Messages with the same key can run one by one.',
-    read: (fields, { orderBy = 'none' }) => fields.choice('Order by', orderBy, ['none', 'key']),
+    hint: 'Messages with the same key can run one by one. The topic can stand for a missing key.',
+    read: (fields, { orderBy = 'none' }) => fields.choice('Order by', orderBy, ['none', 'key', 'keyOrTopic']),
   },
   idleExpirySec: {
     title: 'Expiry',
@@ -86,6 +86,11 @@ const SETTINGS: Settings = {
     hint: 'For a message that a subscriber refuses.',
     read: (fields, { mqttErrors = 'discard' }) =>
       fields.choice('On MQTT consumer errors', mqttErrors, ['discard', 'retry']),
+  },
+  storeQos0: {
+    title: 'Devices',
+    hint: 'Workers get only stored messages.',
+    read: (fields, { storeQos0 }) => fields.choice('Store QoS 0', storeQos0 ? 'on' : 'off', ['off', 'on']) === 'on',
   },
   events: {
     title: 'Events',
@@ -102,7 +107,7 @@ const SETTINGS: Settings = {
 /** The settings that apply to a group, or to a queue. */
 export function settingsOf(group: GroupInfo): Readonly<Record<string, Setting<GroupInfo, unknown>>> {
   const hidden: Name[] = isOfQueue(group.name)
-    ? ['filters', 'priorities', 'orderBy', 'idleExpirySec', 'mqttErrors']
+    ? ['filters', 'priorities', 'orderBy', 'idleExpirySec', 'mqttErrors', 'storeQos0']
     : ['events']
   // A limit that was set through the queue's group must stay visible.
   if (isOfQueue(group.name) && group.ratePerSec === 0) hidden.push('ratePerSec')

@@ -63,6 +63,7 @@ export function groupText(group: ShownGroup, isTable: boolean, hasJobIds: boolea
     ['waiting for a retry', group.waiting],
     ['dead', group.dead],
     ...(group.missed === undefined ? [] : [['missed', group.missed]]),
+    ...(group.missedQos0 === undefined ? [] : [['missed qos0', group.missedQos0]]),
     ...(group.isAtRisk ? [['at risk', 'yes']] : []),
     ['window full', yesOrNo(group.isWindowFull)],
     ['position', group.position],

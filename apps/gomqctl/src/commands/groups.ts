@@ -68,7 +68,7 @@ active (in a pipe: open), paused, or full: too many messages are unfinished to d
 `,
     columns: COLUMNS,
     screens: [COLUMNS, NARROW_COLUMNS],
-    hint: (group) => retentionHint(group) ?? skippedHint(group),
+    hint: (group) => retentionHint(group) ?? skippedHint(group) ?? qos0Hint(group),
     warnings: ({ missing = [] }) =>
       missing.map(
         ({ name, jobs }) =>
@@ -109,8 +109,7 @@ export async function showGroup(
   const hasJobIds = showsJobIds(options, name)
   if (about.waits && process.stdout.isTTY && !globals.json) await print(`${queueWaitsText(about.waits)}\n\n`)
   await print(`${globals.json ? JSON.stringify(group) : groupText(group, process.stdout.isTTY, hasJobIds)}\n`)
-  const hint = skippedHint(group)
-  if (hint !== undefined) reporter.hint(printable(hint))
+  for (const hint of [skippedHint(group), qos0Hint(group)]) if (hint !== undefined) reporter.hint(printable(hint))
 }
 
 /** Purges a group, which may be that of a queue. */
@@ -373,6 +372,11 @@ function backlogText(group: GroupInfo): string {
     ...(group.lag > 0 ? [`${lagCell(group, true)} queued for ${behindCell(group, true)}`] : []),
     ...counts.flatMap(([state, count]) => (count > 0 ? `${count} ${state}` : [])),
   ].join(', ')
+}
+
+function qos0Hint({ name, missedQos0, storeQos0 }: GroupInfo): string | undefined {
+  if (missedQos0 === undefined || storeQos0) return undefined
+  return `${name} has missed ${missedQos0} of its messages, because QoS 0 is not stored; 'gomqctl groups set ${name} --store-qos0 on' stores such messages`
 }
 
 function skippedHint({ name, passedOver }: GroupInfo): string | undefined {

@@ -25,6 +25,7 @@ interface PolicyOptions {
   readonly acked?: boolean
   readonly keepAcked?: number
   readonly compact?: boolean
+  readonly compactByTopic?: boolean
   readonly tombstone?: number
   readonly dryRun?: boolean
 }
@@ -39,7 +40,7 @@ const COLUMNS: Columns<PolicyInfo> = [
     ({ isAckedRemoved, keepAckedMs }) =>
       keepAckedMs === undefined ? yesOrNo(isAckedRemoved) : durationText(keepAckedMs),
   ],
-  ['COMPACT', ({ isCompacted }) => yesOrNo(isCompacted)],
+  ['COMPACT', ({ isCompacted, isCompactedByTopic }) => (isCompactedByTopic ? 'by topic' : yesOrNo(isCompacted))],
   ['TOMBSTONE', ({ isCompacted, tombstoneMs }) => (isCompacted ? durationText(tombstoneMs) : undefined)],
   ['BEFORE', ({ before }) => before],
 ]
@@ -128,6 +129,7 @@ Examples:
   gomqctl policy set 'metrics/#' --max-age 1d --dry-run   what it would remove
   gomqctl policy set 'jobs/#' --keep-acked 7d             a work queue: finished jobs stay a week
   gomqctl policy set 'users/+' --compact --tombstone 48h  the last value of each key
+  gomqctl policy set 'state/+' --compact-by-topic         the last value of each device
   gomqctl policy set 'metrics/kept'                       kept forever, whatever metrics/# says
 
 A dry run prints how many bytes the policy would remove, how many would stay, and the offset.
@@ -141,6 +143,7 @@ It warns of the unfinished messages that groups would lose.
         isAckedRemoved: options.acked,
         keepAckedMs: options.keepAcked,
         isCompacted: options.compact,
+        isCompactedByTopic: options.compactByTopic,
         tombstoneMs: options.tombstone,
       }
       const answer = await call({ filter, ...settings, dryRun: options.dryRun })
@@ -166,7 +169,8 @@ It warns of the unfinished messages that groups would lose.
     .option('--max-count <n>', 'keep this many messages, in all topics together', parseCount)
     .option('--acked', 'remove messages that every durable subscription and every group is done with')
     .option('--keep-acked <time>', 'like --acked, but only messages that are at least this old: 7d', parseMaxAgeMs)
-    .option('--compact', 'keep the last message of each topic and key')
+    .option('--compact', 'keep the last message of each topic and key, and all without a key')
+    .option('--compact-by-topic', 'like --compact, but the topic stands for a missing key')
     .option(
       '--tombstone <time>',
       'keep a tombstone (the empty last message of a key) for this time (default: 24h)',
@@ -182,7 +186,7 @@ function filterArgument(): Argument {
 
 /** A sentence that says what a policy does, so that a wrong unit is noticed. */
 function policyWords(filter: string, policy: PolicySettings): string {
-  const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, keepAckedMs, isCompacted } = policy
+  const { maxAgeMs, maxBytes, maxCount, isAckedRemoved, keepAckedMs, isCompacted, isCompactedByTopic } = policy
   const aged = typeof keepAckedMs === 'number' ? `both older than ${durationWords(keepAckedMs)} and ` : ''
   const removed = [
     ...(typeof maxAgeMs === 'number' ? [`older than ${durationWords(maxAgeMs)}`] : []),
@@ -191,7 +195,11 @@ function policyWords(filter: string, policy: PolicySettings): string {
     ...(isAckedRemoved || aged !== '' ? [`${aged}acknowledged by every durable subscription and group`] : []),
   ]
   const topics = `messages of ${filter}`
-  const latest = isCompacted ? 'only the last message of each topic and key is kept' : undefined
+  const keyless = isCompactedByTopic
+    ? 'of those without a key, the last one of each topic'
+    : 'compaction leaves all messages without a key, unless you give --compact-by-topic'
+  const latest =
+    isCompacted || isCompactedByTopic ? `only the last message of each topic and key is kept; ${keyless}` : undefined
   if (removed.length === 0) return latest === undefined ? `${topics} are kept for ever` : `${topics}: ${latest}`
   return `${topics} are removed once they are ${removed.join(', or ')}${latest === undefined ? '' : `; ${latest}`}`
 }

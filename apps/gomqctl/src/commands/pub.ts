@@ -68,7 +68,8 @@ Examples:
   gomqctl -t A -q 1 pub --ttl 12h 'gone tomorrow'
   gomqctl -t A pub -n 1000 --interval 100ms --template '{"n":{{n}},"at":"{{time}}"}'
 
-With --qos 0, the default, only connected subscribers get the message, unless it is retained.
+With --qos 0, the default, only connected subscribers get the message, unless it is retained
+or a group of its topic has --store-qos0 on.
 The exit code is 0 if the broker has refused none. With --qos 1 it is 0 only if the broker has
 acknowledged all messages; otherwise gomqctl prints how many it has acknowledged.
 `,

@@ -46,7 +46,7 @@ test.each(['delete', 'remove', 'rm'])('policy %s removes a policy', async (verb)
 test.each([
   [
     {},
-    'messages of a/# are removed once they are older than 7 days, or older than the newest 1GiB; only the last message of each topic and key is kept',
+    'messages of a/# are removed once they are older than 7 days, or older than the newest 1GiB; only the last message of each topic and key is kept; compaction leaves all messages without a key, unless you give --compact-by-topic',
   ],
   [
     { maxAgeMs: 1000, maxBytes: null, isCompacted: false },
@@ -60,7 +60,14 @@ test.each([
     { maxAgeMs: null, maxBytes: null, isCompacted: false, isAckedRemoved: true },
     'messages of a/# are removed once they are acknowledged by every durable subscription and group',
   ],
-  [{ maxAgeMs: null, maxBytes: null }, 'messages of a/#: only the last message of each topic and key is kept'],
+  [
+    { maxAgeMs: null, maxBytes: null },
+    'messages of a/#: only the last message of each topic and key is kept; compaction leaves all messages without a key, unless you give --compact-by-topic',
+  ],
+  [
+    { maxAgeMs: null, maxBytes: null, isCompactedByTopic: true },
+    'messages of a/#: only the last message of each topic and key is kept; of those without a key, the last one of each topic',
+  ],
   [{ maxAgeMs: null, maxBytes: null, isCompacted: false }, 'messages of a/# are kept for ever'],
 ])('a policy with %j is described in a sentence', async (change, words) => {
   expect((await against('policy set a/#', [{ ...POLICY, ...change }])).stderr).toBe(`${words}\n`)

@@ -41,6 +41,8 @@ export interface GroupInfo extends GroupSettings, Backlog {
   readonly missed?: number
   /** When that last happened. */
   readonly missedAt?: number
+  /** Number of QoS 0 messages that it has missed under this leader, because they were not stored. Missing: none. */
+  readonly missedQos0?: number
   /** True if a message that was not delivered yet is past half of a limit of its policy; otherwise missing. */
   readonly isAtRisk?: boolean
   /** Whether nothing new is delivered, because too many messages are not done. */
@@ -105,6 +107,7 @@ const GROUP = object<GroupInfo>({
   dead: count('Dead letters that can be redriven.'),
   missed: optional(count('Messages that a retention policy has removed before they were delivered. Missing: none.')),
   missedAt: optional(count('When that last happened, ms since 1970.')),
+  missedQos0: optional(count('QoS 0 messages missed under the current leader; see `storeQos0`. Missing: none.')),
   isAtRisk: optional(
     boolean('True if an undelivered message is more than halfway to a retention limit; otherwise missing.'),
   ),

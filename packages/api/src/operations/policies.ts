@@ -27,6 +27,7 @@ const POLICY = object<PolicyInfo>({
     count('Milliseconds to keep acknowledged messages, counted from when they were stored. Missing: not set.'),
   ),
   isCompacted: boolean(),
+  isCompactedByTopic: optional(boolean('Whether the topic stands for a missing key. Missing: no.')),
   tombstoneMs: count('Milliseconds that the empty last message of a key is kept at least.'),
   before: count('Batches of its topics that end at this offset or below are removed, unless they are retained.'),
   keptFor: optional(
@@ -64,8 +65,10 @@ export interface PolicySettings {
    * milliseconds, or a duration such as `'7d'`. It never removes unfinished work. Implies `isAckedRemoved`.
    */
   readonly keepAckedMs?: Amount | undefined
-  /** Keeps only the last message of each topic and key. */
+  /** Keeps only the last message of each topic and key, and all messages without a key. */
   readonly isCompacted?: boolean | undefined
+  /** Of the messages without a key, keeps only the last one of each topic. Implies `isCompacted`. */
+  readonly isCompactedByTopic?: boolean | undefined
   /** How long the empty last message of a key is kept at least: milliseconds, or a duration. */
   readonly tombstoneMs?: Amount | undefined
 }
@@ -124,6 +127,11 @@ export const setPolicy: Operation<
       'Messages are removed once they are acknowledged and also this old. Implies `isAckedRemoved`.',
     ),
     isCompacted: oneOf([true, false], 'Whether only the last message of each topic and key is kept.', false),
+    isCompactedByTopic: oneOf(
+      [true, false],
+      'Whether the topic stands for a missing key. Otherwise compaction keeps all messages without a key. Implies `isCompacted`.',
+      false,
+    ),
     tombstoneMs: amount(
       0,
       parseDuration,

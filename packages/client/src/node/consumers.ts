@@ -1,4 +1,4 @@
-import { isOfQueue } from '@gomq/protocol/internal'
+import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import { localMembers } from '@gomq/protocol/node/internal'
 import type { Membership } from '../session/groups/membership.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
@@ -119,6 +119,9 @@ export class Consumers {
           if (isOfQueue(request.group))
             this.#port.settingWarnings.handleJoined(request.group, request.settings, ...news)
         },
+        handleMissedQos0: () => {
+          if (options.storeQos0 !== false) warnOnce(`QoS 0 of ${options.group}`, missedQos0Text(options.group))
+        },
         // A program that asks for new messages needs no event.
         handlePassedOver: (group, offset) => {
           if (options.from !== 'new')
@@ -177,4 +180,10 @@ async function untilAborted<S extends Subscription | GroupSubscription>(
     subscription[internal.onEnd](onAbort(signal, leave))
   }
   return subscription
+}
+
+function missedQos0Text(group: string): string {
+  return isOfQueue(group)
+    ? `the queue ${JSON.stringify(queueOf(group))} does not get the QoS 0 messages that are published to the topic of that name, because a queue has only the jobs that are added to it; to get them, use mq.worker with a group and storeQos0: true`
+    : `the group ${JSON.stringify(group)} misses messages that are published with QoS 0, because the broker does not store them; set storeQos0: true to get them, or storeQos0: false if they are to be skipped`
 }

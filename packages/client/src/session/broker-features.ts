@@ -10,6 +10,7 @@ import {
 } from '@gomq/protocol'
 import {
   CHECKPOINTS_FEATURE,
+  DEVICES_FEATURE,
   FENCES_FEATURE,
   hasBurst,
   hasQuota,
@@ -44,6 +45,7 @@ export type Need =
   | 'flows'
   | 'queueCalls'
   | 'checkpoints'
+  | 'devices'
   | 'pins'
 
 /** What a request uses. The entries that are not set come from conditions such as `isUsed && 'flows'`. */
@@ -97,6 +99,10 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     'has no onChildFailure, no children in cancel and remove, and no sortBy; they came with @gomq/broker 0.7.0; upgrade it',
   ],
   checkpoints: [CHECKPOINTS_FEATURE, 'has no checkpoints; they came with @gomq/broker 0.9.0; upgrade it'],
+  devices: [
+    DEVICES_FEATURE,
+    "has no storeQos0 and no orderBy 'keyOrTopic'; they came with @gomq/broker 0.9.0; upgrade it",
+  ],
   pins: [PINNED_SETTINGS_FEATURE, 'cannot pin settings; that came with @gomq/broker 0.8.0; upgrade it'],
   queueCalls: [
     QUEUE_CALLS_FEATURE,
@@ -128,12 +134,13 @@ export function refusalOfNeeds(
 /** What a group and its settings need, whichever request carries them. */
 export function needsOfGroup(group: string, given: GroupSettingsPart | null | undefined): Needs {
   const settings = given ?? {}
-  const { keep, rate, tenants, mqttErrors, events, maxInterruptions } = settings
+  const { keep, rate, tenants, mqttErrors, events, maxInterruptions, storeQos0, orderBy } = settings
   return [
     (isOfQueue(group) || keep || hasBurst(settings)) && 'queues',
     hasQuota(settings) && 'quotas',
     (rate || tenants || mqttErrors === 'retry') && 'tenants',
     events && 'events',
+    (storeQos0 || orderBy === 'keyOrTopic') && 'devices',
     typeof maxInterruptions === 'number' && 'interruptions',
   ]
 }

@@ -1,5 +1,11 @@
 import { type GroupSettingsPart, PacketType } from '@gomq/protocol'
-import { JOB_ROWS_FEATURE, QUEUE_CALLS_FEATURE, QUEUES_FEATURE, TENANTS_FEATURE } from '@gomq/protocol/internal'
+import {
+  DEVICES_FEATURE,
+  JOB_ROWS_FEATURE,
+  QUEUE_CALLS_FEATURE,
+  QUEUES_FEATURE,
+  TENANTS_FEATURE,
+} from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { refusalOfNeeds } from '../../src/session/broker-features.js'
 import { type BrokerAnswer, PendingRequests } from '../../src/session/pending-requests.js'
@@ -15,6 +21,8 @@ const SETTINGS: [word: string, feature: string, settings: GroupSettingsPart][] =
   ['maxInterruptions', JOB_ROWS_FEATURE, { maxInterruptions: 0 }],
   ['perMs', QUEUE_CALLS_FEATURE, { rate: { count: 1, perMs: 86_400_000 } }],
   ['events', QUEUE_CALLS_FEATURE, { events: true }],
+  ['storeQos0', DEVICES_FEATURE, { storeQos0: true }],
+  ['keyOrTopic', DEVICES_FEATURE, { orderBy: 'keyOrTopic' }],
 ]
 
 test.for(SETTINGS)(

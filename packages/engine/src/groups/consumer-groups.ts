@@ -38,6 +38,7 @@ import { Idling } from './idling.js'
 import { ClockEcho } from './members/clock-echo.js'
 import type { Member } from './members/member.js'
 import { keyAt, type MessageKey } from './messages/message-key.js'
+import { Qos0Messages } from './qos0-messages.js'
 import { RetentionLosses } from './retention-losses.js'
 import { RecordBuffers } from './tenants/record-buffer.js'
 
@@ -60,6 +61,8 @@ export class ConsumerGroups {
   readonly records: GroupRecords
   readonly losses: RetentionLosses
   readonly idling: Idling
+  /** @internal */
+  readonly qos0: Qos0Messages = new Qos0Messages((name) => this.workOf(name))
   /** Number of erasures that have not committed. */
   pendingErasures = 0
   readonly #context: EngineContext
@@ -272,6 +275,7 @@ export class ConsumerGroups {
     this.handleListening(nowMs)
     for (const group of this.#context.state.groups.values()) {
       this.#inherited.add(group.name)
+      this.qos0.handleGroup(group.name, group)
       this.#watch(group, nowMs)
     }
   }
@@ -416,6 +420,7 @@ export class ConsumerGroups {
     const { state, delivery } = this.#context
     const { nowMs } = delivery
     const group = state.groups.get(name)
+    this.qos0.handleGroup(name, group)
     for (const record of records) if (record.kind === 'formerFloor') this.handleRemoved([record.floor.filter])
     const hasMoved = records.some(({ kind }) => kind === 'seekGroup')
     if (work === undefined) {
@@ -461,7 +466,7 @@ export class ConsumerGroups {
 
   /** Hands out a batch that is not stored. */
   handleUnlogged(batch: Uint8Array, topic: string): void {
-    for (const work of this.#matching(topic)) work.handleUnlogged(batch)
+    this.qos0.handleUnlogged(batch, topic)
   }
 
   /** Reads committed batches of the wanted topics. */

@@ -128,15 +128,16 @@ export class Dispatcher {
     }
   }
 
-  /** Sends an unlogged batch to one ready subscriber, round robin. If none is ready, the batch is dropped. */
-  giveUnlogged(batch: Uint8Array): void {
+  /** Sends an unlogged batch to one ready subscriber, round robin. @returns whether one was ready */
+  giveUnlogged(batch: Uint8Array): boolean {
     const ready = [...this.#memberSet.members].filter((member) => member.isSubscriber && member.isReceptive)
     const member = ready[this.#unloggedCount++ % ready.length]
-    if (member === undefined) return
+    if (member === undefined) return false
     const count = recordCountOf(batch)
     member.creditMessages -= count
     member.creditBytes -= recordsBytesOf(batch, 0, count)
     this.#send(member, { handout: 0, attempt: 1, header: null, ranges: null, payload: batch })
+    return true
   }
 
   #giveInRound(member: Member, messages: MessageStates, turn: TenantTurn, messagesMax: number): number {

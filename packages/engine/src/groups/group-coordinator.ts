@@ -495,11 +495,11 @@ export class GroupCoordinator {
   }
 
   /**
-   * Hands out a QoS 0 batch of a topic that the group {@link wants} to one MQTT subscriber, round robin. If none is
-   * ready, the batch is lost.
+   * Hands out a QoS 0 batch of a topic that the group {@link wants} to one MQTT subscriber, round robin.
+   * @returns whether one was ready; otherwise the batch is lost
    */
-  handleUnlogged(batch: Uint8Array): void {
-    if (!this.#isPaused) this.#dispatcher.giveUnlogged(batch)
+  handleUnlogged(batch: Uint8Array): boolean {
+    return !this.#isPaused && this.#dispatcher.giveUnlogged(batch)
   }
 
   /**

@@ -7,7 +7,15 @@ import {
   PacketType,
   recordCountOf,
 } from '@gomq/protocol'
-import { GROUP_SETTINGS, hasBurst, hasQuota, nounsOf, QUEUE_CALLS_LEVEL, QUEUES_LEVEL } from '@gomq/protocol/internal'
+import {
+  DEVICES_LEVEL,
+  GROUP_SETTINGS,
+  hasBurst,
+  hasQuota,
+  nounsOf,
+  QUEUE_CALLS_LEVEL,
+  QUEUES_LEVEL,
+} from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { EngineContext } from '../engine-context.js'
 import type { ControlRecord } from '../state/control-record.js'
@@ -331,6 +339,7 @@ export class GroupRecords {
       this.#context.needFeatureLevel(QUEUES_LEVEL, 'a queue', nowMs)
     if (hasQuota(settings))
       this.#context.needFeatureLevel(QUEUE_CALLS_LEVEL, 'a rate with a perMs above an hour', nowMs)
+    if (settings.orderBy === 'keyOrTopic') this.#context.needFeatureLevel(DEVICES_LEVEL, "orderBy 'keyOrTopic'", nowMs)
     if (hasBurst(settings)) this.#context.needFeatureLevel(QUEUES_LEVEL, 'a rate with a burst', nowMs)
     for (const [name, { level, default: byDefault }] of Object.entries(GROUP_SETTINGS))
       if (level !== undefined && settings[name as keyof GroupSettings] !== byDefault)

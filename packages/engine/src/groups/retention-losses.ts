@@ -57,7 +57,7 @@ export class RetentionLosses {
     const topics = behind.map(({ group }) => new GroupTopics(group))
     const needsKeys = behind.some(
       ({ group: { name, settings } }) =>
-        settings.tenants || settings.orderBy === 'key' || state.backlogs.formerOf(name).length > 0,
+        settings.tenants || settings.orderBy !== 'none' || state.backlogs.formerOf(name).length > 0,
     )
     const firstNews = behind.map(({ group }) => firstNewIn(state, group, this.#port.workOf(group.name)))
     const keys = {

@@ -152,7 +152,7 @@ export class PublishHandler {
       if (requestId !== 0 || (attributes & Attribute.QOS_MASK) !== 0) throw refusal
       return this.#drop(connection, batch, refusal, nowMs)
     }
-    if ((attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0) {
+    if ((attributes & (Attribute.QOS_MASK | Attribute.RETAIN | Attribute.DELAYED)) === 0 && !this.#storesQos0(topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
       if (!this.#follows(connection, batch, topic)) this.#fanOut(batch, topic, connection.id)
       return
@@ -220,7 +220,7 @@ export class PublishHandler {
     const topic = topicOf(batch)
     // The client has gone and cannot get an error, so the will loses its retain flag instead.
     if (this.#clearRetainBeyondLimit(batch, topic)) this.#unretained++
-    if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0) {
+    if ((attributesOf(batch) & (Attribute.QOS_MASK | Attribute.RETAIN)) === 0 && !this.#context.storesQos0(topic)) {
       stampUnlogged(batch, nowMs, options.crc32)
       // Delivered after the messages that the client has sent before, which may still be pending.
       if (queue.isEmpty) this.#fanOut(batch, topic, 0)
@@ -433,6 +433,11 @@ export class PublishHandler {
     queue.appendControl([{ kind: 'forgetProducers', producerIds }], nowMs, () => {
       this.#nextLookMs[table] = 0
     })
+  }
+
+  /** On a full disk the batch stays unlogged, so that one group's setting takes no message from subscribers. */
+  #storesQos0(topic: string): boolean {
+    return this.#context.storesQos0(topic) && this.#context.reserve.noRoom === undefined
   }
 
   /**

@@ -12,7 +12,7 @@ import {
   type RetentionPolicy,
   validatePolicy,
 } from '@gomq/protocol'
-import { NO_PRODUCER } from '@gomq/protocol/internal'
+import { DEVICES_LEVEL, NO_PRODUCER } from '@gomq/protocol/internal'
 import { type Reply, recordsOf } from '../calls/reply.js'
 import type { DelayedMessages } from '../delays/delayed-messages.js'
 import type { EngineContext } from '../engine-context.js'
@@ -203,12 +203,13 @@ export class Retention {
    * @param onCommitted  called when the policy is in effect
    * @throws GomqError INVALID_FILTER, INVALID_ARGUMENT  from `validatePolicy`
    * @throws GomqError LIMIT_EXCEEDED                    there are too many policies
-   * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for `keepAckedMs`
+   * @throws GomqError UNSUPPORTED_FEATURE               a broker of the cluster is too old for the policy
    */
   put(policy: RetentionPolicy, nowMs: number, onCommitted?: Reply<undefined>): void {
     validatePolicy(policy)
     const filters = this.#filtersToBe()
     if (filters.get(policy.filter) !== 'set') checkPolicyLimit(filters)
+    if (policy.isCompactedByTopic) this.#context.needFeatureLevel(DEVICES_LEVEL, 'compaction by topic', nowMs)
     if (policy.keepAckedMs !== undefined)
       this.#context.needFeatureLevel(KEEP_ACKED_LEVEL, 'a policy that keeps acknowledged messages', nowMs)
     const losing = filters.has(policy.filter)

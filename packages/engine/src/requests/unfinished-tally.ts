@@ -25,7 +25,13 @@ export type Removal =
   | { readonly of: 'group'; readonly name: string }
   | { readonly of: 'topic'; readonly name: string }
   /** `name` is its filter, and `before` the floor that it would have. Only one that compacts has `tombstoneMs`. */
-  | { readonly of: 'policy'; readonly name: string; readonly before: number; readonly tombstoneMs?: number }
+  | {
+      readonly of: 'policy'
+      readonly name: string
+      readonly before: number
+      readonly tombstoneMs?: number
+      readonly isCompactedByTopic?: boolean
+    }
 
 type StateAt = (offset: number) => ReturnType<typeof messageState>
 
@@ -68,7 +74,7 @@ export class UnfinishedTally {
     )
     this.#before = removal.of === 'policy' ? removal.before : delivery.highWatermark
     if (removal.of === 'policy' && removal.tombstoneMs !== undefined)
-      this.#compacted = new CompactedMessages(removal.tombstoneMs)
+      this.#compacted = new CompactedMessages({ ...removal, tombstoneMs: removal.tombstoneMs })
     const to = this.#compacted === undefined ? this.#before : delivery.highWatermark
     const firstOf = (entries?: Iterable<[number, number]>) => {
       const [first] = entries ?? []
@@ -158,7 +164,7 @@ export class UnfinishedTally {
     const isPolicy = this.#removal.of === 'policy'
     if (isPolicy && state.retained.offsetOf(topic) === base) return
     const mayCome = !isExpired(batch, delivery.nowMs) && !isRemoved(topic, batch)
-    const needsKeys = settings.tenants || settings.orderBy === 'key' || state.backlogs.formerOf(name).length > 0
+    const needsKeys = settings.tenants || settings.orderBy !== 'none' || state.backlogs.formerOf(name).length > 0
     const firstNewOf = firstNewIn(state, group, work)
     const firstNew = firstNewOf(topic, undefined)
     const [cancelled, handedOut] = [state.cancelled.of(name), this.#handedOutIn(group, work)]

@@ -5,10 +5,11 @@ import { GroupBench } from '../support/group-bench.js'
 describe.each([
   { name: 'is delivered in a compacted topic, without its batch', isCompacted: true, texts: ['old', '', 'new'] },
   { name: 'is delivered from a compressed batch', isCompacted: true, isCompressed: true, texts: ['old', '', 'new'] },
+  { name: 'may lack a key', isCompacted: true, isCompactedByTopic: true, texts: ['old', '', '', 'new'] },
   { name: 'is not delivered in another topic', isCompacted: false, texts: ['old', 'new'] },
-])('an expired tombstone $name', ({ isCompacted, isCompressed = false, texts }) => {
+])('an expired tombstone $name', ({ isCompacted, isCompactedByTopic = false, isCompressed = false, texts }) => {
   function publishAndWait(bench: GroupBench): void {
-    bench.putPolicy('a', { isCompacted, maxCount: 100 })
+    bench.putPolicy('a', { isCompacted, isCompactedByTopic, maxCount: 100 })
     bench.publishFrom('a', ['old'], { keys: ['ann'] })
     bench.connect(9, 'publisher', { features: [DEFLATE_FEATURE] })
     bench.publish(9, 'a', ['late', '', 'late'], { keys: ['bob', 'ann', 'eve'], ttlMs: 100, isCompressed })

@@ -201,6 +201,11 @@ export interface JoinedPacket {
    * JOINED, SETTLED or HANDOUT that the broker made within the last second.
    */
   readonly recalled?: number[] | null | undefined
+  /**
+   * The group has missed a QoS 0 message, because it lacks `storeQos0`. For a queue: such a message was published to
+   * the topic with its name. A member is told once.
+   */
+  readonly hasMissedQos0?: boolean | null | undefined
 }
 
 /** Messages for a member of a group, with their header, ranges and payload as in DELIVER. */
@@ -487,6 +492,7 @@ export const JOINED: PacketTable<JoinedPacket> = {
     mayFetchAhead: addedLater(bool),
     setByWorkers: addedLater(settingNamesField),
     recalled: addedLater(ranges(ACK_RANGES_MAX, Number.MAX_SAFE_INTEGER)),
+    hasMissedQos0: addedLater(bool),
   },
 }
 

@@ -1,5 +1,5 @@
 import { invariant } from '../errors.js'
-import { JOB_ROWS_LEVEL, QUEUE_CALLS_LEVEL } from '../feature-level.js'
+import { DEVICES_LEVEL, JOB_ROWS_LEVEL, QUEUE_CALLS_LEVEL } from '../feature-level.js'
 import {
   GROUP_ACK_TIMEOUT_MS_MAX,
   GROUP_ACK_TIMEOUT_MS_MIN,
@@ -39,8 +39,11 @@ export interface GroupSettings {
   readonly retry: RetryDelays
   /** Topic for dead letters. */
   readonly deadLetterTopic: string
-  /** `key`: messages with the same key are delivered one after the other, even if they are retried. */
-  readonly orderBy: 'none' | 'key'
+  /**
+   * `key`: messages with the same key are delivered one after the other, even if they are retried. `keyOrTopic`: so are
+   * the messages of one topic that have no key.
+   */
+  readonly orderBy: 'none' | 'key' | 'keyOrTopic'
   /** Maximum number of messages that all consumers together work on at a time; 0: no limit. */
   readonly inWorkMax: number
   /** Maximum number of messages that are delivered in a second; 0: no limit. */
@@ -72,6 +75,8 @@ export interface GroupSettings {
   readonly events?: boolean
   /** Texts by name, such as the tags and attributes of SQS. Missing: it has none. */
   readonly labels?: Labels
+  /** Whether the broker stores the QoS 0 messages of its topics, so that the group gets them. Missing: no. */
+  readonly storeQos0?: boolean
 }
 
 /** The kind of value of a setting. It decides the check, the JSON Schema, the client's rule and the flag's grammar. */
@@ -122,7 +127,14 @@ export const REMOVABLE_SETTINGS = ['rate', 'tenants', 'keep', 'owner', 'maxInter
 export type RemovableSetting = (typeof REMOVABLE_SETTINGS)[number]
 
 /** The settings that have no fixed default. */
-type WithoutDefault = 'filters' | 'priorities' | 'deadLetterTopic' | 'events' | 'labels' | RemovableSetting
+type WithoutDefault =
+  | 'filters'
+  | 'priorities'
+  | 'deadLetterTopic'
+  | 'events'
+  | 'labels'
+  | 'storeQos0'
+  | RemovableSetting
 
 /**
  * All settings of a group. A new setting needs a field in {@link GroupSettings} and a row here, with a slot that
@@ -184,10 +196,10 @@ export const GROUP_SETTINGS: {
   orderBy: {
     slot: 6,
     kind: 'choice',
-    choices: ['none', 'key'],
+    choices: ['none', 'key', 'keyOrTopic'],
     default: 'none',
     flag: 'order-by',
-    text: "with 'key', messages with the same key run one at a time, in order",
+    text: "with 'key', messages with the same key run one at a time, in order; with 'keyOrTopic', the topic stands for a missing key",
   },
   inWorkMax: {
     slot: 7,
@@ -287,6 +299,14 @@ export const GROUP_SETTINGS: {
     default: undefined,
     flag: null,
     text: 'texts by name, such as the tags of SQS; a change keeps those that it does not name, and null removes one',
+  },
+  storeQos0: {
+    slot: 22,
+    level: DEVICES_LEVEL,
+    kind: 'switch',
+    default: undefined,
+    flag: 'store-qos0',
+    text: "whether the broker stores QoS 0 messages of the group's topics, so that the group gets them",
   },
 }
 

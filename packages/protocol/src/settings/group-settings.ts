@@ -114,12 +114,14 @@ export function completeGroupSettings(name: string, part: GroupSettingsPart, kno
     filters,
     priorities: Array.isArray(priorities) && priorities.length === 0 ? Array(filters.length).fill(0) : priorities,
   }
-  for (const field of [...REMOVABLE_SETTINGS, 'labels'] as const)
+  for (const field of [...REMOVABLE_SETTINGS, 'labels', 'storeQos0'] as const)
     if ((settings[field] as unknown) === false || settings[field] === undefined) delete settings[field]
   // Only a queue that has had events stores `false`, so that its deletion removes them.
   if (settings.events === false && known?.events === undefined) delete settings.events
   if (settings.events && !isOfQueue(name))
     refuse('group', 'events', settings.events, 'left out, because only a queue has events')
+  if (settings.storeQos0 && isOfQueue(name))
+    refuse('queue', 'storeQos0', settings.storeQos0, 'left out, because only a group gets published messages')
   const isFixed = (field: keyof GroupSettings) =>
     isOfQueue(name) && (field === 'filters' || settings[field] === deadLetterTopicOf(name))
   const noun = nounsOf(name).group
@@ -179,7 +181,7 @@ export function differingSetting(settings: GroupSettings, part: GroupSettingsPar
       const filters = Array.isArray(part.filters) ? part.filters : settings.filters
       return value.length > 0 && !isSame(paired(filters, value), paired(settings.filters, settings.priorities))
     }
-    if (field === 'owner' || field === 'maxInterruptions' || field === 'events')
+    if (field === 'owner' || field === 'maxInterruptions' || GROUP_SETTINGS[field].kind === 'switch')
       return value !== (settings[field] ?? false)
     if (field === 'rate' || field === 'tenants' || field === 'keep')
       return !isSame(fieldOf(field, value), fieldOf(field, settings[field] ?? false))

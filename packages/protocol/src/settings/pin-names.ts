@@ -12,7 +12,7 @@ export interface PinChange {
 }
 
 /** No worker sets labels, and the others are the same in every queue. */
-const NEVER_PINNED = ['labels', 'filters', 'priorities', 'orderBy', 'idleExpirySec']
+const NEVER_PINNED = ['labels', 'filters', 'priorities', 'orderBy', 'idleExpirySec', 'storeQos0']
 
 /** The settings of a queue that can be pinned. */
 export const PINNABLE_SETTINGS: readonly (keyof GroupSettings)[] = GROUP_SETTING_NAMES.filter(

@@ -35,8 +35,10 @@ export interface RetentionPolicy {
    * 1. Missing: it is removed at once.
    */
   readonly keepAckedMs?: number
-  /** Whether only the last message of each topic and key is kept. Messages without a key are all kept. */
+  /** Whether only the last message of each topic and key is kept. */
   readonly isCompacted: boolean
+  /** With `isCompacted`: whether the topic stands for a missing key. Missing: messages without a key are all kept. */
+  readonly isCompactedByTopic?: boolean
   /**
    * How long a tombstone (a key with an empty value) of a compacted topic is kept at least, in ms after its values;
    * from 0.
@@ -80,8 +82,18 @@ export function validatePolicy(policy: RetentionPolicy): void {
   if (keepAckedMs !== undefined && !(Number.isSafeInteger(keepAckedMs) && keepAckedMs >= 1))
     refuse(`keepAckedMs is ${shown(keepAckedMs)}; it must be a whole number of milliseconds from 1 to 2^53 - 1`)
   if (keepAckedMs !== undefined && !policy.isAckedRemoved) refuse('keepAckedMs needs isAckedRemoved')
+  if (policy.isCompactedByTopic && !policy.isCompacted) refuse('isCompactedByTopic needs isCompacted')
   if (!Number.isSafeInteger(policy.tombstoneMs) || policy.tombstoneMs < 0)
     refuse(`tombstoneMs is ${shown(policy.tombstoneMs)}; it must be a whole number of milliseconds from 0 to 2^53 - 1`)
+}
+
+/** The key by which a compacting policy replaces a message; null: no later message replaces it. */
+export function compactionKeyOf(
+  { isCompactedByTopic }: Pick<RetentionPolicy, 'isCompactedByTopic'>,
+  topic: string,
+  key: string | Uint8Array | null,
+): string | Uint8Array | null {
+  return key ?? (isCompactedByTopic ? topic : null)
 }
 
 /**

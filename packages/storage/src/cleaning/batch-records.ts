@@ -5,10 +5,13 @@ import {
   decodeRecord,
   GomqError,
   presentRanges,
+  type RetentionPolicy,
   readableBatch,
   recordBytesOf,
   recordsStartOf,
+  topicOf,
 } from '@gomq/protocol'
+import { compactionKeyOf } from '@gomq/protocol/internal'
 import type { WalkContext } from './batch-reader.js'
 
 /** Decompresses a batch if the context can, which takes at most 1 MiB. */
@@ -27,26 +30,32 @@ export function isTombstone(record: DecodedRecord | undefined): boolean {
 }
 
 /** False for a batch that is still compressed. */
-export function hasTombstone(batch: Uint8Array): boolean {
+export function hasTombstone(batch: Uint8Array, policy: RetentionPolicy): boolean {
   let isFound = false
   if (!isCompressed(batch))
-    visitRecords(batch, (_, record) => {
+    visitRecords(batch, policy, (_, record) => {
       isFound ||= isTombstone(record)
     })
   return isFound
 }
 
-/** Calls `visit` for each remaining record of a batch. `record` is undefined if it cannot be decoded. */
+/**
+ * Calls `visit` for each remaining record of a batch, with the key by which the policy compacts it. `record` is
+ * undefined if it cannot be decoded.
+ */
 export function visitRecords(
   batch: Uint8Array,
+  policy: RetentionPolicy,
   visit: (index: number, record: DecodedRecord | undefined) => void,
 ): void {
+  const topic = topicOf(batch)
   const ranges = presentRanges(batch)
   let at = recordsStartOf(batch)
   for (let i = 0; i < ranges.length; i += 2) {
     for (let index = ranges[i]!; index < ranges[i + 1]!; index++) {
       const end = at + recordBytesOf(batch, index)
-      visit(index, decoded(batch, at, end))
+      const record = decoded(batch, at, end)
+      visit(index, record?.key === null ? { ...record, key: compactionKeyOf(policy, topic, null) } : record)
       at = end
     }
   }

@@ -147,7 +147,9 @@ export class LocalCleaningWork implements CleaningWork {
     this.#segments = segments
     this.#ledger.begin(segments, this.#book)
     this.#damaged.keep(segments)
-    const filters = JSON.stringify(rules.rules.map(({ policy }) => [policy.filter, policy.isCompacted]))
+    const filters = JSON.stringify(
+      rules.rules.map(({ policy }) => [policy.filter, policy.isCompacted, policy.isCompactedByTopic]),
+    )
     if (filters !== this.#compactedFilters || (this.#book.isScrub && this.#hasLeftovers)) {
       this.#compactedTo = 0 as Offset
       this.#hasLeftovers = false

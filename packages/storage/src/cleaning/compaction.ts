@@ -116,7 +116,7 @@ export class CompactionPass {
     const isOver = this.#overIn(batch, facts)
     const living = new Uint8Array(recordCountOf(batch))
     let dead = 0
-    visitRecords(batch, (index, record) => {
+    visitRecords(batch, this.#book.rules[facts.rule]!.policy, (index, record) => {
       if (isOver(index, record) || (record !== undefined && this.#isDead(topic, record, batch, index))) dead++
       else living[index] = 1
     })
@@ -179,7 +179,7 @@ export class CompactionPass {
       if (isCompressed(batch)) continue
       const isOver = this.#overIn(batch, facts)
       const topic = topicOf(batch)
-      visitRecords(batch, (index, record) => {
+      visitRecords(batch, book.rules[facts.rule]!.policy, (index, record) => {
         const offset = (facts.baseOffset + index) as Offset
         if (record === undefined || record.key === null || isOver(index, record)) return
         // Below `from`, only old tombstones add a key. A later record of such a key must be added too, or the tombstone

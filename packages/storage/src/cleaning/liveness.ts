@@ -66,7 +66,8 @@ export async function readFacts(
   const facts = factsOf(head, book)
   const hasTtl = facts.expiresAtMs > DELETED
   if (!hasTtl || !book.isCompacted(facts.rule)) return facts
-  return hasTombstone(decompressed(context, await reader.batch())) ? { ...facts, expiresAtMs: 0 } : facts
+  const { policy } = book.rules[facts.rule]!
+  return hasTombstone(decompressed(context, await reader.batch()), policy) ? { ...facts, expiresAtMs: 0 } : facts
 }
 
 /**

@@ -108,7 +108,12 @@ export class RuleBook {
     this.cleanableTo = cleanableTo
     this.nowMs = nowMs
     this.filters = JSON.stringify(
-      rules.map(({ policy, kept = [] }) => [policy.filter, policy.isCompacted, ...kept.map(filterOf)]),
+      rules.map(({ policy, kept = [] }) => [
+        policy.filter,
+        policy.isCompacted,
+        policy.isCompactedByTopic,
+        ...kept.map(filterOf),
+      ]),
     )
     if (former.length > 0) this.filters += JSON.stringify(former)
     this.#table = new PolicyTable(rules.map(({ policy }, index) => ({ filter: policy.filter, index })))

@@ -63,6 +63,22 @@ describe('compaction', () => {
     expect(await left()).toEqual([])
   })
 
+  test('replaces messages without a key only if the policy compacts by topic', async () => {
+    const { disk, log, put, rules } = await start()
+    const cleaner = createCleaner({ fs: disk.mount(), crc32 })
+    const leftBy = async (isCompactedByTopic: boolean, nowMs: number) => {
+      const policy = { isCompacted: true, isCompactedByTopic, tombstoneMs: 5000 }
+      await cleaner.clean(log, rules(policy, 0, { nowMs, isScrub: true }), 1e9)
+      return (await offsetsOf(log)).filter((at) => at < 6)
+    }
+    await put([{}, { topic: 'b' }, { key: 'k' }, {}, { topic: 'cleared' }, { topic: 'cleared', value: '' }])
+    await put(many(30, (i) => ({ key: `other${i}` })))
+    expect(await leftBy(false, 2000)).toEqual(upTo(6))
+    expect(await leftBy(true, 2000)).toEqual([1, 2, 3, 5])
+    await leftBy(true, 3000)
+    expect(await leftBy(true, 20_000)).toEqual([1, 2, 3])
+  })
+
   test('starts from the beginning if other topics are compacted', async () => {
     const { disk, log, put, rules } = await start()
     await put(many(80, (i) => ({ topic: i % 2 === 0 ? 'a' : 'b', key: 'k' })))

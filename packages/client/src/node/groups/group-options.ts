@@ -79,9 +79,14 @@ export interface GroupOptions extends Pick<SubscribeOptions, 'ack' | 'parseJson'
   readonly deadLetterTopic?: string
   /**
    * `'key'`: messages with the same key are delivered one after the other, in order, even when a message is retried.
-   * `'none'` by default.
+   * `'keyOrTopic'`: so are the messages of one topic that have no key; it needs broker 0.9.0. `'none'` by default.
    */
-  readonly orderBy?: 'none' | 'key'
+  readonly orderBy?: 'none' | 'key' | 'keyOrTopic'
+  /**
+   * Whether the broker stores the QoS 0 messages of the group's topics, wills included; it needs broker 0.9.0. By
+   * default the consumer misses them, and warns once. With `false` it misses them without a warning.
+   */
+  readonly storeQos0?: boolean
   /**
    * Priorities of topic filters, from 0 (default) to 9. Messages of topics with a higher priority go first:
    * `{ 'orders/express': 9 }`.
@@ -149,6 +154,7 @@ export const GROUP_RULES: RulesOf<GroupOptions> = optionRules<GroupOptions>(
     signal: SUBSCRIBE_RULES.signal,
     prefetch: SUBSCRIBE_RULES.prefetch,
     ...SETTING_RULES,
+    storeQos0: laterOption('true or false', (value) => typeof value === 'boolean'),
   },
   'subscribe with a group',
 )

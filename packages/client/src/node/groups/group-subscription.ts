@@ -43,6 +43,8 @@ export interface GroupSubscriptionOwner extends JobPort {
   handleWindow(subscription: GroupSubscription, isFull: boolean, openMessages: number): void
   handleMissed(subscription: GroupSubscription, from: number, to: number): void
   handlePassedOver(subscription: GroupSubscription, offset: number): void
+  /** @internal */
+  handleMissedQos0?(): void
   readonly handleSettings?: MembershipListener['handleSettings']
 }
 
@@ -227,6 +229,7 @@ export class GroupSubscription<T = unknown> implements AsyncIterable<GroupMessag
     handleWindow: (isFull, open) => this.#owner.handleWindow(this, isFull, open),
     handleMissed: (from, to) => this.#owner.handleMissed(this, from, to),
     handleSettings: (...news) => this.#owner.handleSettings?.(...news),
+    handleMissedQos0: () => this.#owner.handleMissedQos0?.(),
     handlePassedOver: (offset) => this.#owner.handlePassedOver(this, offset),
   }
 

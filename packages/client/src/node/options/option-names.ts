@@ -57,6 +57,7 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ['from', 'a queue skips nothing, so leave it out'],
   ['group', 'a queue has a group of its own, so leave it out'],
   ['orderBy', 'jobs with the same key always keep their order, so leave it out'],
+  ['storeQos0', 'a queue gets no published messages; give it to mq.worker, with a group'],
   ['priorities', 'give priority to add'],
   ...['maxAttempts', 'retry', 'ackTimeoutMs', 'inWorkMax', 'rate', 'keep', 'deadLetterTopic', 'tenants', 'schema'].map(
     (name) => [name, SETTING] as const,

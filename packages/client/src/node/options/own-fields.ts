@@ -7,7 +7,7 @@ import type { PublishOptions as CheckedPublishOptions } from './options.js'
  */
 export type WithOwnFields<Options> = Omit<
   Options,
-  'rate' | 'tenants' | 'mqttErrors' | 'parseJson' | 'keep' | 'maxInterruptions'
+  'rate' | 'tenants' | 'mqttErrors' | 'parseJson' | 'keep' | 'maxInterruptions' | 'storeQos0'
 >
 
 /** Programs of 0.3.0 read a key that is never null, and those of 0.4.0 assign null. No other type allows both. */

@@ -81,6 +81,8 @@ export interface MembershipListener {
   handleMissed?(from: Offset, to: Offset): void
   /** The group is new, and skips messages that were already stored. The first of them is at `offset`. */
   handlePassedOver?(offset: Offset): void
+  /** See `JoinedPacket.hasMissedQos0`. */
+  handleMissedQos0?(): void
   /** The client has joined, or the group may have other settings. */
   handleSettings?(settings: GroupSettings, setByWorkers: readonly string[]): void
 }
@@ -350,6 +352,7 @@ export class Membership {
     this.#shares.isAllowed = mayFetchAhead === true && this.request.consumer === 'worker'
     if (!this.#shares.isAllowed && this.#shares.isAhead) this.#stopFetchingAhead()
     if (passedOver != null) this.#listener.handlePassedOver?.(passedOver)
+    if (packet.hasMissedQos0) this.#listener.handleMissedQos0?.()
     if (isNew) {
       this.#lastHandout = 0
       this.#progress.handleJoined()

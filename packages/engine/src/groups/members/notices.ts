@@ -9,6 +9,7 @@ export class Notices {
   readonly #group: string
   readonly #settings: () => GroupSettings
   readonly #mayFetchAhead: () => boolean
+  readonly #toldOfQos0 = new WeakSet<Member>()
   /** What the members were told last. */
   #couldFetchAhead: boolean
 
@@ -34,8 +35,21 @@ export class Notices {
     return true
   }
 
+  /** Sends `hasMissedQos0` to the members that have not got it yet. @internal */
+  tellMissedQos0(members: Iterable<Member>): void {
+    for (const member of members) {
+      if (this.#toldOfQos0.has(member)) continue
+      this.#toldOfQos0.add(member)
+      this.#send(member, { hasMissedQos0: true })
+    }
+  }
+
   /** Does nothing for MQTT subscribers and HTTP requests, which cannot be told. */
   send(member: Member, news: Pick<JoinedPacket, RangeList | 'passedOver' | 'recalled'> = {}): void {
+    this.#send(member, news)
+  }
+
+  #send(member: Member, news: Partial<JoinedPacket>): void {
     if (member.isSubscriber || member.isRequest) return
     this.#context.send(member.connection.id, {
       type: PacketType.JOINED,

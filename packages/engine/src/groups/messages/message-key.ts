@@ -42,22 +42,23 @@ export function recordAt(batch: Uint8Array, index: number): DecodedRecord | unde
 }
 
 /**
- * Names the messages that keep their order with this one; undefined: it has no key. A binary key never equals a text
- * key, and a key of one tenant never equals that of another.
+ * Names the messages that keep their order with this one; undefined: there are none. A binary key never equals a text
+ * key or a topic, and a key of one tenant never equals that of another.
  */
 export function orderNameOf(
-  { tenants }: Pick<GroupSettings, 'tenants'>,
+  { tenants, orderBy }: Partial<Pick<GroupSettings, 'tenants' | 'orderBy'>>,
   topic: string,
   key: MessageKey,
 ): string | undefined {
-  if (key === null) return undefined
-  const name = typeof key === 'string' ? `t${key}` : `b${latin1(key)}`
+  if (key === null && orderBy !== 'keyOrTopic') return undefined
+  const name = key === null ? `n${topic}` : typeof key === 'string' ? `t${key}` : `b${latin1(key)}`
   return tenants === undefined || tenants.by === 'key' ? name : `${tenantOf(tenants.by, topic, null)}/${name}`
 }
 
 /** The tenant of the messages with this {@link orderNameOf order name}. */
 export function tenantOfOrderName({ by }: NonNullable<GroupSettings['tenants']>, name: string): string {
   if (by !== 'key') return name.slice(0, name.indexOf('/'))
+  if (name.startsWith('n')) return tenantOf(by, '', null)
   const key = name.slice(1)
   return tenantOf(by, '', name.startsWith('t') ? key : Uint8Array.from(key, (char) => char.charCodeAt(0)))
 }

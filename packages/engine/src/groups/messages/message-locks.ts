@@ -62,13 +62,13 @@ export class MessageLocks {
    * @returns the others
    */
   divert({ batch, topic }: TopicBatch, positions: number[]): number[] {
-    if (this.#keys === undefined || !hasKeys(batch, positions)) return positions
+    if (this.#keys === undefined || !this.#mayKeepOrder(batch, positions)) return positions
     return this.#keys.backlogs.divert(this.#port.topics().levelOf(topic), batch, positions)
   }
 
   /** Gives messages the turns of their keys, or parks them. @returns the record positions of those that pass */
   admitByKey(batch: Uint8Array, positions: number[]): number[] {
-    if (this.#keys === undefined || !hasKeys(batch, positions)) return positions
+    if (this.#keys === undefined || !this.#mayKeepOrder(batch, positions)) return positions
     this.#ahead.handleBatch(batch)
     return this.#keys.order.admit(batch, positions)
   }
@@ -272,11 +272,11 @@ export class MessageLocks {
     const inWork = this.#keys?.order.inWork ?? held
     const steps = this.#keys === undefined ? [] : [this.#unparkAll(this.#keys.order)]
     this.#keys = undefined
-    if (settings.orderBy !== 'key') return steps
-    const needsTopic = typeof settings.tenants?.by === 'object'
+    if (settings.orderBy === 'none') return steps
     const nameAt = (batch: Uint8Array, index: number) => {
       const key = keyAt(batch, index)
-      const topic = needsTopic && key !== null ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
+      const needsTopic = key === null ? settings.orderBy === 'keyOrTopic' : typeof settings.tenants?.by === 'object'
+      const topic = needsTopic ? jobs.topicAt(baseOffsetOf(batch) + index, topicOf(batch)) : ''
       return orderNameOf(settings, topic, key)
     }
     const order = new KeyOrder({
@@ -304,6 +304,10 @@ export class MessageLocks {
     for (const [from, to] of pairsOf(finished)) unknown.finish(from, to)
     this.#keys = { order, backlogs, unknown }
     return [...steps, unknown.load(group, (offset) => attempts.waitOf(offset)?.reason === 'dying')]
+  }
+
+  #mayKeepOrder(batch: Uint8Array, positions: readonly number[]): boolean {
+    return this.#port.settings().orderBy === 'keyOrTopic' || hasKeys(batch, positions)
   }
 
   *#unparkAll(order: KeyOrder): Generator<void> {

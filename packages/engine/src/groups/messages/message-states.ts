@@ -326,7 +326,7 @@ export class MessageStates {
     this.ready.restart(this.#group.positions, undefined)
     for (const [from, to] of pairsOf(inWork)) this.ready.tenantQueues?.inWork.start(from, to)
     if (!this.#back.isEmpty) this.load(this.#back.refileAll())
-    if (this.places.isOrdered || this.#port.settings().orderBy === 'key') this.#setOrder(held)
+    if (this.places.isOrdered || this.#port.settings().orderBy !== 'none') this.#setOrder(held)
   }
 
   /** Begins or ends the order of keys. The messages of a topic that has returned get their places back. */

@@ -1,10 +1,21 @@
-import { appendTimeMsOf, Compression, compressionOf, isExpired, presentRanges, topicOf } from '@gomq/protocol'
+import {
+  appendTimeMsOf,
+  Compression,
+  compressionOf,
+  isExpired,
+  presentRanges,
+  type RetentionPolicy,
+  topicOf,
+} from '@gomq/protocol'
+import { compactionKeyOf } from '@gomq/protocol/internal'
 import { offsetsOf } from '../../flat-ranges.js'
 import { PREVIEW_KEY_BYTES_MAX } from '../../limits.js'
 import { orderNameOf, recordAt } from '../messages/message-key.js'
 
 /** Memory of a key besides its characters and its groups. */
 const KEY_OVERHEAD_BYTES = 128
+
+type CompactionRules = Pick<RetentionPolicy, 'tombstoneMs' | 'isCompactedByTopic'>
 
 /**
  * Finds the unfinished messages that compaction would remove: those with a later message of the same topic and key, and
@@ -13,13 +24,13 @@ const KEY_OVERHEAD_BYTES = 128
 export class CompactedMessages {
   /** False: there were too many keys to remember, so more messages may go. */
   isExact: boolean = true
-  readonly #tombstoneMs: number
+  readonly #rules: CompactionRules
   /** By topic and key: the groups that still need its last message so far. */
   readonly #needed = new Map<string, readonly string[]>()
   #bytes = 0
 
-  constructor(tombstoneMs: number) {
-    this.#tombstoneMs = tombstoneMs
+  constructor(rules: CompactionRules) {
+    this.#rules = rules
   }
 
   /**
@@ -34,12 +45,13 @@ export class CompactedMessages {
     // The cleaner reads no keys of batches that cannot be decompressed.
     if (compressionOf(batch) !== Compression.NONE) return
     const topic = topicOf(batch)
-    const isOld = appendTimeMsOf(batch) + this.#tombstoneMs <= nowMs
+    const isOld = appendTimeMsOf(batch) + this.#rules.tombstoneMs <= nowMs
     for (const index of offsetsOf(presentRanges(batch))) {
       const record = recordAt(batch, index)
-      if (record === undefined || record.key === null) continue
-      if (isExpired(batch, nowMs) && record.value.byteLength > 0) continue
-      const name = `${topic}\0${orderNameOf({}, topic, record.key)}`
+      if (record === undefined) continue
+      const key = compactionKeyOf(this.#rules, topic, record.key)
+      if (key === null || (isExpired(batch, nowMs) && record.value.byteLength > 0)) continue
+      const name = `${topic}\0${orderNameOf({}, topic, key)}`
       yield this.#take(name)
       const groups = groupsAt.get(index)
       if (groups === undefined) continue

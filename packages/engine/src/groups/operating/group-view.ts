@@ -80,6 +80,8 @@ export interface GroupView {
   readonly dead: number
   /** How many messages policies have removed before the group delivered them, and when last; undefined: none. */
   readonly missed?: { readonly count: number; readonly atMs: number } | undefined
+  /** Number of QoS 0 messages that it has missed since this broker became the leader; undefined: none. */
+  readonly missedQos0?: number | undefined
   /** Whether so many messages are unfinished that no new ones are handed out. */
   readonly isWindowFull: boolean
   readonly members: readonly MemberView[]
@@ -91,7 +93,7 @@ export interface GroupView {
 export function groupView(
   group: Group,
   work: GroupCoordinator | undefined,
-  { connections, delivery, state, jobPort }: EngineContext,
+  { connections, delivery, state, jobPort, missedQos0 }: EngineContext,
 ): GroupView {
   const places = placesOf(state, group, work)
   const position = Math.min(...places.map((place) => place.position)) as Offset
@@ -117,6 +119,7 @@ export function groupView(
     publishedJobs: rules.ownsMessages ? (counts?.published ?? 0) + cancelledInWork(state, work) : undefined,
     dead: group.dead.size,
     missed: state.missed.get(group.name),
+    missedQos0: missedQos0(group.name) || undefined,
     isWindowFull: work?.isWindowFull ?? false,
     members: work === undefined ? [] : membersOf(work, connections),
     counts: { ...(work?.counts ?? NO_COUNTS) },

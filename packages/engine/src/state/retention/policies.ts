@@ -142,7 +142,8 @@ export class Policies implements Feature {
     if (record.kind === 'policy') {
       const known = this.#byFilter.get(record.policy.filter)
       const floors = { floor: known?.floor ?? NO_FLOOR, deletedBefore: known?.deletedBefore ?? (0 as Offset) }
-      const since = known?.policy.isCompacted ? known.compactsSince : offset + 1
+      const gainsKeys = record.policy.isCompactedByTopic && !known?.policy.isCompactedByTopic
+      const since = known?.policy.isCompacted && !gainsKeys ? known.compactsSince : offset + 1
       this.#put(record.policy, {
         ...floors,
         ...(record.policy.isCompacted && since && { compactsSince: since }),

@@ -1,5 +1,5 @@
 import { FEATURE_LEVEL_MIN, type Offset, type RetentionPolicy } from '@gomq/protocol'
-import type { FormerFloor } from '@gomq/protocol/internal'
+import { DEVICES_LEVEL, type FormerFloor } from '@gomq/protocol/internal'
 import type { RecordFormats } from '../feature.js'
 import type { PolicyFloor } from './policy-floor.js'
 
@@ -38,7 +38,12 @@ export type PolicyRecord =
 export const POLICY_RECORDS: RecordFormats<PolicyRecord> = {
   policy: {
     type: 10,
-    levelOf: ({ policy }) => (policy.keepAckedMs === undefined ? FEATURE_LEVEL_MIN : KEEP_ACKED_LEVEL),
+    levelOf: ({ policy }) =>
+      policy.isCompactedByTopic
+        ? DEVICES_LEVEL
+        : policy.keepAckedMs === undefined
+          ? FEATURE_LEVEL_MIN
+          : KEEP_ACKED_LEVEL,
     toBody: ({ policy, isForDeletion }) => toFields(policy, isForDeletion),
     fromBody: (body) => ({
       kind: 'policy',
@@ -82,7 +87,8 @@ export type PolicyFields = readonly [
   tombstoneMs: number,
   /** 1 if the broker created the policy to delete a topic, otherwise 0 or missing. Earlier versions ignore it. */
   isForDeletion?: 0 | 1,
-  keepAckedMs?: number,
+  keepAckedMs?: number | null,
+  isCompactedByTopic?: true,
 ]
 
 /** The fields of a floor with exceptions in control records and snapshots. */
@@ -125,6 +131,7 @@ function higherFrom(fields: readonly (readonly [filter: string, ...floor: FloorF
 export function toFields(policy: RetentionPolicy, isForDeletion = false): PolicyFields {
   const { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs } = policy
   const fields = [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs] as const
+  if (policy.isCompactedByTopic) return [...fields, isForDeletion ? 1 : 0, policy.keepAckedMs ?? null, true]
   if (policy.keepAckedMs !== undefined) return [...fields, isForDeletion ? 1 : 0, policy.keepAckedMs]
   return isForDeletion ? [...fields, 1] : fields
 }
@@ -136,7 +143,12 @@ export function isForDeletion(fields: PolicyFields): boolean {
 
 /** The reverse of {@link toFields}. Ignores additional fields of later versions. */
 export function fromFields(fields: PolicyFields): RetentionPolicy {
-  const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs, , keepAckedMs] = fields
+  const [filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs, , keepAckedMs, byTopic] =
+    fields
   const policy = { filter, maxAgeMs, maxBytes, maxCount, isAckedRemoved, isCompacted, tombstoneMs }
-  return keepAckedMs === undefined ? policy : { ...policy, keepAckedMs }
+  return {
+    ...policy,
+    ...(keepAckedMs != null && { keepAckedMs }),
+    ...(byTopic === true && { isCompactedByTopic: true }),
+  }
 }

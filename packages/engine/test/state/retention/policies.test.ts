@@ -96,6 +96,9 @@ test('a policy knows since when it compacts its topics, also in a snapshot', () 
   expect(since()).toBe(11)
   policies.apply({ kind: 'removePolicy', filter: 'a/b' }, 14)
   expect(since()).toBe(15)
+  const byTopic = { ...RETENTION_DEFAULTS, filter: 'a/#', isCompacted: true, isCompactedByTopic: true }
+  for (const offset of [20, 21]) policies.apply({ kind: 'policy', policy: byTopic }, offset)
+  expect(since()).toBe(21)
 })
 
 test('a policy in a snapshot of an earlier release compacts since its last change', () => {

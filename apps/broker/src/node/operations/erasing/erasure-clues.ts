@@ -31,16 +31,16 @@ export class ErasureClues {
     this.#salt = salt
   }
 
-  /** Notes a message of a compacted topic. */
-  addReplaced(topic: string, { offset, record }: StoredMessage): void {
-    if (record.key === null) return
-    const [newest, hash] = [this.replaced.get(topic) ?? new Map<string, number>(), this.#hashOf(record.key)]
+  /** Notes a message of a compacted topic. @param key  by which it is compacted */
+  addReplaced(topic: string, offset: number, key: string | Uint8Array | null): void {
+    if (key === null) return
+    const [newest, hash] = [this.replaced.get(topic) ?? new Map<string, number>(), this.#hashOf(key)]
     this.replaced.set(topic, newest.set(hash, Math.max(offset, newest.get(hash) ?? 0)))
   }
 
   /** Whether a noted message has replaced this one. */
-  isReplaced(topic: string, { offset, record }: StoredMessage): boolean {
-    return record.key !== null && offset < (this.replaced.get(topic)?.get(this.#hashOf(record.key)) ?? 0)
+  isReplaced(topic: string, offset: number, key: string | Uint8Array | null): boolean {
+    return key !== null && offset < (this.replaced.get(topic)?.get(this.#hashOf(key)) ?? 0)
   }
 
   /** Notes a message that may have waited in the topic. */

@@ -18,7 +18,7 @@ import {
   topicOf,
   topicOfDelayed,
 } from '@gomq/protocol'
-import { isOfQueue, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
+import { compactionKeyOf, isOfQueue, NO_PRODUCER, publishedTopicOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { ERASED_AT_ONCE_MAX } from '../../../limits.js'
 import { LongWork } from '../long-work.js'
@@ -235,8 +235,11 @@ export class ErasureSearch {
     return read(
       (topic) => this.#clues.replaced.has(topic),
       (batch) => {
-        for (const message of messagesOf(batch))
-          if (this.#clues.isReplaced(topicOf(batch), message)) this.#add(batch, message.offset, false)
+        const topic = topicOf(batch)
+        const policy = this.#policies.for(topic) ?? {}
+        for (const { offset, record } of messagesOf(batch))
+          if (this.#clues.isReplaced(topic, offset, compactionKeyOf(policy, topic, record.key)))
+            this.#add(batch, offset, false)
       },
     )
   }
@@ -244,8 +247,11 @@ export class ErasureSearch {
   /** Notes the key of a message that is erased by its offset, if its topic is compacted. */
   #noteKey(batch: Uint8Array, offset: Offset): void {
     const topic = topicOf(batch)
-    if (!this.#policies.for(topic)?.isCompacted) return
-    for (const message of messagesOf(batch)) if (message.offset === offset) this.#clues.addReplaced(topic, message)
+    const policy = this.#policies.for(topic)
+    if (!policy?.isCompacted) return
+    for (const message of messagesOf(batch))
+      if (message.offset === offset)
+        this.#clues.addReplaced(topic, offset, compactionKeyOf(policy, topic, message.record.key))
   }
 
   async #findAsked(): Promise<void> {

@@ -36,12 +36,12 @@ export function policyHandlers(
           'this broker cannot say what a policy would remove; put it without dryRun, or use a newer broker',
         )
       const { before, deadBytes, liveBytes } = await dryRun(policy)
-      const { filter: name, isCompacted, tombstoneMs } = policy
+      const { filter: name, isCompacted, isCompactedByTopic = false, tombstoneMs } = policy
       const lost = await lostWork(broker, requester, {
         of: 'policy',
         name,
         before,
-        ...(isCompacted && { tombstoneMs }),
+        ...(isCompacted && { tombstoneMs, isCompactedByTopic }),
       })
       return { dryRun: true, before, deadBytes, liveBytes, ...lost }
     },
@@ -72,7 +72,8 @@ function completePolicy(fields: CheckedInputOf<'setPolicy'>): RetentionPolicy {
     maxCount: fields.maxCount ?? RETENTION_DEFAULTS.maxCount,
     isAckedRemoved: keepAckedMs !== undefined || (fields.isAckedRemoved ?? RETENTION_DEFAULTS.isAckedRemoved),
     ...(keepAckedMs !== undefined && { keepAckedMs }),
-    isCompacted: fields.isCompacted ?? RETENTION_DEFAULTS.isCompacted,
+    isCompacted: fields.isCompactedByTopic || (fields.isCompacted ?? RETENTION_DEFAULTS.isCompacted),
+    ...(fields.isCompactedByTopic && { isCompactedByTopic: true }),
     tombstoneMs: fields.tombstoneMs ?? RETENTION_DEFAULTS.tombstoneMs,
   }
   validatePolicy(policy)

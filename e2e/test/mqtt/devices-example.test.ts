@@ -1,0 +1,40 @@
+import { execFile, spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { missing } from '@gomq/test-support/node'
+import { expect, onTestFinished, test } from 'vitest'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { readMessages } from '../support/clients/read-all.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+import { portOf } from '../support/processes/embedded-broker.js'
+
+const EXAMPLE = fileURLToPath(new URL('../../../examples/devices/dist/main.js', import.meta.url))
+const READINGS = { fish: [1, 2, 3, 4, 5], milk: [5, 6, 7, 8, 9] }
+
+test("the example handles each device's readings in order, and keeps only its last state", async ({ skip }) => {
+  skip(missing('mosquitto_sub') !== undefined, missing('mosquitto_sub'))
+  await using broker = await BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })
+  const env = { ...process.env, GOMQ_URL: broker.url }
+  const example = spawn(process.execPath, [EXAMPLE], { env, stdio: ['ignore', 'pipe', 'inherit'] })
+  onTestFinished(() => void example.kill('SIGKILL'))
+  const lines: string[] = []
+  createInterface({ input: example.stdout }).on('line', (line) => lines.push(line))
+  await expect.poll(() => lines).toEqual(['waiting for readings'])
+
+  const address = ['-h', '127.0.0.1', '-p', `${portOf(broker.mqttUrl)}`]
+  for (const [fridge, values] of Object.entries(READINGS)) {
+    const device = promisify(execFile)('mosquitto_pub', [...address, '-t', `fridges/${fridge}/reading`, '-l'])
+    device.child.stdin!.end(values.map((celsius) => `${JSON.stringify({ celsius })}\n`).join(''))
+    await device
+    const expected = values.map((celsius) => `${fridge}: ${celsius} °C`)
+    await expect.poll(() => lines.filter((line) => line.startsWith(fridge))).toEqual(expected)
+  }
+
+  await gomqctl(broker, ['cluster', 'scrub', '--wait'])
+  const states = await readMessages(broker.url, 'fridges/+/state')
+  expect(states.map(({ value }) => value)).toEqual([
+    { celsius: 5, isTooWarm: false },
+    { celsius: 9, isTooWarm: true },
+  ])
+})

@@ -1,0 +1,84 @@
+import { recordCountOf } from '@gomq/protocol'
+import { isOfQueue, queueOf, TopicCache } from '@gomq/protocol/internal'
+import { TopicTrie } from '../delivery/topic-trie.js'
+import type { Group } from '../state/groups/groups.js'
+import type { GroupCoordinator } from './group-coordinator.js'
+
+/** Largest number of topics whose groups are cached. */
+const MATCHES_MAX = 10_000
+
+const NO_ENTRIES: readonly Entry[] = []
+
+interface Entry {
+  readonly name: string
+  /** For a queue: its name, which publishers may mistake for its topic. */
+  readonly filters: readonly string[]
+  readonly deadLetterTopic: string
+  missed: number
+}
+
+/**
+ * Decides what becomes of QoS 0 messages in the topics of groups: they are stored, go to an MQTT subscriber, or are
+ * missed. It knows every group, also those without a {@link GroupCoordinator}.
+ */
+export class Qos0Messages {
+  readonly #workOf: (name: string) => GroupCoordinator | undefined
+  readonly #entries = new Map<string, Entry>()
+  /** Names of the groups with `storeQos0`. */
+  readonly #storing = new Set<string>()
+  readonly #trie = new TopicTrie<Entry>()
+  readonly #matches = new TopicCache<readonly Entry[]>(MATCHES_MAX)
+
+  constructor(workOf: (name: string) => GroupCoordinator | undefined) {
+    this.#workOf = workOf
+  }
+
+  /** Whether a group has the topic's QoS 0 messages stored. */
+  areStored(topic: string): boolean {
+    return this.#storing.size > 0 && this.#matching(topic).some(({ name }) => this.#storing.has(name))
+  }
+
+  /** Number of messages that the group has missed under this leader. Storing it would make QoS 0 write to the log. */
+  missedBy(name: string): number {
+    return this.#entries.get(name)?.missed ?? 0
+  }
+
+  /** Must be called for each committed group, and after each change. @param group  undefined: it is deleted */
+  handleGroup(name: string, group: Group | undefined): void {
+    const known = this.#entries.get(name)
+    for (const filter of known?.filters ?? []) this.#trie.remove(filter, known!)
+    this.#entries.delete(name)
+    this.#storing.delete(name)
+    this.#matches.clear()
+    if (group === undefined) return
+    const { deadLetterTopic, storeQos0 } = group.settings
+    const filters = isOfQueue(name) ? [queueOf(name)!] : group.settings.filters
+    const entry = { name, filters, deadLetterTopic, missed: known?.missed ?? 0 }
+    for (const filter of filters) this.#trie.add(filter, entry)
+    this.#entries.set(name, entry)
+    if (storeQos0) this.#storing.add(name)
+  }
+
+  /** Hands out a batch that is not stored, and tells the workers that miss it. */
+  handleUnlogged(batch: Uint8Array, topic: string): void {
+    for (const entry of this.#matching(topic)) {
+      const work = this.#workOf(entry.name)
+      if (!isOfQueue(entry.name)) {
+        // The broker's own messages, such as the progress of jobs, are only for readers that are there.
+        if (work?.handleUnlogged(batch) || topic.startsWith('$')) continue
+        entry.missed += recordCountOf(batch)
+      }
+      if (!this.#storing.has(entry.name)) work?.notices.tellMissedQos0(work.members)
+    }
+  }
+
+  #matching(topic: string): readonly Entry[] {
+    if (this.#trie.isEmpty) return NO_ENTRIES
+    let entries = this.#matches.get(topic)
+    if (entries === undefined) {
+      entries = [...this.#trie.match(topic)].filter(({ deadLetterTopic }) => topic !== deadLetterTopic)
+      this.#matches.add(topic, entries)
+    }
+    return entries
+  }
+}

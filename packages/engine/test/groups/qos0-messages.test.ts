@@ -1,0 +1,68 @@
+import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
+import { expect, test } from 'vitest'
+import { batchOf } from '../support/client-batch.js'
+import { GroupBench, texts } from '../support/group-bench.js'
+
+const QOS_0 = { qos: 0, id: 0 }
+
+function set(bench: GroupBench, change: GroupSettingsPart): GroupBench {
+  bench.command(({ groups }, nowMs) => groups.put('g', { filters: ['jobs/#'], ...change }, undefined, nowMs))
+  return bench
+}
+
+const missedOf = (bench: GroupBench) => bench.engine.listing.group('g')!.missedQos0
+
+test('storeQos0 stores messages and wills while the group has no worker, also after a restart', () => {
+  const bench = set(new GroupBench(), { storeQos0: true })
+  bench.publishFrom('jobs/a', ['before'], QOS_0)
+  bench.snapshot()
+  bench.crash()
+  bench.publishFrom('jobs/a', ['after'], QOS_0)
+  bench.connect(2, 'device', { will: batchOf('jobs/a', ['will'], { qos: 0, id: 9 }) })
+  bench.lose(2)
+  bench.join(1, 'g')
+  expect(texts(bench.takeHanded(1))).toEqual(['before', 'after', 'will'])
+  expect(missedOf(bench)).toBeUndefined()
+})
+
+test('storeQos0 covers only the current topics of the group, and can be turned off', () => {
+  const bench = set(new GroupBench(), { storeQos0: true, deadLetterTopic: 'jobs/dead' })
+  const storedOf = (...topics: string[]) =>
+    topics.filter((topic) => {
+      const before = bench.stored(topic).length
+      bench.publishFrom(topic, ['x'], QOS_0)
+      return bench.stored(topic).length > before
+    })
+  expect(storedOf('jobs/a', 'jobs/dead', 'other')).toEqual(['jobs/a'])
+  set(bench, { filters: ['other'] })
+  expect(storedOf('jobs/a', 'other')).toEqual(['other'])
+  set(bench, { storeQos0: false })
+  expect(storedOf('jobs/a', 'other')).toEqual([])
+})
+
+test('a group counts the messages that it misses, and tells each member once', () => {
+  const bench = set(new GroupBench(), {})
+  bench.publishFrom('jobs/a', ['1', '2'], QOS_0)
+  bench.join(1, 'g', { settings: { maxAttempts: 2 } })
+  bench.take(1)
+  for (const topic of ['jobs/a', 'jobs/b', 'other']) bench.publishFrom(topic, ['3'], QOS_0)
+  expect(bench.take(1)).toMatchObject([{ hasMissedQos0: true }])
+  expect(missedOf(bench)).toBe(4)
+})
+
+test('on a full disk subscribers still get the messages, and the group counts them as missed', () => {
+  const bench = set(new GroupBench(), { storeQos0: true })
+  bench.connect(1, 'reader')
+  bench.subscribe(1, 1, ['jobs/#'])
+  bench.engine.handleRoom(new GomqError('DISK_FULL', 'full'))
+  bench.publishFrom('jobs/a', ['live'], QOS_0)
+  expect(bench.takeTexts(1)).toEqual(['live'])
+  expect(missedOf(bench)).toBe(1)
+})
+
+test('the options for devices wait until all brokers know them', () => {
+  const bench = set(new GroupBench({ readableLevel: () => ({ level: 8, reason: 'b2 is old' }) }), { storeQos0: false })
+  expect(() => set(bench, { storeQos0: true })).toThrow('feature level 9')
+  expect(() => set(bench, { orderBy: 'keyOrTopic' })).toThrow('feature level 9')
+  expect(() => bench.putPolicy('a', { isCompacted: true, isCompactedByTopic: true })).toThrow('b2 is old')
+})
