@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { QueueJob } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import { expect, test } from 'vitest'
@@ -92,6 +93,8 @@ test.for(['saves', 'returns'])('a handler that %s at the timeout of close keeps 
   const worker = queue.work(async (job) => {
     begun.open()
     await once(job.signal, 'abort')
+    // Timers fire in order, so this one comes before the worker's bound on any machine.
+    await delay(20)
     if (does === 'saves') await job.saveCheckpoint(230)
   })
   const job = await queue.add(1)

@@ -176,6 +176,25 @@ test('the cleaner keeps only the last checkpoint, which has no copy of the paylo
   expect(bench.state.jobs.updates.byKey.size).toBe(0)
 })
 
+test('no worker gets a job before the clearing of its checkpoint has committed', () => {
+  const { bench, handed } = fetched()
+  const address = { group: QUEUE, id: idOf(1), name: null }
+  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const update = { value: null, delay: null, priority: null, checkpoint: Uint8Array.of(7) }
+  bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))
+  bench.settle(1, handed, 'dead')
+  bench.pass(100)
+  const { checkpoints } = bench.state.jobs
+  bench.command(({ jobCommands }) => {
+    jobCommands.retry(OPERATOR, address, () => {}, true)
+    while (bench.wakes + bench.reads.length > 0) bench.wakes > 0 ? bench.wake() : bench.answerRead()
+    expect(bench.highWatermark).toBeLessThan(bench.logEnd)
+    expect([checkpoints.byKey.size, bench.takeHanded(1).length]).toEqual([1, 0])
+  })
+  bench.pass(100)
+  expect([checkpoints.byKey.size, bench.takeHanded(1).length]).toEqual([0, 1])
+})
+
 test('neither another worker nor an earlier delivery to the same one can save', () => {
   const { bench, handed } = fetched()
   bench.settle(1, handed, 'returned')
