@@ -688,6 +688,8 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   ...withoutCalls(
     ['0.8.0'],
     [
+      ['unsafe', 'Each requester could read all replies.', 'A requester no longer needs'],
+      ['wrong', 'A failed request looked like an unanswered one.', 'names the last error of its handler'],
       ['wrong', 'Valid readings of devices became dead letters.', 'A typed topic accepts text whose JSON fits'],
       ['wrong', 'Orders were paid before they were created.', 'Publishes with the same key keep their order'],
     ],

@@ -1,4 +1,4 @@
-import { type ConnectOptions, connect, type GomqClient, type GomqError } from '@gomq/client'
+import { type ConnectOptions, connect, createClient, type GomqClient, type GomqError } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -51,7 +51,7 @@ test('a user and its rights survive a crash, and a change applies to connected c
   for (const text of [password, rootPassword]) expect(broker.stderr).not.toContain(text)
 })
 
-test('a client that sends requests needs the right to read replies, and a client that answers the right to publish them', async () => {
+test('a client that sends requests reads only its own replies, and a client that answers needs the right to publish them', async () => {
   await using broker = await BrokerProcess.start()
   await addUser(broker.httpUrl, { ...ROOT, administer: ['#'] })
   const joinAs = async (name: string, publish: string[], subscribe: string[]) =>
@@ -63,8 +63,12 @@ test('a client that sends requests needs the right to read replies, and a client
   })()
   const asking = await joinAs('asking', ['questions'], ['reply/+'])
   expect((await asking.request('questions', 21)).value).toBe(42)
-  const deaf = await joinAs('deaf', ['questions'], [])
-  await expect(deaf.request('questions', 21)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
+  const password = await addUser(broker.httpUrl, { name: 'shop', publish: ['questions'] }, ROOT)
+  await using shop = createClient(broker.url, { username: 'shop', password, clientId: 'shop' })
+  const { value, topic } = await shop.request('questions', 21, { failFast: true })
+  expect(value).toBe(42)
+  await expect(answering.subscribe(topic)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
+  await expect(shop.subscribe(topic, { group: 'g' })).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })
 })
 
 test.each(RELEASED)('a client of release %s learns that it needs a user, and does not hang', async (version) => {

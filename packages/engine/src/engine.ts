@@ -53,6 +53,7 @@ import { AckHandler } from './requests/ack-handler.js'
 import { checkInTurns, needsTurns } from './requests/bulk-checks.js'
 import { ErasureCommands } from './requests/erasure-commands.js'
 import { Fences } from './requests/fences.js'
+import { answerInterest } from './requests/interest.js'
 import { OutboxLookback } from './requests/outbox-lookback.js'
 import { ProducerSweep } from './requests/producer-sweep.js'
 import { PublishHandler } from './requests/publish-handler.js'
@@ -739,6 +740,8 @@ export class Engine extends DeprecatedEngineMethods {
         return this.#acknowledging.ack(this.#subscribing.of(connection, packet.subscriptionId), packet, nowMs)
       case PacketType.CREDIT:
         return this.#consumerGroups.credit(connection, packet) ? undefined : this.#credit(connection, packet)
+      case PacketType.INTERESTREQ:
+        return answerInterest(this.#context, this.#consumerGroups, connection, packet)
       case PacketType.LAGREQ:
         return this.#subscribing.lag(connection, packet)
       case PacketType.PINGREQ:

@@ -85,6 +85,8 @@ export type ErrorCode =
   | 'ABORTED'
   | 'CLOSED'
   | 'BUFFER_FULL'
+  | 'NO_RESPONDERS'
+  | 'RESPONDER_FAILED'
   | 'CONFIG_INVALID'
 
 /** All error codes with their meaning in each interface. `docs/reference/errors.md` is generated from this table. */
@@ -200,6 +202,8 @@ export const ERROR_TABLE: Readonly<Record<ErrorCode, ErrorEntry>> = {
     TEMPORARY,
     'The application filled the publish buffer without awaiting its publishes.',
   ),
+  NO_RESPONDERS: entry(126, true, 503, TEMPORARY, 'No client listens to the topic of a request; it was not sent.'),
+  RESPONDER_FAILED: entry(127, false, 502, DATA, 'The handler of a request has failed.'),
   CONFIG_INVALID: entry(140, false, 500, 78, 'The configuration is not valid.'),
 }
 

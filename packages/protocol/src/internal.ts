@@ -87,6 +87,7 @@ export {
 export type { RunningMessages } from './packets/group.js'
 export { CREDIT_RESET_FEATURE } from './packets/group.js'
 export type { UnappliedSettings } from './packets/group-settings-field.js'
+export { INTEREST_FEATURE, type InterestreqPacket, type InterestrespPacket } from './packets/interest.js'
 export {
   type BatchJobs,
   BULK_BYTES_MAX,
@@ -184,6 +185,7 @@ export { errorMessage } from './text/error-message.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
+export { inboxOf, ownerOfInbox } from './topics/inbox.js'
 export { compactionKeyOf } from './topics/policy.js'
 export {
   groupOfQueue,

@@ -15,6 +15,7 @@ import { DEDUPE_FEATURE } from './packets/dedupe.js'
 import { FENCES_FEATURE } from './packets/fence.js'
 import { CREDIT_RESET_FEATURE, GROUPS_FEATURE } from './packets/group.js'
 import { GROUP_MESSAGES_FEATURE } from './packets/group-messages.js'
+import { INTEREST_FEATURE } from './packets/interest.js'
 import { JOBS_FEATURE } from './packets/job.js'
 import { QUEUES_FEATURE } from './packets/queue.js'
 import { SCHEDULES_FEATURE } from './packets/schedule.js'
@@ -34,6 +35,7 @@ export const STANDARD_FEATURES: readonly string[] = [
   CREDIT_RESET_FEATURE,
   QUEUES_FEATURE,
   FENCES_FEATURE,
+  INTEREST_FEATURE,
   JOB_ROWS_FEATURE,
   QUEUE_CALLS_FEATURE,
   PIPELINING_FEATURE,

@@ -732,6 +732,8 @@ export const samplePackets: [name: string, packet: Packet][] = [
     },
   ],
   ['fenceresp', { type: PacketType.FENCERESP, requestId: 44, logEndOffset: 900, skipped: [10, 800], denied: ['b'] }],
+  ['interestreq', { type: PacketType.INTERESTREQ, requestId: 45, topic: 'a/b' }],
+  ['interestresp', { type: PacketType.INTERESTRESP, requestId: 45, hasListener: true }],
   ['deathreq', { type: PacketType.DEATHREQ, subscriptionId: 4, isListening: true }],
   ['deaths', { type: PacketType.DEATHS, subscriptionId: 4, jobs: [] }],
   ['progress', { type: PacketType.PROGRESS, subscriptionId: 4, offset: 100, value: Uint8Array.of(50), lines: null }],

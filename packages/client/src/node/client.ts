@@ -138,6 +138,8 @@ export class GomqClient {
     this.#requester = new Requester({
       timeoutMs: options.requestTimeoutMs,
       publish: (topic, value, how) => this.publish(topic, value, how),
+      user: () => this.#driver.session.connack?.user ?? '',
+      ask: (request, timeoutMs) => this.#ask(request, timeoutMs),
       // Answers are for this process, so their subscription is never durable.
       subscribe: (filter, how) => this.#consumers.subscribe(subscribeRequest(filter, how, false), how),
     })
@@ -634,7 +636,8 @@ export class GomqClient {
    * The request is published with QoS 1 by default, and expires after `timeoutMs`.
    *
    * @throws GomqError TIMEOUT  no answer in time: no program answers, or the answer was late or lost. A subscriber may
-   *   still have received the request
+   *   still have received the request. The message names the last error of a worker, if there was one
+   * @throws GomqError NO_RESPONDERS, RESPONDER_FAILED  only with `failFast`
    * @throws GomqError CLOSED, ABORTED, BUFFER_FULL, or why the request could not be published
    */
   request<T = unknown>(topic: string, value: unknown, options: RequestOptions = {}): Promise<Message<T>> {

@@ -14,6 +14,7 @@ import {
   FENCES_FEATURE,
   hasBurst,
   hasQuota,
+  INTEREST_FEATURE,
   isOfQueue,
   JOB_ROWS_FEATURE,
   JOBS_FEATURE,
@@ -36,6 +37,7 @@ export type Need =
   | 'idsInTransactions'
   | 'queues'
   | 'fences'
+  | 'interest'
   | 'interruptions'
   | 'scheduleBounds'
   | 'timeLimits'
@@ -76,6 +78,7 @@ const NEEDS: { readonly [need in Need]: readonly [feature: string, refusal: stri
     'has no queues, no lists and counts of jobs, and no keep, burst and uniqueWhile; they came with @gomq/broker 0.5.0; upgrade it',
   ],
   fences: [FENCES_FEATURE, 'fences no relays; that came with @gomq/broker 0.5.0'],
+  interest: [INTEREST_FEATURE, 'has no failFast for requests; that came with @gomq/broker 0.9.0; upgrade it'],
   interruptions: [JOB_ROWS_FEATURE, 'has no setting maxInterruptions; it came with @gomq/broker 0.6.0; upgrade it'],
   scheduleBounds: [
     JOB_ROWS_FEATURE,

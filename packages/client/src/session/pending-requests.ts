@@ -19,6 +19,8 @@ import {
   type FencereqPacket,
   type FencerespPacket,
   hasTimeLimit,
+  type InterestreqPacket,
+  type InterestrespPacket,
   isBounded,
   type JobreqPacket,
   type JobrespPacket,
@@ -49,6 +51,7 @@ export type BrokerRequest =
   | Omit<JobreqPacket, 'requestId'>
   | Omit<TenantreqPacket, 'requestId'>
   | Omit<QueuereqPacket, 'requestId'>
+  | Omit<InterestreqPacket, 'requestId'>
   | Omit<FencereqPacket, 'requestId'>
 
 /** The broker's answer to an {@link BrokerRequest}. */
@@ -60,6 +63,7 @@ export type BrokerAnswer =
   | JobrespPacket
   | TenantrespPacket
   | QueuerespPacket
+  | InterestrespPacket
   | FencerespPacket
 
 /** What requests need from their session. */
@@ -311,6 +315,8 @@ function needsOf(request: BrokerRequest): Needs {
       ]
     case PacketType.FENCEREQ:
       return ['fences']
+    case PacketType.INTERESTREQ:
+      return ['interest']
   }
 }
 

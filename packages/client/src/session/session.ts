@@ -478,6 +478,7 @@ export class ClientSession {
       case PacketType.JOBRESP:
       case PacketType.QUEUERESP:
       case PacketType.FENCERESP:
+      case PacketType.INTERESTRESP:
         return this.#requests.handleAnswer(packet)
       case PacketType.TRANSACTED:
         return this.#transactions.handleTransacted(packet)

@@ -469,6 +469,11 @@ export class ConsumerGroups {
     this.qos0.handleUnlogged(batch, topic)
   }
 
+  /** Whether a group of this topic has a connected member. @internal */
+  hasMemberFor(topic: string): boolean {
+    return this.#matching(topic).some(({ members }) => members.size > 0)
+  }
+
   /** Reads committed batches of the wanted topics. */
   readonly read: GroupReadsPort['read'] = (from, bytesMax, wants, then, filters, offsets) =>
     this.#reads.readMatching(

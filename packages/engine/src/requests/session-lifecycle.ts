@@ -391,6 +391,7 @@ export class SessionLifecycle {
       ...(options.logRuns !== undefined && { logRuns: options.logRuns }),
       filtersMax: FILTERS_PER_SUBSCRIBE_MAX,
       ...(connection.knowsJobRows && { bulkBytesMax: bulkBytesMaxOf(options.limits) }),
+      ...(connection.identity.user !== null && { user: connection.identity.user }),
     })
   }
 

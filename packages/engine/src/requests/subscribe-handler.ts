@@ -8,6 +8,8 @@ import {
   type UnsubscribePacket,
   validateTopicFilter,
 } from '@gomq/protocol'
+import { ownerOfInbox } from '@gomq/protocol/internal'
+import { Principal } from '../access/principal.js'
 import type { Readable } from '../authorizer.js'
 import type { Connection } from '../connection.js'
 import { Subscription } from '../delivery/subscription.js'
@@ -219,6 +221,9 @@ export class SubscribeHandler {
       )
     if (noRoom !== undefined) throw noRoom
     if (name === null) return readable
+    // A durable subscription is stored and holds back retention, so it needs a permission even for an inbox.
+    for (const filter of filters)
+      if (ownerOfInbox(filter) !== undefined) new Principal(this.#context.authorizer, connection.identity).reads(filter)
     if (!connection.isNamed)
       throw new GomqError('INVALID_ARGUMENT', 'a durable subscription belongs to a client id; connect with one')
     if (this.#attached.has(keyOf(connection.clientId, name)))

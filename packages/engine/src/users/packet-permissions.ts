@@ -25,6 +25,7 @@ type ClientPacket = Exclude<
   | 'QUEUERESP'
   | 'DEATHS'
   | 'FENCERESP'
+  | 'INTERESTRESP'
   | 'SCHEDRESP'
   | 'PUBIDACK'
 >
@@ -62,4 +63,5 @@ export const PACKET_PERMISSIONS: Readonly<
   SCHEDREQ: 'publish',
   PUBID: 'publish',
   PUBIDS: 'publish',
+  INTERESTREQ: 'publish',
 }

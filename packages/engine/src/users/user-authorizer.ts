@@ -1,5 +1,5 @@
 import { GomqError } from '@gomq/protocol'
-import { nounsOf, queueOf, queueOfEvents } from '@gomq/protocol/internal'
+import { nounsOf, ownerOfInbox, queueOf, queueOfEvents } from '@gomq/protocol/internal'
 import type { Authorizer, Credentials, Identity, Readable } from '../authorizer.js'
 import { ANONYMOUS, MONITOR_ROLE, type User } from '../state/users/user.js'
 import type { Users } from '../state/users/users.js'
@@ -129,7 +129,8 @@ export class UserAuthorizer implements Authorizer {
     const rights = this.#permissionsOf(identity)
     const parts: Readable[] = []
     for (const filter of filters) {
-      const part = rights?.readableOf(filter, isPartial)
+      const isOwnInbox = ownerOfInbox(filter) === (identity.user ?? '') && rights?.isDenied(filter) === false
+      const part = isOwnInbox ? { filters: [filter], denied: [] } : rights?.readableOf(filter, isPartial)
       if (part === undefined) return refusalOf(identity, 'subscribe to', filter)
       parts.push(part)
     }

@@ -10,6 +10,7 @@ const NOTHING = { publish: [], subscribe: [], administer: [] }
 
 /** A sample of each packet type that needs a right to topics. */
 const SAMPLES: { readonly [name: string]: Packet } = {
+  INTERESTREQ: { type: PacketType.INTERESTREQ, requestId: 7, topic: 'a' },
   PUBLISH: { type: PacketType.PUBLISH, requestId: 7, batch: batchOf('a', ['m']) },
   SUBSCRIBE: {
     type: PacketType.SUBSCRIBE,
@@ -89,7 +90,7 @@ test.each(needy)('%s without the right to %s is refused and changes nothing, and
   expect(bench.log).toHaveLength(batches)
   bench.request(2, sample)
   expect(bench.takeRefusal(2)).toBe(undefined)
-  expect(bench.log.length).toBeGreaterThan(batches)
+  expect(bench.log.length > batches).toBe(name !== 'INTERESTREQ')
 })
 
 /**

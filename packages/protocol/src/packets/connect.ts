@@ -124,6 +124,8 @@ export interface ConnackPacket {
   readonly filtersMax?: number | null | undefined
   /** With the feature `job-rows`: the largest TRANSACT whose messages are all jobs of queues, in bytes. */
   readonly bulkBytesMax?: number | null | undefined
+  /** The client's user, if it has one. The client may subscribe to `reply/inbox:<user>:<id>`. */
+  readonly user?: string | null | undefined
 }
 
 const logRun: Field<LogRun> = {
@@ -184,6 +186,7 @@ export const CONNACK: PacketTable<ConnackPacket> = {
     logRuns: addedLater(list(logRun, LOG_RUNS_MAX)),
     filtersMax: addedLater(u32),
     bulkBytesMax: addedLater(u32),
+    user: addedLater(text(1024)),
   },
 }
 

@@ -51,4 +51,6 @@ export const PacketType = {
   FENCERESP: 51,
   DEATHREQ: 52,
   DEATHS: 53,
+  INTERESTREQ: 54,
+  INTERESTRESP: 55,
 } as const

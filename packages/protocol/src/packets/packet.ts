@@ -64,6 +64,7 @@ import {
   type RetryreqPacket,
   type RetryrespPacket,
 } from './group-messages.js'
+import { INTERESTREQ, INTERESTRESP, type InterestreqPacket, type InterestrespPacket } from './interest.js'
 import {
   JOBREQ,
   JOBRESP,
@@ -150,6 +151,8 @@ export type Packet =
   | DeathsPacket
   | FencereqPacket
   | FencerespPacket
+  | InterestreqPacket
+  | InterestrespPacket
   | ProgressPacket
   | JobreqPacket
   | JobrespPacket
@@ -202,6 +205,8 @@ export const PACKET_TABLES: { readonly [P in Packet as P['type']]: PacketTable<P
   [PacketType.DEATHS]: DEATHS,
   [PacketType.FENCEREQ]: FENCEREQ,
   [PacketType.FENCERESP]: FENCERESP,
+  [PacketType.INTERESTREQ]: INTERESTREQ,
+  [PacketType.INTERESTRESP]: INTERESTRESP,
   [PacketType.BEGIN]: BEGIN,
   [PacketType.PROGRESS]: PROGRESS,
   [PacketType.JOBREQ]: JOBREQ,

@@ -29,6 +29,7 @@ import { checkExtraOptions, warnOfNames } from '../options/extra-options.js'
 import { checkOptions, flag, numberOf, optionRules, refuse, unchecked } from '../options/option-rules.js'
 import { JobHold } from '../payload-updates/job-hold.js'
 import { lateSaves } from '../payload-updates/late-saves.js'
+import { reportFailure } from '../publishing/request-failure.js'
 import { Message } from '../subscribing/message.js'
 import { recogniseCopies } from '../subscribing/recognise-copies.js'
 import { silent } from '../subscribing/silent.js'
@@ -678,10 +679,13 @@ export class GroupMessage<T = unknown> extends Message<T> {
     if (this.#settled === undefined) {
       // `acknowledge` has already settled the message, and keeps no promise for the broker's answer.
       if (this.#outcome !== undefined) return Promise.resolve()
-      this.#outcome = outcome
+      // For a handler in a thread, the main thread reports.
+      const hasFailed = (outcome === 'retry' || outcome === 'dead') && this[internal.group] !== undefined
+      const isFinal = hasFailed && this.#loss === undefined && reportFailure(this, details?.reason)
+      this.#outcome = isFinal ? 'dead' : outcome
       this.#failure = reason
       if (outcome !== 'done' && this.#handler === 'running' && !this.isSettled) lateSaves.handleGivenBack(this)
-      this.#settled = this.#groupOwner.settle(this.#held, outcome, details, result)
+      this.#settled = this.#groupOwner.settle(this.#held, this.#outcome, details, result)
     }
     return this.#settled
   }

@@ -1,13 +1,16 @@
 import { randomUUID } from 'node:crypto'
-import { CORRELATION_ID_HEADER, GomqError, REPLY_TO_HEADER } from '@gomq/protocol'
+import { CORRELATION_ID_HEADER, GomqError, PacketType, REPLY_TO_HEADER, validateTopicName } from '@gomq/protocol'
+import { type InterestrespPacket, inboxOf } from '@gomq/protocol/internal'
 import { clearTimeout, setTimeout } from '@gomq/protocol/node/internal'
 import { PENDING_REQUESTS_MAX } from '../../session/limits.js'
+import type { BrokerAnswer, BrokerRequest } from '../../session/pending-requests.js'
 import type { Waiter } from '../../session/waiter.js'
 import { abortError, withSignal } from '../abort.js'
-import { checkOptions, integer, optionRules, type RulesOf } from '../options/option-rules.js'
+import { checkOptions, flag, integer, optionRules, type RulesOf } from '../options/option-rules.js'
 import { PUBLISH_RULES, type PublishOptions, type SubscribeOptions } from '../options/options.js'
 import type { Message } from '../subscribing/message.js'
 import type { Subscription } from '../subscribing/subscription.js'
+import { FAIL_FAST_HEADER, FAILED_REQUEST_HEADER } from './request-failure.js'
 
 /** Options of `request`. */
 export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'headers' | 'signal'> {
@@ -16,6 +19,12 @@ export interface RequestOptions extends Pick<PublishOptions, 'qos' | 'key' | 'he
    * longer delivers the request.
    */
   readonly timeoutMs?: number
+  /**
+   * If true, the request rejects at once with NO_RESPONDERS if no client listens to the topic, and with
+   * RESPONDER_FAILED if a worker's handler fails. The worker then does not retry it. Costs one more round trip to the
+   * broker. By default the request waits for a reply until its timeout.
+   */
+  readonly failFast?: boolean
 }
 
 const RULES: RulesOf<RequestOptions> = optionRules<RequestOptions>(
@@ -25,6 +34,7 @@ const RULES: RulesOf<RequestOptions> = optionRules<RequestOptions>(
     headers: PUBLISH_RULES.headers,
     signal: PUBLISH_RULES.signal,
     timeoutMs: integer(1, 0x7fff_ffff),
+    failFast: flag,
   },
   'request',
 )
@@ -32,17 +42,25 @@ const RULES: RulesOf<RequestOptions> = optionRules<RequestOptions>(
 /** What requests need from a client. */
 export interface RequesterPort {
   readonly timeoutMs: number
+  /** The client's user; empty if it has none, or has not connected yet. */
+  user(): string
+  ask(request: BrokerRequest, timeoutMs: number): Promise<BrokerAnswer>
   publish(topic: string, value: unknown, options: PublishOptions): Promise<unknown>
   subscribe(filter: string, options: SubscribeOptions): Promise<Subscription>
 }
 
-/** The requests of a client. All answers arrive through one subscription to the client's own reply topic. */
+interface PendingRequest extends Waiter<Message> {
+  /** Called when a responder reports a failed attempt. */
+  handleFailure(reason: string): void
+}
+
+/** The requests of a client. All answers arrive through one subscription to the client's inbox. */
 export class Requester {
   readonly #port: RequesterPort
-  readonly #topic = `reply/${randomUUID()}`
-  readonly #pending = new Map<string, Waiter<Message>>()
+  readonly #inboxId = randomUUID()
+  readonly #pending = new Map<string, PendingRequest>()
   #lastId = 0
-  #listening: Promise<void> | undefined
+  #listening: Promise<string> | undefined
 
   constructor(port: RequesterPort) {
     this.#port = port
@@ -75,8 +93,13 @@ export class Requester {
     let timer: NodeJS.Timeout | undefined
     try {
       return await new Promise<Message>((resolve, reject) => {
-        this.#pending.set(id, { resolve, reject })
-        timer = setTimeout(() => reject(timeoutError(topic, timeoutMs)), timeoutMs)
+        let lastError: string | undefined
+        const handleFailure = (reason: string) => {
+          lastError = reason
+          if (options.failFast) reject(new GomqError('RESPONDER_FAILED', `the request to '${topic}' failed: ${reason}`))
+        }
+        this.#pending.set(id, { resolve, reject, handleFailure })
+        timer = setTimeout(() => reject(timeoutError(topic, timeoutMs, lastError)), timeoutMs)
         this.#send(id, topic, value, options, timeoutMs).catch(reject)
       })
     } finally {
@@ -87,10 +110,16 @@ export class Requester {
 
   async #send(id: string, topic: string, value: unknown, options: RequestOptions, timeoutMs: number): Promise<void> {
     this.#listening ??= this.#listen()
-    await this.#listening
+    const inbox = await this.#listening
+    if (options.failFast) await this.#checkListeners(topic, timeoutMs)
     // The request was aborted or timed out in the meantime.
     if (!this.#pending.has(id)) return
-    const headers = { ...options.headers, [REPLY_TO_HEADER]: this.#topic, [CORRELATION_ID_HEADER]: id }
+    const headers = {
+      ...options.headers,
+      [REPLY_TO_HEADER]: inbox,
+      [CORRELATION_ID_HEADER]: id,
+      ...(options.failFast && { [FAIL_FAST_HEADER]: 'true' }),
+    }
     const { qos, key, signal } = options
     await this.#port.publish(topic, value, {
       headers,
@@ -102,12 +131,25 @@ export class Requester {
     })
   }
 
-  /** Subscribes to the answers. If that fails, or if the subscription ends, the next request tries again. */
-  async #listen(): Promise<void> {
+  async #checkListeners(topic: string, timeoutMs: number): Promise<void> {
+    validateTopicName(topic)
+    const answer = await this.#port.ask({ type: PacketType.INTERESTREQ, topic }, timeoutMs)
+    if ((answer as InterestrespPacket).hasListener) return
+    const message = `no client listens to '${topic}', so the request was not sent; start a responder, or try again`
+    throw new GomqError('NO_RESPONDERS', message)
+  }
+
+  /** Subscribes to the inbox and returns its topic. If that fails or ends, the next request tries again. */
+  async #listen(): Promise<string> {
+    const user = this.#port.user()
+    const inbox = inboxOf(user, this.#inboxId)
     try {
-      const answers = await this.#port.subscribe(this.#topic, { qos: 0, retained: false })
+      const answers = await this.#port.subscribe(inbox, { qos: 0, retained: false })
       void this.#take(answers)
+      return inbox
     } catch (error) {
+      // A client that connects lazily has learnt its user only now.
+      if (this.#port.user() !== user) return this.#listen()
       this.#listening = undefined
       throw error
     }
@@ -128,6 +170,8 @@ export class Requester {
     let id: unknown
     try {
       id = answer.headers?.[CORRELATION_ID_HEADER]
+      const failed = answer.headers?.[FAILED_REQUEST_HEADER]
+      if (typeof failed === 'string') this.#pending.get(failed)?.handleFailure(answer.text)
     } catch {
       // Not a valid message, so it answers no request.
       return
@@ -136,7 +180,7 @@ export class Requester {
   }
 }
 
-function timeoutError(topic: string, timeoutMs: number): GomqError {
+function timeoutError(topic: string, timeoutMs: number, lastError: string | undefined): GomqError {
   const message = `no answer to the request to '${topic}' within ${timeoutMs} ms; another program may still have received it`
-  return new GomqError('TIMEOUT', message)
+  return new GomqError('TIMEOUT', lastError === undefined ? message : `${message}; its last error: ${lastError}`)
 }

@@ -3,6 +3,7 @@ import { crc32 } from '@gomq/protocol/node'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { GomqClient } from '../../../src/node/client.js'
 import { connect } from '../../../src/node/connect.js'
+import { Requester } from '../../../src/node/publishing/requester.js'
 import { LoopbackBroker } from '../../harness/loopback-broker.js'
 
 let server: LoopbackBroker
@@ -100,4 +101,17 @@ test('a message without a reply topic cannot be answered', async () => {
   const subscription = await mq.subscribe('plain')
   await mq.publish('plain', 'x')
   await expect((await subscription.next()).value!.reply('y')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+})
+
+test('TIMEOUT names the last error of that request', async () => {
+  // The reports come in microtasks, so before any timer.
+  async function* reports() {
+    for (const [id, text] of ['1a', '1b', '2c']) yield { headers: { 'failed-request': id }, text }
+    await new Promise(() => {})
+  }
+  const port = { timeoutMs: 1, user: () => '', publish: async () => {}, subscribe: async () => reports() }
+  await expect(new Requester(port as never).request('t', 1, {})).rejects.toMatchObject({
+    code: 'TIMEOUT',
+    message: expect.stringMatching(/its last error: b$/),
+  })
 })

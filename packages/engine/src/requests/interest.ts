@@ -1,0 +1,18 @@
+import { PacketType, validateTopicName } from '@gomq/protocol'
+import type { InterestreqPacket } from '@gomq/protocol/internal'
+import { Principal } from '../access/principal.js'
+import type { Connection } from '../connection.js'
+import type { EngineContext } from '../engine-context.js'
+
+/** Handles INTERESTREQ. @throws GomqError INVALID_TOPIC, NOT_AUTHORIZED */
+export function answerInterest(
+  { authorizer, delivery, send }: EngineContext,
+  groups: { hasMemberFor(topic: string): boolean },
+  connection: Connection,
+  { requestId, topic }: InterestreqPacket,
+): void {
+  validateTopicName(topic)
+  new Principal(authorizer, connection.identity).publishes(topic)
+  const hasListener = delivery.isWanted(topic) || groups.hasMemberFor(topic)
+  send(connection.id, { type: PacketType.INTERESTRESP, requestId, hasListener })
+}
