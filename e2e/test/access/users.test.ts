@@ -1,4 +1,4 @@
-import { type ConnectOptions, connect, createClient, type GomqClient, type GomqError } from '@gomq/client'
+import { type ConnectOptions, connect, type GomqClient, type GomqError, sharedClient } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { addUser, authorizationOf, ROOT } from '../support/clients/users.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
@@ -64,7 +64,7 @@ test('a client that sends requests reads only its own replies, and a client that
   const asking = await joinAs('asking', ['questions'], ['reply/+'])
   expect((await asking.request('questions', 21)).value).toBe(42)
   const password = await addUser(broker.httpUrl, { name: 'shop', publish: ['questions'] }, ROOT)
-  await using shop = createClient(broker.url, { username: 'shop', password, clientId: 'shop' })
+  await using shop = sharedClient(broker.url, { username: 'shop', password, clientId: 'shop' })
   const { value, topic } = await shop.request('questions', 21, { failFast: true })
   expect(value).toBe(42)
   await expect(answering.subscribe(topic)).rejects.toMatchObject({ code: 'NOT_AUTHORIZED' })

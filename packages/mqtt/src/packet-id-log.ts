@@ -6,6 +6,7 @@ interface Lists extends PacketIdChanges {
   readonly sending: number[]
   readonly delivered: number[]
   readonly done: number[]
+  identifiers?: number[]
 }
 
 /**
@@ -36,8 +37,13 @@ export class PacketIdLog {
   }
 
   /** Records the packet id of a message before it is sent to the client. `then` is called when the change is stored. */
-  send(packetId: number, offset: Offset, then: () => void): void {
-    this.#add((changes) => changes.sending.push(packetId, offset), then)
+  send(packetId: number, offset: Offset, then: () => void, identifier = 0): void {
+    this.#add((changes) => {
+      changes.sending.push(packetId, offset)
+      if (identifier === 0) return
+      changes.identifiers ??= []
+      changes.identifiers.push(packetId, identifier)
+    }, then)
     if (this.isKept) this.#thenSend = this.#then
   }
 

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { performance } from 'node:perf_hooks'
 import type { Authorizer } from '@gomq/engine'
 import { tableLimitsOf } from '@gomq/engine/internal'
 import { GomqError } from '@gomq/protocol'
@@ -11,7 +12,7 @@ import { Broker } from '../broker.js'
 import type { BrokerOptions } from '../broker-options.js'
 import { HTTP_CONNECTIONS_MAX } from '../limits.js'
 import { memoryPlan } from '../memory-plan.js'
-import { mqttProtocol } from '../protocols/mqtt/mqtt-protocol.js'
+import { identifierListWarning, mqttProtocol } from '../protocols/mqtt/mqtt-protocol.js'
 import { nativeProtocol } from '../protocols/native/native-protocol.js'
 import type { Scheduler } from '../scheduler.js'
 import { nextRun } from './calendar/next-run.js'
@@ -189,7 +190,15 @@ export class BrokerProcess {
     const nativeClients = nativeProtocol(joinBytes)
     const memory = memoryPlan(configuration.memoryBytes)
     const { topicCacheBytes } = memory
-    const mqttClients = mqttProtocol({ crc32, inflate, random: systemRandom, nowMs: Date.now, topicCacheBytes })
+    const mqttClients = mqttProtocol({
+      crc32,
+      inflate,
+      random: systemRandom,
+      nowMs: Date.now,
+      topicCacheBytes,
+      copiesPerFilter: configuration.mqttCopyPerFilter === 'on',
+      onIdentifierList: identifierListWarning(log, () => performance.now()),
+    })
     const accept: ClientListenersOptions['accept'] =
       cluster?.forwardClients({ broker, connections, protocol: mqttClients, log }) ??
       ((wire, protocol) => broker.accept(wire, protocol))

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { startTestBroker } from '@gomq/broker/testing'
-import { connect } from '@gomq/client'
+import { connect, type GroupMessage } from '@gomq/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDirectory } from '../../support/temporary-directory.js'
 
@@ -21,11 +21,12 @@ function refuse(): never {
   throw new Error('no such account')
 }
 
-test.each(['function', 'file'])('failFast gives the error of a handler in a %s, and no retry', async (kind) => {
+test.each(['function', 'file', 'nack'])('failFast gives the error of a %s, and no retry', async (kind) => {
   const mq = await start()
   const file = join(temporaryDirectory(), 'handler.mjs')
   writeFileSync(file, `export default ${refuse}`)
-  const worker = mq.worker('charge', GROUP, kind === 'file' ? pathToFileURL(file) : refuse)
+  const nack = (request: GroupMessage) => request.nack({ delayMs: 5, reason: 'no such account' })
+  const worker = mq.worker('charge', GROUP, { nack, file: pathToFileURL(file) }[kind] ?? refuse)
   const lastAttempt = new Promise((resolve) => worker.on('dead', ({ message }) => resolve(message.attempt)))
   await worker
   await expect(mq.request('charge', 7, FAST)).rejects.toMatchObject({
@@ -33,7 +34,7 @@ test.each(['function', 'file'])('failFast gives the error of a handler in a %s, 
     message: expect.stringContaining('no such account'),
   })
   expect(await lastAttempt).toBe(1)
-  expect((await (await mq.subscribe('$dead/#', { from: 'earliest' })).next()).value!.value).toBe(7)
+  expect((await (await mq.subscribe('dead/g', { from: 'earliest' })).next()).value!.value).toBe(7)
 })
 
 test('failFast sends nothing while no client listens, even if the topic has a group', async () => {

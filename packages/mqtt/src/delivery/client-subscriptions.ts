@@ -17,8 +17,10 @@ export class ClientSubscriptions {
   readonly #byTopic: TopicCaches<readonly ClientSubscription[]>
   /** Subscriptions with acknowledgements or credit that may have to be sent to the engine. */
   readonly #touched = new Set<ClientSubscription>()
+  readonly #copiesPerFilter: boolean
 
-  constructor(byTopic: TopicCaches<readonly ClientSubscription[]>) {
+  constructor(byTopic: TopicCaches<readonly ClientSubscription[]>, copiesPerFilter = false) {
+    this.#copiesPerFilter = copiesPerFilter
     this.#byTopic = byTopic
   }
 
@@ -32,6 +34,15 @@ export class ClientSubscriptions {
 
   ofFilter(filter: string): ClientSubscription | undefined {
     return this.#byFilter.get(filter)
+  }
+
+  /**
+   * Subscriptions of one lane share one PUBLISH of a message. With a copy per filter, the lane is the subscription
+   * identifier. Otherwise it is 0.
+   * @internal
+   */
+  laneOf({ options }: ClientSubscription): number {
+    return this.#copiesPerFilter ? options.subscriptionId : 0
   }
 
   add(subscription: ClientSubscription): void {
@@ -90,12 +101,12 @@ export class ClientSubscriptions {
   }
 
   /**
-   * Whether another subscription has delivered the message at `offset` before.
+   * Whether another subscription of the lane has delivered the message at `offset` before.
    * @param isOwn  whether this client published the message; if so, subscriptions with `noLocal` are ignored
    */
   hasPassed(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): boolean {
     if (this.#byId.size < 2) return false
-    return this.#matching(topic).some(
+    return this.#inLaneOf(subscription, topic).some(
       (other) =>
         other !== subscription &&
         other.startOffset <= offset &&
@@ -120,7 +131,7 @@ export class ClientSubscriptions {
   qosFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): Qos {
     let { qos } = subscription
     if (this.#byId.size < 2) return qos
-    for (const other of this.#matching(topic))
+    for (const other of this.#inLaneOf(subscription, topic))
       if (other.qos > qos && other.startOffset <= offset && !(isOwn && other.options.noLocal)) qos = other.qos
     return qos
   }
@@ -131,7 +142,8 @@ export class ClientSubscriptions {
    * @param offset  -1 for a message that is not stored
    */
   identifiersFor(subscription: ClientSubscription, topic: string, offset: number, isOwn: boolean): number[] {
-    const isForAll = !subscription.isShared && (offset < 0 || offset >= subscription.startOffset)
+    const isForAll =
+      !this.#copiesPerFilter && !subscription.isShared && (offset < 0 || offset >= subscription.startOffset)
     const receivers = isForAll && this.#byId.size > 1 ? this.#matching(topic) : [subscription]
     const identifiers: number[] = []
     for (const { options, startOffset, isRetainedOnly } of receivers) {
@@ -140,6 +152,12 @@ export class ClientSubscriptions {
       if (subscriptionId > 0 && isReceiver) identifiers.push(subscriptionId)
     }
     return identifiers
+  }
+
+  #inLaneOf(subscription: ClientSubscription, topic: string): readonly ClientSubscription[] {
+    const matching = this.#matching(topic)
+    if (!this.#copiesPerFilter) return matching
+    return matching.filter((other) => this.laneOf(other) === this.laneOf(subscription))
   }
 
   #matching(topic: string): readonly ClientSubscription[] {

@@ -31,16 +31,25 @@ const TOO_LARGE = {
   properties: { reasonString: 'the message is larger than the Maximum Packet Size of the MQTT client' },
 }
 
+/** Names a message within a {@link ClientSubscriptions.laneOf lane}. In lane 0 it is the offset. */
+type MessageKey = Offset | string
+
+function keyOf(offset: Offset, lane: number): MessageKey {
+  return lane === 0 ? offset : `${offset} ${lane}`
+}
+
 /** A message, as one subscription delivered it. A message that matches several subscriptions has several copies. */
 interface Copy {
   readonly subscription: ClientSubscription
   readonly offset: Offset
+  readonly lane: number
+  readonly key: MessageKey
   readonly bytes: number
 }
 
 /** A message that has a packet id. */
 interface Inflight {
-  readonly offset: Offset
+  readonly key: MessageKey
   readonly qos: Qos
   /** One copy for each subscription that must be notified when the client acknowledges the message. */
   copies: Copy[]
@@ -57,7 +66,7 @@ interface Inflight {
 }
 
 /** A message that waits for a free packet id, or for room within the client's receive maximum. */
-interface Waiting extends Pick<Inflight, 'offset' | 'copies'> {
+interface Waiting extends Pick<Inflight, 'key' | 'copies'> {
   readonly message: MqttMessage
 }
 
@@ -71,12 +80,12 @@ interface Mqtt5Batch {
   readonly attempt: number | undefined
 }
 
-/** Pairs of a message's offset and its packet id. */
-export type PacketIdsByOffset = Iterable<readonly [Offset, number]>
+/** Pairs of a message's key and its packet id. */
+export type PacketIdsByOffset = Iterable<readonly [MessageKey, number]>
 
 /**
- * Sends the engine's deliveries to the client. A message is sent once, however many subscriptions match, and is tracked
- * until the client has acknowledged it.
+ * Sends the engine's deliveries to the client. A message is sent once in each lane, however many subscriptions match,
+ * and is tracked until the client has acknowledged it.
  */
 export class Deliveries {
   readonly #batches: DeliveredBatches
@@ -87,24 +96,27 @@ export class Deliveries {
   readonly #inflight = new Map<number, Inflight>()
   /** Number of `#inflight` messages that the client has completed. They do not count towards its receive maximum. */
   #completed = 0
-  readonly #packetIds = new Map<Offset, number>()
+  readonly #packetIds = new Map<MessageKey, number>()
   /** Packet ids of the last connection, for messages that are delivered again [MQTT-4.4.0-1]. */
-  readonly #recalled = new Map<Offset, number>()
+  readonly #recalled = new Map<MessageKey, number>()
   readonly #recalledIds = new Set<number>()
   /** The ids in `#recalledIds` that are stored in the log (QoS 2). */
   readonly #loggedIds = new Set<number>()
   #waiting: Waiting[] = []
-  /** The messages in `#waiting` that have an offset, by offset. */
-  readonly #waitingByOffset = new Map<Offset, Waiting>()
+  /** The messages in `#waiting` that have an offset. */
+  readonly #waitingByKey = new Map<MessageKey, Waiting>()
   /**
    * Packet ids of QoS 2 messages that the client confirmed on an earlier connection, and that may still be redelivered.
    */
   readonly #restored: number[] = []
   #lastPacketId = 0
   /**
-   * The newest unlogged batch. The engine delivers it once for each matching subscription, but it is sent only once.
+   * The newest unlogged batch. The engine delivers it once for each subscription, but it is sent once in each lane.
    */
   #lastUnlogged: Uint8Array | undefined
+  #lastUnloggedLanes: number[] = []
+  /** Called for each message with several subscription identifiers. @internal */
+  onIdentifierList: (() => void) | undefined
   /** The tag that identifies the client's own messages; undefined if the client cannot use `noLocal`. */
   ownTag: PublisherTag | undefined
   /** MQTT 5 only. */
@@ -159,7 +171,7 @@ export class Deliveries {
 
   /** Lets the messages that have a packet id from the last connection pass those that wait for one. */
   #startRecalled(): void {
-    const rankOf = ({ offset }: Waiting) => (this.#recalled.has(offset) ? 0 : 1)
+    const rankOf = ({ key }: Waiting) => (this.#recalled.has(key) ? 0 : 1)
     this.#waiting.sort((a, b) => rankOf(a) - rankOf(b))
     this.#startWaiting()
   }
@@ -180,26 +192,27 @@ export class Deliveries {
    * @param last  the packet ids of the last connection, if this broker still knows them
    */
   restore(sent: readonly SentPacketId[], last: PacketIdsByOffset | undefined): void {
-    for (const { packetId, offset, isReceived } of sent) {
+    for (const { packetId, offset, isReceived, identifier = 0 } of sent) {
+      const key = keyOf(offset, identifier)
       if (!isReceived) {
-        this.#recall(offset, packetId)
+        this.#recall(key, packetId)
         this.#loggedIds.add(packetId)
         continue
       }
-      this.#inflight.set(packetId, { offset, qos: 2, copies: [], isReceived, isCompleted: false, repeaters: 1 })
-      this.#packetIds.set(offset, packetId)
+      this.#inflight.set(packetId, { key, qos: 2, copies: [], isReceived, isCompleted: false, repeaters: 1 })
+      this.#packetIds.set(key, packetId)
       this.#restored.push(packetId)
       this.#send({ cmd: 'pubrel', messageId: packetId })
     }
-    for (const [offset, packetId] of last ?? [])
-      if (!this.#inflight.has(packetId) && !this.#recalledIds.has(packetId)) this.#recall(offset, packetId)
+    for (const [key, packetId] of last ?? [])
+      if (!this.#inflight.has(packetId) && !this.#recalledIds.has(packetId)) this.#recall(key, packetId)
   }
 
   /** Called when the session's subscriptions have redelivered all unacknowledged messages. */
   handleRestored(): void {
     this.#freeRestored(this.#restored.length)
-    const waiting = new Set(this.#waiting.map(({ offset }) => this.#recalled.get(offset)))
-    for (const [offset, packetId] of this.#recalled) if (!waiting.has(packetId)) this.#recalled.delete(offset)
+    const waiting = new Set(this.#waiting.map(({ key }) => this.#recalled.get(key)))
+    for (const [key, packetId] of this.#recalled) if (!waiting.has(packetId)) this.#recalled.delete(key)
     for (const packetId of this.#recalledIds) {
       if (waiting.has(packetId)) continue
       this.#recalledIds.delete(packetId)
@@ -212,8 +225,8 @@ export class Deliveries {
    * the message, and would otherwise treat the next one with the same packet id as a duplicate.
    */
   #giveUp(packetId: number): void {
-    const offset = NO_OFFSET
-    const inflight: Inflight = { offset, qos: 2, copies: [], isReceived: true, isCompleted: false, repeaters: 0 }
+    const key = NO_OFFSET
+    const inflight: Inflight = { key, qos: 2, copies: [], isReceived: true, isCompleted: false, repeaters: 0 }
     this.#inflight.set(packetId, inflight)
     this.#log.deliver(packetId, () => this.#send({ cmd: 'pubrel', messageId: packetId }))
   }
@@ -233,10 +246,11 @@ export class Deliveries {
     const isOwn = this.ownTag?.isOn(packet.header ?? packet.payload) === true
     if (isOwn && subscription.options.noLocal) return this.#passOver(subscription, batch)
     const mqtt5 = this.#link && this.#mqtt5BatchOf(this.#link, batch, packet)
-    const isRepeated = isUnlogged && !subscription.isRetainedOnly && packet.payload === this.#lastUnlogged
-    if (isUnlogged) this.#lastUnlogged = packet.payload
+    const lane = this.#subscriptions.laneOf(subscription)
+    const isRepeated = isUnlogged && !this.#noteUnlogged(packet.payload, lane) && !subscription.isRetainedOnly
     for (let i = 0; i < records.count; i++) {
-      const copy = { subscription, offset: records.offsetAt(i), bytes: records.bytesAt(i) }
+      const offset = records.offsetAt(i)
+      const copy = { subscription, offset, lane, key: keyOf(offset, lane), bytes: records.bytesAt(i) }
       const payload = isRepeated || this.#isRepeated(copy, records.topic, isOwn) ? undefined : batch.payload(i)
       if (payload === undefined) this.#finishCopy(copy)
       else {
@@ -260,7 +274,7 @@ export class Deliveries {
     const { qos, options } = subscription
     for (let i = 0; i < count; i++) {
       const offset = subscription.hold(packet, batch.records.offsetAt(i))
-      const copy = { subscription, offset, bytes: batch.records.bytesAt(i) }
+      const copy = { subscription, offset, lane: 0, key: offset, bytes: batch.records.bytesAt(i) }
       const payload = batch.payload(i)
       const message: MqttMessage = {
         cmd: 'publish',
@@ -340,20 +354,29 @@ export class Deliveries {
     if (inflight.copies.length === 0) this.#complete(packetId, inflight)
   }
 
+  /** Returns whether this unlogged batch is new to the lane. */
+  #noteUnlogged(payload: Uint8Array, lane: number): boolean {
+    if (payload !== this.#lastUnlogged) this.#lastUnloggedLanes = [lane]
+    else if (this.#lastUnloggedLanes.includes(lane)) return false
+    else this.#lastUnloggedLanes.push(lane)
+    this.#lastUnlogged = payload
+    return true
+  }
+
   #messageOf(copy: Copy, topic: string, attributes: number, payload: Uint8Array, isOwn: boolean): MqttMessage {
-    const { subscription, offset } = copy
+    const { subscription, offset, key } = copy
     const { isResumed, options } = subscription
     const isBefore = subscription.isRetained(offset)
     const granted = this.#subscriptions.qosFor(subscription, topic, offset, isOwn)
     // The client may already have this message with QoS 2. With a lower QoS it would treat the message as new.
-    const qos = this.#wasSentOnce(offset) ? 2 : (Math.min(attributes & Attribute.QOS_MASK, granted) as Qos)
+    const qos = this.#wasSentOnce(key) ? 2 : (Math.min(attributes & Attribute.QOS_MASK, granted) as Qos)
     if (!isBefore && offset !== NO_OFFSET) subscription.passedTo = offset + 1
     return {
       cmd: 'publish',
       topic,
       payload,
       qos,
-      dup: qos > 0 && ((isBefore && isResumed) || this.#recalled.has(offset)),
+      dup: qos > 0 && ((isBefore && isResumed) || this.#recalled.has(key)),
       // The retain flag tells a new subscription that the message is old [MQTT-3.3.1-8, MQTT-3.3.1-9]. Other messages
       // keep the flag only with `retainAsPublished`.
       retain: (options.retainAsPublished || (isBefore && !isResumed)) && (attributes & Attribute.RETAIN) !== 0,
@@ -366,16 +389,16 @@ export class Deliveries {
       this.#subscriptions.finish(copy.subscription, copy.offset, copy.bytes)
       return
     }
-    const { offset } = copy
-    const waiting = { message, offset, copies: [copy] }
-    if (this.#waiting.length === 0 && this.#mayStart(offset)) return this.#start(waiting)
+    const { offset, key } = copy
+    const waiting = { message, key, copies: [copy] }
+    if (this.#waiting.length === 0 && this.#mayStart(key)) return this.#start(waiting)
     this.#waiting.push(waiting)
-    if (offset >= 0 && !this.#waitingByOffset.has(offset)) this.#waitingByOffset.set(offset, waiting)
+    if (offset >= 0 && !this.#waitingByKey.has(key)) this.#waitingByKey.set(key, waiting)
   }
 
   /** Whether the message was in flight with QoS 2 when the last connection ended. */
-  #wasSentOnce(offset: Offset): boolean {
-    const packetId = this.#recalled.get(offset)
+  #wasSentOnce(key: MessageKey): boolean {
+    const packetId = this.#recalled.get(key)
     return packetId !== undefined && this.#loggedIds.has(packetId)
   }
 
@@ -383,9 +406,9 @@ export class Deliveries {
    * Whether a message of QoS 1 or 2 may be sent now: a packet id is free, and the receive maximum allows it
    * [MQTT-3.3.4-9].
    */
-  #mayStart(offset: Offset): boolean {
+  #mayStart(key: MessageKey): boolean {
     if (this.#inflight.size - this.#completed >= this.#inflightMax) return false
-    return this.#inflight.size + this.#recalledIds.size < PACKET_ID_MAX || this.#recalled.has(offset)
+    return this.#inflight.size + this.#recalledIds.size < PACKET_ID_MAX || this.#recalled.has(key)
   }
 
   #mqtt5BatchOf(link: Mqtt5Link, batch: DeliveredBatch, packet: DeliverPacket | HandoutPacket): Mqtt5Batch {
@@ -405,6 +428,7 @@ export class Deliveries {
   ): void {
     const { subscription, offset } = copy
     const subscriptionIds = this.#subscriptions.identifiersFor(subscription, message.topic, offset, isOwn)
+    if (subscriptionIds.length > 1) this.onIdentifierList?.()
     if (attempt !== undefined) {
       const common = batch.propertiesWithAttempt(index, attempt)
       const counted: Mqtt5Message = { ...message, common, expiresMs, subscriptionIds }
@@ -431,27 +455,28 @@ export class Deliveries {
     }
   }
 
-  #start({ message, offset, copies }: Waiting): void {
-    const recalled = this.#recalled.get(offset)
+  #start({ message, key, copies }: Waiting): void {
+    const { offset, lane } = copies[0]!
+    const recalled = this.#recalled.get(key)
     const messageId = recalled ?? this.#freePacketId()
-    const inflight: Inflight = { offset, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
+    const inflight: Inflight = { key, qos: message.qos, copies, isReceived: false, isCompleted: false, repeaters: 0 }
     this.#inflight.set(messageId, inflight)
     if (message.qos === 2 && this.#log.isKept) {
       const onPassed = () => this.#handleSafe(messageId, inflight)
       if (this.#lagging.waitFor(message.topic, offset, onPassed)) inflight.repeaters++
     }
-    if (offset >= 0 && !this.#packetIds.has(offset)) this.#packetIds.set(offset, messageId)
+    if (offset >= 0 && !this.#packetIds.has(key)) this.#packetIds.set(key, messageId)
     const { topic, payload, qos, dup, retain } = message
     const numbered: MqttMessage =
       this.#link === undefined
         ? { cmd: 'publish', topic, payload, qos, dup, retain, messageId }
         : { ...message, messageId }
     if (recalled !== undefined) {
-      this.#recalled.delete(offset)
+      this.#recalled.delete(key)
       this.#recalledIds.delete(recalled)
     }
     const isLogged = this.#loggedIds.delete(messageId)
-    if (qos === 2 && !isLogged) return this.#log.send(messageId, offset, () => this.#send(numbered))
+    if (qos === 2 && !isLogged) return this.#log.send(messageId, offset, () => this.#send(numbered), lane)
     this.#sendInOrder(numbered)
   }
 
@@ -462,10 +487,10 @@ export class Deliveries {
   }
 
   /** Whether the message was already sent to the client, or waits to be sent, because of another subscription. */
-  #isRepeated({ subscription, offset }: Copy, topic: string, isOwn: boolean): boolean {
+  #isRepeated({ subscription, offset, key }: Copy, topic: string, isOwn: boolean): boolean {
     // A client that subscribes again gets the retained messages again, even if they are in flight.
     if (offset === NO_OFFSET || subscription.isRetainedOnly) return false
-    if (this.#packetIds.has(offset) || this.#waitingByOffset.has(offset)) return true
+    if (this.#packetIds.has(key) || this.#waitingByKey.has(key)) return true
     if (offset < subscription.replaysTo) return false
     return offset >= subscription.startOffset && this.#subscriptions.hasPassed(subscription, topic, offset, isOwn)
   }
@@ -475,12 +500,12 @@ export class Deliveries {
    * the message is in flight or waiting, the report is delayed until the client acknowledges that other copy.
    */
   #finishCopy(copy: Copy): void {
-    const { subscription, offset, bytes } = copy
+    const { subscription, offset, key, bytes } = copy
     if (offset !== NO_OFFSET && offset >= subscription.startOffset) subscription.passedTo = offset + 1
-    const packetId = this.#packetIds.get(offset)
+    const packetId = this.#packetIds.get(key)
     const inflight = packetId === undefined ? undefined : this.#inflight.get(packetId)
     if (inflight?.isReceived && inflight.copies.length === 0) return this.#finishReceived(packetId!, inflight, copy)
-    const underWay = inflight ?? this.#waitingByOffset.get(offset)
+    const underWay = inflight ?? this.#waitingByKey.get(key)
     if (underWay === undefined) this.#subscriptions.finish(subscription, offset, bytes)
     else underWay.copies.push(copy)
   }
@@ -512,18 +537,18 @@ export class Deliveries {
     this.#free(packetId, inflight)
   }
 
-  #free(packetId: number, { offset, isCompleted }: Inflight): void {
+  #free(packetId: number, { key, isCompleted }: Inflight): void {
     this.#inflight.delete(packetId)
     if (isCompleted) this.#completed--
-    if (this.#packetIds.get(offset) === packetId) this.#packetIds.delete(offset)
+    if (this.#packetIds.get(key) === packetId) this.#packetIds.delete(key)
     this.#startWaiting()
   }
 
   /** Sends waiting messages while there is room. Messages that expired while they waited are dropped [MQTT-3.3.2-5]. */
   #startWaiting(): void {
-    while (this.#waiting.length > 0 && this.#mayStart(this.#waiting[0]!.offset)) {
+    while (this.#waiting.length > 0 && this.#mayStart(this.#waiting[0]!.key)) {
       const next = this.#waiting.shift()!
-      if (this.#waitingByOffset.get(next.offset) === next) this.#waitingByOffset.delete(next.offset)
+      if (this.#waitingByKey.get(next.key) === next) this.#waitingByKey.delete(next.key)
       const { subscription } = next.copies[0]!
       // The client has left the group, and another member has the message by now.
       if (subscription.isShared && this.#subscriptions.get(subscription.id) !== subscription) continue
@@ -532,8 +557,8 @@ export class Deliveries {
     }
   }
 
-  #recall(offset: Offset, packetId: number): void {
-    this.#recalled.set(offset, packetId)
+  #recall(key: MessageKey, packetId: number): void {
+    this.#recalled.set(key, packetId)
     this.#recalledIds.add(packetId)
   }
 

@@ -14,6 +14,7 @@ import { crc32, inflate } from '@gomq/protocol/node'
 import { SeededRandom } from '@gomq/protocol/testing'
 import { MqttServer, type MqttWire, type WireHandler } from '@gomq/test-support/mqtt'
 import { MqttClients, type MqttTranslator } from '../../src/mqtt-translator.js'
+import type { MqttParts } from '../../src/parts.js'
 
 interface Connection {
   readonly id: number
@@ -31,7 +32,7 @@ interface Connection {
 export class MqttBench extends MqttServer {
   #nowMs = Date.parse('2026-01-31T00:00:00Z')
   readonly #engine: Engine
-  readonly #clients = new MqttClients({ crc32, inflate, random: new SeededRandom(3), nowMs: () => this.#nowMs })
+  readonly #clients: MqttClients
   readonly #connections = new Map<number, Connection>()
   /** Connections that may have output, or requests for the engine. */
   readonly #dirty = new Set<Connection>()
@@ -40,8 +41,12 @@ export class MqttBench extends MqttServer {
   /** Number of steps that wait for a later turn. */
   #waitingSteps = 0
 
-  constructor({ authorizer, ...limits }: Partial<EngineOptions['limits']> & { authorizer?: Authorizer } = {}) {
+  constructor(
+    { authorizer, ...limits }: Partial<EngineOptions['limits']> & { authorizer?: Authorizer } = {},
+    parts: Partial<MqttParts> = {},
+  ) {
     super()
+    this.#clients = new MqttClients({ crc32, inflate, random: new SeededRandom(3), nowMs: () => this.#nowMs, ...parts })
     this.#engine = new Engine({
       brokerId: 'test',
       brokerVersion: '0.0.0',

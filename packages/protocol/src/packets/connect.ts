@@ -186,7 +186,7 @@ export const CONNACK: PacketTable<ConnackPacket> = {
     logRuns: addedLater(list(logRun, LOG_RUNS_MAX)),
     filtersMax: addedLater(u32),
     bulkBytesMax: addedLater(u32),
-    user: addedLater(text(1024)),
+    user: addedLater(text(256)),
   },
 }
 

@@ -29,6 +29,8 @@ export interface SentPacketId {
   readonly offset: Offset
   /** Whether the client has confirmed the message (PUBREC). The packet id is still in use. */
   readonly isReceived: boolean
+  /** The subscription identifier, if the client gets a copy of the message for each. */
+  readonly identifier?: number
 }
 
 /** The answer to RESUME, with the stored state of the session. */
@@ -90,6 +92,8 @@ export interface PacketIdChanges {
   readonly delivered: readonly number[]
   /** Ids of messages to the client that it has completed (PUBCOMP). These ids are free. */
   readonly done: readonly number[]
+  /** For ids in `sending`, two numbers each: packet id and {@link SentPacketId.identifier}. */
+  readonly identifiers?: readonly number[]
 }
 
 /** Stores changes of packet ids. Answered by ACKED when they are safe. */

@@ -14,6 +14,7 @@ export interface Configuration {
   /** In lower case, like `websocketOrigins`. */
   readonly httpHosts: readonly string[]
   readonly websocketOrigins: readonly string[]
+  readonly mqttCopyPerFilter: 'on' | 'off'
   readonly sqs: 'on' | 'off'
   readonly sqsSecret: string | undefined
   /** Undefined: no TLS. */

@@ -106,6 +106,13 @@ export const OPTIONS: { readonly [K in keyof Configuration]: Option<Configuratio
       'Address for MQTT clients. auto is 127.0.0.1:1883; if that port is taken, the broker starts without MQTT. With port 0 the broker takes a free port; the ready line names it.',
     schema: mqttEndpoint,
   },
+  mqttCopyPerFilter: {
+    placeholder: 'on|off',
+    fallback: 'off',
+    description:
+      'Whether an MQTT 5 client with overlapping filters gets a copy of a message for each subscription identifier, as Node-RED needs. With off, one copy lists all identifiers.',
+    schema: oneOf('on', 'off'),
+  },
   http: {
     placeholder: 'host:port|off',
     fallback: '127.0.0.1:8000',

@@ -1,6 +1,6 @@
 import type { Offset, PacketIdChanges, SentPacketId } from '@gomq/protocol'
 import type { Feature, RecordFormats, SnapshotPart } from '../feature.js'
-import type { StateRows } from '../state-rows.js'
+import { type Row, type StateRows, sparseRows } from '../state-rows.js'
 import type { ForgetSession } from './sessions.js'
 
 /** Feature level of a log that may contain packet ids of sessions. */
@@ -13,15 +13,16 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
   packetIds: {
     type: 25,
     level: PACKET_IDS_LEVEL,
-    toBody: ({ clientId, received, released, sending, delivered, done }) => [
+    toBody: ({ clientId, received, released, sending, delivered, done, identifiers }) => [
       clientId,
       received,
       released,
       sending,
       delivered,
       done,
+      ...(identifiers ? [identifiers] : []),
     ],
-    fromBody: ([clientId, received, released, sending, delivered, done]) => ({
+    fromBody: ([clientId, received, released, sending, delivered, done, identifiers]) => ({
       kind: 'packetIds',
       clientId,
       received,
@@ -29,6 +30,7 @@ const RECORDS: RecordFormats<PacketIdsRecord> = {
       sending,
       delivered,
       done,
+      ...(identifiers === undefined ? {} : { identifiers }),
     }),
   },
 }
@@ -47,6 +49,12 @@ export class PacketIds implements Feature {
   readonly records: RecordFormats<PacketIdsRecord> = RECORDS
   readonly snapshot: readonly SnapshotPart[] = [
     { kind: 37, entries: () => this.entries(), restore: (rows) => this.restore(rows) },
+    {
+      kind: 137,
+      isSkippable: true,
+      entries: () => this.#identifierRows(),
+      restore: (rows) => identify(this.#byClient.get(rows.text()), rows.numbers()),
+    },
   ]
   readonly #byClient = new Map<string, SessionIds>()
 
@@ -73,12 +81,14 @@ export class PacketIds implements Feature {
     const ids = this.#byClient.get(clientId)
     if (ids === undefined) return undefined
     const sent = [...ids.sent.values()].sort((a, b) => a.packetId - b.packetId)
+    const identifiers = sent.flatMap(({ packetId, identifier }) => (identifier ? [packetId, identifier] : []))
     return {
       received: this.received(clientId, since).toSorted((a, b) => a - b),
       released: [],
       sending: sent.flatMap(({ packetId, offset }) => [packetId, offset]),
       delivered: sent.filter(({ isReceived }) => isReceived).map(({ packetId }) => packetId),
       done: [],
+      ...(identifiers.length > 0 && { identifiers }),
     }
   }
 
@@ -107,7 +117,15 @@ export class PacketIds implements Feature {
     this.#byClient.set(clientId, ids)
   }
 
-  #change(clientId: string, { received, released, sending, delivered, done }: PacketIdChanges, offset: number): void {
+  #identifierRows(): Iterable<Row> {
+    return sparseRows(this.#byClient.keys(), (clientId) => {
+      const { identifiers } = this.changesOf(clientId, 0)!
+      return identifiers && [clientId, identifiers]
+    })
+  }
+
+  #change(clientId: string, changes: PacketIdChanges, offset: number): void {
+    const { received, released, sending, delivered, done, identifiers = [] } = changes
     const ids = this.#byClient.get(clientId) ?? emptyIds()
     // Ids are removed first, because the same record may add them again for new messages.
     for (const packetId of released) ids.received.delete(packetId)
@@ -115,12 +133,20 @@ export class PacketIds implements Feature {
     for (const packetId of received) ids.received.set(packetId, offset)
     for (let i = 0; i < sending.length; i += 2)
       ids.sent.set(sending[i]!, { packetId: sending[i]!, offset: sending[i + 1] as Offset, isReceived: false })
+    identify(ids, identifiers)
     for (const packetId of delivered) {
       const sent = ids.sent.get(packetId)
       if (sent !== undefined) ids.sent.set(packetId, { ...sent, isReceived: true })
     }
     if (ids.received.size + ids.sent.size > 0) this.#byClient.set(clientId, ids)
     else this.#byClient.delete(clientId)
+  }
+}
+
+function identify(ids: SessionIds | undefined, identifiers: readonly number[]): void {
+  for (let i = 0; i < identifiers.length; i += 2) {
+    const sent = ids?.sent.get(identifiers[i]!)
+    if (sent !== undefined) ids!.sent.set(sent.packetId, { ...sent, identifier: identifiers[i + 1]! })
   }
 }
 

@@ -1,0 +1,51 @@
+import { connect } from '@gomq/client'
+import { connectAsync } from 'mqtt'
+import { expect, onTestFinished, test } from 'vitest'
+import { addUser, ROOT } from '../support/clients/users.js'
+import { ClusterProcesses } from '../support/processes/cluster-processes.js'
+import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
+
+skipWithoutEtcd()
+
+test('inboxes, failFast, the order of a key and copies per filter hold through a follower and a failover', async () => {
+  const args = ['--mqtt', '127.0.0.1:0', '--mqtt-copy-per-filter', 'on', '--cluster-secret', 's'.repeat(32)]
+  await using cluster = await ClusterProcesses.start({ args })
+  const leader = await cluster.leader()
+  const followers = cluster.others(leader)
+  const urls = followers.map(({ url }) => url)
+  await addUser(leader.httpUrl, { ...ROOT, publish: ['#'], subscribe: ['#'], administer: ['#'] })
+  const password = await addUser(leader.httpUrl, { name: 'shop', publish: ['ask/+', 'orders/+'] }, ROOT)
+  const root = { username: ROOT.name, password: ROOT.password }
+  await using service = await connect(urls, root)
+  await using shop = await connect(urls, { username: 'shop', password, requestTimeoutMs: 60_000 })
+
+  await service.worker('ask/charge', { group: 'g', from: 'earliest' }, (request) =>
+    request.value === 7 ? request.reply('charged') : request.nack({ reason: 'no such account' }),
+  )
+  const ask = (topic: string, value: number) =>
+    shop.request(topic, value, { failFast: true }).then(
+      ({ text }) => text,
+      ({ code }) => code,
+    )
+  const outcomes = () => Promise.all([ask('ask/charge', 7), ask('ask/charge', 8), ask('ask/other', 7)])
+  const expected = ['charged', 'RESPONDER_FAILED', 'NO_RESPONDERS']
+  expect(await outcomes()).toEqual(expected)
+
+  const session = { clientId: 'flow', clean: false, properties: { sessionExpiryInterval: 600 } }
+  const flow = await connectAsync(followers[0]!.mqttUrl, { ...root, ...session, protocolVersion: 5 })
+  onTestFinished(() => flow.endAsync(true))
+  const inputs: number[][] = [[], []]
+  flow.on('error', () => {})
+  flow.on('message', (_, text, { properties }) =>
+    inputs[Number(properties!.subscriptionIdentifier) - 1]!.push(Number(text)),
+  )
+  for (const [at, filter] of ['orders/+', 'orders/#'].entries())
+    await flow.subscribeAsync(filter, { qos: 2, properties: { subscriptionIdentifier: at + 1 } })
+
+  const killed = new Promise((resolve) => flow.once('message', () => resolve(leader.kill())))
+  const numbers = Array.from({ length: 200 }, (_, i) => i)
+  const options = { key: 'k', qos: 2, timeoutMs: 60_000 } as const
+  await Promise.all([killed, ...numbers.map((i) => shop.publish(`orders/${i % 3}`, `${i}`, options))])
+  await expect.poll(() => inputs).toEqual([numbers, numbers])
+  await expect.poll(outcomes).toEqual(expected)
+})

@@ -1,0 +1,73 @@
+import { KEPT, message } from '@gomq/test-support/mqtt'
+import { expect, test } from 'vitest'
+import { MqttBench } from './support/mqtt-bench.js'
+
+/** A kept session with the filters `a` and `#`, which have the identifiers 1 and 2. */
+async function overlapping(levels: readonly (0 | 1 | 2)[], copiesPerFilter = true) {
+  const warned: string[] = []
+  const bench = new MqttBench({}, { copiesPerFilter, onIdentifierList: (clientId) => warned.push(clientId) })
+  const reader = await bench.connected5('r', KEPT)
+  for (const [at, filter] of ['a', '#'].entries())
+    await reader.subscribe(filter, { qos: levels[at]! }, { subscriptionIdentifier: at + 1 })
+  return { bench, reader, writer: await bench.connected5('w'), warned }
+}
+
+/** The messages without packet ids, sorted. */
+function copies(messages: string[]): string[] {
+  return messages.map((words) => words.replace(/ id \d+|subscriptionIdentifier=/g, '')).sort()
+}
+
+test.each([0, 1, 2] as const)('each identifier gets a copy with the QoS of its filter, at QoS %i', async (qos) => {
+  const { reader, writer, warned } = await overlapping([0, 2])
+  await reader.subscribe('+', { qos: 0 }, { subscriptionIdentifier: 2 })
+  writer.say(message('a', 'x', { qos }))
+  expect(copies(await reader.messages())).toEqual(['a x q0 1', `a x q${qos} 2`])
+  expect(warned).toEqual([])
+})
+
+test('a new filter gets a retained message that is in flight for others', async () => {
+  const { reader, writer } = await overlapping([1, 1])
+  writer.say(message('a', 'x', { retain: true }))
+  await reader.hear(2)
+  await reader.subscribe('+', { qos: 1 }, { subscriptionIdentifier: 3 })
+  expect(copies(await reader.messages())).toEqual(['a x q1 retained 3'])
+})
+
+test('a kept session gets each copy of what it has missed, within its receive maximum', async () => {
+  const { bench, reader, writer } = await overlapping([1, 1])
+  reader.break()
+  writer.say(message('a', 'x'))
+  await writer.next()
+  const again = await bench.connected5('r', { ...KEPT, properties: { ...KEPT.properties, receiveMaximum: 1 } })
+  expect(copies(await again.messages())).toEqual(['a x q1 1'])
+  again.say({ cmd: 'puback', messageId: 1 })
+  expect(copies(await again.messages())).toEqual(['a x q1 2'])
+})
+
+test.each([
+  [1, 1],
+  [1, 2],
+  [2, 1],
+  [2, 2],
+] as const)('at QoS %i only the copy beside the confirmed packet %i is sent again', async (qos, messageId) => {
+  const { bench, reader, writer } = await overlapping([qos, qos])
+  writer.say(message('a', 'x', { qos }))
+  const other = (await reader.hear(2))[2 - messageId]!
+  reader.say({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId })
+  reader.break()
+  await bench.settle()
+  expect(await (await bench.connected5('r', KEPT)).messages()).toEqual([other.replace(' id', ' again id')])
+})
+
+test('by default one copy lists the identifiers, and that is reported once for each client', async () => {
+  const { bench, reader, writer, warned } = await overlapping([0, 0], false)
+  writer.say(message('b', 'x'))
+  expect([copies(await reader.messages()), warned]).toEqual([['b x q0 2'], []])
+  for (let i = 0; i < 2; i++) {
+    const again = await bench.connected5('r', KEPT)
+    await again.messages()
+    writer.say(message('a', 'x'))
+    expect(copies(await again.messages())).toEqual(['a x q0 [1,2]'])
+  }
+  expect(warned).toEqual(['r'])
+})
