@@ -1,6 +1,6 @@
 import { connect } from '@gomq/client'
-import { connectAsync } from 'mqtt'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { addUser, ROOT } from '../support/clients/users.js'
 import { ClusterProcesses } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
@@ -21,7 +21,7 @@ test('inboxes, failFast, the order of a key and copies per filter hold through a
 
   await service.worker('ask/charge', { group: 'g', from: 'earliest' }, (request) =>
     request.value === 7 ? request.reply('charged') : request.nack({ reason: 'no such account' }),
-  )
+  ).ready
   const ask = (topic: string, value: number) =>
     shop.request(topic, value, { failFast: true }).then(
       ({ text }) => text,
@@ -32,10 +32,8 @@ test('inboxes, failFast, the order of a key and copies per filter hold through a
   expect(await outcomes()).toEqual(expected)
 
   const session = { clientId: 'flow', clean: false, properties: { sessionExpiryInterval: 600 } }
-  const flow = await connectAsync(followers[0]!.mqttUrl, { ...root, ...session, protocolVersion: 5 })
-  onTestFinished(() => flow.endAsync(true))
+  const flow = await connectMqtt(followers[0]!.mqttUrl, { ...root, ...session, protocolVersion: 5 })
   const inputs: number[][] = [[], []]
-  flow.on('error', () => {})
   flow.on('message', (_, text, { properties }) =>
     inputs[Number(properties!.subscriptionIdentifier) - 1]!.push(Number(text)),
   )

@@ -64,6 +64,7 @@ const connack: ConnackPacket = {
   logRuns: null,
   filtersMax: null,
   bulkBytesMax: null,
+  user: null,
 }
 const rejoin: JoinPacket = {
   type: PacketType.JOIN,

@@ -28,7 +28,7 @@ test.each(['function', 'file', 'nack'])('failFast gives the error of a %s, and n
   const nack = (request: GroupMessage) => request.nack({ delayMs: 5, reason: 'no such account' })
   const worker = mq.worker('charge', GROUP, { nack, file: pathToFileURL(file) }[kind] ?? refuse)
   const lastAttempt = new Promise((resolve) => worker.on('dead', ({ message }) => resolve(message.attempt)))
-  await worker
+  await worker.ready
   await expect(mq.request('charge', 7, FAST)).rejects.toMatchObject({
     code: 'RESPONDER_FAILED',
     message: expect.stringContaining('no such account'),
@@ -49,7 +49,7 @@ test('failFast sends nothing while no client listens, even if the topic has a gr
 
 test('by default a failed request runs again, and only an inbox hears of the error', async () => {
   const mq = await start()
-  await mq.worker('charge', GROUP, (request) =>
+  mq.worker('charge', GROUP, (request) =>
     request.attempt === 1 ? request.nack({ delayMs: 0, reason: 'busy' }) : request.reply('charged'),
   )
   expect((await mq.request('charge', 1)).value).toBe('charged')
