@@ -9,6 +9,7 @@ import {
   frameBytesMaxFor,
   GomqError,
   NO_OFFSET,
+  type Offset,
   PacketType,
   randomInteger,
   SessionPacketType,
@@ -24,7 +25,7 @@ import { clientIdOf, connectRequestOf, LASTING_REFUSALS, returnCodeOf } from './
 import type { ClientSubscription } from './delivery/client-subscription.js'
 import { ClientSubscriptions } from './delivery/client-subscriptions.js'
 import { DeliveredBatches } from './delivery/delivered-batch.js'
-import { Deliveries, PACKET_ID_MAX, type PacketIdsByOffset } from './delivery/deliveries.js'
+import { Deliveries, PACKET_ID_MAX, type PacketIdsByKey } from './delivery/deliveries.js'
 import { GroupJoining } from './delivery/group-joining.js'
 import type { LogOrder } from './delivery/log-order.js'
 import { isShared, Subscribing } from './delivery/subscribing.js'
@@ -45,6 +46,8 @@ const CLIENTS_REMEMBERED_MAX = 10_000
 /** Number of topics for which the matching subscriptions of one client are cached. */
 const TOPICS_REMEMBERED_MAX = 1000
 
+type PacketIdsByOffset = Iterable<readonly [Offset, number]>
+
 function offsetOf({ header, payload }: DeliverPacket): number {
   return baseOffsetOf(header ?? payload)
 }
@@ -60,7 +63,7 @@ export class MqttClients {
    * Packet ids in flight by session key, the oldest connection first. A client that reconnects gets its messages again
    * with the same packet ids.
    */
-  readonly #packetIds: Map<string, { readonly epoch: number; readonly packetIds: PacketIdsByOffset }> = new BoundedMap(
+  readonly #packetIds: Map<string, { readonly epoch: number; readonly packetIds: PacketIdsByKey }> = new BoundedMap(
     CLIENTS_REMEMBERED_MAX,
   )
   /** The clients that `onIdentifierList` was called for. */
@@ -89,12 +92,18 @@ export class MqttClients {
    * @param epoch  the leader's epoch. Ids from an earlier epoch are ignored, because the client may have been connected
    *   to another leader since then
    * @returns the packet ids of the session's previous connection, if they are known
+   * @internal
    */
-  exchangePacketIds(sessionKey: string, epoch: number, packetIds: PacketIdsByOffset): PacketIdsByOffset | undefined {
+  exchangeInflight(sessionKey: string, epoch: number, packetIds: PacketIdsByKey): PacketIdsByKey | undefined {
     const last = this.#packetIds.get(sessionKey)
     this.#packetIds.delete(sessionKey)
     this.#packetIds.set(sessionKey, { epoch, packetIds })
     return last?.epoch === epoch ? last.packetIds : undefined
+  }
+
+  /** @deprecated The translators remember their packet ids themselves. */
+  exchangePacketIds(sessionKey: string, epoch: number, packetIds: PacketIdsByOffset): PacketIdsByOffset | undefined {
+    return this.exchangeInflight(sessionKey, epoch, packetIds) as PacketIdsByOffset | undefined
   }
 }
 
@@ -402,7 +411,7 @@ export class MqttTranslator {
         this.#packetIds.isKept = this.#subscribing.isKept = true
         this.#letIn(connack)
         this.#publishing.restore(answer.received)
-        const last = this.#clients.exchangePacketIds(answer.sessionKey, connack.epoch, this.#deliveries.packetIds)
+        const last = this.#clients.exchangeInflight(answer.sessionKey, connack.epoch, this.#deliveries.packetIds)
         this.#deliveries.restore(answer.sent, sessionPresent ? last : undefined)
         // The client may still acknowledge messages that it got before the broker crashed, or that another member of
         // its group now has. Such an acknowledgement must not count for another message.

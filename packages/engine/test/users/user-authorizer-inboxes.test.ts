@@ -21,6 +21,6 @@ test.each([
     { kind: 'addUser', user: { ...user, name: 'ann', deny: ['reply/inbox:ann:denied'] } },
   )
   bench.connectAs('ann', 1, 'c')
-  bench.sendSubscribe(1, 1, [filter], { name })
+  bench.sendSubscribe(1, 1, [filter], name === null ? {} : { name })
   expect(bench.takeRefusal(1)).toBe(refusal)
 })

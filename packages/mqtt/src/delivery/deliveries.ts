@@ -81,7 +81,7 @@ interface Mqtt5Batch {
 }
 
 /** Pairs of a message's key and its packet id. */
-export type PacketIdsByOffset = Iterable<readonly [MessageKey, number]>
+export type PacketIdsByKey = Iterable<readonly [MessageKey, number]>
 
 /**
  * Sends the engine's deliveries to the client. A message is sent once in each lane, however many subscriptions match,
@@ -147,7 +147,7 @@ export class Deliveries {
    * A live view of the packet ids in flight, including those from the last connection whose messages were not
    * redelivered yet.
    */
-  get packetIds(): PacketIdsByOffset {
+  get packetIds(): PacketIdsByKey {
     const parts = [this.#packetIds, this.#recalled]
     return {
       *[Symbol.iterator]() {
@@ -191,7 +191,7 @@ export class Deliveries {
    * confirmed. The other messages are sent when the engine redelivers them.
    * @param last  the packet ids of the last connection, if this broker still knows them
    */
-  restore(sent: readonly SentPacketId[], last: PacketIdsByOffset | undefined): void {
+  restore(sent: readonly SentPacketId[], last: PacketIdsByKey | undefined): void {
     for (const { packetId, offset, isReceived, identifier = 0 } of sent) {
       const key = keyOf(offset, identifier)
       if (!isReceived) {

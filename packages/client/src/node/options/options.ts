@@ -144,7 +144,7 @@ export interface SubscribeOptions {
    * publish it. By default the value of such a message is its text. `'always'` parses all text, because MQTT 3.1.1 has
    * no content type: `value` then throws for text that is not JSON, and is null for an empty payload.
    */
-  readonly parseJson?: boolean | 'always'
+  readonly parseJson?: BooleanOrAlways
   /**
    * Ends the subscription and its loops. If it fires before the broker has answered, `subscribe` rejects with ABORTED.
    */
@@ -263,3 +263,7 @@ export function headersOption(given: PublishOptions['headers']): Headers | null 
   }
   return copy
 }
+
+/** Programs up to 0.8.0 read `parseJson` as a boolean, and later ones assign `'always'`. No other type allows both. */
+// biome-ignore lint/suspicious/noExplicitAny: the calls themselves check the value
+type BooleanOrAlways = any
