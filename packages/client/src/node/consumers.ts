@@ -1,6 +1,7 @@
 import { isOfQueue, queueOf } from '@gomq/protocol/internal'
 import { localMembers } from '@gomq/protocol/node/internal'
 import type { Membership } from '../session/groups/membership.js'
+import { addHold } from '../session/session.js'
 import type { SubscriptionRequest, SubscriptionState } from '../session/subscribing/subscription-state.js'
 import { abortError, onAbort, withSignal } from './abort.js'
 import type { ClientDriver } from './client-driver.js'
@@ -105,7 +106,7 @@ export class Consumers {
         flushNow: () => this.#driver.flushNow(),
         isFlushDue: () => this.#driver.isFlushDue,
         leave,
-        hold: (hold) => this.#driver.session.hold(hold),
+        hold: (hold) => addHold(this.#driver.session, hold),
         publish: this.#port.publish,
         handleWindow: (group, isFull, openMessages) =>
           this.#driver.listeners.tell('groupWindow', { subscription: group, isFull, openMessages }),

@@ -297,7 +297,7 @@ export class ClientSession {
     this.#requests.ask(request, waiter, nowMs, timeoutMs)
   }
 
-  /** See `HoldRequests.add`. */
+  /** See `HoldRequests.add`. @internal */
   hold(request: HoldRequest): () => void {
     return this.#memberships.holds.add(request)
   }
@@ -559,4 +559,9 @@ type PositionalOptions = [
 function byName(ids: TransactOptions['ids'], ...positional: PositionalOptions): TransactOptions {
   const [jobs, timeoutMs, fence, withLongTopics, followUp] = positional
   return { ids, jobs, timeoutMs, fence, withLongTopics, followUp }
+}
+
+/** Adds a hold to a session. @returns what ends the hold with the next flush */
+export function addHold(session: ClientSession, request: HoldRequest): () => void {
+  return session.hold(request)
 }
