@@ -44,6 +44,7 @@ export function memberWith(
     flushNow: handleSent,
     isFlushDue: () => isFlushDue,
     leave: async () => {},
+    hold: () => () => {},
     publish: () => Promise.reject(new Error('nobody publishes here')),
     handleWindow: () => {},
     handleMissed: () => {},
