@@ -19,6 +19,7 @@ function copies(messages: string[]): string[] {
 
 test.each([0, 1, 2] as const)('each identifier gets a copy with the QoS of its filter, at QoS %i', async (qos) => {
   const { reader, writer, warned } = await overlapping([0, 2])
+  await reader.subscribe('a/#', { qos: 0 }, { subscriptionIdentifier: 1 })
   await reader.subscribe('+', { qos: 0 }, { subscriptionIdentifier: 2 })
   writer.say(message('a', 'x', { qos }))
   expect(copies(await reader.messages())).toEqual(['a x q0 1', `a x q${qos} 2`])
