@@ -112,7 +112,7 @@ test("parseJson: 'always' parses text without a content type", async () => {
     const messages = await mq.subscribe('plain', { ...group, from: 'earliest', parseJson: 'always' })
     const next = async () => (await messages.next()).value!.value
     expect([await next(), await next(), await next()]).toEqual([{ id: 1 }, { id: 2 }, null])
-    await expect(next()).rejects.toThrow("parseJson is 'always', but")
+    await expect(next()).rejects.toThrow("the value is read with parseJson: 'always', but")
   }
 })
 
@@ -125,4 +125,16 @@ test('typed publishes with one key keep their order across topics, although a sc
   const paid = mq.topic('orders/paid', Order)
   await Promise.all([created, paid].map((topic) => topic.publish({ id: 1 }, { key: 'a' })))
   expect((await stored('orders/#')).map(({ topic }) => topic)).toEqual([created.name, paid.name])
+})
+
+test('a transaction keeps its place among publishes with its key to other topics', async () => {
+  const { mq, stored } = await start()
+  const options = { key: 'a' }
+  await Promise.all([
+    mq.publish('orders/created', 1, options),
+    mq.transaction().publish('orders/paid', 2, options).commit(),
+    mq.transaction().publish('orders/packed', 3, options).commit(),
+    mq.publish('orders/sent', 4, options),
+  ])
+  expect((await stored('orders/#')).map(({ value }) => value)).toEqual([1, 2, 3, 4])
 })

@@ -731,7 +731,7 @@ export class GomqClient {
   }
 
   #transact(
-    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames }: TransactionContent,
+    { batches, ids, jobs, fence, withLongTopics, promoted, orderNames, keyLanes }: TransactionContent,
     done: readonly TransactedMessage[],
     running: TrackedJob | undefined,
     timeoutMs?: number,
@@ -754,7 +754,7 @@ export class GomqClient {
         orderNames,
         handleNoRoom,
       }
-      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp }
+      const options = { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes }
       this.#driver.session.transact(batches, done, { resolve, reject }, nowMs, options)
     })
   }

@@ -1,6 +1,7 @@
 import { type Crc32, DeliveredRecords, type Random, TRANSACTION_BATCHES_MAX, topicOfDelayed } from '@gomq/protocol'
 import { isOfQueue, laneOf, promotedTopicOf, shortTopicOf } from '@gomq/protocol/internal'
 import type { FollowUp } from '../../session/publishing/follow-up.js'
+import { laneOfKey } from '../../session/publishing/key-order.js'
 import type { PublishRequest } from '../../session/publishing/publish-request.js'
 import type { TransactionForm } from '../../session/publishing/transaction-form.js'
 import type { JobRequest } from '../jobs/job-options.js'
@@ -12,6 +13,8 @@ export interface TransactionContent extends TransactionForm, Pick<FollowUp, 'ord
   readonly promoted?: ((runningPriority: number) => TransactionForm) | undefined
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
+  /** See `TransactOptions.keyLanes`. @internal */
+  readonly keyLanes?: readonly string[] | undefined
 }
 
 /** What {@link TransactionBatches} needs from the client. */
@@ -34,6 +37,7 @@ export class TransactionBatches {
   /** By each name of {@link lanesOf}: the last batch with such a message. */
   readonly #lastOf = new Map<string, number>()
   #orderNames: string[] | undefined = []
+  readonly #keyLanes: string[] = []
 
   /**
    * @param unsortedMax  number of batches from which jobs join earlier ones
@@ -67,7 +71,8 @@ export class TransactionBatches {
     const promoted = (runningPriority: number) =>
       this.#again(batches, this.#unsortedMax, this.#hasColumns, runningPriority)
     const orderNames = keepsOrder ? undefined : this.#orderNames
-    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, orderNames }
+    const keyLanes = this.#keyLanes
+    return { batches, ids: unlessEmpty(ids), jobs: unlessEmpty(jobs), withLongTopics, promoted, orderNames, keyLanes }
   }
 
   /** No job passes a message of one of its lanes. A parent has its own batch, so it stays behind its children. */
@@ -87,6 +92,7 @@ export class TransactionBatches {
   #noteOrder({ job, dedupe }: BatchEntry, { key }: EntryRecord): void {
     if (job === undefined || !isOfQueue(job.group) || job.after !== null) this.#orderNames = undefined
     if (key !== null) this.#orderNames?.push(typeof key === 'string' ? key : Buffer.from(key).toString())
+    if (key !== null && job === undefined) this.#keyLanes.push(laneOfKey(key))
     if (dedupe !== undefined) this.#orderNames?.push(dedupe.dedupeId)
     if (job?.name != null) this.#orderNames?.push(job.name)
   }

@@ -255,7 +255,7 @@ export class Message<T = unknown> {
   [internal.valueIn]({ value, isText, headers }: DecodedRecord): T {
     const { parsesJson } = this.#owner
     if (parsesJson === 'always' && value.length === 0) return null as T
-    if (parsesJson === 'always' && isText) return decodeJson(value, "parseJson is 'always'") as T
+    if (parsesJson === 'always' && isText) return decodeJson(value, "the value is read with parseJson: 'always'") as T
     return (parsesJson && isJson(headers) ? decodeJson(value) : decodeValue(value, isText, headers)) as T
   }
 

@@ -32,6 +32,32 @@ export class KeyOrder {
   }
 }
 
+/** Stands for a key among the topics of an ordered request. No topic begins with `#`. */
+export function laneOfKey(key: Key): string {
+  return `#${hashOf(key)}`
+}
+
+/** The keys of a batch. They are indexed only when a transaction with keys asks for them. */
+export class BatchKeys {
+  readonly #unindexed: number[] = []
+  #lanes: Set<string> | undefined
+
+  add(key: Key): void {
+    this.#unindexed.push(hashOf(key))
+  }
+
+  /** Whether one of `lanes` is the {@link laneOfKey} of one of the keys. */
+  hasAny(lanes: Iterable<string>): boolean {
+    for (const lane of lanes) {
+      if (!lane.startsWith('#')) continue
+      this.#lanes ??= new Set()
+      while (this.#unindexed.length > 0) this.#lanes.add(`#${this.#unindexed.pop()}`)
+      if (this.#lanes.has(lane)) return true
+    }
+    return false
+  }
+}
+
 /** FNV-1a of the key's bytes, cut to a small integer. Text and its UTF-8 are the same key. */
 function hashOf(key: Key): number {
   let hash = 0x811c_9dc5 | 0

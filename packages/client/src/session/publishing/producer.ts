@@ -30,7 +30,7 @@ import { newBatchIds } from './batch-ids.js'
 import { BatchMemory } from './batch-memory.js'
 import { BatchQueue } from './batch-queue.js'
 import { DiskFullWait } from './disk-full-wait.js'
-import { KeyOrder } from './key-order.js'
+import { BatchKeys, KeyOrder, laneOfKey } from './key-order.js'
 import { ParkedPublishes } from './parked-publishes.js'
 import { type BatchTail, type PublishAck, PublishBatch } from './publish-batch.js'
 import { type PublishRequest, withOwnBytes } from './publish-request.js'
@@ -71,6 +71,7 @@ export interface ProducerPort {
 
 /** A request that must keep its place among the publishes, such as a transaction. */
 interface OrderedRequest {
+  /** Its topics, and the {@link laneOfKey} of its keys. */
   readonly topics: ReadonlySet<string>
   /** The request is sent after batches with a smaller `turn`, and before the others. */
   readonly turn: number
@@ -129,7 +130,7 @@ export class Producer {
   readonly #diskFullWait: DiskFullWait
   /** Requests that wait for their place, in the order of the calls. */
   readonly #ordered: OrderedRequest[] = []
-  /** For each topic, the number of transactions that later publishes wait for. */
+  /** For each topic or key, the number of transactions that later publishes wait for. */
   readonly #holds = new Map<string, number>()
   /** The `turn` of new publishes. It grows by one with each ordered request that has to wait. */
   #turn = 0
@@ -276,8 +277,8 @@ export class Producer {
     if (this.#diskFullWait.retryAtMs !== undefined) this.#sendUnlogged()
     while (this.#queue.length > 0 && this.#port.isWritable() && this.#diskFullWait.retryAtMs === undefined) {
       const batch = this.#queue.first!
-      if (this.#holds.size > 0 && this.#holds.has(batch.topic)) return
-      if (this.#ordered.some(({ topics, turn }) => turn <= batch.turn && topics.has(batch.topic))) return
+      if (this.#holds.size > 0 && isAmong(batch, this.#holds)) return
+      if (this.#ordered.some(({ topics, turn }) => turn <= batch.turn && isAmong(batch, topics))) return
       if (!batch.isUnlogged && this.#inflight.length >= (this.#diskFullWait.refusal === undefined ? this.#window : 1))
         return
       const singles = this.#singlesFor(batch)
@@ -436,12 +437,11 @@ export class Producer {
 
   #mustWait({ topics, turn, holds }: OrderedRequest): boolean {
     if (!holds && [...topics].some((topic) => this.#holds.has(topic))) return true
-    const isBefore = (batch: PublishBatch) => batch.turn < turn && topics.has(batch.topic)
+    const isBefore = (batch: PublishBatch) => batch.turn < turn && isAmong(batch, topics)
     for (const batch of this.#queue) if (isBefore(batch)) return true
-    return (
-      this.#inflight.some(isBefore) ||
-      this.#parked.has((parked) => parked.turn < turn && topics.has(parked.request.topic))
-    )
+    const isMeant = ({ topic, key }: PublishRequest) =>
+      topics.has(topic) || (key !== null && topics.size > 1 && topics.has(laneOfKey(key)))
+    return this.#inflight.some(isBefore) || this.#parked.has((parked) => parked.turn < turn && isMeant(parked.request))
   }
 
   #add(request: PublishRequest, timeoutMs: number, waiter: Waiter<PublishAck>, nowMs: number, turn: number): void {
@@ -469,6 +469,8 @@ export class Producer {
       this.#openByTopic.set(request.topic, batch)
     }
     if (key === null) return batch
+    batch.keys ??= new BatchKeys()
+    batch.keys.add(key)
     // A later message can pass this one only in another batch that is open now.
     if (this.#openByTopic.size > 1) this.#keyOrder.add(key, batch.number)
     else this.#keyOrder.forget()
@@ -618,6 +620,11 @@ export class Producer {
     const isUnknown = isSent || batch.isDoubted
     batch.reject((isUnknown ? undefined : this.#diskFullWait.refusal) ?? timeoutError(batch.timeoutMs, isUnknown))
   }
+}
+
+/** Whether the topic of the batch, or one of its keys, is in `lanes`. */
+function isAmong({ topic, keys }: PublishBatch, lanes: ReadonlySet<string> | ReadonlyMap<string, number>): boolean {
+  return lanes.has(topic) || keys?.hasAny(lanes.keys()) === true
 }
 
 /** @param isUnknown  whether the message may be stored */

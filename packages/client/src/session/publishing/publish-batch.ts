@@ -18,6 +18,7 @@ import { BATCH_BYTES_MAX, BATCH_OPEN_SHARE, BATCH_RECORDS_MAX, ID_OVERHEAD_BYTES
 import type { OpenCall } from '../open-calls.js'
 import type { Waiter } from '../waiter.js'
 import { fitsIds, outcomesOf } from './batch-ids.js'
+import type { BatchKeys } from './key-order.js'
 import type { MessageId } from './publish-request.js'
 
 /** What `publish` resolves with. */
@@ -79,6 +80,8 @@ export class PublishBatch {
   deadlineMs: number
   /** Grows with each batch that the producer opens. @internal */
   number = 0
+  /** Undefined if its messages have no keys. @internal */
+  keys: BatchKeys | undefined
   /** 0 until the batch is sent. */
   requestId = 0
   firstSequence = 0

@@ -67,6 +67,8 @@ export interface TransactOptions extends Partial<Omit<TransactionForm, 'batches'
   /** The token of a FENCEREQ. */
   readonly fence?: number | undefined
   readonly followUp?: FollowUp | undefined
+  /** The `laneOfKey` of its messages that have a key and are not jobs. @internal */
+  readonly keyLanes?: readonly string[] | undefined
 }
 
 /** A transaction without an answer. */
@@ -140,7 +142,7 @@ export class Transactions {
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    { ids, jobs, timeoutMs, fence, withLongTopics, followUp }: TransactOptions = {},
+    { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes = [] }: TransactOptions = {},
   ): void {
     const { isEstablished } = this.#port
     const form = { batches, ids, jobs, withLongTopics }
@@ -164,7 +166,7 @@ export class Transactions {
       retryMs: undefined,
       waiter,
       isTimed,
-      topics: new Set(batches.map((batch) => laneOf(topicOf(batch)))),
+      topics: new Set(batches.map((batch) => laneOf(topicOf(batch))).concat(keyLanes)),
       isReserved: true,
       endHold: undefined,
       call: undefined,
@@ -184,7 +186,7 @@ export class Transactions {
 
   /**
    * Sends transactions that have waited for a connection, for earlier publishes, or for the client to rejoin the groups
-   * of their messages. None passes an earlier one with the same topic.
+   * of their messages. None passes an earlier one with the same topic or key.
    */
   flush(): void {
     if (this.#unsent.size === 0) return

@@ -2,7 +2,7 @@ import { Attribute, encodeUtf8, PacketType, recordCountOf } from '@gomq/protocol
 import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { ORDERED_KEYS_MAX } from '../../../src/session/limits.js'
-import { KeyOrder } from '../../../src/session/publishing/key-order.js'
+import { KeyOrder, laneOfKey } from '../../../src/session/publishing/key-order.js'
 import { producerPair } from '../../harness/producer-pair.js'
 
 const attributes = 1 | Attribute.KEYED
@@ -48,4 +48,24 @@ test('a key that was forgotten at the limit keeps its order', () => {
   order.add('first', 2)
   for (let i = 0; i < ORDERED_KEYS_MAX + 100; i++) order.add(`${i}`, 1)
   expect([order.allows('first', 1), order.allows('new', 1), order.allows('first', 2)]).toEqual([false, false, true])
+})
+
+test.each([1, 1_000_000])('a transaction keeps its place among publishes of its key (buffer of %i bytes)', (bytes) => {
+  const { publish, producer, answer, answerAll, broker } = producerPair(bytes)
+  const releases = new Map<string, () => void>()
+  const stored = () => broker.stored.map(({ text }) => text)
+  publish('other', 'first')
+  publish('created', 'before', { attributes, key: 'x' })
+  for (const key of ['x', 'y'])
+    producer.holdInOrder(new Set([`paid/${key}`, laneOfKey(key)]), (release) => releases.set(key, release))
+  publish('sent', 'after', { attributes, key: encodeUtf8('x') })
+  expect([...releases.keys()]).toEqual(['y'])
+  for (let i = 0; i < 5; i++) {
+    producer.flush()
+    answer()
+  }
+  expect(stored()).toEqual(['first', 'before'])
+  releases.get('x')!()
+  answerAll()
+  expect(stored()).toEqual(['first', 'before', 'after'])
 })
