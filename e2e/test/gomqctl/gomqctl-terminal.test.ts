@@ -44,9 +44,8 @@ describe('gomqctl on a terminal', () => {
     expect(stdout).toBe('\u001b[31mred\u0007\n')
   })
 
-  test('says that QoS 0 stores nothing, and says nothing if a message is stored or retained', async () => {
-    const hint =
-      'gomqctl: QoS 0: the broker does not store the message, and only connected subscribers get it; --qos\n1 stores it\n'
+  test('says when QoS 0 is stored, and says nothing if a message is stored or retained', async () => {
+    const hint = 'gomqctl: QoS 0: not stored unless a group of the topic has --store-qos0 on; --qos 1 stores it\n'
     expect((await onTerminal('-t', 'B', 'pub', 'x')).stderr).toBe(`${hint}1 message sent\n`)
     expect((await onTerminal('-t', 'B', '--quiet', 'pub', 'x')).stderr).toBe('')
     expect((await onTerminal('-t', 'B', '-r', '1', 'pub', 'x')).stderr).toBe('1 message sent\n')
