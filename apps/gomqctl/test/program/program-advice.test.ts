@@ -25,7 +25,7 @@ test('each command and option that a text of any package advises exists', () => 
     const parent = commandNamed(program, noun!)
     const command = verb !== undefined && parent?.commands.length ? commandNamed(parent, verb) : parent
     const flags = [...program.options, ...(command?.options ?? [])].map(({ long }) => long)
-    return command === undefined || rest!.match(/--[a-z-]+/g)?.some((flag) => !flags.includes(flag))
+    return command === undefined || rest!.match(/--[a-z0-9-]+/g)?.some((flag) => !flags.includes(flag))
   })
   expect(advised.length).toBeGreaterThan(60)
   expect(wrong.map(([text]) => text)).toEqual([])
