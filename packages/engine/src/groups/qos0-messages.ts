@@ -1,5 +1,5 @@
 import { recordCountOf } from '@gomq/protocol'
-import { isOfQueue, queueOf, TopicCache } from '@gomq/protocol/internal'
+import { isOfQueue, ownerOfInbox, queueOf, TopicCache } from '@gomq/protocol/internal'
 import { TopicTrie } from '../delivery/topic-trie.js'
 import type { Group } from '../state/groups/groups.js'
 import type { GroupCoordinator } from './group-coordinator.js'
@@ -35,7 +35,8 @@ export class Qos0Messages {
 
   /** Whether a group has the topic's QoS 0 messages stored. */
   areStored(topic: string): boolean {
-    return this.#storing.size > 0 && this.#matching(topic).some(({ name }) => this.#storing.has(name))
+    if (this.#storing.size === 0) return false
+    return this.#matching(topic).some(({ name }) => this.#storing.has(name)) && !isLiveOnly(topic)
   }
 
   /** Number of messages that the group has missed under this leader. Storing it would make QoS 0 write to the log. */
@@ -64,8 +65,7 @@ export class Qos0Messages {
     for (const entry of this.#matching(topic)) {
       const work = this.#workOf(entry.name)
       if (!isOfQueue(entry.name)) {
-        // The broker's own messages, such as the progress of jobs, are only for readers that are there.
-        if (work?.handleUnlogged(batch) || topic.startsWith('$')) continue
+        if (work?.handleUnlogged(batch) || isLiveOnly(topic)) continue
         entry.missed += recordCountOf(batch)
       }
       if (!this.#storing.has(entry.name)) work?.notices.tellMissedQos0(work.members)
@@ -81,4 +81,9 @@ export class Qos0Messages {
     }
     return entries
   }
+}
+
+/** Replies and the broker's own messages, such as the progress of jobs, are only for readers that are there. */
+function isLiveOnly(topic: string): boolean {
+  return topic.startsWith('$') || ownerOfInbox(topic) !== undefined
 }

@@ -1,4 +1,5 @@
 import { GomqError, type GroupSettingsPart } from '@gomq/protocol'
+import { inboxOf } from '@gomq/protocol/internal'
 import { expect, test } from 'vitest'
 import { batchOf } from '../support/client-batch.js'
 import { GroupBench, texts } from '../support/group-bench.js'
@@ -48,6 +49,17 @@ test('a group counts the messages that it misses, and tells each member once', (
   for (const topic of ['jobs/a', 'jobs/b', 'other']) bench.publishFrom(topic, ['3'], QOS_0)
   expect(bench.take(1)).toMatchObject([{ hasMissedQos0: true }])
   expect(missedOf(bench)).toBe(4)
+})
+
+test.each([true, false])('a group of all topics neither stores nor misses replies (storeQos0: %s)', (storeQos0) => {
+  const bench = set(new GroupBench(), { filters: ['#'], storeQos0 })
+  const inbox = inboxOf('', 'a1')
+  bench.join(1, 'g', { settings: { filters: ['#'] } })
+  bench.take(1)
+  bench.publishFrom(inbox, ['answer'], QOS_0)
+  expect(bench.stored(inbox)).toEqual([])
+  expect(bench.take(1)).toEqual([])
+  expect(missedOf(bench)).toBeUndefined()
 })
 
 test('on a full disk subscribers still get the messages, and the group counts them as missed', () => {
