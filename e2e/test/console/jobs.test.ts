@@ -380,6 +380,26 @@ test('a time narrows the counts, the list and its changes, and a search keeps to
   await expectAccessible(page)
 })
 
+test('a group that misses QoS 0 gets the settings for devices, and its topics are compacted by topic', async () => {
+  const { groups } = admin(broker.httpUrl)
+  await groups.set('meters', { filters: ['meters/+'] })
+  await mq.publish('meters/a', 1, { qos: 0 })
+  const page = await open('groups/meters')
+  await see(page, /has missed .* with QoS 0. To get such messages/)
+  await page.getByLabel('Store QoS 0').selectOption('on')
+  await page.getByLabel('Order by').selectOption('keyOrTopic')
+  await change(page, 'Save settings', 'Store QoS 0: from off to on.')
+  await see(page, 'The settings of meters are saved.')
+  expect(await groups.get('meters')).toMatchObject({ storeQos0: true, orderBy: 'keyOrTopic' })
+
+  await follow(page, 'Policies')
+  await page.getByLabel('Topics', { exact: true }).fill('meters/+')
+  await page.getByLabel('Compact by topic').check()
+  await page.getByRole('checkbox', { name: 'Only the last message of each key', checked: true }).waitFor()
+  await change(page, 'Preview', 'or of each topic without a key')
+  await page.getByRole('cell', { name: 'or of each topic without a key' }).waitFor()
+})
+
 test('a schedule adds jobs to a queue, whose settings are only those of queues', async () => {
   const page = await open('schedules')
   await press(page, 'New schedule')
@@ -394,7 +414,7 @@ test('a schedule adds jobs to a queue, whose settings are only those of queues',
   await page.getByLabel('Tenant concurrency').fill('2')
   await page.getByLabel('Keep dead jobs for: unit').selectOption('days')
   await page.getByLabel('Keep dead jobs for', { exact: true }).fill('7')
-  expect(await page.getByLabel(/Order by|MQTT|Topics|per second/).count()).toBe(0)
+  expect(await page.getByLabel(/Order by|MQTT|QoS|Topics|per second/).count()).toBe(0)
   await change(
     page,
     'Save settings',

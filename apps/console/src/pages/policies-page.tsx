@@ -131,8 +131,8 @@ function PolicyForm(props: {
       ))}
       <CheckField
         label="Only the last message of each key"
-        isChecked={limits.isCompacted}
-        onChange={(isCompacted) => set({ isCompacted })}
+        isChecked={limits.isCompactedByTopic || limits.isCompacted}
+        onChange={(isCompacted) => set({ isCompacted, isCompactedByTopic: false })}
       />
       <CheckField
         label="Compact by topic if a message has no key"

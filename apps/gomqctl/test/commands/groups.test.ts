@@ -46,6 +46,15 @@ test('a group is shown with its consumers and its settings, also by a broker wit
   )
 })
 
+test('missed QoS 0 messages have a row, and a hint until the group stores them', async () => {
+  const group = { ...GROUP, missedQos0: 50 }
+  const { stdout, stderr } = await against('groups show billing', [{ items: [{ ...group, memberList: [] }] }], true)
+  expect(stdout).toMatch(/\nmissed qos0 +50\n/)
+  expect(stderr).toContain("'gomqctl groups set billing --store-qos0 on'")
+  expect((await against('groups', [{ items: [group] }], true)).stderr).toContain('has missed 50')
+  expect((await against('groups', [{ items: [{ ...group, storeQos0: true }] }], true)).stderr).toBe('')
+})
+
 test('the settings of a group are described in a sentence', async () => {
   expect((await against('groups set billing', [GROUP])).stderr).toBe(
     'billing shares the messages of orders/# a; a consumer has 30 seconds for each; what fails is tried 10 times, first after 1 second, later after up to 10 minutes, and then goes to dead/billing\n',
