@@ -78,6 +78,43 @@ test.for([
   expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(results)
 })
 
+test.for(['catches', 'does not await'])('a closing worker repeats no step of a handler that %s saves', async (does) => {
+  const queue = (await queueWorld()).mq.queue('q')
+  const seen: unknown[] = []
+  const worker = queue.work(async (job) => {
+    void worker.close()
+    for (let row = 1; row <= 4; row++) {
+      const saving = job.saveCheckpoint(row)
+      if (does === 'catches') seen.push(`${await codeOf(saving)} ${job.checkpoint}`)
+      else if (row === 1) await once(job.signal, 'abort')
+    }
+    void job.fail()
+  })
+  const job = await queue.add(1)
+  await worker.done
+  queue.work(({ attempt, checkpoint }) => [attempt, checkpoint])
+  expect(await job.result()).toEqual([1, 4])
+  if (does === 'catches') expect(seen).toEqual(['ABORTED 1', 'ABORTED 2', 'ABORTED 3', 'ABORTED 4'])
+})
+
+test.for(['throws', 'catches'])('a closing batch that %s the error of Promise.all loses no step', async (does) => {
+  const queue = (await queueWorld()).mq.queue('q')
+  const jobs = await queue.addAll([{ value: 1 }, { value: 2 }])
+  const worker = queue.work(
+    async ([quick, slow]) => {
+      void worker.close()
+      // Timers fire in order, so this step ends before the worker's bound on any machine.
+      const step = once(quick!.signal, 'abort').then(() => delay(20))
+      const all = Promise.all([quick!.saveCheckpoint('a'), step.then(() => slow!.saveCheckpoint('b'))])
+      await (does === 'throws' ? all : codeOf(all))
+    },
+    { batch: { size: 2, waitMs: 10_000 } },
+  )
+  await worker.done
+  queue.work(({ attempt, checkpoint }) => `${attempt} ${checkpoint}`)
+  expect(await Promise.all(jobs.map((job) => job.result()))).toEqual(['1 a', '1 b'])
+})
+
 test('a job that runs at most once runs on in a closing worker', async () => {
   const queue = (await queueWorld()).mq.queue('q', { maxAttempts: 1 })
   const worker = queue.work((job) => {

@@ -374,6 +374,10 @@ export class GroupMessage<T = unknown> extends Message<T> {
         if (isLate && this.#loss === undefined) this.#hold?.handleOvertaken(queueOf(this.topic)!)
         throw error
       })
+    if (update.checkpoint) {
+      this.#checkpoint = update.checkpoint
+      if (this.#handler === 'running') this.#onCheckpoint?.(this)
+    }
     if (overrun !== undefined) throw overrun
     return undefined
   }
@@ -389,8 +393,8 @@ export class GroupMessage<T = unknown> extends Message<T> {
       throw this.#loss ?? this.#givenUpBy ?? this.#reassigned('it has an outcome; call saveCheckpoint first')
     this.#usesCheckpoints = true
     await this[internal.sendUpdate]({ value: null, delay: null, priority: null, checkpoint })
+    // In a thread, `sendUpdate` has only passed it on.
     this.#checkpoint = checkpoint
-    if (this.#handler === 'running') this.#onCheckpoint?.(this)
   }
 
   /** Undefined before the first save or read. @internal */

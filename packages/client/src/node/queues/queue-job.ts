@@ -225,10 +225,11 @@ export class QueueJob<
     if (checkpoint === undefined) refuse('the checkpoint', checkpoint, 'a value, such as the number of the next step')
     const bytes = packValue(checkpoint, { name: 'checkpoint', bytesMax: JOB_CHECKPOINT_BYTES_MAX, onLoss: warnOfLoss })
     // The bytes may be a view of a large buffer.
-    await this[internal.sendCheckpoint](new Uint8Array(bytes))
-    this.#state = undefined
-    // A value that the handler has assigned would hide the stored one.
-    delete this.checkpoint
+    await this[internal.sendCheckpoint](new Uint8Array(bytes)).finally(() => {
+      this.#state = undefined
+      // A value that the handler has assigned would hide the stored one.
+      delete this.checkpoint
+    })
   }
 
   async #update(change: { readonly value: T }): Promise<void> {

@@ -74,8 +74,10 @@ const SOON_MS = 600_000
 /** Milliseconds that a worker without running handlers has to leave its group after its signal has fired. */
 const STOPPING_MS = 1_000
 
-/** Milliseconds that handlers have to end after the timeout of `close` has aborted their signals. */
+/** Milliseconds that handlers have to end after the timeout of `close` or a checkpoint has stopped them. */
 const ABORTING_MS = 1_000
+
+const YIELDED = 'the worker is closing; another worker goes on from the checkpoint'
 
 /** If handlers block the event loop for this many ms, the worker yields to it before the next handler starts. */
 const COMPUTED_MS = 100
@@ -164,8 +166,10 @@ export class Worker<T = unknown> {
   #isCancelled = false
   /** Set when the time for the handlers is over. Their outcomes no longer count. */
   #interruption: GomqError | undefined
-  /** The jobs that went back at a checkpoint. */
+  /** The jobs that were stopped at a checkpoint. */
   readonly #yielded = new WeakSet<object>()
+  /** Called when a job is stopped at a checkpoint. */
+  readonly #onYielded = new WeakMap<object, () => void>()
 
   /** @ignore */
   constructor(
@@ -354,16 +358,30 @@ export class Worker<T = unknown> {
     this.#abandon(message, this.#interruption!.message, this.#interruption)
   }
 
-  /** A closing worker gives a job back at its checkpoint, where no step repeats. @throws GomqError ABORTED */
+  /**
+   * A closing worker stops a job at its checkpoint, where no step repeats. The job goes back only when its handler has
+   * ended, because a handler that misses the error would run beside the next one.
+   * @throws GomqError ABORTED
+   */
   readonly #yieldIfClosing: CheckpointListener = (job) => {
     if (!this.#isClosing || job.isSettled || runsOnce(job)) return
     // An attempt that has passed its time limit must fail.
-    if (job[internal.isGivenUp] && this.#interruption === undefined) return
-    const error = new GomqError('ABORTED', 'the worker is closing; another worker goes on from the checkpoint')
+    if (job[internal.isGivenUp] && this.#interruption === undefined && !this.#yielded.has(job)) return
+    const error = new GomqError('ABORTED', YIELDED)
     this.#yielded.add(job)
-    job[internal.giveUp]('returned', error.message)
+    this.#onYielded.get(job)?.()
     job[internal.askToStop](error)
+    job[internal.cancel](error, true)
     throw error
+  }
+
+  /** Stops the rest of a batch, whose jobs may be unfinished even if the handler has caught the error and returned. */
+  async #yieldBatch(jobs: readonly GroupMessage<T>[]): Promise<void> {
+    const others = jobs.filter((job) => !job.isSettled && !job.signal.aborted)
+    // `Promise.all` ends the handler while their steps still run.
+    const stops = others.map((job) => new Promise<void>((resolve) => this.#onYielded.set(job, resolve)))
+    await atMost(ABORTING_MS, Promise.all(stops))
+    for (const job of others) if (!job.isSettled) this.#yielded.add(job)
   }
 
   /** Joins the group. Retries after a timeout, so that a worker survives a broker outage. */
@@ -565,15 +583,14 @@ export class Worker<T = unknown> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
-    const hasYielded = this.#isClosing && messages.some((each) => this.#yielded.has(each))
+    if (this.#isClosing && messages.some((each) => this.#yielded.has(each))) await this.#yieldBatch(messages)
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))
       if (thrown !== undefined && !message.isSettled) {
-        if (this.#interruption !== undefined || diesOfRefusal(message, thrown.error))
+        if (this.#interruption !== undefined || this.#yielded.has(message) || diesOfRefusal(message, thrown.error))
           this.#handleFailure(message, thrown.error)
-        // A late job, or one that went back, may have caused the error, so the other jobs keep their attempts.
-        else if ((late.size > 0 || hasYielded) && !message.signal.aborted)
-          this.#abandon(message, thrown.error, thrown.error)
+        // A late job may have caused the error, so the other jobs keep their attempts.
+        else if (late.size > 0 && !message.signal.aborted) this.#abandon(message, thrown.error, thrown.error)
         else open.push(message)
       } else if (message[internal.unheededCall] === undefined) this.#handleSuccess(message, undefined)
       else await this.#finishInBatch(message)
@@ -687,6 +704,7 @@ export class Worker<T = unknown> {
   /** Called when the handler has returned. A message that the handler settled itself stays as it is. */
   #handleSuccess(message: GroupMessage<T>, result: unknown): void {
     if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
+    if (this.#isClosing && this.#yielded.has(message)) return message[internal.giveUp]('returned', YIELDED)
     // A handler may return early because of its signal.
     if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     if (message[internal.isGivenUp]) return
@@ -713,7 +731,8 @@ export class Worker<T = unknown> {
 
   #handleFailure(message: GroupMessage<T>, error: unknown): void {
     if (message[internal.cancelledBy] !== undefined) return this.#handleCancelled(message)
-    if (message[internal.lostBy] !== undefined || this.#yielded.has(message)) return
+    if (message[internal.lostBy] !== undefined) return
+    if (this.#yielded.has(message)) return message[internal.giveUp]('returned', YIELDED)
     if (this.#interruption !== undefined) return this.#abandonInterrupted(message)
     // If the handler was told to stop, the message has not failed.
     if (this.#isCancelled) return message.isSettled ? undefined : this.#abandon(message, error, error)
