@@ -527,3 +527,16 @@ test('of 2,000 queues the stuck one comes first, and sorting and filtering cover
   expect(asked.size).toBeLessThan(10)
   await expectAccessible(page)
 })
+
+test('a dead job shows its checkpoint, and can start over', async () => {
+  const queue = mq.queue('resumed')
+  const worker = queue.work((job) => job.saveCheckpoint({ nextRow: 230 }).then(() => job.fail('the bank is away')))
+  const job = await queue.add(1)
+  await job.result().catch(() => {})
+  await worker.close()
+  const page = await open(`jobs/${job.id}`)
+  await see(page, /nextRow/)
+  await change(page, 'Start over', 'Finished steps run again.')
+  await expect.poll(() => job.status()).toMatchObject({ state: 'queued' })
+  expect(await job.get()).not.toHaveProperty('checkpoint')
+})

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { connect, type GomqClient, type Job } from '@gomq/client'
 import { admin } from '@gomq/client/admin'
 import fc from 'fast-check'
@@ -6,6 +7,7 @@ import { gomqctl } from '../support/clients/gomqctl.js'
 import { reaches } from '../support/clients/job-world.js'
 import { valuesOf } from '../support/clients/queue-world.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
+import { temporaryDirectory } from '../support/temporary-directory.js'
 
 const HOUR_MS = 3_600_000
 const hours = fc.integer({ min: 1, max: 9 }).map((count) => count * HOUR_MS)
@@ -269,4 +271,25 @@ test('the export of a stopped broker has the last checkpoint of each job', async
   await broker.stop()
   const { code, stdout } = await gomqctl(broker, ['log', 'export', broker.dataDirectory, '-t', 'imports'])
   expect([code, stdout.match(/"[abc]\d*"/g)]).toEqual([0, ['"a12"', '"b"', '"c12"']])
+})
+
+test('an export warns that it lacks a checkpoint, which a restored backup has', async () => {
+  await using source = await BrokerProcess.start()
+  await using mq = await connect(source.url)
+  mq.queue('q').work((job) => job.saveCheckpoint(230).then(() => job.postpone(HOUR_MS)))
+  const job = await mq.queue('q').add(1)
+  await reaches(job, { state: 'delayed' })
+  const [backup, dataDirectory] = [join(temporaryDirectory(), 'backup'), join(temporaryDirectory(), 'restored')]
+  await gomqctl(source, ['log', 'backup', source.dataDirectory, backup])
+  expect(await gomqctl(source, ['log', 'export', backup])).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('without their checkpoints: 1'),
+  })
+  await gomqctl(source, ['log', 'restore', backup, dataDirectory])
+  await using target = await BrokerProcess.start({ dataDirectory })
+  await using other = await connect(target.url)
+  other.queue('q').work(({ checkpoint }) => checkpoint)
+  const restored = other.queue('q').job(job.id)
+  await restored.runNow()
+  expect(await restored.result()).toBe(230)
 })

@@ -1,5 +1,5 @@
 import { appendTimeMsOf, baseOffsetOf, GomqError, isControl, isDelayed, type Offset } from '@gomq/protocol'
-import { isOfQueue, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
+import { isJobEnd, isOfQueue, publishedTopicOf, RESULTS_PREFIX } from '@gomq/protocol/internal'
 import { crc32 } from '@gomq/protocol/node'
 import { dumpLog } from '@gomq/storage'
 import { readLogOrigin } from '@gomq/storage/internal'
@@ -50,6 +50,7 @@ export async function exportMessages(
   /** Loaded at the first batch that is delayed or has wanted jobs; null: it cannot be loaded. */
   let waiting: WaitingMessages | null | undefined
   let saved: SavedValues | undefined
+  let checkpointCount = 0
   const savedAt = (source: number) =>
     (saved ??= new SavedValues(directory, waiting!.sources)).recordAt(source as Offset)
   for await (const piece of dumpLog({ fs: nodeFileSystem(), directory, crc32, isLive: live, ...range })) {
@@ -76,6 +77,7 @@ export async function exportMessages(
       const dueMs = !hasJobs && isDelayed(batch) ? waiting?.dueMsOf(batch, record.offset) : found?.dueMs
       if (hasJobs ? found === undefined : isDelayed(batch) && dueMs === undefined) continue
       const content = found && found.source !== record.offset ? await savedAt(found.source) : record
+      if (found?.hasCheckpoint && !isJobEnd(found.job.state)) checkpointCount++
       const room = writer.write(batch, content, dueMs, found?.job)
       if (room !== undefined) await room
     }
@@ -85,6 +87,10 @@ export async function exportMessages(
   const missing = live ? (waiting?.countMissing() ?? 0) : 0
   if (missing > 0)
     writer.warn(`the broker cleaned away up to ${missing} delayed messages meanwhile; export a backup instead`)
+  if (checkpointCount > 0)
+    reporter.warn(
+      `jobs exported without their checkpoints: ${checkpointCount}; after an import they repeat their finished steps; to avoid that, restore a backup`,
+    )
   writer.report()
 }
 

@@ -1,5 +1,5 @@
 import type { CommittedState } from '@gomq/engine'
-import { isPostponement, storedWaitOf } from '@gomq/engine/internal'
+import { hasCheckpoint, isPostponement, storedWaitOf } from '@gomq/engine/internal'
 import { type JobState, type JobTraits, jobTraitsOf, queueOf, type StoppingRule } from '@gomq/protocol/internal'
 
 /** What an exported line says about the job of a queue, besides its message. */
@@ -26,7 +26,7 @@ export function exportedJobAt(
   state: CommittedState,
   offset: number,
   nowMs: number,
-): { job: ExportedJob; dueMs: number | undefined; source: number } | undefined {
+): { job: ExportedJob; dueMs: number | undefined; source: number; hasCheckpoint: boolean } | undefined {
   const { jobs, delays } = state
   const row = jobs.get(jobs.updates.owners.get(offset) ?? jobs.keyAt(offset))
   if (row === undefined || (row.offset !== offset && row.offset !== row.key)) return undefined
@@ -52,6 +52,7 @@ export function exportedJobAt(
           ? nextAttemptMs(state, kind.group, row.offset, nowMs)
           : delays.dueMsOf(row.offset),
     source: jobs.updates.sourceOf(row.offset),
+    hasCheckpoint: hasCheckpoint(jobs, key),
   }
 }
 

@@ -29,6 +29,7 @@ export interface Handed {
   readonly text: string
   readonly headers: Headers | null
   readonly afterCrash?: CrashHint
+  readonly checkpoint?: string
 }
 
 /** The texts of messages. */
@@ -254,7 +255,7 @@ function handedIn(packet: Packet): Handed[] {
   const { subscriptionId, handout, attempt, afterCrash } = packet
   const records = DeliveredRecords.ofPacket(packet, crc32, inflate)
   return Array.from({ length: records.count }, (_, i) => {
-    const { value, headers } = records.record(i)
+    const { value, headers, checkpoint } = records.record(i)
     const text = new TextDecoder().decode(value).trimEnd()
     return {
       subscriptionId,
@@ -265,6 +266,7 @@ function handedIn(packet: Packet): Handed[] {
       text,
       headers,
       ...(afterCrash && { afterCrash }),
+      ...(checkpoint && { checkpoint: new TextDecoder().decode(checkpoint) }),
     }
   })
 }

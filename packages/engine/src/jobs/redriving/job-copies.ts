@@ -9,6 +9,7 @@ import {
   isExpired,
   RECORD_HEADERS_MAX,
   recordsBytesOf,
+  topicOf,
 } from '@gomq/protocol'
 import {
   COPY_HEADERS,
@@ -31,6 +32,7 @@ import type { JobEnqueuer } from '../adding/job-enqueuer.js'
 import { newJobId } from '../adding/job-id.js'
 import type { JobCancelling } from '../job-cancelling.js'
 import type { JobCapacity } from '../job-capacity.js'
+import { checkpointBatch } from '../job-results.js'
 import type { RecordReads } from '../operating/record-reads.js'
 import { findUnlinkedCopies } from './unlinked-copies.js'
 
@@ -38,7 +40,7 @@ const QOS = 1
 
 const RETRY = 'a retry of the original'
 
-/** A new job with the content of another. */
+/** A new job with the content and the checkpoint of another. */
 export interface Copy {
   /** Undefined: a random one. */
   readonly id?: string
@@ -156,10 +158,22 @@ export class JobCopies {
       const batch = builder.finish({ baseTimestampMs: timestampMs, ...NO_PRODUCER }, options.crc32)
       return { batch, topic, ...this.#adding.expectOwn(batch, id, offset + i, delivery.nowMs) }
     })
+    const checkpoints = copies
+      .flatMap(({ topic, record: { checkpoint } }, i) =>
+        checkpoint ? { group: laneOf(topic), key: offset + i, checkpoint } : [],
+      )
+      .map(({ group, key, checkpoint }, i) => {
+        const batch = checkpointBatch(group, checkpoint, delivery.nowMs, options.crc32)
+        const record = { kind: 'jobCheckpoint', key, offset: key, at: offset + copies.length + i } as const
+        // The group buffers the copy as it commits, but only a read adds the checkpoint.
+        const handleCommitted = () => this.#groups.of(group).handleUpdated(key, { priority: false, value: true })
+        return { batch, topic: topicOf(batch), record, handleCommitted }
+      })
+    const batches = [...added, ...checkpoints]
     const handleCommitted = () => {
-      for (const each of added) each.handleCommitted()
+      for (const each of batches) each.handleCommitted()
     }
-    return { batches: added, records: added.map(({ record }) => record), handleCommitted }
+    return { batches, records: batches.map(({ record }) => record), handleCommitted }
   }
 
   /** The rows end at once. That keeps the messages from running, even if their group learns of it later. */

@@ -598,3 +598,8 @@ export class Jobs implements Feature {
     if (group !== undefined) Object.assign(group, { skippedBefore, deletedBefore })
   }
 }
+
+/** Whether the job with this key has a checkpoint. */
+export function hasCheckpoint(jobs: Jobs, key: number): boolean {
+  return jobs.checkpoints.byKey.has(key)
+}

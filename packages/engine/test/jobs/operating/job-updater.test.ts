@@ -176,6 +176,21 @@ test('the cleaner keeps only the last checkpoint, which has no copy of the paylo
   expect(bench.state.jobs.updates.byKey.size).toBe(0)
 })
 
+test('the checkpoint of an old job outlasts cleaning, a snapshot and a crash', () => {
+  const { bench, handed } = fetched()
+  const address = { group: QUEUE, id: idOf(1), name: null }
+  const holder = { member: 1, handout: handed[0]!.handout, worker: '' }
+  const update = { value: null, delay: null, priority: null, checkpoint: new TextEncoder().encode('row 7') }
+  bench.ask(({ jobUpdating }, reply) => jobUpdating.save(OPERATOR, address, update, holder, reply))
+  bench.snapshot()
+  bench.clean()
+  bench.crash()
+  bench.nowMs += 90 * 86_400_000
+  bench.pass(100)
+  bench.clean()
+  expect(new TextDecoder().decode(bench.get(1).message!)).toContain('row 7')
+})
+
 test('no worker gets a job before the clearing of its checkpoint has committed', () => {
   const { bench, handed } = fetched()
   const address = { group: QUEUE, id: idOf(1), name: null }
