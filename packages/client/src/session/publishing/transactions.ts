@@ -142,8 +142,9 @@ export class Transactions {
     done: readonly TransactedMessage[],
     waiter: Waiter<Transacted>,
     nowMs: number,
-    { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes = [] }: TransactOptions = {},
+    options: TransactOptions = {},
   ): void {
+    const { ids, jobs, timeoutMs, fence, withLongTopics, followUp, keyLanes = [] } = options
     const { isEstablished } = this.#port
     const form = { batches, ids, jobs, withLongTopics }
     // Subscription ids are per client, so here the ids of another client's message would name a different message.
