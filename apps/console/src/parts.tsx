@@ -190,6 +190,8 @@ export interface ChangeProps<Name extends OperationName> {
   /** The text that is shown after the change. */
   readonly done: (answer: AnswerOf<Name>) => string
   readonly isMain?: boolean
+  /** Enter in a field of the surrounding form presses the button, and a second Enter confirms. */
+  readonly isSubmit?: boolean
   /** For a form that is not complete or has invalid text. */
   readonly isDisabled?: boolean
   /** What the button changes. Lets screen readers distinguish buttons with the same label. */
@@ -222,7 +224,7 @@ function amountOf(answer: unknown): number {
  * question has described. A dry run is repeated before the change, and asks again if it affects more by then.
  */
 export function Change<Name extends OperationName>(props: ChangeProps<Name>): JSX.Element {
-  const { label, isMain = false, isDisabled = false, about, headers, timeoutMs, onDone } = props
+  const { label, isMain = false, isSubmit = false, isDisabled = false, about, headers, timeoutMs, onDone } = props
   const [asked, setAsked] = useState<Asked<Name>>()
   const open = useRef(asked)
   open.current = asked
@@ -278,7 +280,7 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
     <div class="change">
       {asked === undefined ? (
         <button
-          type="button"
+          type={isSubmit ? 'submit' : 'button'}
           class={isMain ? 'main' : undefined}
           ref={hasAsked ? focus : null}
           disabled={isDisabled}
@@ -292,7 +294,13 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
         <span role="alert" onKeyDown={(event) => event.key === 'Escape' && setAsked(undefined)}>
           {asked.text}{' '}
           <span class="answers">
-            <button type="button" class="main" ref={focus} aria-disabled={isBusy} onClick={confirm}>
+            <button
+              type="button"
+              class="main"
+              ref={isSubmit ? takeFocus : focus}
+              aria-disabled={isBusy}
+              onClick={confirm}
+            >
               Yes
             </button>{' '}
             <button type="button" onClick={() => setAsked(undefined)}>
@@ -309,6 +317,10 @@ export function Change<Name extends OperationName>(props: ChangeProps<Name>): JS
 /** Focuses `button` if the focus was lost, which happens when a button and its question replace each other. */
 function focus(button: HTMLElement | null): void {
   if (button !== null && document.activeElement === document.body) button.focus()
+}
+
+function takeFocus(button: HTMLElement | null): void {
+  button?.focus()
 }
 
 /** One page of one of the broker's lists, with buttons for the first and the next page. */

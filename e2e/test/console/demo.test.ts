@@ -127,15 +127,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
 
   await page.getByLabel('Find', { exact: true }).fill('order-1007')
   await page.keyboard.press('Enter')
-  // A search stops after some time, which on a busy machine may be before it has reached the invoice.
-  const invoice = page.getByRole('link', { name: /^shop\/invoices \d/ })
-  const further = page.getByRole('button', { name: 'Search further back' }).first()
-  for (;;) {
-    await invoice.or(further).first().waitFor()
-    if (await invoice.isVisible()) break
-    await further.click()
-  }
-  await invoice.click()
+  await page.getByRole('link', { name: /^shop\/invoices \d/ }).click()
   await page.getByText(/Attempts 1 to 3 failed.*is full/).waitFor()
   await page.getByRole('button', { name: 'Redrive' }).waitFor()
   await picture('console-message', 480)

@@ -5,6 +5,9 @@ import { type Samples, stacked } from './steps.js'
 /** The look of a series, and the name of its colour in the style sheet. `failed` is hatched, and `second` dashed. */
 export type Tone = 'done' | 'failed' | 'first' | 'second'
 
+/** Room for the widest label of the time axis, such as `10:48:30 PM`. */
+const TIME_LABEL_PX = 76
+
 interface PlotOptions {
   readonly tones: readonly Tone[]
   readonly scale: Scale
@@ -68,7 +71,8 @@ function lookOf(style: CSSStyleDeclaration, options: PlotOptions): Omit<UPlot.Op
   })
   return {
     ms: 1,
-    padding: [12, 26, 0, 0],
+    // A label is centred on its time, which may be at the right edge.
+    padding: [12, TIME_LABEL_PX / 2, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, points: { show: false } },
     hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? undefined)] },
@@ -85,7 +89,7 @@ function lookOf(style: CSSStyleDeclaration, options: PlotOptions): Omit<UPlot.Op
       {
         ...axis,
         size: 20,
-        space: 72,
+        space: TIME_LABEL_PX,
         grid: { show: false },
         values: (_plot, times, _axis, _space, stepMs) => times.map((timeMs) => tickText(timeMs, stepMs)),
       },

@@ -66,9 +66,7 @@ export function FilterBar({
         .filter((one) => filter[one] !== undefined)
         .map((one) => (
           <a key={one} class="chip" title="Remove this filter" href={listUrl(group, { ...filter, [one]: undefined })}>
-            <span>
-              {LABELS[one]}: {conditionText(one, filter[one]!)}
-            </span>
+            <span>{chipText(one, filter[one]!)}</span>
           </a>
         ))}
       {isFiltered(filter) && <a href={listUrl(group, { state })}>Clear</a>}
@@ -104,6 +102,12 @@ export function FilterBar({
 
 function isTime(name: Condition): boolean {
   return name === 'since' || name === 'until'
+}
+
+function chipText(name: Condition, value: string): string {
+  const text = conditionText(name, value)
+  // An error often begins with its class, which makes the label needless.
+  return LABELS[name] === 'Error' && /^\w*Error:/.test(text) ? text : `${LABELS[name]}: ${text}`
 }
 
 function conditionText(name: Condition, value: string): string {

@@ -1,13 +1,11 @@
 import type { FoundMessage, InputOf } from '@gomq/api/internal'
 import { BLOCKED_DUE_MS, queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
-import { useState } from 'preact/hooks'
-import { call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'
 import { StateMark } from '../jobs/job-table.js'
 import { Loaded, Moment, Table } from '../parts.js'
-import { usePolled } from '../poll.js'
 import { bytesText, countText, momentText, pageUrl } from '../words.js'
+import { useMessageSearch } from './message-search.js'
 
 /** Above this size, a value's size is shown next to its preview. */
 const LONG_BYTES = 10_000
@@ -22,21 +20,18 @@ export function FoundMessages(props: {
   /** Whether the table has a column for the topic. */
   readonly hasTopics?: boolean
   readonly everyMs?: number
-  /** The offsets that earlier pages have shown. A job that was found by its name may be found again by its value. */
-  readonly shown?: readonly number[]
 }): JSX.Element {
-  const { query, empty, title, hasTopics = false, everyMs = 0, shown = [] } = props
-  const found = usePolled(call('searchMessages', query), everyMs)
-  const [before, setBefore] = useState<number>()
+  const { query, empty, title, hasTopics = false, everyMs = 0 } = props
+  const search = useMessageSearch(query, everyMs)
   return (
-    <Loaded from={found}>
+    <Loaded from={search}>
       {({ items, since, next }) => (
         <>
           {title !== undefined && (items.length > 0 || next !== undefined) && <h2>{title}</h2>}
           {(items.length > 0 || next === undefined) && (
             <Table
               label="Messages"
-              entries={items.filter(({ offset }) => !shown.includes(offset))}
+              entries={items}
               keyOf={({ offset }) => offset}
               empty={empty}
               columns={[
@@ -47,24 +42,16 @@ export function FoundMessages(props: {
               ]}
             />
           )}
-          {before !== undefined ? (
-            <FoundMessages
-              {...props}
-              title={undefined}
-              empty="Nothing else was found."
-              query={{ ...query, before }}
-              shown={[...shown, ...items.map(({ offset }) => offset)]}
-              everyMs={0}
-            />
-          ) : (
-            next !== undefined && (
-              <p class="buttons">
-                <span class="dim">Searched back to {momentText(since!, brokerNowMs())}.</span>
-                <button type="button" onClick={() => setBefore(next)}>
-                  Search further back
-                </button>
-              </p>
-            )
+          {next !== undefined && (
+            <p class="buttons">
+              <button type="button" onClick={search.toggle}>
+                {search.isRunning ? 'Stop' : 'Search further back'}
+              </button>
+              <span class="dim">
+                Searched back to {momentText(since!, brokerNowMs())}
+                {search.isRunning ? '…' : '.'}
+              </span>
+            </p>
           )}
         </>
       )}

@@ -24,7 +24,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
   const labels = Object.entries(group.labels ?? {})
   const attemptsMax = attemptsMaxOf(name, group)
   return (
-    <div class="panel settings">
+    <form class="panel settings" onSubmit={(event) => event.preventDefault()}>
       {form.rows}
       {labels.length > 0 && (
         <div class="setting">
@@ -43,6 +43,7 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
           <Change
             key={`${pin} ${form.question}`}
             isMain
+            isSubmit
             label="Save settings"
             isDisabled={!form.isReady}
             question={form.question}
@@ -59,6 +60,6 @@ export function GroupSettings(props: { readonly group: GroupInfo; readonly onDon
           {isOfQueue(name) && <CheckField label="Pin, so that no worker undoes it" isChecked={pin} onChange={setPin} />}
         </div>
       )}
-    </div>
+    </form>
   )
 }

@@ -38,7 +38,7 @@ export function TenantLimits(props: {
     },
   } as const
   return (
-    <div class="panel settings">
+    <form class="panel settings" onSubmit={(event) => event.preventDefault()}>
       <h2>Limits of {tenant.name || 'work without a tenant'}</h2>
       {form.rows}
       <div class="buttons">
@@ -46,6 +46,7 @@ export function TenantLimits(props: {
           key={form.question}
           {...change}
           isMain
+          isSubmit
           label="Save limits"
           isDisabled={!form.isReady}
           question={form.question}
@@ -60,6 +61,6 @@ export function TenantLimits(props: {
           />
         )}
       </div>
-    </div>
+    </form>
   )
 }

@@ -1,0 +1,53 @@
+import type { AnswerOf, InputOf } from '@gomq/api/internal'
+import { useEffect, useState } from 'preact/hooks'
+import { ask, call } from '../broker.js'
+import { type Polled, usePolled } from '../poll.js'
+import type { RequestError } from '../request-error.js'
+
+type Found = AnswerOf<'searchMessages'>
+
+/** Messages after which a search waits for the user, unless the query has a limit. */
+const PAGE_MESSAGES = 50
+
+interface MessageSearch extends Polled<Found> {
+  readonly isRunning: boolean
+  /** Stops the search, or lets it find another page. */
+  readonly toggle: () => void
+}
+
+/**
+ * Searches until a page is full or the log ends, although the broker ends each request after some seconds.
+ * @param query  must not change
+ * @param everyMs  above 0: the newest messages are refreshed, and only the user starts the search for older ones
+ */
+export function useMessageSearch(query: InputOf<'searchMessages'>, everyMs: number): MessageSearch {
+  const { limit = PAGE_MESSAGES } = query
+  const newest = usePolled(call('searchMessages', query), everyMs)
+  const [older, setOlder] = useState<Found>()
+  const [wanted, setWanted] = useState(everyMs === 0 ? limit : 0)
+  const [error, setError] = useState<RequestError>()
+  const answer = older === undefined ? newest.answer : joined(newest.answer, older)
+  const count = answer?.items.length ?? 0
+  const isRunning = answer?.next !== undefined && count < wanted && error === undefined
+  useEffect(() => {
+    if (!isRunning) return
+    const abort = new AbortController()
+    ask(call('searchMessages', { ...query, before: answer.next }), { signal: abort.signal }).then(
+      (page) => setOlder(joined(older, page)),
+      (failure) => abort.signal.aborted || setError(failure),
+    )
+    return () => abort.abort()
+  }, [isRunning, older])
+  const toggle = () => {
+    setError(undefined)
+    setWanted(isRunning ? 0 : count + limit)
+  }
+  return { ...newest, answer, error: error ?? newest.error, isRunning, toggle }
+}
+
+/** A job that was found by its name may be found again by its value. */
+function joined(newer: Found | undefined, older: Found): Found {
+  const items = newer?.items ?? []
+  const shown = new Set(items.map(({ offset }) => offset))
+  return { ...older, items: [...items, ...older.items.filter(({ offset }) => !shown.has(offset))] }
+}
