@@ -49,6 +49,7 @@ describe('gomqctl on a terminal', () => {
     expect((await onTerminal('-t', 'B', 'pub', 'x')).stderr).toBe(`${hint}1 message sent\n`)
     expect((await onTerminal('-t', 'B', '--quiet', 'pub', 'x')).stderr).toBe('')
     expect((await onTerminal('-t', 'B', '-r', '1', 'pub', 'x')).stderr).toBe('1 message sent\n')
+    expect((await onTerminal('-t', 'B', 'pub', '--delay', '1h', 'x')).stderr).toMatch(/^1 message /)
     expect((await onTerminal('-t', 'B', '-q', '1', 'pub', 'x')).stderr).toMatch(/^1 message stored, /)
     expect((await gomqctl(broker, ['-t', 'B', 'pub', 'x'])).stderr).toBe('1 message sent\n')
   })

@@ -3,6 +3,7 @@ import { JOB_HEADER, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
 import { withoutSession } from '../connecting/connection-options.js'
+import { lastMessages } from '../messages/last-messages.js'
 import { readable } from '../messages/messages.js'
 import { formatMessage, toRow } from '../output/format.js'
 import { type JobIdsOptions, jobIdsOption, showsJobIds } from '../output/job-columns.js'
@@ -11,7 +12,7 @@ import { Reporter } from '../output/reporter.js'
 import { orDash, tableOf } from '../output/table.js'
 import { hintAtWildcards } from '../output/wildcards.js'
 import { addCommand } from '../program/command.js'
-import type { GlobalOptions } from '../program/options.js'
+import { type GlobalOptions, parseCount } from '../program/options.js'
 import { filtersArgument, globalsWithFilters } from './topic-arguments.js'
 
 const HEAD = ['OFFSET', 'TIME', 'TOPIC', 'KEY', 'VALUE']
@@ -36,6 +37,7 @@ export function addList(program: Command): void {
     help: `
 Examples:
   gomqctl list                                            all stored messages
+  gomqctl list orders --last 10                           the newest ten
   gomqctl -t 'orders/+' list --json | jq .value
   gomqctl -t A list | cut -f 5                            offset, time, topic, key, value
 
@@ -43,19 +45,21 @@ A terminal gets a table with the ids of jobs, a pipe gets five tab-separated fie
 `,
   })
     .addArgument(filtersArgument())
+    .option('--last <count>', 'print only the newest messages, in the order of the log', parseCount)
     .addOption(jobIdsOption())
-    .action((filters: string[], options: JobIdsOptions, command: Command) =>
-      list(globalsWithFilters(command, filters), showsJobIds(options)),
+    .action((filters: string[], options: JobIdsOptions & { readonly last?: number }, command: Command) =>
+      list(globalsWithFilters(command, filters), showsJobIds(options), options.last),
     )
 }
 
 /** Prints the stored messages: a table on a terminal, tab-separated fields in a pipe, or JSON. */
-async function list(options: GlobalOptions, hasJobIds: boolean): Promise<void> {
+async function list(options: GlobalOptions, hasJobIds: boolean, last: number | undefined): Promise<void> {
   const reporter = new Reporter(process.stderr, options.quiet)
   const filters = options.topic.length > 0 ? options.topic : ['#']
   hintAtWildcards(filters, reporter)
   await withBroker(withoutSession(options), reporter, async (mq) => {
-    const subscription = await mq.subscribe(filters, { qos: 0, from: 'earliest', untilEnd: true })
+    const read = (from: Date | 'earliest') => mq.subscribe(filters, { qos: 0, from, untilEnd: true })
+    const subscription = await (last === undefined ? read('earliest') : lastMessages(read, last))
     const output = new Output(process.stdout, () => void subscription.close().catch(() => {}))
     const messages = readable(subscription, reporter)
     const isTable = process.stdout.isTTY && !options.json

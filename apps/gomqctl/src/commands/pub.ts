@@ -125,7 +125,7 @@ async function pub(words: readonly string[], options: PubOptions, given: GlobalO
   }
   await withBroker(globals, reporter, async (mq) => {
     using interruption = new Interruption(process)
-    if (globals.qos === 0 && !globals.retain)
+    if (globals.qos === 0 && !globals.retain && !options.delay && options.at === undefined)
       reporter.hint('QoS 0: not stored unless a group of the topic has --store-qos0 on; --qos 1 stores it')
     const progress = new Progress(process.stderr)
     const publisher = new Publisher(mq, topic, publishOptions, (count) => progress.update(count))
