@@ -8,6 +8,7 @@ import type { CountedRecords, Log, ReadRequest, ReadResult } from '@gomq/storage
 import type { Archiver } from '@gomq/storage/archive/internal'
 import type { BrokerOptions } from './broker-options.js'
 import type { BrokerState } from './broker-state.js'
+import type { ClientHistory } from './clients/client-history.js'
 import type { LocalPublisher } from './clients/local-publisher.js'
 import type { LocalSubscriber, LocalSubscription, SubscriptionReader } from './clients/local-subscriber.js'
 import { refuseClient } from './clients/refuse-client.js'
@@ -216,6 +217,11 @@ export class Broker extends ReleasedCommands {
    */
   get listing(): Listing {
     return this.#leaderRole().driver.engine.listing
+  }
+
+  /** @internal */
+  get clientHistory(): ClientHistory {
+    return this.#leaderRole().driver.recorder.history
   }
 
   /** The users, as far as this broker has read the log; undefined while it has no state. */
@@ -494,4 +500,9 @@ export class Broker extends ReleasedCommands {
     if (this.#options.cluster === undefined || this.#replication === undefined) tell()
     else void atMost(this.#options.scheduler, LEAVING_TIMEOUT_MS, this.#replication.stop()).then(tell)
   }
+}
+
+/** Recent disconnects and refusals. @throws GomqError NOT_LEADER, NO_LEADER  the broker does not lead */
+export function clientHistoryOf(broker: Broker): ClientHistory {
+  return broker.clientHistory
 }

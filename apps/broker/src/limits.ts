@@ -159,3 +159,12 @@ export const OIDC_TIMEOUT_SEC = 10
 
 /** Number of codes that are exchanged at once, so that strangers cannot flood the OpenID provider through a broker. */
 export const OIDC_EXCHANGES_MAX = 32
+
+/**
+ * Entries in the history of clients. Each part has its own limit, so that neither strangers nor short-lived programs
+ * push out the devices that have trouble.
+ */
+export const CLIENT_HISTORY_ENTRIES_MAX = { troubled: 10_000, unauthenticated: 2_000, closed: 2_000 } as const
+
+/** Characters of a text in the history of clients. A refused client id, or a topic in a message, may have 64 KiB. */
+export const CLIENT_HISTORY_TEXT_LENGTH_MAX = 256

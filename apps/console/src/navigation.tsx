@@ -70,7 +70,12 @@ function Search(): JSX.Element {
   return (
     <search>
       <form onSubmit={find}>
-        <input ref={field} placeholder="Find anything" title="A job, order, key, queue or topic" aria-label="Find" />
+        <input
+          ref={field}
+          placeholder="Find anything"
+          title="A job, order, key, queue, topic or client"
+          aria-label="Find"
+        />
         <kbd>/</kbd>
       </form>
     </search>

@@ -2,7 +2,7 @@ import { queueOf } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { JobPage } from './jobs/job-page.js'
 import { JobsPage } from './jobs/jobs-page.js'
-import { ClientsPage } from './pages/clients-page.js'
+import { ClientPage, ClientsPage } from './pages/clients-page.js'
 import { ClusterPage } from './pages/cluster-page.js'
 import { DiskPage } from './pages/disk-page.js'
 import { GroupPage } from './pages/group-page.js'
@@ -42,7 +42,7 @@ export function pageAt(hash: string): JSX.Element {
     case 'schedules':
       return <SchedulesPage />
     case 'clients':
-      return <ClientsPage />
+      return first === undefined ? <ClientsPage /> : <ClientPage key={first} clientId={first} />
     case 'policies':
       return <PoliciesPage />
     case 'disk':

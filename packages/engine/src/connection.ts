@@ -8,6 +8,8 @@ import type { AskedSubscription } from './users/user-authorizer.js'
 export interface ConnectionPeer {
   /** Address of the client, for logs. */
   readonly remote: string
+  /** The protocol of the client, for lists. */
+  readonly protocol?: string
   /** See {@link Connection.isShared}. */
   readonly isShared?: boolean
   /** @deprecated  use `isShared` */
@@ -22,6 +24,8 @@ export interface ConnectionPeer {
 export class Connection {
   readonly id: number
   readonly remote: string
+  /** @internal */
+  readonly protocol: string | undefined
   readonly openedMs: number
   /** Whether many publishers share this connection inside the broker. Such a connection belongs to no producer. */
   readonly isShared: boolean
@@ -102,11 +106,12 @@ export class Connection {
 
   constructor(
     id: number,
-    { remote, isDoor = false, isShared = isDoor, isOwn = false, user }: ConnectionPeer,
+    { remote, protocol, isDoor = false, isShared = isDoor, isOwn = false, user }: ConnectionPeer,
     nowMs: number,
   ) {
     this.id = id
     this.remote = remote
+    this.protocol = protocol
     this.isOwn = isOwn
     this.user = user
     this.openedMs = nowMs

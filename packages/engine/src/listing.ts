@@ -8,6 +8,7 @@ import {
 } from '@gomq/protocol'
 import { isOfQueue, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from './access/principal.js'
+import type { OpenSubscription } from './delivery/open-subscription.js'
 import type { Subscription } from './delivery/subscription.js'
 import type { EngineContext } from './engine-context.js'
 import { countOf, isWithin } from './flat-ranges.js'
@@ -45,6 +46,7 @@ export interface ClientView {
   /** Null: the client has no user. */
   readonly user: string | null
   readonly remote: string
+  readonly protocol?: string | undefined
   readonly connectedAtMs: number
   /** Number of subscriptions, without consumer groups. */
   readonly subscriptions: number
@@ -208,9 +210,27 @@ export class Listing {
     for (const connection of this.#context.connections.values()) {
       const { state, isOwn, isShared, identity, clientId, remote, openedMs, subscriptions } = connection
       if (state !== 'established' || isOwn || isShared) continue
-      const common = { user: identity.user, remote, connectedAtMs: openedMs, subscriptions: subscriptions.size }
-      yield { clientId: partsOfSessionKey(clientId).clientId, ...common, consumers: consumers.get(connection.id) ?? 0 }
+      yield {
+        clientId: partsOfSessionKey(clientId).clientId,
+        user: identity.user,
+        remote,
+        protocol: connection.protocol,
+        connectedAtMs: openedMs,
+        subscriptions: subscriptions.size,
+        consumers: consumers.get(connection.id) ?? 0,
+      }
     }
+  }
+
+  /** @internal */
+  *openSubscriptions(sessionKeys: ReadonlySet<string>): Generator<OpenSubscription> {
+    for (const sessionKey of sessionKeys)
+      for (const [id, { asked, qos, name }] of this.#context.connections.ofClient(sessionKey)?.subscriptions ?? [])
+        yield { sessionKey, id, filters: asked, qos, name, group: null }
+    for (const group of this.groupNames())
+      for (const { id, connection, filters = this.filtersOf(group)! } of this.#workOf(group)?.members ?? [])
+        if (sessionKeys.has(connection.clientId))
+          yield { sessionKey: connection.clientId, id, filters, qos: null, name: null, group }
   }
 
   /** Connected clients without a user. */

@@ -27,6 +27,7 @@ import { ConnectionSweep } from './connection-sweep.js'
 import { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
 import { EngineOutbox, LogFailed } from './engine-outbox.js'
+import { HistoryRecorder } from './history-recorder.js'
 import { Identification } from './identification.js'
 import type { LeaderAddress } from './leader-address.js'
 import type { LocalClientHost } from './local-client.js'
@@ -85,6 +86,7 @@ export interface EngineDriverOptions {
 export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost {
   readonly engine: Engine
   readonly measures: ClientMeasures
+  readonly recorder: HistoryRecorder = new HistoryRecorder(() => this.nowMs())
   readonly localTraffic: Traffic
   readonly partialFrames: PartialFrames
   readonly output: PendingOutput
@@ -120,7 +122,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.localTraffic = this.measures.trafficOf(HTTP)
     this.#pacedLog = pacedLog(options.brokerLog, () => this.monotonicMs())
     this.#audit = new ClientAudit(options.brokerLog, this.#pacedLog)
-    this.#identification = new Identification(this, options.authentication, this.#audit)
+    this.#identification = new Identification(this, options.authentication, this.#audit, this.recorder)
     this.#unsynced = new UnsyncedBytes(options.unsyncedBytesMax)
     this.partialFrames = new PartialFrames(options.memory.partialFramesBytesMax, this.#scheduler, (run) =>
       this.step(run),
@@ -149,6 +151,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
       brokerLog: options.brokerLog,
       pacedLog: this.#pacedLog,
       audit: this.#audit,
+      recorder: this.recorder,
       measures: this.measures,
       peers: this.#peers,
       steps: this.#steps,
@@ -185,7 +188,9 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
     this.#peers.set(connection.connectionId, connection)
     this.#sweep.handleOpened(connection)
     this.#armSweep()
-    this.step(() => this.engine.handleOpen(connection.connectionId, { remote: wire.remote }, this.nowMs()))
+    const peer = { remote: wire.remote, protocol: wire.isWebSocket ? 'websocket' : (protocol.name ?? 'other') }
+    this.recorder.handleOpened(connection, peer.protocol, peer.remote)
+    this.step(() => this.engine.handleOpen(connection.connectionId, peer, this.nowMs()))
     return connection
   }
 
@@ -285,6 +290,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
       this.#identification.handleConnect(connection, packet, nowMs)
       connection.traffic.handleRequest(packet, false)
     } else {
+      if (packet.type === PacketType.DISCONNECT) this.recorder.handleDisconnect(connection, packet)
       this.measures.publishTimes.handleReceived(connection.heardMs)
       this.#handle(connection, packet, nowMs)
     }
@@ -348,6 +354,7 @@ export class EngineDriver implements ConnectionHost, EngineHost, LocalClientHost
 
   handleOver(connection: ClientConnection, reason: ErrorCode | null, message: string): void {
     this.#identification.handleOver(connection)
+    this.recorder.handleOver(connection, reason, message)
     this.#peers.delete(connection.connectionId)
     this.#sweep.handleOver(connection)
     this.#waitingForDisk.delete(connection)

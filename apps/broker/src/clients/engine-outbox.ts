@@ -12,6 +12,7 @@ import type { ClientAudit } from './client-audit.js'
 import { ClientConnection } from './client-connection.js'
 import type { EngineDeadlines } from './engine-deadlines.js'
 import type { EngineHost } from './engine-host.js'
+import type { HistoryRecorder } from './history-recorder.js'
 import { PauseReason, type Peer } from './peer.js'
 import type { PendingOutput } from './pending-output.js'
 import type { StepLoop } from './step-loop.js'
@@ -29,6 +30,7 @@ export interface EngineOutboxParts {
   /** Rate-limited log for events that clients cause. */
   readonly pacedLog: BrokerLog
   readonly audit: ClientAudit
+  readonly recorder: HistoryRecorder
   readonly measures: ClientMeasures
   readonly peers: ReadonlyMap<number, Peer>
   readonly steps: Pick<StepLoop, 'markDirty' | 'flushEarly'>
@@ -57,7 +59,10 @@ export class EngineOutbox implements Outbox {
     if (peer === undefined) return
     measures.handleAnswer(peer.traffic, packet, peer.isEstablished)
     peer.send(packet)
-    if (packet.type === PacketType.ERROR || packet.type === PacketType.DISCONNECT) audit.handleRefusal(peer, packet)
+    if (packet.type === PacketType.ERROR || packet.type === PacketType.DISCONNECT) {
+      audit.handleRefusal(peer, packet)
+      this.#parts.recorder.handleRefusal(peer, packet)
+    }
     steps.markDirty(peer)
   }
 

@@ -9,19 +9,27 @@ import type { Authentication } from './authentication.js'
 import type { ClientAudit } from './client-audit.js'
 import type { ClientConnection } from './client-connection.js'
 import type { EngineHost } from './engine-host.js'
+import type { HistoryRecorder } from './history-recorder.js'
 
 /** Authenticates clients before the engine gets their CONNECT. */
 export class Identification {
   readonly #host: EngineHost
   readonly #authentication: Authentication | undefined
   readonly #audit: ClientAudit
+  readonly #recorder: HistoryRecorder
   /** Connections whose password, token or certificate is being checked. */
   readonly #unproved = new Set<ClientConnection>()
 
-  constructor(host: EngineHost, authentication: Authentication | undefined, audit: ClientAudit) {
+  constructor(
+    host: EngineHost,
+    authentication: Authentication | undefined,
+    audit: ClientAudit,
+    recorder: HistoryRecorder,
+  ) {
     this.#host = host
     this.#authentication = authentication
     this.#audit = audit
+    this.#recorder = recorder
   }
 
   /** @throws GomqError PROTOCOL_ERROR  the client has sent a packet before its authentication has ended */
@@ -38,22 +46,27 @@ export class Identification {
     const { remote, certificateName, connectionId } = connection
     const { engine } = this.#host
     const { users } = engine
+    this.#recorder.handleIdentity(connection, { clientId: packet.clientId ?? '' })
     // Without users, credentials are ignored and not parsed.
     const credentials = users.count === 0 ? null : credentialsOf(packet)
-    if (users.count > 0) this.#audit.handleClaim(connection, credentials?.username ?? certificateName, packet.clientId)
+    const claimed = credentials?.username ?? certificateName
+    if (users.count > 0) this.#audit.handleClaim(connection, claimed, packet.clientId)
+    // An unknown name may be a password in the wrong field.
+    if (claimed !== undefined && users.get(claimed)) this.#recorder.handleIdentity(connection, { user: claimed })
     const proof = this.#authentication?.identify(users, { credentials, certificateName, remote })
-    if (proof === undefined) return engine.handlePacket(connectionId, packet, nowMs)
+    const admit = (user: string | undefined, atMs: number) => {
+      this.#recorder.handleIdentity(connection, { user, isAuthenticated: true })
+      if (user !== undefined) engine.handleProved(connectionId, user)
+      engine.handlePacket(connectionId, packet, atMs)
+    }
+    if (proof === undefined) return admit(undefined, nowMs)
     this.#unproved.add(connection)
     const settle = (run: () => void) =>
       this.#host.step(() => {
         if (this.#unproved.delete(connection)) run()
       })
     proof.then(
-      (user) =>
-        settle(() => {
-          engine.handleProved(connectionId, user)
-          engine.handlePacket(connectionId, packet, this.#host.nowMs())
-        }),
+      (user) => settle(() => admit(user, this.#host.nowMs())),
       (error: unknown) => {
         const { code, message } = GomqError.from(error)
         settle(() => connection.refuse(code, message))

@@ -15,6 +15,8 @@ export interface Wire {
    * is not told the addresses of other brokers.
    */
   readonly isPlain?: boolean
+  /** Whether the client uses WebSocket, here or at the broker that forwards it. */
+  readonly isWebSocket?: boolean
   /** Milliseconds for which the client was connected before the broker got the wire. They count towards its CONNECT. */
   readonly waitedMs?: number
   /** Name in the client's certificate, if it has a valid one. */

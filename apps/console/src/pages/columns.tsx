@@ -1,8 +1,12 @@
 import type { Column } from '../parts.js'
-import { countText } from '../words.js'
+import { countText, pageUrl } from '../words.js'
 
 /** The column of a client's id. */
-export const CLIENT: Column<{ readonly clientId: string | null }> = { head: 'Client', cell: ({ clientId }) => clientId }
+export const CLIENT: Column<{ readonly clientId: string | null }> = {
+  head: 'Client',
+  cell: ({ clientId }) =>
+    clientId ? <a href={pageUrl('clients', clientId)}>{clientId}</a> : <span class="dim">no id</span>,
+}
 
 /** The column of a reader's topic filters. */
 export const TOPICS: Column<{ readonly filters: readonly string[] }> = {

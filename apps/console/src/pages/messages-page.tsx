@@ -57,13 +57,19 @@ export function MessagesPage({ query }: { readonly query: Readonly<Record<string
   )
 }
 
-/** Links to the queues, topics, groups and schedules whose names contain the text, and to the message that it names. */
+/** Links to the queues, topics, groups, schedules and clients that contain the text, and to the message it names. */
 function Places({ text }: { readonly text: string }): JSX.Element {
   // The first list has the topic of exactly this name, however many others contain the text.
   const first = usePolled(call('listTopics', { after: cursorBefore(text) || undefined, limit: 1 }), 0)
   const topics = usePolled(call('listTopics', { contains: text, limit: LINKS_MAX }), 0)
   const groups = usePolled(call('listGroups', { limit: 1000 }), 0)
   const schedules = usePolled(call('listSchedules', { limit: 1000 }), 0)
+  const ofClients = { contains: text, limit: 1000 }
+  const clientIds = [
+    usePolled(call('listClients', ofClients), 0),
+    usePolled(call('listClientHistory', ofClients), 0),
+    usePolled(call('listSessions', ofClients), 0),
+  ].flatMap(({ answer }) => answer?.items.map(({ clientId }) => clientId) ?? [])
   const links = (kind: string, names: readonly string[] = [], urlOf: (name: string) => string) =>
     [...new Set(names)]
       .filter((name) => name.toLowerCase().includes(text.toLowerCase()))
@@ -88,6 +94,7 @@ function Places({ text }: { readonly text: string }): JSX.Element {
         groupUrl,
       )}
       {links('Schedule', schedules.answer?.items.map(nameOf), () => pageUrl('schedules'))}
+      {links('Client', clientIds, (id) => pageUrl('clients', id))}
     </p>
   )
 }

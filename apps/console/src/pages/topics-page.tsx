@@ -1,10 +1,11 @@
 import type { TopicLevel, TopicNumbers } from '@gomq/api/internal'
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
 import { brokerNowMs } from '../clock.js'
 import { Empty, Heading, Loaded } from '../parts.js'
 import { usePolled } from '../poll.js'
+import { useDebounced } from '../use-debounced.js'
 import { bytesText, countText, cursorBefore, messagesText, namesText, pageUrl, spanText } from '../words.js'
 
 /** Number of tree entries (topic levels) that one request gets. */
@@ -15,17 +16,11 @@ const LEVELS = 100
  */
 const FEW_LEVELS = 8
 const INTERVAL_MS = 10_000
-/** Pause after the last typed character before the list changes. */
-const TYPING_MS = 300
 
 /** The topics as a tree, which begins at the typed name. */
 export function TopicsPage(): JSX.Element {
   const [typed, setTyped] = useState('')
-  const [from, setFrom] = useState('')
-  useEffect(() => {
-    const timer = setTimeout(() => setFrom(typed), TYPING_MS)
-    return () => clearTimeout(timer)
-  }, [typed])
+  const from = useDebounced(typed)
   const under = from.slice(0, from.lastIndexOf('/') + 1)
   return (
     <>

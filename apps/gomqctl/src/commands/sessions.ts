@@ -6,9 +6,10 @@ import { yesOrNo } from '../output/table.js'
 import { addAdminCommand, addListedNoun } from '../program/command.js'
 
 /** Left out for brokers without users, because scripts count the columns. */
-const OWNER: Columns<ClientOwner> = [['USER', ({ user }) => user, ({ user }) => user !== undefined]]
+export const OWNER: Columns<ClientOwner> = [['USER', ({ user }) => user, ({ user }) => user !== undefined]]
 
-const SHOWS_OWN = 'only monitors and administrators see those of other users'
+/** What the help says about the permission to list clients. */
+export const SHOWS_OWN = 'only monitors and administrators see those of other users'
 const REMOVES_OWN = "only an administrator may remove another user's"
 
 /** Adds `sessions`. */

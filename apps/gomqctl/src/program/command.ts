@@ -146,11 +146,14 @@ export function addListCommand<Name extends ListName>(
 
 /** Adds a noun that prints its list if no subcommand follows, or `list`. */
 export function addListedNoun<Name extends ListName>(program: Command, list: ListCommand<Name>): Command {
-  return addListCommand(program, list.noun, list)
-    .allowExcessArguments()
-    .hook('preAction', (noun, called) => {
-      if (called === noun) refuseUnlessList(noun)
-    })
+  return withListWord(addListCommand(program, list.noun, list))
+}
+
+/** Lets `list` or `ls` follow a noun that prints its list. */
+export function withListWord(command: Command): Command {
+  return command.allowExcessArguments().hook('preAction', (noun, called) => {
+    if (called === noun) refuseUnlessList(noun)
+  })
 }
 
 /** The permissions of operations, in the words of the help. */

@@ -4,6 +4,7 @@ import { withoutPasswords } from '@gomq/protocol/node'
 import { Command, type Option } from 'commander'
 import { addArchive } from '../commands/archive.js'
 import { addBench } from '../commands/bench.js'
+import { addClients } from '../commands/clients.js'
 import { addCluster } from '../commands/cluster.js'
 import { addCompletion } from '../commands/completion.js'
 import { addContext } from '../commands/context.js'
@@ -55,6 +56,7 @@ const COMMANDS: readonly ((program: Command) => void)[] = [
   addTopics,
   addDisk,
   addArchive,
+  addClients,
   addSessions,
   addSubscriptions,
   addGroups,

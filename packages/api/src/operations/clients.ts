@@ -1,8 +1,22 @@
 import { required, text } from '../field.js'
 import { type Listing, NAME_LENGTH_MAX, PAGE_BY_NAME, page } from '../listing.js'
-import type { NoInput, Operation } from '../operation.js'
+import type { Operation } from '../operation.js'
 import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
+
+/** Narrows a list to some clients. */
+export interface ClientFilter {
+  readonly clientId?: string | undefined
+  readonly contains?: string | undefined
+}
+
+const PAGE_OF_CLIENTS = {
+  ...PAGE_BY_NAME,
+  clientId: text(NAME_LENGTH_MAX, 'Only this client id.'),
+  contains: text(NAME_LENGTH_MAX, 'Only entries with this text in their client id, user or address, ignoring case.'),
+}
+
+const PROTOCOL = string('`native`, `mqtt`, or `websocket` for MQTT over WebSocket.')
 
 /** A native or MQTT client that is connected. */
 export interface ClientInfo extends ClientOwner {
@@ -14,14 +28,16 @@ export interface ClientInfo extends ClientOwner {
   readonly subscriptions: number
   /** Number of its consumers in groups, such as workers. Brokers before 0.4.0 do not send this field. */
   readonly consumers?: number
+  /** `native`, `mqtt`, or `websocket` for MQTT over WebSocket. Brokers before 0.9.0 do not send this field. */
+  readonly protocol?: string
 }
 
-export const listClients: Listing<NoInput, ClientInfo> = {
+export const listClients: Listing<ClientFilter, ClientInfo> = {
   method: 'GET',
   path: '/v1/clients',
   right: 'user',
   summary: 'Native and MQTT clients that are connected, by client id: your own, or all for monitors.',
-  input: PAGE_BY_NAME,
+  input: PAGE_OF_CLIENTS,
   answer: {
     description: 'A page of clients.',
     shape: page(
@@ -32,6 +48,78 @@ export const listClients: Listing<NoInput, ClientInfo> = {
         connectedAt: count('When it connected, ms since 1970.'),
         subscriptions: count('Subscriptions of the connection, without consumer groups.'),
         consumers: optional(count('Its consumers in groups, such as workers.')),
+        protocol: optional(PROTOCOL),
+      }),
+    ),
+  },
+}
+
+const EVENT_KINDS = ['disconnected', 'connection-refused', 'request-refused'] as const
+const EVENT_REASONS = ['closed', 'lost', 'keep-alive', 'same-id', 'slow', 'password', 'permission', 'error'] as const
+
+/** The disconnects or refusals of one client for one reason. Address, protocol and message are those of the last. */
+export interface ClientEvent extends ClientOwner {
+  readonly protocol: string
+  readonly remote: string
+  readonly kind: (typeof EVENT_KINDS)[number]
+  readonly reason: (typeof EVENT_REASONS)[number]
+  readonly code: string | null
+  readonly message: string
+  readonly count: number
+  readonly firstAt: number
+  readonly lastAt: number
+}
+
+export const listClientHistory: Listing<ClientFilter, ClientEvent> = {
+  method: 'GET',
+  path: '/v1/clients/history',
+  right: 'user',
+  summary:
+    'Recent disconnects and refusals, the newest first: those of your own clients, or all for monitors. The leader keeps them in memory.',
+  input: PAGE_OF_CLIENTS,
+  answer: {
+    description: 'A page with one entry for each client and reason.',
+    shape: page(
+      object<ClientEvent>({
+        clientId: string('Empty: the client gave none.'),
+        user: optional(string('Missing: the client named no user that exists.')),
+        protocol: PROTOCOL,
+        remote: string('The last remote address.'),
+        kind: literal(EVENT_KINDS),
+        reason: literal(EVENT_REASONS),
+        code: nullable(string('The error code; null: there was none.')),
+        message: string('What happened the last time.'),
+        count: count('How often it happened.'),
+        firstAt: count('The first time, ms since 1970.'),
+        lastAt: count('The last time, ms since 1970.'),
+      }),
+    ),
+  },
+}
+
+/** A subscription of a connected client, or its consumers in a group. */
+export interface ClientSubscription extends ClientOwner {
+  readonly filters: readonly string[]
+  readonly qos: number | null
+  readonly name: string | null
+  readonly group: string | null
+}
+
+export const listClientSubscriptions: Listing<{ readonly clientId: string }, ClientSubscription> = {
+  method: 'GET',
+  path: '/v1/clients/subscriptions',
+  right: 'user',
+  summary: 'The subscriptions and groups of a connected client: one of your own, or any for monitors.',
+  input: { ...PAGE_BY_NAME, clientId: required(text(NAME_LENGTH_MAX, 'The client id.')) },
+  answer: {
+    description: 'A page of subscriptions; empty if the client is not connected.',
+    shape: page(
+      object<ClientSubscription>({
+        ...CLIENT_OWNER,
+        filters: list(string()),
+        qos: nullable(count('Null for a group.')),
+        name: nullable(string('The name of a durable subscription.')),
+        group: nullable(string('The group in which the client consumes.')),
       }),
     ),
   },
@@ -52,12 +140,12 @@ export interface SessionInfo extends ClientOwner {
   readonly hasWill: boolean
 }
 
-export const listSessions: Listing<NoInput, SessionInfo> = {
+export const listSessions: Listing<ClientFilter, SessionInfo> = {
   method: 'GET',
   path: '/v1/sessions',
   right: 'user',
   summary: 'Sessions that the broker keeps, by client id.',
-  input: PAGE_BY_NAME,
+  input: PAGE_OF_CLIENTS,
   answer: {
     description: 'A page of sessions.',
     shape: page(
@@ -112,12 +200,12 @@ export interface SubscriptionInfo extends ClientOwner {
   readonly attached: boolean
 }
 
-export const listSubscriptions: Listing<NoInput, SubscriptionInfo> = {
+export const listSubscriptions: Listing<ClientFilter, SubscriptionInfo> = {
   method: 'GET',
   path: '/v1/subscriptions',
   right: 'user',
   summary: 'Durable subscriptions, by client id and name.',
-  input: PAGE_BY_NAME,
+  input: PAGE_OF_CLIENTS,
   answer: {
     description: 'A page of subscriptions.',
     shape: page(

@@ -165,9 +165,14 @@ export class ClientForwarder {
       socket.destroy()
       throw refusal
     }
-    const { remote, certificateName } = wire
+    const { remote, certificateName, isWebSocket } = wire
     const colon = remote.lastIndexOf(':')
-    const origin = { address: remote.slice(0, colon), port: Number(remote.slice(colon + 1)), certificateName }
+    const origin = {
+      address: remote.slice(0, colon),
+      port: Number(remote.slice(colon + 1)),
+      certificateName,
+      isWebSocket,
+    }
     socket.write(encodeProxyHeader(origin))
     const link = new TcpWire(socket)
     const client = { link, epoch }

@@ -7,6 +7,7 @@ import type { AlertMonitor } from './alerts/alert-monitor.js'
 import { archiveStatus } from './archive-status.js'
 import { brokerHandlers } from './broker-handlers.js'
 import { clientHandlers } from './clients/client-handlers.js'
+import { connectionHandlers } from './clients/connection-handlers.js'
 import { erasureHandlers } from './erasing/erasure-handlers.js'
 import type { ErasureRuns } from './erasing/erasure-runs.js'
 import { deadCauses } from './groups/dead-letter-causes.js'
@@ -90,6 +91,7 @@ export function adminHandlers({
     ...messageChangeHandlers(broker),
     ...httpWorkerHandlers(broker, messageBytesMax),
     ...clientHandlers(broker),
+    ...connectionHandlers(broker),
     ...userHandlers(broker, authentication, sqsSecret),
     ...brokerHandlers(broker, history, environment),
   }

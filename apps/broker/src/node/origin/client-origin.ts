@@ -8,6 +8,8 @@ export interface ClientOrigin {
   readonly port: number
   /** Name in the client's certificate, if it has a valid one. */
   readonly certificateName?: string | undefined
+  /** Whether the client uses WebSocket at the broker that forwards it. */
+  readonly isWebSocket?: boolean | undefined
   /** The address is in the network of the load balancers, and has named no client. Only a broker may do that. */
   readonly lacksHeader?: boolean
 }

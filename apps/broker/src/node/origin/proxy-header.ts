@@ -17,6 +17,8 @@ const COMMAND = { LOCAL: 0x20, PROXY: 0x21 } as const
 const FAMILY = { IPV4: 0x11, IPV6: 0x21 } as const
 /** Fields after the addresses: data about TLS, and inside it the name in the client's certificate. */
 const FIELD = { TLS: 0x20, CERTIFICATE_NAME: 0x22 } as const
+/** An empty field from the range for applications, which older brokers ignore: the client uses WebSocket. */
+const WEBSOCKET_FIELD = 0xe7
 /** Flags: the client uses TLS, and has sent a certificate on this connection. */
 const TLS_WITH_CERTIFICATE = 0x03
 
@@ -34,8 +36,9 @@ export interface ProxyHeader {
  *     0d 0a 0d 0a 00 0d 0a 51 55 49 54 0a | 21 | u8 family | u16 length
  *     client's address | this end's address: zeros | u16 client's port | u16 zero
  *     20 | u16 length | 03 | u32 zero | 22 | u16 length | name in the certificate      if the client has one
+ *     e7 | u16 zero                                                                    if it uses WebSocket
  */
-export function encodeProxyHeader({ address, port, certificateName }: ClientOrigin): Buffer {
+export function encodeProxyHeader({ address, port, certificateName, isWebSocket }: ClientOrigin): Buffer {
   const bytes = bytesOfAddress(address)
   const ports = Buffer.alloc(4)
   ports.writeUInt16BE(port)
@@ -51,6 +54,7 @@ export function encodeProxyHeader({ address, port, certificateName }: ClientOrig
             ]),
           ),
         ]
+  if (isWebSocket) fields.push(field(WEBSOCKET_FIELD, Buffer.alloc(0)))
   const body = Buffer.concat([bytes, Buffer.alloc(bytes.byteLength), ports, ...fields])
   const head = Buffer.of(COMMAND.PROXY, bytes.byteLength === 4 ? FAMILY.IPV4 : FAMILY.IPV6, 0, 0)
   head.writeUInt16BE(body.byteLength, 2)
@@ -114,11 +118,13 @@ function parseBinary(bytes: Buffer): ProxyHeader | undefined {
   if (body.byteLength < behind) throw refused('is too short for its addresses')
   const address = textOfAddress(body.subarray(0, addressBytes))
   const port = body.readUInt16BE(2 * addressBytes)
-  const tls = fieldsOf(body.subarray(behind)).get(FIELD.TLS)
+  const fields = fieldsOf(body.subarray(behind))
+  const tls = fields.get(FIELD.TLS)
   const names =
     tls !== undefined && (tls[0]! & TLS_WITH_CERTIFICATE) === TLS_WITH_CERTIFICATE ? tls.subarray(5) : undefined
   const certificateName = names && fieldsOf(names).get(FIELD.CERTIFICATE_NAME)?.toString()
-  return { origin: { address, port, ...(certificateName !== undefined && { certificateName }) }, byteLength }
+  const origin = { address, port, ...(certificateName !== undefined && { certificateName }) }
+  return { origin: fields.has(WEBSOCKET_FIELD) ? { ...origin, isWebSocket: true } : origin, byteLength }
 }
 
 /**

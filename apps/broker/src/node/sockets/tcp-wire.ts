@@ -38,6 +38,7 @@ export class TcpWire implements Wire {
   readonly remote: string
   readonly isInside: boolean
   readonly isPlain: boolean
+  readonly isWebSocket: boolean
   readonly waitedMs: number
   readonly certificateName: string | undefined
   readonly #socket: Duplex
@@ -68,7 +69,9 @@ export class TcpWire implements Wire {
     this.isInside = isInside
     this.isPlain = isPlain
     this.waitedMs = waitedMs
-    this.certificateName = originOf(socket)?.certificateName
+    const origin = originOf(socket)
+    this.isWebSocket = stream !== socket || origin?.isWebSocket === true
+    this.certificateName = origin?.certificateName
   }
 
   get pendingBytes(): number {

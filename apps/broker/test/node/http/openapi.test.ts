@@ -120,6 +120,8 @@ describe('GET /v1/openapi.json', () => {
       ['GET', '/v1/topics/tree?numbers=true'],
       ['GET', '/v1/disk'],
       ['GET', '/v1/clients'],
+      ['GET', '/v1/clients/history'],
+      ['GET', '/v1/clients/subscriptions?clientId=c'],
       ['GET', '/v1/sessions'],
       ['GET', '/v1/subscriptions'],
       ['PUT', '/v1/policies', '{"filter":"A","maxAgeMs":"7d","maxBytes":null}'],

@@ -113,6 +113,8 @@ function rowsOf({ order, payroll, delayed }: Scene): Rows {
     getStats: { outcomes: MONITORS },
     resizeCluster: { input: { replicas: 1 }, outcomes: NONE },
     listClients: { outcomes: ALL },
+    listClientHistory: { outcomes: ALL },
+    listClientSubscriptions: { input: { clientId: 'c' }, outcomes: ALL },
     listSessions: { outcomes: ALL },
     listSubscriptions: { outcomes: ALL },
     listAnonymousClients: { outcomes: NONE },

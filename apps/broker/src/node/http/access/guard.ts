@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { GomqError } from '@gomq/protocol'
 import type { FastifyRequest } from 'fastify'
+import { printable } from '../../../printable.js'
 
 /** The parts of a request that are checked. */
 export type GuardedRequest = Pick<FastifyRequest, 'headers'> & {
@@ -17,12 +18,12 @@ export type GuardedRequest = Pick<FastifyRequest, 'headers'> & {
  * request must prove that it stays within its origin, and the origin's host name must be known.
  *
  * @param hostNames  further host names of this broker, in lower case
- * @param origins    other origins whose pages are allowed, in lower case
+ * @param origins    for WebSocket: other origins whose pages are allowed, in lower case
  * @returns a function that returns the error, or undefined if the request is allowed
  */
 export function browserGuard(
   hostNames: readonly string[],
-  origins: readonly string[] = [],
+  origins?: readonly string[],
 ): (request: GuardedRequest) => GomqError | undefined {
   const known = new Set(['localhost', ...hostNames])
   const isKnown = (host: string) => known.has(hostNameOf(host)) || isIP(hostNameOf(host)) !== 0
@@ -42,9 +43,14 @@ export function browserGuard(
     // A proxy may have terminated TLS, so an https origin is accepted too. Some clients, such as Paho's for Python,
     // always send an https origin.
     const own = [`${scheme}://${host.toLowerCase()}`, `https://${host.toLowerCase()}`]
-    if (origin === undefined || [...own, ...origins].includes(origin.toLowerCase())) return undefined
+    if (origin === undefined || [...own, ...(origins ?? [])].includes(origin.toLowerCase())) return undefined
     if (!isSameOrigin(request))
-      return new GomqError('NOT_AUTHORIZED', 'requests from pages of another origin are refused')
+      return new GomqError(
+        'NOT_AUTHORIZED',
+        origins === undefined
+          ? 'requests from pages of another origin are refused'
+          : `pages of the origin ${printable(origin)} are refused; to allow them, add it to --websocket-origins`,
+      )
     if (isKnown(origin.replace(/^https?:\/\//i, ''))) return undefined
     return new GomqError(
       'NOT_AUTHORIZED',

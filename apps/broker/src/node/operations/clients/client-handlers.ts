@@ -1,27 +1,25 @@
-import type { ClientInfo, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
-import { type ClientView, partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
+import type { ClientFilter, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
+import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LagCounter } from '../lag-counter.js'
-import { answerPage, byCodeUnit, onlyIf, smallestAbove, sortedAbove } from '../listing-page.js'
+import { answerPage, byCodeUnit, onlyIf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
+import { clientMatcher } from './client-filter.js'
 import { chooseSession } from './session-choice.js'
 import { decodeCursor, encodeCursor } from './subscription-cursor.js'
 
 /** The lag shown for topics that the requester may no longer see. */
 const HIDDEN_LAG = { lag: 0, isLagExact: false }
 
-/** The operations on clients, their sessions and their durable subscriptions. */
+/** The operations on the sessions of clients, and on their durable subscriptions. */
 export function clientHandlers(
   broker: Broker,
-): Pick<Handlers, 'listClients' | 'listSessions' | 'deleteSession' | 'listSubscriptions' | 'deleteSubscription'> {
+): Pick<Handlers, 'listSessions' | 'deleteSession' | 'listSubscriptions' | 'deleteSubscription'> {
   return {
-    listClients: ({ after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, cursorOfClient, (countMax) => clientsFor(broker, requester, after, countMax)),
-
-    listSessions: ({ after, limit }, { requester, hold }) =>
+    listSessions: ({ after, limit, ...filter }, { requester, hold }) =>
       answerPage(limit, hold, keyOf, async (countMax) => {
-        const keys = await smallestAbove(ownKeys(broker.listing.sessionIds(), requester), after, countMax)
+        const keys = await smallestAbove(ownKeys(broker.listing.sessionIds(), requester, filter), after, countMax)
         return keys.map((key) => sessionJson(broker, key))
       }),
 
@@ -32,8 +30,10 @@ export function clientHandlers(
       return { clientId }
     },
 
-    listSubscriptions: ({ after, limit }, { requester, hold }) =>
-      answerPage(limit, hold, cursorOfSubscription, (countMax) => subscriptionsFor(broker, requester, after, countMax)),
+    listSubscriptions: ({ after, limit, ...filter }, { requester, hold }) =>
+      answerPage(limit, hold, cursorOfSubscription, (countMax) =>
+        subscriptionsFor(broker, requester, filter, after, countMax),
+      ),
 
     deleteSubscription: async ({ clientId, name, user }, { requester }) => {
       const key = chooseSession(broker.listing.subscriberIds(), clientId, user, requester)
@@ -43,28 +43,17 @@ export function clientHandlers(
   }
 }
 
-/** Sorts all clients at once, because there are at most about 10,000. */
-function clientsFor(broker: Broker, requester: Requester, after: string | undefined, countMax: number): ClientInfo[] {
-  const isShown = (client: ClientView) => requester.isMonitor || client.user === (requester.user ?? null)
-  return sortedAbove([...broker.listing.clients()].filter(isShown), after, cursorOfClient)
-    .slice(0, countMax)
-    .map(({ user, connectedAtMs, ...client }) => ({
-      ...client,
-      ...(user !== null && { user }),
-      connectedAt: connectedAtMs,
-    }))
-}
-
-function cursorOfClient({ clientId, remote }: Pick<ClientView, 'clientId' | 'remote'>): string {
-  return `${clientId} ${remote}`
-}
-
 /**
  * Yields the keys that the requester may see, and undefined for each other key. Administrators and the role `monitor`
  * see all keys, other users only their own.
  */
-export function ownKeys(keys: Iterable<string>, requester: Requester): Iterable<string | undefined> {
-  return requester.isMonitor ? keys : onlyIf(keys, (key) => partsOfSessionKey(key).user === (requester.user ?? null))
+export function ownKeys(
+  keys: Iterable<string>,
+  requester: Requester,
+  filter: ClientFilter = {},
+): Iterable<string | undefined> {
+  const matches = clientMatcher(requester, filter)
+  return onlyIf(keys, (key) => matches(partsOfSessionKey(key)))
 }
 
 function keyOf({ user, clientId }: ClientOwner): string {
@@ -93,15 +82,25 @@ function cursorOfSubscription(entry: SubscriptionInfo): string {
   return encodeCursor({ clientId: keyOf(entry), name: entry.name })
 }
 
-async function subscriptionsFor(broker: Broker, requester: Requester, after: string | undefined, countMax: number) {
+async function subscriptionsFor(
+  broker: Broker,
+  requester: Requester,
+  filter: ClientFilter,
+  after: string | undefined,
+  countMax: number,
+) {
   const { listing } = broker
   const lags = new LagCounter(broker)
   const cursor = after === undefined ? { clientId: '', name: '' } : decodeCursor(after)
   const subscriptionsOf = (clientId: string) => subscriptionsOfClient(requester, broker, clientId, lags)
-  const isVisible = [...ownKeys([cursor.clientId], requester)].includes(cursor.clientId)
+  const isVisible = [...ownKeys([cursor.clientId], requester, filter)].includes(cursor.clientId)
   const found = isVisible ? (await subscriptionsOf(cursor.clientId)).filter(({ name }) => name > cursor.name) : []
   if (found.length >= countMax) return found
-  for (const clientId of await smallestAbove(ownKeys(listing.subscriberIds(), requester), cursor.clientId, countMax)) {
+  for (const clientId of await smallestAbove(
+    ownKeys(listing.subscriberIds(), requester, filter),
+    cursor.clientId,
+    countMax,
+  )) {
     found.push(...(await subscriptionsOf(clientId)))
     if (found.length >= countMax) break
   }

@@ -67,6 +67,8 @@ const SAMPLES: { readonly [name: string]: Sample } = {
   'GET /v1/topics/tree': {},
   'GET /v1/disk': {},
   'GET /v1/clients': {},
+  'GET /v1/clients/history': {},
+  'GET /v1/clients/subscriptions': { query: '?clientId=c' },
   'GET /v1/sessions': {},
   'GET /v1/subscriptions': {},
   'GET /v1/policies': {},

@@ -1,0 +1,80 @@
+import type { ClientEvent } from '@gomq/api/internal'
+import { type DisconnectPacket, type ErrorCode, type ErrorPacket, PacketType } from '@gomq/protocol'
+import { ClientHistory } from './client-history.js'
+import type { Peer } from './peer.js'
+
+const REASONS: { readonly [Code in ErrorCode]?: ClientEvent['reason'] } = {
+  KEEP_ALIVE_TIMEOUT: 'keep-alive',
+  SESSION_TAKEN_OVER: 'same-id',
+  SLOW_CONSUMER: 'slow',
+  AUTH_FAILED: 'password',
+  NOT_AUTHORIZED: 'permission',
+}
+
+/** What is known about the client of an open connection. */
+interface Client {
+  readonly protocol: string
+  readonly remote: string
+  /** Empty: it has given none. */
+  clientId: string
+  user: string | undefined
+  isAuthenticated: boolean
+}
+
+/** Turns the events of connections into the history of their clients. Only the first cause of an end counts. */
+export class HistoryRecorder {
+  readonly history: ClientHistory = new ClientHistory()
+  readonly #clients = new Map<Peer, Client>()
+  readonly #nowMs: () => number
+
+  constructor(nowMs: () => number) {
+    this.#nowMs = nowMs
+  }
+
+  handleOpened(peer: Peer, protocol: string, remote: string): void {
+    this.#clients.set(peer, { protocol, remote, clientId: '', user: undefined, isAuthenticated: false })
+  }
+
+  /** More is known about the client. */
+  handleIdentity(peer: Peer, known: Partial<Client>): void {
+    const client = this.#clients.get(peer)
+    if (client !== undefined) Object.assign(client, known)
+  }
+
+  /** The engine refuses a request or ends the connection. Most errors of requests are ordinary answers. */
+  handleRefusal(peer: Peer, { type, code, message }: ErrorPacket | DisconnectPacket): void {
+    if (type === PacketType.DISCONNECT) this.handleOver(peer, code, message)
+    else if (code === 'NOT_AUTHORIZED') this.#add(peer, 'request-refused', 'permission', code, message)
+  }
+
+  /** The client has sent DISCONNECT. */
+  handleDisconnect(peer: Peer, { code }: DisconnectPacket): void {
+    if (!peer.isEstablished) return
+    if (code !== null) this.#add(peer, 'disconnected', 'error', code, `the client has sent DISCONNECT with ${code}`)
+    else if (this.#clients.get(peer)?.clientId)
+      this.#add(peer, 'disconnected', 'closed', null, 'the client has sent DISCONNECT')
+    this.#clients.delete(peer)
+  }
+
+  /** The connection has ended. One that ends before CONNACK without an error, as a health check does, is left out. */
+  handleOver(peer: Peer, code: ErrorCode | null, message: string): void {
+    const kind = peer.isEstablished ? 'disconnected' : 'connection-refused'
+    if (code !== null) this.#add(peer, kind, REASONS[code] ?? 'error', code, message)
+    else if (peer.isEstablished) this.#add(peer, kind, 'lost', null, 'the connection ended without DISCONNECT')
+    this.#clients.delete(peer)
+  }
+
+  #add(
+    peer: Peer,
+    kind: ClientEvent['kind'],
+    reason: ClientEvent['reason'],
+    code: ErrorCode | null,
+    message: string,
+  ): void {
+    const client = this.#clients.get(peer)
+    if (client === undefined) return
+    const { clientId, user, protocol, remote, isAuthenticated } = client
+    const event = { clientId, ...(user !== undefined && { user }), protocol, remote, kind, reason, code, message }
+    this.history.add(event, isAuthenticated, this.#nowMs())
+  }
+}

@@ -1,0 +1,132 @@
+import type { ClientEvent, ClientFilter, ClientInfo, ClientOwner, ClientSubscription } from '@gomq/api/internal'
+import type { Command } from 'commander'
+import { pagesOf } from '../connecting/admin.js'
+import { type Columns, placeCell, printPages, timeCell } from '../output/lists.js'
+import { yesOrNo } from '../output/table.js'
+import { addAdminCommand, withListWord } from '../program/command.js'
+import type { GlobalOptions } from '../program/options.js'
+import { OWNER, SHOWS_OWN } from './sessions.js'
+
+/** A client that is connected, or has a history. */
+interface Client extends ClientOwner, Partial<Omit<ClientInfo, keyof ClientOwner>> {
+  readonly connected: boolean
+  /** The newest first. */
+  readonly history: ClientEvent[]
+}
+
+const CLIENT_COLUMNS: Columns<Client> = [
+  ['CLIENT', ({ clientId }) => clientId],
+  ['CONNECTED', ({ connected }) => yesOrNo(connected)],
+  ['PROTOCOL', ({ protocol }) => protocol],
+  ['ADDRESS', ({ remote }) => remote],
+  [
+    'DROPS',
+    ({ history }) => sumOf(history.filter(({ kind, reason }) => kind === 'disconnected' && reason !== 'closed')),
+  ],
+  ['REFUSALS', ({ history }) => sumOf(history.filter(({ kind }) => kind !== 'disconnected'))],
+  ['LAST', ({ history }) => timeCell(history[0]?.lastAt)],
+  ['REASON', ({ history }) => history[0]?.reason],
+  ...OWNER,
+]
+const HISTORY_COLUMNS: Columns<ClientEvent> = [
+  ['CLIENT', ({ clientId }) => clientId],
+  ['ADDRESS', ({ remote }) => remote],
+  ['LAST', ({ lastAt }) => timeCell(lastAt)],
+  ['COUNT', ({ count }) => count],
+  ['EVENT', ({ kind }) => kind],
+  ['REASON', ({ reason }) => reason],
+  ['MESSAGE', ({ message }) => message],
+  ...OWNER,
+]
+const SUBSCRIPTION_COLUMNS: Columns<ClientSubscription> = [
+  ['FILTERS', ({ filters }) => filters],
+  ['QOS', ({ qos }) => qos],
+  ['NAME', ({ name }) => name],
+  ['GROUP', ({ group }, isTable) => placeCell(group, isTable)],
+  ...OWNER,
+]
+
+/** Adds `clients`. */
+export function addClients(program: Command): void {
+  const clients = addAdminCommand(program, 'clients', {
+    operation: 'listClients',
+    description: 'print the connected clients, and those that were recently disconnected or refused',
+    summary: 'list clients, and why they were disconnected',
+    permissionRemark: SHOWS_OWN,
+    help: `
+Examples:
+  gomqctl clients
+  gomqctl clients --contains till-
+
+DROPS: connections that did not end with a normal DISCONNECT of the client.
+LAST and REASON: the newest entry of 'gomqctl clients history'.
+`,
+    action: ({ globals }, { contains }: ClientFilter) =>
+      printPages(
+        clientsOf(globals, { contains }),
+        { columns: CLIENT_COLUMNS, emptyHint: 'no client was found' },
+        globals,
+      ),
+  }).option('--contains <text>', 'only clients with this text in their id, user or address')
+  withListWord(clients)
+  addAdminCommand(clients, 'history', {
+    operation: 'listClientHistory',
+    description: 'print recent disconnects and refusals, the newest first',
+    permissionRemark: SHOWS_OWN,
+    help: `
+Example:
+  gomqctl clients history till-77
+
+The history is empty after a restart or a change of the leader.
+`,
+    action: ({ globals }, clientId: string | undefined) =>
+      printPages(
+        pagesOf(globals, 'listClientHistory', { clientId, contains: clients.opts<ClientFilter>().contains }),
+        { columns: HISTORY_COLUMNS, emptyHint: 'no recent disconnect or refusal was found' },
+        globals,
+      ),
+  }).argument('[client-id]')
+  addAdminCommand(clients, 'subscriptions', {
+    operation: 'listClientSubscriptions',
+    description: 'print the subscriptions and groups of a connected client',
+    permissionRemark: SHOWS_OWN,
+    help: `
+Example:
+  gomqctl clients subscriptions till-77
+`,
+    action: ({ globals }, clientId: string) =>
+      printPages(
+        pagesOf(globals, 'listClientSubscriptions', { clientId }),
+        { columns: SUBSCRIPTION_COLUMNS, emptyHint: `${clientId} is not connected, or has no subscription` },
+        globals,
+      ),
+  }).argument('<client-id>')
+}
+
+/** One page: the connected clients by id, then the absent ones, the newest first. */
+async function* clientsOf(globals: GlobalOptions, filter: ClientFilter): AsyncGenerator<Client[]> {
+  const clients = new Map<string, Client>()
+  const keyOf = ({ clientId, user, remote }: ClientInfo | ClientEvent) => JSON.stringify([user, clientId || remote])
+  for await (const page of pagesOf(globals, 'listClients', filter))
+    for (const client of page) clients.set(keyOf(client), { ...client, connected: true, history: [] })
+  for await (const page of pagesOf(globals, 'listClientHistory', filter))
+    for (const event of page) {
+      const { clientId, user, protocol, remote } = event
+      const client = clients.get(keyOf(event))
+      if (client !== undefined) client.history.push(event)
+      else
+        clients.set(keyOf(event), {
+          clientId,
+          ...(user && { user }),
+          protocol,
+          remote,
+          connected: false,
+          history: [event],
+        })
+    }
+  yield [...clients.values()]
+}
+
+function sumOf(events: readonly ClientEvent[]): number {
+  return events.reduce((sum, { count }) => sum + count, 0)
+}

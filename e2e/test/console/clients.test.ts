@@ -1,0 +1,76 @@
+import { connect } from '@gomq/client'
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
+import { follow, press, rowsOf, see } from '../support/clients/console-steps.js'
+import { gomqctl } from '../support/clients/gomqctl.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
+import { BrokerProcess } from '../support/processes/broker-process.js'
+
+const MARKUP = '<img src=x>/?#%'
+
+let browser: Browser
+let broker: BrokerProcess
+
+beforeAll(async () => {
+  if (browserMissing !== undefined) return
+  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start({ args: ['--mqtt', '127.0.0.1:0'] })])
+})
+beforeEach(({ skip }) => skip(browserMissing !== undefined, browserMissing))
+afterAll(async () => {
+  await browser?.close()
+  await broker?.stop()
+})
+
+test('the page Clients and the search field find an absent device, and two that share an id', async () => {
+  const device = (clientId: string, url = broker.mqttUrl) => connectMqtt(url, { clientId, reconnectPeriod: 0 })
+  const page = await openConsole(browser, `${broker.httpUrl}/#/clients`)
+  const history = () => rowsOf(page, 'Recent disconnects and refusals')
+  for (const id of ['x'.repeat(120), 'till-77']) (await device(id)).stream.destroy()
+  await device(MARKUP)
+  await (await device(MARKUP, broker.httpUrl.replace('http', 'ws'))).subscribeAsync(['prices/#', '$share/tills/sales'])
+  await expect.poll(history).toHaveLength(3)
+  await expectAccessible(page)
+  await page.getByLabel('Filter clients').fill('IMG')
+  await expect.poll(history).toEqual([expect.stringContaining('same id from elsewhere')])
+  await page.getByRole('link', { name: MARKUP }).first().click()
+  for (const text of [`Client ${MARKUP}`, 'prices/#', 'Worker of', 'MQTT/WebSocket']) await see(page, text)
+  expect(await page.locator('main img').count()).toBe(0)
+  await expectAccessible(page)
+  await page.getByLabel('Find', { exact: true }).fill('till-7')
+  await page.keyboard.press('Enter')
+  await follow(page, 'Client till-77')
+  await expect.poll(history).toEqual([expect.stringContaining('connection lost')])
+  const { stdout } = await gomqctl(broker, ['clients', '--contains', 'till'])
+  expect(stdout).toMatch(/^till-77\tno\tmqtt\t127.0.0.1:\d+\t1\t0\t\S+\tlost\n$/)
+})
+
+test('the search goes on by itself, and can be stopped and continued', async () => {
+  await gomqctl(broker, ['-t', 'orders', '-q', '1', 'pub', 'order-1007'])
+  const page = await openConsole(browser, broker.httpUrl)
+  let requests = 0
+  await page.route(/messages\/search.*match=whole/, (route) =>
+    route.fulfill({ json: { items: [], since: 0, next: 1e6 - ++requests } }),
+  )
+  await page.getByLabel('Find', { exact: true }).fill('order-1007')
+  await page.keyboard.press('Enter')
+  await expect.poll(() => requests).toBeGreaterThan(2)
+  await press(page, 'Stop')
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
+  await press(page, 'Search further back')
+  await expect.poll(() => rowsOf(page, 'Messages')).toEqual([expect.stringContaining('order-1007')])
+})
+
+test('Enter saves the settings of a queue, and a filter says Error once', async () => {
+  const mq = await connect(broker.url)
+  onTestFinished(() => mq.close())
+  await mq.queue('mail').add('x')
+  const page = await openConsole(browser, `${broker.httpUrl}/#/queues/mail?error=Error:+full`)
+  expect(await page.locator('.chip').textContent()).toBe('Error: full')
+  await follow(page, 'Settings')
+  await page.locator('.settings input').first().fill('7')
+  await page.keyboard.press('Enter')
+  await see(page, 'Save?')
+  await page.keyboard.press('Enter')
+  await see(page, 'The settings of mail are saved.')
+})

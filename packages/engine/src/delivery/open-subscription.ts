@@ -1,0 +1,10 @@
+/** A subscription of a connection, or one of its consumers in a group. */
+export interface OpenSubscription {
+  readonly sessionKey: string
+  /** The number that the client has given it. */
+  readonly id: number
+  readonly filters: readonly string[]
+  readonly qos: number | null
+  readonly name: string | null
+  readonly group: string | null
+}

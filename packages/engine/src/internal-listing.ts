@@ -1,0 +1,7 @@
+import type { OpenSubscription } from './delivery/open-subscription.js'
+import type { Listing } from './listing.js'
+
+/** What the connected clients with these session keys read. It checks no permissions. */
+export function openSubscriptionsOf(listing: Listing, sessionKeys: ReadonlySet<string>): Iterable<OpenSubscription> {
+  return listing.openSubscriptions(sessionKeys)
+}
