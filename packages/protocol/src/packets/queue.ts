@@ -175,7 +175,7 @@ export interface QueuereqPacket {
   readonly isProvisional?: boolean | null | undefined
   /** For `hold`. */
   readonly holdMs?: number | null | undefined
-  /** For `hold` and `unhold`, with the feature `hold-lists`: further jobs of the same member. */
+  /** For `hold` and `unhold`, with the feature `hold-lists`: further jobs of the member. Only errors are answered. */
   readonly otherJobs?: HeldJob[] | null | undefined
   /** For `retry` of one job, with the feature `checkpoints`: removes its checkpoint. */
   readonly clearsCheckpoint?: boolean | null | undefined

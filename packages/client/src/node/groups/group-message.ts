@@ -161,6 +161,7 @@ export class GroupMessage<T = unknown> extends Message<T> {
   #onCheckpoint: CheckpointListener | undefined
   /** Set if a running handler has given its job back. */
   #hold: JobHold | undefined
+  #jobId: string | undefined
   /** The queue's option `strictCheckpoints`. */
   #isStrict = false
   /** The program's last call of {@link extend}. */
@@ -212,9 +213,11 @@ export class GroupMessage<T = unknown> extends Message<T> {
 
   /** The id of the job; undefined if the message was not added as a job. */
   get jobId(): string | undefined {
+    if (this.#jobId !== undefined) return this.#jobId
     try {
       const id = this.headers?.[JOB_HEADER]
-      return typeof id === 'string' && JOB_ID_PATTERN.test(id) ? id : undefined
+      if (typeof id === 'string' && JOB_ID_PATTERN.test(id)) this.#jobId = id
+      return this.#jobId
     } catch {
       // The message cannot be decoded. It must still be possible to settle it.
       return undefined

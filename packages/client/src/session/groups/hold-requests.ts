@@ -64,7 +64,7 @@ export class HoldRequests {
         settings: null,
         holder: { member, handout },
         holdMs,
-        otherJobs: to - from > 1 ? holds.slice(from + 1, to) : undefined,
+        otherJobs: countMax > 1 ? holds.slice(from + 1, to) : undefined,
       })
     }
   }

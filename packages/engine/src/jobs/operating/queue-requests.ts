@@ -82,7 +82,8 @@ export class QueueRequests {
       case 'hold':
       case 'unhold':
         holds.handle(connection, principal, packet)
-        return answer({})
+        // An answer would only wake the worker once more for each outcome.
+        return packet.otherJobs == null ? answer({}) : undefined
       case 'update':
         if (holder) return once((reply) => updating.save(principal, address, updateOf(packet), holder, reply))
         return once((reply) => updating.update(principal, address, updateOf(packet), reply))

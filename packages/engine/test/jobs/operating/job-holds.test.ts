@@ -82,3 +82,11 @@ test('one request holds or frees several jobs, even if one of them is gone', () 
   sendList('unhold')
   expect(startsWithin(100)).toBe(true)
 })
+
+test('a list of holds gets no answer, and the single hold of an older client gets one', () => {
+  const { bench, send, sendList } = running()
+  bench.take(1)
+  sendList('hold')
+  send(1, 'unhold')
+  expect(bench.take(1).map(({ type }) => type)).toEqual([PacketType.QUEUERESP])
+})
