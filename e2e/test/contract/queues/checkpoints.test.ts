@@ -97,14 +97,19 @@ test.for(['catches', 'does not await'])('a closing worker repeats no step of a h
   if (does === 'catches') expect(seen).toEqual(['ABORTED 1', 'ABORTED 2', 'ABORTED 3', 'ABORTED 4'])
 })
 
-test.for(['throws', 'catches'])('a closing batch that %s the error of Promise.all loses no step', async (does) => {
+test.for([
+  ['throws', 20],
+  ['catches', 20],
+  ['throws', 1_100],
+] as const)('a closing batch that %s the error of Promise.all loses no step of %i ms', async ([does, stepMs]) => {
   const queue = (await queueWorld()).mq.queue('q')
   const jobs = await queue.addAll([{ value: 1 }, { value: 2 }])
   const worker = queue.work(
     async ([quick, slow]) => {
+      await delay(stepMs)
       void worker.close()
       // Timers fire in order, so this step ends before the worker's bound on any machine.
-      const step = once(quick!.signal, 'abort').then(() => delay(20))
+      const step = once(quick!.signal, 'abort').then(() => delay(stepMs))
       const all = Promise.all([quick!.saveCheckpoint('a'), step.then(() => slow!.saveCheckpoint('b'))])
       await (does === 'throws' ? all : codeOf(all))
     },

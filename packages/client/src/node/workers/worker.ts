@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { performance } from 'node:perf_hooks'
 import { GomqError } from '@gomq/protocol'
 import { isOfQueue, jobTraitsOf, queueOf } from '@gomq/protocol/internal'
@@ -29,6 +30,7 @@ import { asError } from '../thrown-value.js'
 import { after, atMost, nextTurn } from '../timer.js'
 import { splitByLimit, startShorterLimits } from './batch-limits.js'
 import { type FailedCall, narrowDown } from './batch-narrowing.js'
+import { BatchSteps } from './batch-steps.js'
 import { type Call, HandlerCalls, type Work } from './handler-calls.js'
 import { isLastAttempt, isRetry, runsOnce, waitsForRoom } from './last-attempt.js'
 import { UnheardErrors } from './unheard-errors.js'
@@ -168,8 +170,6 @@ export class Worker<T = unknown> {
   #interruption: GomqError | undefined
   /** The jobs that were stopped at a checkpoint. */
   readonly #yielded = new WeakSet<object>()
-  /** Called when a job is stopped at a checkpoint. */
-  readonly #onYielded = new WeakMap<object, () => void>()
 
   /** @ignore */
   constructor(
@@ -369,18 +369,16 @@ export class Worker<T = unknown> {
     if (job[internal.isGivenUp] && this.#interruption === undefined && !this.#yielded.has(job)) return
     const error = new GomqError('ABORTED', YIELDED)
     this.#yielded.add(job)
-    this.#onYielded.get(job)?.()
     job[internal.askToStop](error)
     job[internal.cancel](error, true)
     throw error
   }
 
   /** Stops the rest of a batch, whose jobs may be unfinished even if the handler has caught the error and returned. */
-  async #yieldBatch(jobs: readonly GroupMessage<T>[]): Promise<void> {
+  async #yieldBatch(jobs: readonly GroupMessage<T>[], stepMs: number): Promise<void> {
     const others = jobs.filter((job) => !job.isSettled && !job.signal.aborted)
     // `Promise.all` ends the handler while their steps still run.
-    const stops = others.map((job) => new Promise<void>((resolve) => this.#onYielded.set(job, resolve)))
-    await atMost(ABORTING_MS, Promise.all(stops))
+    await atMost(ABORTING_MS + stepMs, Promise.all(others.map(({ signal }) => once(signal, 'abort'))))
     for (const job of others) if (!job.isSettled) this.#yielded.add(job)
   }
 
@@ -543,8 +541,10 @@ export class Worker<T = unknown> {
       await subscription[internal.answerFor](waiting)
     }
     const begun = taken.filter(({ [internal.held]: held }) => !held.isSettled && held.lostBy === undefined)
-    // The error would end the call for all its jobs.
+    const steps = new BatchSteps(performance.now())
     const onCheckpoint: CheckpointListener = (job) => {
+      steps.handleSaved(job, performance.now())
+      // The error would end the call for all its jobs.
       if (this.#isClosing && !begun.some(runsOnce)) this.#yieldIfClosing(job)
     }
     for (const message of begun) run(message)[internal.keep](this[internal.isStrict], onCheckpoint)
@@ -561,17 +561,20 @@ export class Worker<T = unknown> {
         // It is not known to be bad, so it keeps its attempt.
         else if (this.#isClosing) message[internal.giveUp]('returned', 'its worker ends')
         else open.push(message)
-      return this.#handleBatch(open)
+      return this.#handleBatch(open, steps)
     }
     const renew = (message: GroupMessage<T>) => (message.isSettled ? message : run(message[internal.renewed]()))
-    const failed = await this.#handleBatch(begun)
+    const failed = await this.#handleBatch(begun, steps)
     if (failed !== undefined) await narrowDown(failed, { isLast: isLastAttempt, isRetry, renew, call, fail })
     for (const slot of slotOf.values()) this.#running[slot]![internal.handleEnded]()
     this.#running.fill(undefined, first, first + slotOf.size)
   }
 
   /** Calls the handler, unless there is no message. @returns the messages that it has left open by throwing */
-  async #handleBatch(messages: readonly GroupMessage<T>[]): Promise<FailedCall<GroupMessage<T>> | undefined> {
+  async #handleBatch(
+    messages: readonly GroupMessage<T>[],
+    steps: BatchSteps,
+  ): Promise<FailedCall<GroupMessage<T>> | undefined> {
     if (messages.length === 0) return undefined
     let thrown: { readonly error: unknown } | undefined
     const handle = async () => this.#handle(messages)
@@ -583,7 +586,8 @@ export class Worker<T = unknown> {
     }
     const open: GroupMessage<T>[] = []
     const late = endLimits()
-    if (this.#isClosing && messages.some((each) => this.#yielded.has(each))) await this.#yieldBatch(messages)
+    if (this.#isClosing && messages.some((each) => this.#yielded.has(each)))
+      await this.#yieldBatch(messages, steps.longestMs)
     // An error does not concern the messages that the handler has settled before.
     for (const message of messages.filter((each) => !late.has(each)))
       if (thrown !== undefined && !message.isSettled) {
@@ -757,8 +761,9 @@ export class Worker<T = unknown> {
     if (thrown !== undefined && !isHeard) this.#unheard.print(this.#owner, thrown.error, performance.now())
     const error = thrown === undefined ? (message[internal.failure] ?? 'the handler gave no reason') : thrown.error
     this.#whenStored(message, () => {
-      if (!message[internal.held].isDying)
-        this.#listeners.tell(isDead ? 'dead' : 'failed', { message, error: asError(error) })
+      const event = isDead ? 'dead' : 'failed'
+      if (this.#listeners.has(event) && !message[internal.held].isDying)
+        this.#listeners.tell(event, { message, error: asError(error) })
     })
   }
 
