@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freePort } from '@gomq/test-support'
 import { expect, test } from 'vitest'
@@ -41,3 +42,21 @@ test('QoS 2 messages that MQTT clients exchange through a member arrive once and
   expect(await readAll(cluster.urls, CountedFlow.filter), 'stored').toEqual(published)
   expect(received).toEqual(published)
 }, 600_000)
+
+test('the history has the address and protocol of a client that a follower has forwarded', async () => {
+  await using cluster = await ClusterProcesses.start({ args: ['--mqtt', '127.0.0.1:0'] })
+  const { httpUrl, mqttUrl } = cluster.others(await cluster.leader())[0]!
+  const options = { clientId: 'till', reconnectPeriod: 0 }
+  await connectMqtt(httpUrl.replace('http', 'ws'), options)
+  const socket = (await connectMqtt(mqttUrl, options)).stream as Socket
+  const remote = `127.0.0.1:${socket.localPort}`
+  socket.destroy()
+  await expect
+    .poll(async () => (await fetch(`${httpUrl}/v1/clients/history`)).json())
+    .toMatchObject({
+      items: [
+        { protocol: 'mqtt', reason: 'lost', remote },
+        { protocol: 'websocket', reason: 'same-id' },
+      ],
+    })
+})

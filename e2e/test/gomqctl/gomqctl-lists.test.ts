@@ -40,6 +40,11 @@ test('topics prints all pages of the list, each topic once', async () => {
   expect((await ask(['topics'])).stdout).toContain('t/0007\t')
 })
 
+test('list --last prints the newest messages', async () => {
+  const all = (await ask(['list'])).stdout.split(/(?<=\n)/)
+  expect((await ask(['list', '--last', '3'])).stdout).toBe(all.slice(-3).join(''))
+})
+
 test('sessions and subscriptions show what the broker keeps for clients', async () => {
   expect(JSON.parse((await ask(['sessions', '--json'])).stdout)).toMatchObject({
     clientId: 'reader',

@@ -3,8 +3,8 @@ import { CLIENT_HISTORY_ENTRIES_MAX, CLIENT_HISTORY_TEXT_LENGTH_MAX } from '../l
 
 /** An entry of the history. */
 export interface HistoryEntry {
-  /** Greater for an entry that has changed later. */
-  readonly sequence: number
+  /** Greater for an entry that has changed later. Negative for normal disconnects, so that they hide no trouble. */
+  readonly rank: number
   /** False: the user of the event is only what the client has claimed. */
   readonly isAuthenticated: boolean
   readonly event: ClientEvent
@@ -33,15 +33,15 @@ export class ClientHistory {
     const { count = 0, firstAt = nowMs } = entries.get(key)?.event ?? {}
     const event = { ...given, clientId, message: shortened(given.message), count: count + 1, firstAt, lastAt: nowMs }
     entries.delete(key)
-    entries.set(key, { sequence: ++this.#sequence, isAuthenticated, event })
+    const rank = ++this.#sequence + (part === 'closed' ? Number.MIN_SAFE_INTEGER : 0)
+    entries.set(key, { rank, isAuthenticated, event })
     if (entries.size > CLIENT_HISTORY_ENTRIES_MAX[part]) entries.delete(entries.keys().next().value!)
   }
 
-  newestFirst(): HistoryEntry[] {
+  /** All entries, the greatest rank first. */
+  ranked(): HistoryEntry[] {
     const { troubled, unauthenticated, closed } = this.#parts
-    return [...troubled.values(), ...unauthenticated.values(), ...closed.values()].sort(
-      (a, b) => b.sequence - a.sequence,
-    )
+    return [...troubled.values(), ...unauthenticated.values(), ...closed.values()].sort((a, b) => b.rank - a.rank)
   }
 }
 

@@ -40,7 +40,7 @@ const PEER_COLUMNS: readonly Column<ClientInfo | ClientEvent>[] = [
   CLIENT,
   USER,
   { head: 'Protocol', cell: ({ protocol = '–' }) => PROTOCOLS[protocol] ?? protocol },
-  { head: 'Address', cell: ({ remote }) => <code>{remote}</code> },
+  { head: 'Address', cell: ({ remote }) => <code class="name">{remote}</code> },
 ]
 const HISTORY_COLUMNS: readonly Column<ClientEvent>[] = [
   ...PEER_COLUMNS,

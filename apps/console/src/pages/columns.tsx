@@ -5,7 +5,13 @@ import { countText, pageUrl } from '../words.js'
 export const CLIENT: Column<{ readonly clientId: string | null }> = {
   head: 'Client',
   cell: ({ clientId }) =>
-    clientId ? <a href={pageUrl('clients', clientId)}>{clientId}</a> : <span class="dim">no id</span>,
+    clientId ? (
+      <a class="name" href={pageUrl('clients', clientId)}>
+        {clientId}
+      </a>
+    ) : (
+      <span class="dim">no id</span>
+    ),
 }
 
 /** The column of a reader's topic filters. */

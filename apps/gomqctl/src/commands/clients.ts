@@ -10,7 +10,6 @@ import { OWNER, SHOWS_OWN } from './sessions.js'
 /** A client that is connected, or has a history. */
 interface Client extends ClientOwner, Partial<Omit<ClientInfo, keyof ClientOwner>> {
   readonly connected: boolean
-  /** The newest first. */
   readonly history: ClientEvent[]
 }
 
@@ -59,7 +58,7 @@ Examples:
   gomqctl clients --contains till-
 
 DROPS: connections that did not end with a normal DISCONNECT of the client.
-LAST and REASON: the newest entry of 'gomqctl clients history'.
+LAST and REASON: the first entry of 'gomqctl clients history'.
 `,
     action: ({ globals }, { contains }: ClientFilter) =>
       printPages(
@@ -71,7 +70,7 @@ LAST and REASON: the newest entry of 'gomqctl clients history'.
   withListWord(clients)
   addAdminCommand(clients, 'history', {
     operation: 'listClientHistory',
-    description: 'print recent disconnects and refusals, the newest first',
+    description: 'print recent disconnects and refusals, the newest first and normal disconnects last',
     permissionRemark: SHOWS_OWN,
     help: `
 Example:
@@ -103,7 +102,7 @@ Example:
   }).argument('<client-id>')
 }
 
-/** One page: the connected clients by id, then the absent ones, the newest first. */
+/** One page: the connected clients by id, then the absent ones in the order of the history. */
 async function* clientsOf(globals: GlobalOptions, filter: ClientFilter): AsyncGenerator<Client[]> {
   const clients = new Map<string, Client>()
   const keyOf = ({ clientId, user, remote }: ClientInfo | ClientEvent) => JSON.stringify([user, clientId || remote])

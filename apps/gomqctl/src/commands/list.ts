@@ -1,4 +1,4 @@
-import type { Message } from '@gomq/client'
+import type { Message, SubscribeFrom } from '@gomq/client'
 import { JOB_HEADER, JOB_ID_PATTERN } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
 import { withBroker } from '../connecting/connection.js'
@@ -58,7 +58,7 @@ async function list(options: GlobalOptions, hasJobIds: boolean, last: number | u
   const filters = options.topic.length > 0 ? options.topic : ['#']
   hintAtWildcards(filters, reporter)
   await withBroker(withoutSession(options), reporter, async (mq) => {
-    const read = (from: Date | 'earliest') => mq.subscribe(filters, { qos: 0, from, untilEnd: true })
+    const read = (from: SubscribeFrom) => mq.subscribe(filters, { qos: 0, from, untilEnd: true })
     const subscription = await (last === undefined ? read('earliest') : lastMessages(read, last))
     const output = new Output(process.stdout, () => void subscription.close().catch(() => {}))
     const messages = readable(subscription, reporter)

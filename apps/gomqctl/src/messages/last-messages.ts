@@ -1,3 +1,5 @@
+import type { SubscribeFrom } from '@gomq/client'
+
 /** How far back the attempts read before the whole log is read: a minute, an hour, a day and 30 days. */
 const SPANS_MS = [60_000, 3_600_000, 86_400_000, 2_592_000_000]
 
@@ -12,11 +14,11 @@ interface Reader<Message> {
  * @param read  reads to the end of the log
  */
 export async function lastMessages<Message>(
-  read: (from: Date | 'earliest') => Promise<AsyncIterable<Message>>,
+  read: (from: SubscribeFrom) => Promise<AsyncIterable<Message>>,
   count: number,
 ): Promise<Reader<Message>> {
   let kept: Message[] = []
-  for (const from of [...SPANS_MS.map((ms) => new Date(Date.now() - ms)), 'earliest' as const]) {
+  for (const from of [...SPANS_MS.map((ms) => ({ time: new Date(Date.now() - ms) })), 'earliest' as const]) {
     kept = []
     for await (const message of await read(from)) if (kept.push(message) === 2 * count) kept = kept.slice(count)
     if (kept.length >= count) break

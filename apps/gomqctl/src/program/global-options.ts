@@ -30,10 +30,7 @@ export function globalOptions(): readonly Option[] {
       '-t, --topic <topic>',
       'topic to publish to; filter (+, #) to subscribe to or list, may be repeated',
     ).argParser(parseTopicFilter),
-    new Option(
-      '-q, --qos <0|1|2>',
-      '0: unacknowledged, stored only if retained; 1: stored and acknowledged; 2: exactly once',
-    )
+    new Option('-q, --qos <0|1|2>', '0: usually not stored; 1: stored and acknowledged; 2: exactly once')
       .argParser(parseQos)
       .default(0),
     new Option('-r, --retain <0|1>', "1, or no value: keep the message as the topic's last value")

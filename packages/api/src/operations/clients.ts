@@ -75,7 +75,7 @@ export const listClientHistory: Listing<ClientFilter, ClientEvent> = {
   path: '/v1/clients/history',
   right: 'user',
   summary:
-    'Recent disconnects and refusals, the newest first: those of your own clients, or all for monitors. The leader keeps them in memory.',
+    'Recent disconnects and refusals, the newest first and normal disconnects last: those of your own clients, or all for monitors. The leader keeps them in memory.',
   input: PAGE_OF_CLIENTS,
   answer: {
     description: 'A page with one entry for each client and reason.',

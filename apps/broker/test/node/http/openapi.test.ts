@@ -95,6 +95,8 @@ describe('GET /v1/openapi.json', () => {
   test('describes the real answers', async () => {
     const broker = await startBroker()
     const { paths, components } = await documentOf(broker)
+    // The next client takes over this id, which leaves an entry in the history.
+    await TcpClient.connect(broker.tcp.port, 'c')
     const client = await TcpClient.open(broker.tcp.port)
     client.send(connectPacket({ clientId: 'c', will: batchOf('w', ['x']) }))
     await client.queue.take(PacketType.CONNACK)

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { connect as connectTcp } from 'node:net'
+import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
 import type { BrokerProcess } from '../../../src/node/broker-process.js'
@@ -45,12 +46,15 @@ test('MQTT.js exchanges messages over WebSocket and over TCP, also large ones', 
 })
 
 test("web pages of the broker's own origin and of configured origins may connect", async () => {
-  const broker = await startBroker([...MQTT, '--websocket-origins', 'https://app.example'])
+  const lines: string[] = []
+  const log = pino({}, { write: (line) => void lines.push(line) })
+  const broker = await startBroker([...MQTT, '--websocket-origins', 'https://app.example'], undefined, log)
   const own = `127.0.0.1:${broker.http!.port}`
   // Paho for Python always sends an https origin, even over plain HTTP.
   for (const origin of [`http://${own}`, `https://${own}`, 'https://app.example'])
     expect(await open(broker, { origin })).toBeInstanceOf(WebSocket)
   for (const origin of ['https://evil.example', 'null']) expect(await open(broker, { origin })).toBe(403)
+  expect(lines.join('')).toMatch(/https:\/\/evil.example .*--websocket-origins/)
   expect(await open(broker, { headers: { host: 'rebound.example' } })).toBe(403)
 })
 

@@ -28,12 +28,9 @@ export function connectionHandlers(
       const { isMonitor } = requester
       const below = Number(input.after ?? Number.POSITIVE_INFINITY)
       const found = clientHistoryOf(broker)
-        .newestFirst()
-        .filter(
-          ({ sequence, isAuthenticated, event }) =>
-            sequence < below && (isAuthenticated || isMonitor) && matches(event),
-        )
-      const page = pageOf(found, input.limit, ({ sequence }) => String(sequence), hold)
+        .ranked()
+        .filter(({ rank, isAuthenticated, event }) => rank < below && (isAuthenticated || isMonitor) && matches(event))
+      const page = pageOf(found, input.limit, ({ rank }) => String(rank), hold)
       return { ...page, items: page.items.map(({ event }) => event) }
     },
 

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest'
+import { ClientHistory } from '../../src/clients/client-history.js'
+
+const LOST = {
+  clientId: 'till',
+  protocol: 'mqtt',
+  remote: 'a:1',
+  kind: 'disconnected',
+  reason: 'lost',
+  code: null,
+  message: '',
+} as const
+
+const eventsOf = (history: ClientHistory) => history.ranked().map(({ event }) => event)
+
+test('repetitions share an entry: by user and client id, or by host without an id', () => {
+  const history = new ClientHistory()
+  history.add(LOST, true, 1)
+  history.add({ ...LOST, user: 'ann' }, true, 2)
+  for (const remote of ['a:1', 'a:2', 'b:1']) history.add({ ...LOST, clientId: '', remote }, true, 3)
+  history.add({ ...LOST, remote: 'c:1' }, true, 4)
+  expect(eventsOf(history)).toMatchObject([
+    { remote: 'c:1', count: 2, firstAt: 1, lastAt: 4 },
+    { remote: 'b:1', count: 1 },
+    { remote: 'a:2', count: 2 },
+    { user: 'ann', count: 1 },
+  ])
+})
+
+test('a full history forgets the stalest entry; strangers and normal disconnects push out no drops', () => {
+  const history = new ClientHistory()
+  for (let i = 0; i < 10_000; i++) {
+    if (i < 2) history.add(LOST, true, i)
+    history.add({ ...LOST, clientId: `device-${i}` }, true, i)
+    history.add({ ...LOST, clientId: `stranger-${i}` }, false, i)
+    history.add({ ...LOST, clientId: `script-${i}`, reason: 'closed' }, true, i)
+  }
+  const ids = eventsOf(history).map(({ clientId }) => clientId)
+  expect([ids.length, ...ids.slice(11_998, 12_001)]).toEqual([14_000, 'device-1', 'till', 'script-9999'])
+})
+
+test('long texts are cut between characters', () => {
+  const history = new ClientHistory()
+  const [long, short] = [`a${'😀'.repeat(9000)}`, `a${'😀'.repeat(127)}…`]
+  history.add({ ...LOST, clientId: long, message: long }, false, 0)
+  expect(eventsOf(history)).toMatchObject([{ clientId: short, message: short }])
+})

@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { against, useCleanEnvironment } from '../harness/run.js'
+
+useCleanEnvironment()
+
+test('a client has one line, whose drops leave out normal disconnects, and whose id stays text', async () => {
+  const client = { clientId: 'a\tb', protocol: 'mqtt', remote: 'h:1' }
+  const history = [
+    { ...client, kind: 'disconnected', reason: 'lost', count: 30, lastAt: 0 },
+    { ...client, kind: 'disconnected', reason: 'closed', count: 1 },
+    { ...client, kind: 'request-refused', reason: 'permission', count: 2 },
+  ]
+  const { stdout } = await against('clients ls', [{ items: [client] }, { items: history }])
+  expect(stdout).toBe('a\\tb\tyes\tmqtt\th:1\t30\t2\t1970-01-01T00:00:00.000Z\tlost\n')
+})
