@@ -101,6 +101,14 @@ groups:
           summary: Only {{ $value }} brokers of {{ $labels.job }} have a complete copy of the log.
           runbook: docs/operating/monitoring.md#gomqcopymissing
 
+      - alert: GomqCannotFailOver
+        expr: max by (job) (gomq_leading_without_etcd) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster {{ $labels.job }} works without etcd, and cannot fail over.
+          runbook: docs/operating/monitoring.md#gomqcannotfailover
+
       - alert: GomqEtcdAlarm
         expr: max by (job) (gomq_etcd_alarms) > 0
         for: 1m

@@ -1,5 +1,5 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander'
-import { CLUSTER_PLANTS, DISK_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
+import { CLUSTER_PLANTS, DISK_PLANTS, ETCD_PLANTS, PLANTS, type Plant, RESTORE_PLANTS } from './plant.js'
 
 /** Options of `npm run sim`. */
 export interface RunOptions {
@@ -18,6 +18,7 @@ export interface RunOptions {
   readonly isArchived: boolean
   readonly hasQueue: boolean
   readonly hasFailingDisk?: boolean
+  readonly hasEtcdOutage?: boolean
   /** Names of the faults that may happen; undefined means all. */
   readonly faults: readonly string[] | undefined
   readonly plant: Plant | null
@@ -44,6 +45,7 @@ interface Values {
   readonly archive?: boolean
   readonly queue?: boolean
   readonly failingDisk?: boolean
+  readonly etcdOutage?: boolean
   readonly faults?: readonly string[]
   readonly plant?: Plant
   readonly plants?: boolean
@@ -94,6 +96,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     .addOption(
       new Option('--ungoverned', 'Without retention policies, atomic units and groups, as kept seeds are run.'),
     )
+    .addOption(new Option('--etcd-outage', 'Take etcd from all brokers of a cluster at the end.').conflicts('queue'))
     .addOption(new Option('--failing-disk', 'Let one disk of a cluster hang or rot at the end.').conflicts('queue'))
     .addOption(new Option('--upgrade', 'Upgrade the brokers of a cluster meanwhile.'))
     .addOption(
@@ -116,6 +119,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
         ...PLANTS,
         ...CLUSTER_PLANTS,
         ...DISK_PLANTS,
+        ...ETCD_PLANTS,
         ...RESTORE_PLANTS,
       ]),
     )
@@ -146,6 +150,7 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     isArchived: command.opts<Values>().archive ?? false,
     hasQueue: command.opts<Values>().queue ?? false,
     ...(command.opts<Values>().failingDisk && { hasFailingDisk: true }),
+    ...(command.opts<Values>().etcdOutage && { hasEtcdOutage: true }),
     faults,
     plant: plant ?? null,
     printsPlants: plants,

@@ -62,6 +62,9 @@ export const CLUSTER_PLANTS = [
 /** A bug that needs a failing disk: the cluster does not hear that a log hangs or is damaged. */
 export const DISK_PLANTS = ['unwatched-disk'] as const
 
+/** Bugs that need an outage of etcd: a follower gives no promise, keeps it too briefly, or forgets it in a restart. */
+export const ETCD_PLANTS = ['no-promises', 'broken-promises', 'forgotten-promises'] as const
+
 /**
  * Bugs that appear when a broker is reset to an earlier state. A client does not check which log it reads. A restored
  * backup continues at its old end offset, and so reuses offsets.
@@ -73,6 +76,7 @@ export type Plant =
   | (typeof PLANTS)[number]
   | (typeof CLUSTER_PLANTS)[number]
   | (typeof DISK_PLANTS)[number]
+  | (typeof ETCD_PLANTS)[number]
   | (typeof RESTORE_PLANTS)[number]
 
 /** The packet that a client with the planted bug sends instead of `packet`. */

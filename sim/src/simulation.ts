@@ -11,6 +11,7 @@ import { Publisher } from './clients/publisher.js'
 import { Subscriber, type SubscriberPlan } from './clients/subscriber.js'
 import { UnitWriter } from './clients/unit-writer.js'
 import { Cluster, clusterAddresses } from './cluster/cluster.js'
+import { loseEtcd } from './cluster/etcd-outage.js'
 import { failDisk } from './cluster/failing-disk.js'
 import { LongAbsence } from './cluster/long-absence.js'
 import { Upgrade } from './cluster/upgrade.js'
@@ -92,6 +93,8 @@ export interface SimulationOptions {
   readonly hasQueue?: boolean
   /** Whether one disk of a cluster hangs or rots after the other faults; false by default. */
   readonly hasFailingDisk?: boolean
+  /** Whether all brokers of a cluster lose etcd after the other faults. */
+  readonly hasEtcdOutage?: boolean
   /** Names of the faults that may happen; all by default. */
   readonly faults?: readonly string[] | undefined
   /** Whether the run ends when a guarantee is broken. */
@@ -246,6 +249,10 @@ export async function simulate(options: SimulationOptions): Promise<SimulationRe
 
   upgrade?.finish()
   await run(3_000)
+  if (options.hasEtcdOutage && site instanceof Cluster) {
+    await loseEtcd(world, site, seed, run)
+    if (stopsWhenCaught && caught !== undefined) return result()
+  }
   if (options.hasFailingDisk && site instanceof Cluster) {
     await failDisk(world, site, new SeededRandom(seed + 17_000_023), run)
     if (stopsWhenCaught && caught !== undefined) return result()

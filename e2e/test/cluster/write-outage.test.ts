@@ -40,10 +40,16 @@ test('while nothing commits, a broker says so and why in its log, HTTP answers a
   const { brokers } = (await statusOf(leader))!
   expect(brokers.map(({ isInSync }) => isInSync)).toEqual([true, true, true])
 
-  // etcd does not answer, so no broker may lead.
+  // Without etcd, work goes on until a follower hangs.
   cluster.etcd.signal('SIGSTOP')
-  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(WAITING)
+  const textAt = async (path: string) => (await fetch(`${leader.httpUrl}${path}`)).text()
+  await expect.poll(() => textAt('/metrics')).toContain('gomq_leading_without_etcd 1\n')
+  await expect.poll(() => textAt('/v1/troubles')).toContain('cannot fail over')
+  for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(TAKEN)
+  process.kill(two!.pid, 'SIGSTOP')
+  for (const broker of [leader, one!]) await expect.poll(() => saidBy(broker)).toEqual(WAITING)
   await expect.poll(() => one!.stderr).toMatch(/cannot renew its lease.*no publish is stored/)
+  process.kill(two!.pid, 'SIGCONT')
   cluster.etcd.signal('SIGCONT')
   for (const broker of cluster.brokers) await expect.poll(() => saidBy(broker)).toEqual(TAKEN)
 })

@@ -5,7 +5,7 @@ import { SeededRandom } from '@gomq/protocol/testing'
 import { expect, test } from 'vitest'
 import { seed } from '../support/campaign.js'
 import { readAll } from '../support/clients/read-all.js'
-import { expectNoAcksWithoutEtcd } from '../support/faults/etcd-outage.js'
+import { expectAcksWithoutEtcd } from '../support/faults/etcd-outage.js'
 import { survive } from '../support/loads/survival.js'
 import { type ClusterProcesses, statusOf } from '../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../support/processes/etcd-process.js'
@@ -28,7 +28,7 @@ test('a cluster of three forms without an operator, and loses, doubles and reord
     await member.restart()
     await cluster.settled()
 
-    await expectNoAcksWithoutEtcd(cluster, () => cluster.etcd.kill(), 7_500)
+    await expectAcksWithoutEtcd(cluster, () => cluster.etcd.kill(), 5_500)
     await gaps.across(() => cluster.etcd.start())
   })
 })

@@ -23,6 +23,11 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
   const view = replica?.view
   const outage = outageOf(facts, nowMs)
   const brokers = brokersOf(facts, view)
+  const isWithoutEtcd = replica?.mayAcknowledge(nowMs) === true && !replica.lease.isValid(nowMs)
+  const etcdError = coordinatorErrorOf(facts)
+  const etcdTrouble = isWithoutEtcd
+    ? `the cluster cannot fail over, and stops if a broker does; repair etcd before you restart one: ${etcdError ?? 'etcd does not renew the lease'}`
+    : etcdError
   return {
     clusterUuid: replica?.records.current.clusterUuid ?? '',
     replicas: view?.cluster?.replicas ?? facts.replicas,
@@ -32,7 +37,8 @@ export function statusOf(facts: StatusFacts, nowMs: number): ClusterStatus {
     highWatermark: log.highWatermark,
     brokers,
     outage,
-    trouble: outage?.reason ?? coordinatorErrorOf(facts) ?? warningOf(replica) ?? absenceOf(brokers, view),
+    ...(isWithoutEtcd && { isWithoutEtcd }),
+    trouble: outage?.reason ?? etcdTrouble ?? warningOf(replica) ?? absenceOf(brokers, view),
   }
 }
 

@@ -4,6 +4,9 @@ export const TICK_MS = 250
 /** How often a broker renews its lease and reads the coordinator's view (R17). */
 export const ROUND_MS = 1000
 
+/** After this long without a successful round, a leader asks for promises, and a follower gives them (R29). */
+export const ROUND_OVERDUE_MS = 1500
+
 /**
  * A leader subtracts this from its lease, so that it stops this long before the coordinator can end the lease (R17).
  */

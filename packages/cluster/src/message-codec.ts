@@ -41,6 +41,8 @@ const TYPE = {
   fetch: 14,
   fetched: 15,
   compacted: 16,
+  askPromise: 17,
+  promise: 18,
 } as const satisfies Record<ReplicaMessage['kind'], number>
 
 /**
@@ -100,6 +102,7 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         appliedOffset: fields.offset('applied offset'),
         epochStarts: fields.epochStarts(),
         ...(!fields.isDone && fields.number('age') === 1 && { isBehind: true }),
+        ...(!fields.isDone && fields.number('support of promises') === 1 && { canPromise: true }),
       }
     case TYPE.refuse:
       return { kind: 'refuse', epoch: fields.number('epoch') as Epoch, reason: fields.text('reason') }
@@ -154,6 +157,10 @@ export function decodeMessage(frame: Uint8Array, crc32: Crc32): ReplicaMessage {
         tombstonesTo: fields.offset('offset'),
         batches: splitBatches(body, crc32),
       }
+    case TYPE.askPromise:
+      return { kind: 'askPromise', askedMs: fields.number('time') }
+    case TYPE.promise:
+      return { kind: 'promise', askedMs: fields.number('time'), forMs: fields.number('duration') }
     case TYPE.handover:
       return { kind: 'handover' }
     default:
@@ -174,7 +181,7 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
         message.highWatermark,
         message.appliedOffset,
         flat(message.epochStarts),
-        ...(message.isBehind === true ? [1] : []),
+        ...(message.canPromise ? [message.isBehind ? 1 : 0, 1] : message.isBehind ? [1] : []),
       ]
     case 'refuse':
       return [message.epoch, message.reason]
@@ -194,6 +201,10 @@ function fieldsOf(message: ReplicaMessage): unknown[] {
       return [message.clusterUuid, message.storeId, message.from, message.bytesMax]
     case 'fetched':
       return [message.nextOffset, message.tombstonesTo]
+    case 'askPromise':
+      return [message.askedMs]
+    case 'promise':
+      return [message.askedMs, message.forMs]
     case 'synced':
       return syncedFields(message)
     case 'chunk':

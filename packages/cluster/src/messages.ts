@@ -40,6 +40,8 @@ export type ReplicaMessage =
        * this out.
        */
       readonly isBehind?: boolean
+      /** Whether the follower knows `askPromise`. Releases before 0.9.0 leave this out. */
+      readonly canPromise?: boolean
     }
   /**
    * From the follower: it follows a higher epoch, belongs to another cluster, or has committed records that the leader
@@ -87,6 +89,10 @@ export type ReplicaMessage =
     }
   /** From the leader, only to a follower that has sent its `compaction`: that of the in-sync set. */
   | ({ readonly kind: 'compacted' } & Compaction)
+  /** From a leader that has lost the coordinator (R29). `askedMs` counts from its election. */
+  | { readonly kind: 'askPromise'; readonly askedMs: number }
+  /** The answer: the follower does not stand for election for `forMs`. */
+  | { readonly kind: 'promise'; readonly askedMs: number; readonly forMs: number }
   /** From the leader: it has resigned, so the follower may try to become the leader at once. */
   | { readonly kind: 'handover' }
   /** From any broker, on a link of its own: it needs committed batches of this copy to repair its own (R28). */

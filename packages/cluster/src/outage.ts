@@ -79,10 +79,17 @@ function outageOfLeader(
   nowMs: number,
 ): Outage | undefined {
   const { id, ownOutage, replica } = facts
-  if (replica!.role === 'suspended')
+  if (replica!.role === 'suspended') {
+    const missing = leadership
+      .unpromised(nowMs)
+      .map((copy) => copy.id)
+      .join(', ')
+    const support =
+      missing && `. Without etcd it needs the support of every in-sync broker, and lacks that of ${missing}`
     return waiting(
-      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorErrorOf(facts) ?? 'The lease has run out'}. Publishes continue automatically when more than half of etcd's members run and ${id} reaches them`,
+      `nothing commits: ${id} leads, and cannot renew its lease. ${coordinatorErrorOf(facts) ?? 'The lease has run out'}. Publishes continue automatically when more than half of etcd's members run and ${id} reaches them${support}`,
     )
+  }
   const confirming = leadership.confirming(nowMs)
   if (confirming.length < copiesMin(replicas))
     return waiting(

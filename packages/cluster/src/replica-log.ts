@@ -128,6 +128,8 @@ export interface ReplicaRecord {
    * (R25).
    */
   readonly isBehind?: boolean
+  /** A process may have promised not to stand for election for this many ms, and the next one must wait as long. */
+  readonly promiseMs?: number | undefined
 }
 
 /** Stores the {@link ReplicaRecord}. */

@@ -44,6 +44,8 @@ export interface ClusterStatus {
   readonly outage?: Outage | undefined
   /** The most important problem, as text for the operator; undefined if all is well. An outage takes priority. */
   readonly trouble: string | undefined
+  /** True on a leader that has lost etcd, and works because its followers have promised not to replace it (R29). */
+  readonly isWithoutEtcd?: boolean
   /** Undefined without etcd. Null just after the start, and while none of its members answers. */
   readonly etcd?: CoordinatorHealth | null | undefined
 }

@@ -40,6 +40,8 @@ const MESSAGES: readonly ReplicaMessage[] = [
   { kind: 'cleanedEnd' },
   { kind: 'synced', offset: offset(9) },
   { kind: 'handover' },
+  { kind: 'askPromise', askedMs: 7 },
+  { kind: 'promise', askedMs: 7, forMs: 5000 },
   { kind: 'synced', offset: offset(9), scrubbedTo: 0, disk: { waitMs: 5000, fault: 'it hangs' } },
   { kind: 'synced', offset: offset(9), scrubbedTo: 3, disk: { waitMs: 500, fault: undefined } },
   { kind: 'fetch', clusterUuid: 'u', storeId: 's', from: offset(7), bytesMax: 100 },

@@ -31,14 +31,16 @@ describe('publishes', () => {
     expect(outage(others[1]!)).toMatchObject({ publishes: 'waiting', reason: expect.stringContaining('only') })
   })
 
-  it('wait if no broker reaches the coordinator and the lease has run out, and members report that, too', async () => {
-    const { clock, brokers, leader } = await cluster()
+  it('wait if no broker reaches the coordinator and a follower is silent, and members report that, too', async () => {
+    const { clock, network, brokers, leader, others } = await cluster()
     for (const { client } of brokers) client.faults.isUnreachable = true
-    await clock.run(2000)
+    await clock.run(6000)
     expect(brokers.map(outage)).toEqual([undefined, undefined, undefined])
-    await clock.run(4000)
+    network.cut(others[0]!.node.id, leader.node.id)
+    await clock.run(5000)
     const reason = expect.stringMatching(`${leader.node.id} leads, and cannot renew its lease.* for \\d+ s`)
-    for (const broker of brokers) expect(outage(broker)).toEqual({ publishes: 'waiting', reason })
+    for (const broker of [leader, others[1]!]) expect(outage(broker)).toEqual({ publishes: 'waiting', reason })
+    network.healAll()
     for (const { client } of brokers) client.faults.isUnreachable = false
     await clock.run(4000)
     expect(brokers.map(outage)).toEqual([undefined, undefined, undefined])

@@ -13,7 +13,7 @@ import { type Log, replicaLog, snapshotStore } from '@gomq/storage'
 import type { DiskPace, FaultyFileSystem } from '../faults/faulty-file-system.js'
 import type { World } from '../world.js'
 import type { ClusterPorts } from './cluster-ports.js'
-import { plantedCoordinator, plantedLog, plantedTransport } from './planted-ports.js'
+import { plantedCoordinator, plantedLog, plantedRecords, plantedTransport } from './planted-ports.js'
 import { ProcessClock } from './process-clock.js'
 import type { Copy } from './witness.js'
 
@@ -122,7 +122,7 @@ export class BrokerLife {
         open: () => snapshots.open(),
         install: (...snapshot: Parameters<SnapshotStore['install']>) => quietly(() => snapshots.install(...snapshot)),
       },
-      records,
+      records: plantedRecords(records, planted),
       clock: this.clock,
       random,
       handler: this.#witnessed(handler, log),
@@ -149,6 +149,8 @@ export class BrokerLife {
         this.#epoch = epoch
         trace.add(id, `leads epoch ${epoch}, high watermark ${log.highWatermark} of ${log.logEndOffset}`)
         witness!.handleLeading(id, epoch, log)
+        for (const other of this.#ports.leadersWithoutEtcd(epoch))
+          this.#world.report('no election against a promise', `${id} leads, and ${other} still serves`)
         handler.handleLeading(epoch)
       },
       handleFollowing: (leader) => {

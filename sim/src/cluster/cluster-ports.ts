@@ -10,4 +10,6 @@ export interface ClusterPorts {
   /** Whether an older copy of a disk was ever restored. */
   hasOldCopies(): boolean
   replicas(): NonNullable<ClusterView['inSync']>['members']
+  /** The brokers with a sound clock that serve an epoch below this one on their followers' promises (R29). */
+  leadersWithoutEtcd(epoch: number): readonly string[]
 }

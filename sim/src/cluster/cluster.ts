@@ -55,6 +55,13 @@ export class Cluster implements Site, Vulnerable {
       coordinator,
       count: world.addresses.length,
       hasOldCopies: () => this.hasOldCopies,
+      leadersWithoutEtcd: (epoch) =>
+        machines
+          .filter(
+            ({ broker, life }) =>
+              broker?.cluster.isWithoutEtcd && broker.cluster.epoch < epoch && !life!.clock.hasLostTime,
+          )
+          .map(({ id }) => id),
       replicas: () => machines.map(({ id, storeId }) => ({ id, storeId })),
     }
     for (const id of world.addresses) machines.push(new ClusterMachine(world, ports, id))

@@ -1,4 +1,12 @@
-import type { ClusterView, Coordinator, CopyMark, Replica, ReplicaLog, Transport } from '@gomq/cluster'
+import type {
+  ClusterView,
+  Coordinator,
+  CopyMark,
+  Replica,
+  ReplicaLog,
+  ReplicaRecordStore,
+  Transport,
+} from '@gomq/cluster'
 import { changedCoordinator, changedTransport, changedViews, sameMessage } from '@gomq/cluster/testing'
 import type { Epoch, Offset } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
@@ -57,7 +65,21 @@ export function plantedTransport(transport: Transport, planted: Planted): Transp
       const epochStarts = message.epochStarts.filter(({ startOffset }) => startOffset < end)
       return { ...message, logEndOffset: end, epochStarts }
     })
+  if (plant === 'no-promises')
+    return changedTransport(transport, (message) =>
+      message.kind === 'welcome' ? { ...message, canPromise: false } : message,
+    )
+  if (plant === 'broken-promises')
+    return changedTransport(transport, (message) =>
+      message.kind === 'promise' ? { ...message, forMs: 2 * message.forMs } : message,
+    )
   return transport
+}
+
+/** The store of a broker's replica record, with the planted bug. */
+export function plantedRecords(records: ReplicaRecordStore, { plant }: Planted): ReplicaRecordStore {
+  if (plant !== 'forgotten-promises') return records
+  return { load: () => records.load(), save: (record) => records.save({ ...record, promiseMs: undefined }) }
 }
 
 /** The coordinator client of a broker, with the planted bug. */

@@ -19,6 +19,7 @@ export function clusterStats(
     elections: leaderships,
     replicas: status.replicas,
     inSyncBrokers: status.brokers.filter(({ isInSync }) => isInSync).length,
+    ...(status.etcd !== undefined && { isWithoutEtcd: status.isWithoutEtcd ? 1 : 0 }),
     ...(status.etcd && { etcdMembersDown: status.etcd.down.length, etcdAlarms: status.etcd.alarms.length }),
   }
   for (const { id, lag } of status.brokers) if (lag !== undefined) stats[`lag.${id}`] = lag

@@ -2,28 +2,23 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@gomq/client'
 import { describe, expect, test } from 'vitest'
 import { compareLogs } from '../../support/audits/member-logs.js'
-import { isLong, LONG_MS, rounds } from '../../support/campaign.js'
-import { expectNoAcksWithoutEtcd } from '../../support/faults/etcd-outage.js'
+import { LONG_MS, rounds } from '../../support/campaign.js'
+import { expectAcksWithoutEtcd } from '../../support/faults/etcd-outage.js'
 import { survive } from '../../support/loads/survival.js'
-import { ClusterProcesses, statusOf } from '../../support/processes/cluster-processes.js'
+import { ClusterProcesses } from '../../support/processes/cluster-processes.js'
 import { skipWithoutEtcd } from '../../support/processes/etcd-process.js'
 
 skipWithoutEtcd()
 
 describe('a cluster without etcd', () => {
   test.each(['kill', 'SIGSTOP'] as const)(
-    'stops acknowledging before its lease ends and continues when etcd is back: etcd gone for 30 s (%s)',
+    'goes on acknowledging, also when etcd is back: etcd gone for 30 s (%s)',
     async (how) => {
-      await survive(`F14 etcd gone for 30 s (${how})`, { qos: 2 }, async ({ cluster, gaps, note }) => {
+      await survive(`F14 etcd gone for 30 s (${how})`, { qos: 2 }, async ({ cluster, gaps }) => {
         for (let round = 0; round < rounds(5); round++) {
           const { etcd } = cluster
-          const goneMs = performance.now()
           const takeAway = async () => (how === 'kill' ? await etcd.kill() : etcd.signal('SIGSTOP'))
-          await expectNoAcksWithoutEtcd(cluster, takeAway, 30_000)
-          note(`last ack ${Math.round(gaps.lastAckMs - goneMs)} ms after etcd went`)
-          if (isLong) expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
-          const leading = (await Promise.all(cluster.brokers.map(statusOf))).map((status) => status?.role)
-          expect(leading).not.toContain('leader')
+          await expectAcksWithoutEtcd(cluster, takeAway, 30_000)
           await gaps.across(async () => (how === 'kill' ? await etcd.start() : etcd.signal('SIGCONT')))
           await cluster.settled()
         }
@@ -33,16 +28,13 @@ describe('a cluster without etcd', () => {
   )
 
   test(
-    'stops acknowledging before its lease ends and continues when etcd is back: two of three etcd members gone for 30 s',
+    'goes on acknowledging, also when etcd is back: two of three etcd members gone for 30 s',
     async () => {
       const options = { qos: 2, cluster: { etcdMembers: 3 } } as const
-      await survive('F15 etcd without a quorum for 30 s', options, async ({ cluster, gaps, note }) => {
+      await survive('F15 etcd without a quorum for 30 s', options, async ({ cluster, gaps }) => {
         for (let round = 0; round < rounds(5); round++) {
           const gone = cluster.etcds.filter((_, i) => i !== round % 3)
-          const goneMs = performance.now()
-          await expectNoAcksWithoutEtcd(cluster, () => Promise.all(gone.map((etcd) => etcd.kill())), 30_000)
-          note(`last ack ${Math.round(gaps.lastAckMs - goneMs)} ms after etcd lost its quorum`)
-          if (isLong) expect(gaps.lastAckMs - goneMs).toBeLessThan(4_000 + 200)
+          await expectAcksWithoutEtcd(cluster, () => Promise.all(gone.map((etcd) => etcd.kill())), 30_000)
           await gaps.across(() => Promise.all(gone.map((etcd) => etcd.start())).then(() => undefined))
           await cluster.settled()
         }

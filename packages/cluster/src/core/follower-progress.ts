@@ -42,6 +42,9 @@ export class FollowerProgress {
   disk: DiskCondition | undefined
   /** What the follower has said of its compaction over this link. Releases before 0.8.0 say nothing. */
   compaction: Compaction | undefined
+  /** Until when the leader may rely on the follower's promise over this link, in monotonic ms (R29). */
+  promisedUntilMs: number = Number.NEGATIVE_INFINITY
+  #canPromise = false
   /** Why no publish can commit; sent to the follower with each `append`. */
   #outage: Outage | undefined
   #needsSnapshot = false
@@ -147,6 +150,7 @@ export class FollowerProgress {
     this.#link = undefined
     this.#state = 'closed'
     this.compaction = undefined
+    this.promisedUntilMs = Number.NEGATIVE_INFINITY
     this.#isReading = false
     this.#inFlight = []
     this.#bytesInFlight = 0
@@ -184,6 +188,7 @@ export class FollowerProgress {
    */
   handleWelcome(welcome: Welcome, isInSync: boolean, inSyncTombstonesTo = 0): string | undefined {
     this.#isBehind = welcome.isBehind === true
+    this.#canPromise = welcome.canPromise === true
     const counts = isInSync && !this.#isBehind
     const alignment = alignmentOf(this.#log, welcome, counts)
     // `hasLess` is also true if the leader's log start has moved past a copy that is catching up. That copy has lost
@@ -327,6 +332,11 @@ export class FollowerProgress {
   beat(outage: Outage | undefined): void {
     this.#outage = outage
     if (this.#state === 'streaming' && this.#cleanedEnd === undefined) this.#append([])
+  }
+
+  /** Asks the follower not to stand for election, if its release knows that request (R29). */
+  askPromise(askedMs: number): void {
+    if (this.isLinked && this.#canPromise) this.send({ kind: 'askPromise', askedMs })
   }
 
   /** Sends a message over the link, if it is open. */

@@ -201,6 +201,7 @@ export class Follower {
       highWatermark: log.highWatermark,
       epochStarts: log.epochStarts,
       appliedOffset: this.#context.appliedOffset(),
+      canPromise: true,
       ...(records.current.isBehind === true && { isBehind: true }),
     })
   }

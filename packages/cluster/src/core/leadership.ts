@@ -1,6 +1,6 @@
 import { type Epoch, invariant, type Offset } from '@gomq/protocol'
 import type { ClusterView, LeaderKey, Replica } from '../cluster-view.js'
-import { TICK_MS } from '../limits.js'
+import { LEASE_MARGIN_MS, TICK_MS } from '../limits.js'
 import type { Outage, ReplicaMessage } from '../messages.js'
 import type { LogPiece } from '../replica-log.js'
 import { type Compaction, combined, compactionOf } from './compaction.js'
@@ -45,6 +45,7 @@ export class Leadership {
    * above this broker's high watermark (R11, R14).
    */
   readonly #electedEnd: Offset
+  readonly #electedMs: number
   readonly #marks: LagMarks
   readonly #followers: Map<string, FollowerProgress> = new Map()
   #registered: readonly Replica[] = []
@@ -68,6 +69,7 @@ export class Leadership {
     this.#clusterUuid = view.cluster.uuid
     this.#replicas = view.cluster.replicas
     this.#electedEnd = context.log.logEndOffset
+    this.#electedMs = nowMs
     this.#marks = new LagMarks(context.lagMs, nowMs)
     this.#lastTickMs = nowMs
     this.#awakeAtMs = nowMs
@@ -92,6 +94,17 @@ export class Leadership {
   /** Whether this broker is giving up leadership. */
   get isResigning(): boolean {
     return this.#resigning !== 'no'
+  }
+
+  /** Whether no other broker can be elected at `nowMs`: the lease is valid (R17), or all have promised (R29). */
+  isSafe(nowMs: number): boolean {
+    return this.#context.lease.isValid(nowMs) || (this.inSync.members.length > 1 && this.unpromised(nowMs).length === 0)
+  }
+
+  /** The other copies that could be elected, and have not promised to wait (R29). */
+  unpromised(nowMs: number): readonly Replica[] {
+    const others = this.inSync.union().filter((replica) => !isSameReplica(replica, this.#context.self))
+    return others.filter((replica) => nowMs >= (this.#progressOf(replica)?.promisedUntilMs ?? nowMs))
   }
 
   /** Handles a view in which this broker still leads. */
@@ -131,6 +144,9 @@ export class Leadership {
       if (follower.state === 'closed') this.#openLink(follower)
       else if (follower.isSilent(this.#context.lagMs, nowMs)) follower.close()
       follower.beat(outage)
+      // Nothing commits beside a follower that lags and cannot be removed, so the leader must not seem to work.
+      if (this.#context.lease.isOverdue(nowMs) && !this.isLagging(follower.replica, nowMs))
+        follower.askPromise(Math.floor(nowMs - this.#electedMs))
     }
     if (isLate) this.#awakeAtMs = nowMs
     else if (this.#isUnfit || this.#isOutOfTouch(nowMs)) this.giveUp()
@@ -192,7 +208,9 @@ export class Leadership {
   handleMessage(link: LinkId, message: ReplicaMessage, nowMs: number): void {
     const follower = this.#followerOf(link)
     if (follower === undefined) return
-    if (message.kind === 'synced') {
+    if (message.kind === 'promise') {
+      follower.promisedUntilMs = this.#electedMs + message.askedMs + message.forMs - LEASE_MARGIN_MS
+    } else if (message.kind === 'synced') {
       follower.disk = message.disk
       follower.compaction = message.compaction
       if (message.compaction?.tombstonesTo && includesReplica(this.inSync.members, follower.replica))
@@ -287,12 +305,12 @@ export class Leadership {
 
   /**
    * Commits the records that are synced on all copies that count for commits (R5, R8), including this one (R4). The
-   * lease must be valid at this moment (R17). Nothing commits before the first record of this epoch does; then
+   * leader must be safe at this moment (R17). Nothing commits before the first record of this epoch does; then
    * everything below commits with it (R14).
    */
   advance(nowMs: number): void {
-    const { log, lease, emit } = this.#context
-    if (lease.isValid(nowMs) && this.#isHeldByEnough && !this.#isUnfit) {
+    const { log, emit } = this.#context
+    if (this.isSafe(nowMs) && this.#isHeldByEnough && !this.#isUnfit) {
       const point = this.inSync.commitPoint((replica) => this.syncedOf(replica))
       if (point > log.highWatermark && point > this.#electedEnd && log.epochStarts.at(-1)?.epoch === this.epoch)
         emit({ kind: 'commit', offset: point })
@@ -354,8 +372,8 @@ export class Leadership {
 
   /** Requests a change of the in-sync set if one is needed and none is in progress. */
   #review(nowMs: number): void {
-    if (this.#resigning === 'asked' || this.#isUnfit) return
-    const { self } = this.#context
+    const { self, lease } = this.#context
+    if (this.#resigning === 'asked' || this.#isUnfit || !lease.isValid(nowMs)) return
     const members = this.inSync.propose({
       leader: self,
       replicas: this.#replicas,

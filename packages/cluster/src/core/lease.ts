@@ -1,4 +1,4 @@
-import { LEASE_MARGIN_MS } from '../limits.js'
+import { LEASE_MARGIN_MS, ROUND_OVERDUE_MS } from '../limits.js'
 
 /**
  * How long this broker may act as the leader, on its own monotonic clock (R17). The coordinator counts the lease from
@@ -10,6 +10,7 @@ import { LEASE_MARGIN_MS } from '../limits.js'
 export class LeaderLease {
   #leaseUntilMs = Number.NEGATIVE_INFINITY
   #validUntilMs = Number.NEGATIVE_INFINITY
+  #roundMs = Number.NEGATIVE_INFINITY
 
   /** When leadership ends if the lease is not renewed, in monotonic ms. */
   get validUntilMs(): number {
@@ -27,6 +28,16 @@ export class LeaderLease {
   /** Called when the view from the election, or from the round of the last renewal, shows the leader's key. */
   handleKeySeen(): void {
     this.#validUntilMs = this.#leaseUntilMs
+  }
+
+  /** Called on every broker when a round has both renewed the lease and read the view. */
+  handleRound(nowMs: number): void {
+    this.#roundMs = nowMs
+  }
+
+  /** Whether this broker seems to have lost the coordinator. */
+  isOverdue(nowMs: number): boolean {
+    return nowMs - this.#roundMs > ROUND_OVERDUE_MS
   }
 
   /** Called when the lease or the leader's key no longer exists. */

@@ -9,6 +9,7 @@ import type { LinkFailure } from '../transport.js'
 import { Candidacy } from './candidacy.js'
 import type { OwnCondition } from './disk-condition.js'
 import { formationOf, isOwnKey, mismatchOf } from './election.js'
+import { ElectionPromise } from './election-promise.js'
 import { Follower } from './follower.js'
 import { LastLeader } from './last-leader.js'
 import { LeaderProbe } from './leader-probe.js'
@@ -31,7 +32,7 @@ export interface ReplicaOptions {
   readonly bootstrapId?: string | undefined
   /** How long a follower may lag before it leaves the in-sync set, in ms. */
   readonly lagMs: number
-  /** How long a broker waits after resigning before it tries to become the leader again, in ms. */
+  /** How long a broker does not stand for election after it has resigned or given a promise, in ms. */
   readonly restMs: number
   /** Unique identity of this process. */
   readonly run: string
@@ -44,7 +45,7 @@ export interface ReplicaOptions {
  * with the time of a monotonic clock in ms. After each call it executes the actions from {@link takeReady}, in order.
  * The replica reads offsets and epochs of the log, but changes nothing itself.
  *
- * The comments refer to the rules R1 to R28 in docs/internals/replication.md.
+ * The comments refer to the rules R1 to R29 in docs/internals/replication.md.
  *
  * This class joins three parts: `Leadership` does the work of a leader, `Follower` does the work of a follower, and
  * `Candidacy` runs the election.
@@ -57,6 +58,7 @@ export class Replica {
   readonly #log: LogView
   readonly #follower: Follower
   readonly #candidacy: Candidacy
+  readonly #promise: ElectionPromise
   readonly #copies: CopyMarks
   /** The last leader that this copy has refused to follow, because that leader lacks committed records. */
   #refused: { readonly epoch: Epoch; readonly warning: string } | undefined
@@ -82,6 +84,7 @@ export class Replica {
     this.self = { id: options.id, storeId: log.storeId }
     const emit = (ready: Ready) => void this.#ready.push(ready)
     this.records = new RecordKeeper(record, emit)
+    this.#promise = new ElectionPromise(this.records)
     this.#probe = new LeaderProbe(emit)
     this.#told = new ToldLeader(emit)
     const { self, records } = this
@@ -154,9 +157,9 @@ export class Replica {
     return ready
   }
 
-  /** Whether publishes may be acknowledged at `nowMs`: this broker leads, and its lease is valid (R17). */
+  /** Whether publishes may be acknowledged at `nowMs`: this broker leads, and no other can (R17, R29). */
   mayAcknowledge(nowMs: number): boolean {
-    return this.#leadership !== undefined && !this.#isSuspended && this.lease.isValid(nowMs)
+    return this.#leadership !== undefined && !this.#isSuspended && this.#leadership.isSafe(nowMs)
   }
 
   /**
@@ -167,6 +170,7 @@ export class Replica {
     if (this.#isOver) return
     this.#checkLease(nowMs)
     this.#lastLeader.handleTick(nowMs)
+    this.#promise.handleTick(nowMs)
     this.#leadership?.handleTick(nowMs, outage)
     this.#probe.proceed(this.#view?.leader)
     this.#proceed(nowMs)
@@ -200,6 +204,7 @@ export class Replica {
 
   /** Handles a view of the coordinator. Views that are older than the current one are ignored. */
   handleView(view: ClusterView, nowMs: number, isOfRound: boolean = false): void {
+    if (isOfRound) this.lease.handleRound(nowMs)
     if (this.#isOver || view.revision < (this.#view?.revision ?? 0)) return
     const mismatch = mismatchOf(this.records.current, this.#log, view)
     if (mismatch !== undefined) return this.fail(new GomqError('CONFIG_INVALID', mismatch))
@@ -283,7 +288,10 @@ export class Replica {
   /** Handles the result of a probe. `refused` means that the leader's process has ended, so its key can be removed. */
   handleProbed(leaderRevision: number, result: LinkFailure | 'open', nowMs: number): void {
     const hasEnded = this.#probe.handleProbed(result)
-    if (hasEnded && this.#view?.leader?.createRevision === leaderRevision) this.#removeLeader(leaderRevision)
+    if (hasEnded && this.#view?.leader?.createRevision === leaderRevision) {
+      if (this.#view.leader.epoch === this.epoch) this.#promise.end()
+      this.#removeLeader(leaderRevision)
+    }
     this.#proceed(nowMs)
   }
 
@@ -316,7 +324,7 @@ export class Replica {
     this.#checkLease(nowMs)
     if (link === this.#follower.link) this.#lastLeader.handleMessage(nowMs)
     if (message.kind === 'hello' && this.#links.has(link)) this.#handleHello(link, message, nowMs)
-    else if (link === this.#follower.link) this.#follower.handleMessage(message)
+    else if (link === this.#follower.link) this.#handleFromLeader(link, message, nowMs)
     else if (this.#links.has(link)) this.#ready.push({ kind: 'closeLink', link })
     else if (message.kind === 'refuse') this.#handleRefused(link, message, nowMs)
     else this.#leadership?.handleMessage(link, message, nowMs)
@@ -382,6 +390,15 @@ export class Replica {
     this.#ready.push({ kind: 'fail', error })
   }
 
+  #handleFromLeader(link: LinkId, message: ReplicaMessage, nowMs: number): void {
+    if (message.kind === 'handover') this.#promise.end()
+    if (message.kind !== 'askPromise') return this.#follower.handleMessage(message)
+    const forMs = this.#options.restMs
+    // A follower that reaches the coordinator makes a better leader, with which the cluster can fail over.
+    if (this.lease.isOverdue(nowMs) && this.#promise.give(forMs, nowMs))
+      this.#ready.push({ kind: 'send', link, message: { kind: 'promise', askedMs: message.askedMs, forMs } })
+  }
+
   /** Refuses leaders with a lower epoch. A higher epoch is saved on disk before anything else is answered (R3). */
   #handleHello(link: LinkId, hello: Extract<ReplicaMessage, { kind: 'hello' }>, nowMs: number): void {
     const { clusterUuid, epoch } = this.records.current
@@ -394,7 +411,10 @@ export class Replica {
       this.#ready.push({ kind: 'send', link, message: { kind: 'refuse', epoch, reason } }, { kind: 'closeLink', link })
       return
     }
-    if (hello.epoch > epoch) this.records.update({ epoch: hello.epoch })
+    if (hello.epoch > epoch) {
+      this.records.update({ epoch: hello.epoch })
+      this.#promise.end()
+    }
     if (this.#leadership !== undefined) this.#stepDown(nowMs)
     this.#probe.clear()
     this.#lastLeader.handleHello(hello, nowMs)
@@ -452,7 +472,11 @@ export class Replica {
       // This broker is listed as the leader but does not know it: the answer to its request was lost, or the process
       // was restarted.
       if (isOwnKey(view, this.self) && !this.#candidacy.isUnderWay) this.#removeLeader(view.leader!.createRevision)
-      else if (!this.#follower.isBusy && this.#candidacy.proceed(view, this.#leaseId, nowMs))
+      else if (
+        !this.#follower.isBusy &&
+        !this.#promise.binds(nowMs) &&
+        this.#candidacy.proceed(view, this.#leaseId, nowMs)
+      )
         this.#follower.fence(this.epoch)
     }
     this.#tell()
@@ -486,9 +510,9 @@ export class Replica {
     this.#tell()
   }
 
-  /** Suspends or resumes the leadership according to the lease (R18). */
+  /** Suspends or resumes the leadership according to the lease and the followers' promises (R18). */
   #checkLease(nowMs: number): void {
-    if (this.#leadership === undefined || this.#isSuspended !== this.lease.isValid(nowMs)) return
+    if (this.#leadership === undefined || this.#isSuspended !== this.#leadership.isSafe(nowMs)) return
     this.#isSuspended = !this.#isSuspended
     this.#ready.push({ kind: 'suspend', isSuspended: this.#isSuspended })
     if (!this.#isSuspended) this.#leadership.advance(nowMs)

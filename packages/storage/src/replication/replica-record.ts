@@ -34,10 +34,23 @@ export interface ReplicaRecord {
    * This copy lacks records that this broker had confirmed, and has not received them again yet. Left out otherwise.
    */
   readonly isBehind?: boolean
+  /** A process may have promised not to stand for election for this many ms, and the next one must wait as long. */
+  readonly promiseMs?: number | undefined
 }
 
 /** The record as stored. Unset elements at the end are left out; an unset element before a set one is null. */
-type Elements = [string, Epoch, string, number, boolean, (Offset | null)?, (number | null)?, (string | null)?, boolean?]
+type Elements = [
+  string,
+  Epoch,
+  string,
+  number,
+  boolean,
+  (Offset | null)?,
+  (number | null)?,
+  (string | null)?,
+  (boolean | null)?,
+  number?,
+]
 
 /** Stores the {@link ReplicaRecord}. */
 export interface ReplicaRecordFile {
@@ -66,8 +79,18 @@ export function replicaRecordStore(location: {
   const { fs, directory, crc32 } = location
   return {
     load: () => readReplicaRecord(fs, directory, crc32),
-    save: ({ clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling, highWatermark, mark, isBehind }) => {
-      const more = optionalElements([highWatermark, mark?.count, mark?.run, isBehind === true || undefined])
+    save: ({
+      clusterUuid,
+      epoch,
+      coordinatorId,
+      coordinatorRevision,
+      isFilling,
+      highWatermark,
+      mark,
+      isBehind,
+      promiseMs,
+    }) => {
+      const more = optionalElements([highWatermark, mark?.count, mark?.run, isBehind === true || undefined, promiseMs])
       const value = [clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling]
       const bytes = encodeSealed(MAGIC, VERSION, [...value, ...more], crc32)
       return orDiskFull(
@@ -95,7 +118,18 @@ export async function readReplicaRecord(
       `${path} is damaged, so it is unknown which epoch this broker has promised to follow; empty the data directory ${directory}, and the broker copies the log from the others of its cluster`,
     )
   const value = valueOfVersion(record, VERSION, 'the replica record') as Elements
-  const [clusterUuid, epoch, coordinatorId, coordinatorRevision, isFilling, highWatermark, count, run, isBehind] = value
+  const [
+    clusterUuid,
+    epoch,
+    coordinatorId,
+    coordinatorRevision,
+    isFilling,
+    highWatermark,
+    count,
+    run,
+    isBehind,
+    promiseMs,
+  ] = value
   return {
     clusterUuid,
     epoch,
@@ -105,5 +139,6 @@ export async function readReplicaRecord(
     ...(typeof highWatermark === 'number' && { highWatermark }),
     ...(typeof count === 'number' && { mark: { count, run: run ?? '' } }),
     ...(isBehind === true && { isBehind }),
+    ...(typeof promiseMs === 'number' && { promiseMs }),
   }
 }

@@ -64,3 +64,8 @@ test('a full disk refuses a new record, and the old one stays', async () => {
   await store().save(record(2))
   expect(await store().load()).toEqual(record(2))
 })
+
+test('the length of a promise is stored without the optional fields before it', async () => {
+  await store().save({ ...record(1), promiseMs: 5000 })
+  expect(await store().load()).toEqual({ ...record(1), promiseMs: 5000 })
+})

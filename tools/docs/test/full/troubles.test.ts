@@ -51,6 +51,7 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   diskFull: [{ stats: { isWriteOutage: 1, isDiskLow: 1 } }],
   cluster: [{ stats: { inSyncBrokers: 2 } }],
   clockAhead: [{ stats: { clockAheadSec: 61 } }],
+  noFailover: [{ stats: { isWithoutEtcd: 1 } }],
   etcdAlarm: [{ stats: { etcdAlarms: 1 } }],
   etcdMemberDown: [{ stats: { etcdMembersDown: 1 } }],
   diskFullSoon: [{ stats: { diskLastsSec: 60_000 }, each: { bytes: 1e6 }, minutes: 35 }],

@@ -176,6 +176,7 @@ export const METRICS: { readonly [stat: string]: StatMetric } = {
   elections: { name: 'gomq_elections_total', help: 'Elections that this broker has won.' },
   replicas: { name: 'gomq_replicas', help: 'Brokers that should have a complete copy of the log.' },
   inSyncBrokers: { name: 'gomq_in_sync_brokers', help: 'Brokers that have a complete copy of the log.' },
+  isWithoutEtcd: { name: 'gomq_leading_without_etcd', help: '1 on a leader that works although etcd is away.' },
   etcdMembersDown: { name: 'gomq_etcd_members_down', help: 'Members of etcd that do not answer while others do.' },
   etcdAlarms: { name: 'gomq_etcd_alarms', help: 'Kinds of alarms that etcd has raised.' },
 }

@@ -84,11 +84,19 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     textOf: ({ outage, stats }) => stats['isDiskLow'] === 1 && (outage?.reason ?? 'the disk is nearly full'),
   },
   {
+    kind: 'noFailover',
+    alert: 'GomqCannotFailOver',
+    subject: 'cluster',
+    isCritical: true,
+    textOf: ({ outage, stats, cluster }) =>
+      stats['isWithoutEtcd'] === 1 && ((!outage && cluster.trouble) || 'the cluster cannot fail over without etcd'),
+  },
+  {
     kind: 'cluster',
     alert: 'GomqCopyMissing',
     subject: 'cluster',
-    textOf: ({ outage, cluster: { trouble: alert, replicas, brokers } }) => {
-      if (outage === undefined && alert !== undefined) return alert
+    textOf: ({ outage, stats, cluster: { trouble: alert, replicas, brokers } }) => {
+      if (outage === undefined && alert !== undefined && !stats['isWithoutEtcd']) return alert
       const inSync = brokers.filter(({ role, isInSync }) => isInSync && role !== 'gone').length
       return (
         replicas > 1 && inSync < replicas && `${inSync} of ${replicas} brokers ${inSync === 1 ? 'is' : 'are'} in sync`
@@ -116,7 +124,7 @@ export const BROKER_RULES: readonly BrokerRule[] = [
     subject: 'cluster',
     textOf: ({ cluster: { etcd } }) =>
       !!etcd?.down.length &&
-      `no answer from ${etcd.down.length} of ${etcd.members} members of etcd (${etcd.down.join(', ')}); without a majority all publishes stop`,
+      `no answer from ${etcd.down.length} of ${etcd.members} members of etcd (${etcd.down.join(', ')}); without a majority the cluster cannot fail over`,
   },
   {
     kind: 'diskFullSoon',
