@@ -37,8 +37,7 @@ export function setProgramHelp(program: Command, length: 'short' | 'full'): void
         `Usage: ${help.commandUsage(program)}\n`,
         section('Commands:', commands, help),
         section('Options:', options, help),
-        EXAMPLES,
-        length === 'full' ? FULL_END : SHORT_END,
+        length === 'full' ? `${EXAMPLES}\n${FULL_END}` : EXAMPLES + SHORT_END,
       ].join('\n')
     },
   })
