@@ -529,6 +529,21 @@ tests:
               runbook: docs/operating/monitoring.md#gomqjobrunslong
       - { eval_time: 3h2m, alertname: GomqJobRunsLong, exp_alerts: [] }
 
+  - name: a subscriber that hangs, beside one that catches up
+    interval: 1m
+    input_series:
+      - { series: 'gomq_subscription_behind_seconds{client="audit-1",subscription="audit"}', values: 360+60x20 }
+      - { series: 'gomq_subscription_behind_seconds{client="till",subscription="prices"}', values: 360+60x5 stale }
+    alert_rule_test:
+      - { eval_time: 9m, alertname: GomqSubscriptionBehind, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: GomqSubscriptionBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, client: audit-1, subscription: audit }
+            exp_annotations:
+              summary: The subscription audit of the client audit-1 is 16m 0s behind.
+              runbook: docs/operating/monitoring.md#gomqsubscriptionbehind
+
   - name: 999,000 open jobs of a million
     interval: 1m
     input_series:

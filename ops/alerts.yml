@@ -169,6 +169,14 @@ groups:
           summary: Jobs of {{ $labels.group }} have expired before a worker finished them.
           runbook: docs/operating/monitoring.md#gomqjobsexpired
 
+      - alert: GomqSubscriptionBehind
+        expr: gomq_subscription_behind_seconds > 300
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The subscription {{ $labels.subscription }} of the client {{ $labels.client }} is {{ $value | humanizeDuration }} behind.
+          runbook: docs/operating/monitoring.md#gomqsubscriptionbehind
+
       - alert: GomqSubscriptionExpired
         expr: |
           max by (job) (

@@ -24,22 +24,36 @@ export function headlineOf(health: Evidence<Health>, known: Evidence<Troubles>, 
     return isLimited ? 'No alerts for what you have access to.' : 'All is well.'
   }
   const needy = bySubject(troubles).map(([first]) => first!)
-  const counted = (noun: string, subjects: readonly Trouble['subject'][]) => {
-    const { length } = needy.filter(({ subject }) => subjects.includes(subject))
+  const counted = (noun: string, subjects: readonly string[]) => {
+    const { length } = needy.filter(({ subject, subscription }) =>
+      subjects.includes(subscription ? 'subscription' : subject),
+    )
     return length === 0 ? [] : length === 1 ? [`one ${noun}`] : [`${countText(length)} ${noun}s`]
   }
-  const ofBroker = needy.filter(({ group }) => group === null).map(({ subject }) => `the ${subject}`)
-  const names = [...ofBroker, ...counted('queue', ['queue']), ...counted('group', ['group', 'missingGroup'])]
+  const ofBroker = needy
+    .filter(({ group, subscription }) => group === null && !subscription)
+    .map(({ subject }) => `the ${subject}`)
+  const names = [
+    ...ofBroker,
+    ...counted('queue', ['queue']),
+    ...counted('group', ['group', 'missingGroup']),
+    ...counted('subscription', ['subscription']),
+  ]
   const atLeast = count > troubles.length ? 'at least ' : ''
   return sentenceOf(`${atLeast}${namesText(names)} ${needy.length === 1 ? 'needs' : 'need'} attention`)
 }
 
-/** The alerts of each queue, group and part of the broker together, in the order of their first ones. */
+/** The alerts of each queue, group, subscription and part of the broker together, in the order of their first ones. */
 export function bySubject(troubles: readonly Trouble[]): Trouble[][] {
   const subjects = new Map<string, Trouble[]>()
   for (const trouble of troubles) {
-    const key = `${trouble.subject} ${trouble.group}`
+    const key = subjectKeyOf(trouble)
     subjects.set(key, [...(subjects.get(key) ?? []), trouble])
   }
   return [...subjects.values()]
+}
+
+/** Equal for alerts that are about the same thing. */
+export function subjectKeyOf({ subject, group, subscription }: Trouble): string {
+  return JSON.stringify([subject, group, subscription])
 }

@@ -1,3 +1,4 @@
+import type { AmountWords } from '@gomq/api/internal'
 import {
   type DeadCause,
   type DeadLetterInfo,
@@ -123,6 +124,9 @@ export function placeOf(search: string): string | undefined {
   const isFilter = /^(?:(?:\+|[^/+#]*)\/)*(?:[+#]|[^/+#]*)$/.test(text) && /[+#]/.test(text)
   return `${pageUrl('messages')}?${isFilter ? 'topic' : 'text'}=${encodeURIComponent(text)}`
 }
+
+/** For the sentences that the console shares with gomqctl. */
+export const AMOUNT_WORDS: AmountWords = { spanText, bytesText, messagesText }
 
 /** The message that a text may name as the console prints it: `48,213` or `orders 48,213`. */
 export function messageIn(text: string): { readonly topic: string | undefined; readonly offset: number } | undefined {

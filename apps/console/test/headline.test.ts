@@ -38,3 +38,9 @@ test.each([
 ])('without a fresh list of queues the headline says %j', (headline, troubles, queues) => {
   expect(headlineOf(HEALTH, troubles, queues)).toBe(headline)
 })
+
+test('subscriptions that are behind are counted, and not blamed on the broker', () => {
+  const { answer } = troublesOf(['broker'], ['broker'])
+  const troubles = answer.troubles.map((one, at) => ({ ...one, subscription: { clientId: `c${at}`, name: 'n' } }))
+  expect(headlineOf(HEALTH, { answer: { ...answer, troubles } }, {})).toBe('2 subscriptions need attention.')
+})

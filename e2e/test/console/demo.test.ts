@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@gomq/client'
+import { admin } from '@gomq/client/admin'
 import { expect, onTestFinished, test } from 'vitest'
 import { browserMissing, hurry, launchBrowser } from '../support/clients/browser.js'
 import { finish } from '../support/installing/packed-project.js'
@@ -49,6 +50,15 @@ test('the demo avoids a taken port, has a shop at work, and leaves nothing behin
       return Object.keys(counts[0]!).filter((state) => counts.every((one) => one[state as keyof typeof one] === 0))
     }
     await expect.poll(statesWithoutJobs).toEqual([])
+    await expect
+      .poll(() => admin(mq).topics.why('fridges/fish/celsius'))
+      .toMatchObject({
+        readers: [{ name: 'cooling' }, { clientId: 'fridge-logger', unacked: expect.toSatisfy((count) => count > 3) }],
+        nearMatches: [{ clientId: 'fridge-display' }],
+      })
+    await expect
+      .poll(async () => (await fetch(`${demo.httpUrl}/v1/clients/history?clientId=scale`)).text())
+      .toContain('same-id')
     const seen = new Set<string>()
     for await (const { topic, headers } of await mq.subscribe(['fridges/fish/+', 'dead/#'], { from: 'earliest' })) {
       seen.add(/\d{3}/.exec(String(headers?.['dead-cause']))?.[0] ?? topic)
@@ -89,7 +99,7 @@ test('the steps of docs/operating/console.md lead to dead jobs, to a parent and 
   await (MAKES_PICTURES ? delay(BEFORE_PICTURES_MS) : hurry(page))
 
   await page.goto(demo.httpUrl)
-  await page.getByRole('heading', { name: /queues? and \w+ groups? need attention/ }).waitFor()
+  await page.getByRole('heading', { name: /queues?\b.* groups? .*need attention/ }).waitFor()
   await page.getByText(/is full|no such domain/).waitFor()
   await page
     .getByText(/status \d+:|inventory/)

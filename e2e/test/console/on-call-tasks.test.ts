@@ -8,6 +8,7 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'v
 import { browserMissing, expectAccessible, launchBrowser, openConsole } from '../support/clients/browser.js'
 import { change, follow, press, rowsOf, see } from '../support/clients/console-steps.js'
 import { gomqctl } from '../support/clients/gomqctl.js'
+import { connectMqtt } from '../support/clients/mqtt-client.js'
 import { BrokerProcess } from '../support/processes/broker-process.js'
 
 const MANUAL = new URL('../../../docs/operating/security.md', import.meta.url)
@@ -28,7 +29,10 @@ async function asAnn(line: string): Promise<string> {
 
 beforeAll(async () => {
   if (browserMissing !== undefined) return
-  ;[browser, broker] = await Promise.all([launchBrowser(), BrokerProcess.start({ args: ['--environment', MARKUP] })])
+  ;[browser, broker] = await Promise.all([
+    launchBrowser(),
+    BrokerProcess.start({ args: ['--environment', MARKUP, '--mqtt', '127.0.0.1:0'] }),
+  ])
   const [password, all] = [passwords.ann, ['#']]
   await admin(broker.httpUrl).users.add('ann', { password, publish: all, subscribe: all, administer: all })
   const [role, user] = readFileSync(MANUAL, 'utf8').match(/(?<=ann\.txt ).* on-call.*/g)!
@@ -241,4 +245,64 @@ test('a user with fewer rights is offered only what these allow', async () => {
     await see(page, text)
     expect(await page.locator('main').textContent()).not.toMatch(/Edit and|Enqueue a|Publish a|Delete the|New schedule/)
   }
+})
+
+function device(clientId: string) {
+  return connectMqtt(broker.mqttUrl, { clientId, username: 'ann', password: passwords.ann, reconnectPeriod: 0 })
+}
+
+async function openTopic(topic: string): Promise<Page> {
+  const page = await open('')
+  await follow(page, 'Topics')
+  await page.getByLabel('Jump to a topic').fill(topic)
+  await follow(page, 'Who gets this topic?')
+  return page
+}
+
+test('on-call finds a stuck subscriber', async () => {
+  await using audit = await connect(broker.url, { clientId: MARKUP, username: 'ann', password: passwords.ann })
+  await audit.subscribe('shop/sales/#', { name: 'audit' })
+  await asAnn('policy set shop/sales/# --max-age 7d --compact-by-topic')
+  await mq.publish('shop/sales/eu', MARKUP, { retain: true })
+  const page = await openTopic('shop/sales/eu')
+  await expect
+    .poll(() => rowsOf(page, 'Readers'))
+    .toEqual([expect.stringMatching(/^client <img src=x> of ann \(audit\) shop\/sales\/# connected 0 1 [1-9]/)])
+  const printed = await asAnn('topics why shop/sales/eu')
+  expect(printed).toMatch(/\(audit\) +shop\/sales\/# +connected +0 +1 +[1-9]/)
+  for (const fact of ['or of each topic without a key', `"${MARKUP}", at offset`]) {
+    await see(page, fact)
+    expect(printed).toContain(fact)
+  }
+  await expectAccessible(page)
+  await follow(page, /\(audit\)/)
+  await expect.poll(() => rowsOf(page, 'Durable subscriptions')).toEqual([expect.stringMatching(/ 0 1 [1-9].* yes$/)])
+})
+
+test('on-call finds the subscriber with a misspelt filter, in a topic that stores nothing', async () => {
+  const display = await device('display')
+  await display.subscribeAsync('Shop/doors/*')
+  await display.publishAsync('shop/doors/front', 'open')
+  const page = await openTopic('shop/doors/front')
+  const printed = await asAnn('topics why shop/doors/front')
+  for (const text of [
+    'No subscription or group gets this topic.',
+    'client display of ann',
+    'the letter case differs; * and > are plain characters',
+    'not stored unless retained',
+  ]) {
+    await see(page, text)
+    expect(printed).toContain(text)
+  }
+  await expectAccessible(page)
+})
+
+test('on-call finds two devices that share an id', async () => {
+  for (let i = 0; i < 3; i++) await device('scale')
+  const page = await open('')
+  await follow(page, 'Clients')
+  await page.getByLabel('Filter clients').fill('scale')
+  await expect
+    .poll(() => rowsOf(page, 'Recent disconnects and refusals'))
+    .toEqual([expect.stringMatching(/^scale ann MQTT .* same id from elsewhere .* 2 /)])
 })

@@ -15,6 +15,7 @@ import * as roles from './operations/roles.js'
 import * as schedules from './operations/schedules.js'
 import * as tenants from './operations/tenants.js'
 import * as tokens from './operations/tokens.js'
+import * as topicExplanation from './operations/topic-explanation.js'
 import * as topics from './operations/topics.js'
 import * as troubles from './operations/troubles.js'
 import * as users from './operations/users.js'
@@ -24,6 +25,7 @@ import * as workers from './operations/workers.js'
 export type Operations = typeof messages &
   typeof history &
   typeof topics &
+  typeof topicExplanation &
   typeof policies &
   typeof erasure &
   typeof schedules &
@@ -47,6 +49,7 @@ export const OPERATIONS: Operations = {
   ...messages,
   ...history,
   ...topics,
+  ...topicExplanation,
   ...policies,
   ...erasure,
   ...schedules,

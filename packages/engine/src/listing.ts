@@ -1,11 +1,4 @@
-import {
-  type FailureDetails,
-  filtersOverlap,
-  type Offset,
-  producerIdOf,
-  type RetentionPolicy,
-  topicMatches,
-} from '@gomq/protocol'
+import { type FailureDetails, filtersOverlap, type Offset, producerIdOf, type RetentionPolicy } from '@gomq/protocol'
 import { isOfQueue, type JobState } from '@gomq/protocol/internal'
 import type { Principal } from './access/principal.js'
 import type { OpenSubscription } from './delivery/open-subscription.js'
@@ -29,6 +22,7 @@ import type { QueueWaitReasons } from './jobs/waiting/queue-wait-reasons.js'
 import { GROUP_MESSAGES_PER_TURN } from './limits.js'
 import type { PublisherRecorder } from './requests/publisher-recorder.js'
 import { type Removal, UnfinishedTally } from './requests/unfinished-tally.js'
+import { isFor, Routing } from './routing.js'
 import { type AnsweredSchedule, scheduleWarning } from './schedules/schedule-warning.js'
 import type { ScheduleRun } from './state/delays/schedule-runs.js'
 import type { Schedule } from './state/delays/schedules.js'
@@ -147,6 +141,8 @@ export class Listing {
   readonly jobsOf: (group: string, countedFor?: Principal) => JobsView | undefined
   /** @unstable */
   readonly waits: QueueWaitReasons
+  /** @internal */
+  readonly routing: Routing
 
   constructor(
     context: EngineContext,
@@ -157,6 +153,7 @@ export class Listing {
   ) {
     this.jobsOf = jobsOf
     this.waits = waits
+    this.routing = new Routing(context)
     this.#context = context
     this.#naming = naming
     this.#workOf = (group) => groups.workOf(group)
@@ -690,10 +687,6 @@ export class Listing {
       if (subscription.name !== null && subscription.state !== 'waiting') attached.set(subscription.name, subscription)
     return attached
   }
-}
-
-function isFor(topic: string, filters: readonly string[]): boolean {
-  return filters.some((filter) => topicMatches(filter, topic))
 }
 
 function* ids(sessions: Iterable<{ readonly clientId: string }>): Generator<string> {

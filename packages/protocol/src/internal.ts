@@ -185,6 +185,7 @@ export { errorMessage } from './text/error-message.js'
 export { markedVariable, unmarkVariables } from './text/marked-variable.js'
 export { queueInOption, queueOption, shellOption, shellWord } from './text/shell-words.js'
 export { shown } from './text/shown-value.js'
+export { mistakesOf, withOwnWildcards } from './topics/filter-mistakes.js'
 export { inboxOf, ownerOfInbox } from './topics/inbox.js'
 export { compactionKeyOf } from './topics/policy.js'
 export {

@@ -3,6 +3,7 @@ import { GROUP_METRICS } from '../../../apps/broker/src/node/http/operating/grou
 import { JOB_METRICS } from '../../../apps/broker/src/node/http/operating/job-metrics.js'
 import { LAG_METRIC, MEASURED_METRICS, METRICS } from '../../../apps/broker/src/node/http/operating/metrics.js'
 import { SCHEDULE_METRICS } from '../../../apps/broker/src/node/http/operating/schedule-metrics.js'
+import { SUBSCRIPTION_METRICS } from '../../../apps/broker/src/node/http/operating/subscription-metrics.js'
 import { markdownTable } from './printed-block.js'
 
 /** A metric as the documentation shows it. */
@@ -18,6 +19,7 @@ export const ALL_METRICS: readonly ShownMetric[] = [
   ...MEASURED_METRICS,
   ...GROUP_METRICS.map((metric) => ({ ...metric, label: 'group' })),
   ...JOB_METRICS.map((metric) => ({ ...metric, label: metric.label ? `group,${metric.label}` : 'group' })),
+  ...SUBSCRIPTION_METRICS,
   ...SCHEDULE_METRICS.map((metric) => ({ ...metric, label: metric.label ? `schedule,${metric.label}` : 'schedule' })),
 ]
 

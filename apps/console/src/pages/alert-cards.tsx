@@ -3,7 +3,7 @@ import { isOfQueue } from '@gomq/protocol/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { call } from '../broker.js'
-import { bySubject } from '../headline.js'
+import { bySubject, subjectKeyOf } from '../headline.js'
 import type { JobState } from '../jobs/job-words.js'
 import { Mark } from '../mark.js'
 import { usePolled } from '../poll.js'
@@ -23,7 +23,7 @@ const STATES: Readonly<Record<Trouble['kind'], JobState>> = {
   paused: 'queued',
 }
 
-/** A card for each queue, group or part of the broker that needs an operator. */
+/** A card for each queue, group, subscription or part of the broker that needs an operator. */
 export function AlertCards({ troubles }: { readonly troubles: readonly Trouble[] }): JSX.Element {
   const [showsAll, setShowsAll] = useState(false)
   const subjects = bySubject(troubles).sort((a, b) => Number(isMild(a)) - Number(isMild(b)))
@@ -31,7 +31,7 @@ export function AlertCards({ troubles }: { readonly troubles: readonly Trouble[]
   return (
     <div class="alerts">
       {subjects.slice(0, showsAll ? undefined : CARDS_MAX).map((ofOne, at) => (
-        <Card key={`${ofOne[0]!.subject} ${ofOne[0]!.group}`} troubles={ofOne} showsCause={at < CARDS_MAX} />
+        <Card key={subjectKeyOf(ofOne[0]!)} troubles={ofOne} showsCause={at < CARDS_MAX} />
       ))}
       {more > 0 && (
         <p class="buttons">
@@ -51,14 +51,17 @@ function isMild(troubles: readonly Trouble[]): boolean {
 
 function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCause: boolean }): JSX.Element {
   const { troubles, showsCause } = props
-  const { subject, group, kind } = troubles[0]!
-  const ofBroker = subject === 'cluster' || subject === 'disk' ? pageUrl(subject) : undefined
+  const { subject, group, kind, subscription } = troubles[0]!
+  const ofBroker =
+    subject === 'cluster' || subject === 'disk'
+      ? pageUrl(subject)
+      : subscription && pageUrl('clients', subscription.clientId)
   const url = group === null ? ofBroker : groupUrl(group, { state: isOfQueue(group) ? STATES[kind] : undefined })
   // Then it goes without saying that the work is behind.
   const lacksWorker = troubles.some((one) => one.kind === 'noWorker' || one.kind === 'unhandled')
   const level = isMild(troubles) ? 'warn' : 'bad'
   return (
-    <div class={`line is-${level}`} role={group === null ? 'alert' : undefined}>
+    <div class={`line is-${level}`} role={group === null && !subscription ? 'alert' : undefined}>
       <Mark level={level} />
       <div>
         {troubles
@@ -69,7 +72,11 @@ function Card(props: { readonly troubles: readonly Trouble[]; readonly showsCaus
         {showsCause && troubles.some((one) => one.kind === 'dead') && <MainCause name={group!} />}
       </div>
       {url !== undefined && (
-        <a class="button" href={url} aria-label={`View: ${group === null ? subject : groupText(group)}`}>
+        <a
+          class="button"
+          href={url}
+          aria-label={`View: ${group === null ? (subscription?.clientId ?? subject) : groupText(group)}`}
+        >
           View
         </a>
       )}

@@ -13,7 +13,7 @@ import { Field } from '../fields.js'
 import { type Column, Heading, Moment, Paged, Table } from '../parts.js'
 import { useDebounced } from '../use-debounced.js'
 import { countText, groupText, groupUrl, momentText } from '../words.js'
-import { CLIENT, LAG, TOPICS } from './columns.js'
+import { CLIENT, LAG, OLDEST, TOPICS } from './columns.js'
 
 const PROTOCOLS: Readonly<Record<string, string>> = { mqtt: 'MQTT', websocket: 'MQTT/WebSocket' }
 const KINDS: Readonly<Record<ClientEvent['kind'], string>> = {
@@ -79,6 +79,7 @@ const SUBSCRIPTION_COLUMNS: readonly Column<SubscriptionInfo>[] = [
   TOPICS,
   LAG,
   { head: 'Unacknowledged', isNumber: true, cell: ({ unacked }) => countText(unacked) },
+  OLDEST,
   { head: 'Connected', cell: ({ attached }) => (attached ? 'yes' : 'no') },
 ]
 const SESSION_COLUMNS: readonly Column<SessionInfo>[] = [

@@ -1,5 +1,6 @@
+import { oldestSecOf } from '@gomq/api/internal'
 import type { Column } from '../parts.js'
-import { countText, pageUrl } from '../words.js'
+import { countText, pageUrl, spanText } from '../words.js'
 
 /** The column of a client's id. */
 export const CLIENT: Column<{ readonly clientId: string | null }> = {
@@ -25,4 +26,14 @@ export const LAG: Column<{ readonly lag: number; readonly isLagExact: boolean }>
   head: 'Lag',
   isNumber: true,
   cell: ({ lag, isLagExact }) => `${isLagExact ? '' : '≤ '}${countText(lag)}`,
+}
+
+/** The column of the age of the oldest message that a reader has not got or not acknowledged. */
+export const OLDEST: Column<Parameters<typeof oldestSecOf>[0]> = {
+  head: 'Oldest',
+  isNumber: true,
+  cell: (reader) => {
+    const seconds = oldestSecOf(reader)
+    return seconds === undefined ? '–' : spanText(seconds)
+  },
 }

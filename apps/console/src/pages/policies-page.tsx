@@ -1,4 +1,4 @@
-import type { PolicyInfo, PolicyPreview } from '@gomq/api/internal'
+import { keptText, type PolicyInfo, type PolicyPreview } from '@gomq/api/internal'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { COUNT, DURATION, SIZE, type Typed } from '../amounts.js'
@@ -7,7 +7,7 @@ import { AmountField, CheckField, Field } from '../fields.js'
 import { Change, Heading, Loaded, Table } from '../parts.js'
 import { usePolled } from '../poll.js'
 import { signedInUser } from '../session.js'
-import { bytesText, lossText, messagesText, pageUrl, spanText } from '../words.js'
+import { AMOUNT_WORDS, bytesText, lossText, pageUrl } from '../words.js'
 
 /** Fields of the policy form: name, label and unit. */
 const LIMITS = [
@@ -77,28 +77,11 @@ export function PoliciesPage(): JSX.Element {
   )
 }
 
-/** What a policy keeps: `7d, 10,000 messages`. */
-function keptText(limits: Limits<number | null> | PolicyInfo): string {
-  const { maxAgeMs, maxBytes, maxCount, keepAckedMs, isAckedRemoved, isCompacted, isCompactedByTopic } = limits
-  const parts = [
-    maxAgeMs !== null && spanText(maxAgeMs / 1000),
-    maxBytes !== null && bytesText(maxBytes),
-    maxCount !== null && messagesText(maxCount),
-    isCompactedByTopic
-      ? 'the last message of each key, or of each topic without a key'
-      : isCompacted && 'the last message of each key',
-    keepAckedMs != null
-      ? `until all have acknowledged it and it is ${spanText(keepAckedMs / 1000)} old`
-      : isAckedRemoved && 'until all have acknowledged it',
-  ]
-  return parts.filter(Boolean).join(', ') || 'everything'
-}
-
 function Kept({ policy }: { readonly policy: PolicyInfo }): JSX.Element {
   const { keptFor } = policy
   return (
     <>
-      {keptText(policy)}
+      {keptText(policy, AMOUNT_WORDS)}
       {keptFor !== undefined && (
         <p class="warn">
           The group <a href={pageUrl('groups', keptFor)}>{keptFor}</a> has no consumer, so its messages cannot be
@@ -120,8 +103,8 @@ function PolicyForm(props: {
   const amounts = Object.fromEntries(LIMITS.map(([name]) => [name, limits[name] ?? undefined]))
   const dryRun = (answer: PolicyInfo | PolicyPreview) => {
     const { deadBytes, liveBytes, ...preview } = answer as PolicyPreview
-    const replaced = old === undefined ? '' : ` This replaces the policy that keeps ${keptText(old)}.`
-    return `${filter} will keep ${keptText(limits as Limits<number | null>)}.${replaced} It removes ${bytesText(deadBytes)} and keeps ${bytesText(liveBytes)}.${lossText(preview)} Set the policy?`
+    const replaced = old === undefined ? '' : ` This replaces the policy that keeps ${keptText(old, AMOUNT_WORDS)}.`
+    return `${filter} will keep ${keptText(limits as Limits<number | null>, AMOUNT_WORDS)}.${replaced} It removes ${bytesText(deadBytes)} and keeps ${bytesText(liveBytes)}.${lossText(preview)} Set the policy?`
   }
   return (
     <div class="fields">
@@ -146,7 +129,7 @@ function PolicyForm(props: {
       />
       <Change
         // An edit, or another operator's change of the old policy, takes the question back.
-        key={JSON.stringify([filter, limits, old && keptText(old)])}
+        key={JSON.stringify([filter, limits, old && keptText(old, AMOUNT_WORDS)])}
         label="Preview"
         isDisabled={props.policies === undefined || filter === '' || Object.values(amounts).includes('invalid')}
         question={{ dryRun }}

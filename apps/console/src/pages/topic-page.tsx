@@ -6,6 +6,7 @@ import { bytesText, lossText, pageUrl } from '../words.js'
 import { FoundMessages } from './found-messages.js'
 import { LiveMessages } from './live-messages.js'
 import { PublishForm } from './publish-form.js'
+import { TopicReaders } from './topic-readers.js'
 
 /**
  * Shows the stored messages of a topic or a topic filter, or those that arrive now. Viewing them does not affect
@@ -26,6 +27,13 @@ export function TopicPage({ topic }: { readonly topic: string }): JSX.Element {
   return (
     <>
       <Heading title={topic} />
+      {!isFilter && (
+        <>
+          <h2>Who gets this topic?</h2>
+          <TopicReaders topic={topic} />
+          <h2>Messages</h2>
+        </>
+      )}
       <div class="buttons">
         <Switch
           choices={[

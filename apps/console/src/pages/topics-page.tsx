@@ -34,6 +34,12 @@ export function TopicsPage(): JSX.Element {
             onInput={(event) => setTyped(event.currentTarget.value.trimStart())}
           />
         </label>
+        {/* A topic with only QoS 0 messages is not in the tree. */}
+        {/^[^+#]+$/.test(typed) && (
+          <a class="button" href={pageUrl('topics', typed)}>
+            Who gets this topic?
+          </a>
+        )}
       </p>
       <div class="panel topics">
         <div class="heads" aria-hidden="true">

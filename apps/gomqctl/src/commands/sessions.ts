@@ -1,7 +1,7 @@
-import type { ClientOwner } from '@gomq/api/internal'
+import { type ClientOwner, oldestSecOf } from '@gomq/api/internal'
 import { SESSION_NEVER_EXPIRES } from '@gomq/protocol/internal'
 import type { Command } from 'commander'
-import { type Columns, lagCell, timeCell } from '../output/lists.js'
+import { type Columns, lagCell, oldestCell, timeCell } from '../output/lists.js'
 import { yesOrNo } from '../output/table.js'
 import { addAdminCommand, addListedNoun } from '../program/command.js'
 
@@ -11,6 +11,9 @@ export const OWNER: Columns<ClientOwner> = [['USER', ({ user }) => user, ({ user
 /** What the help says about the permission to list clients. */
 export const SHOWS_OWN = 'only monitors and administrators see those of other users'
 const REMOVES_OWN = "only an administrator may remove another user's"
+
+/** Younger messages are usual, and not worth a column. */
+const OLD_SEC = 60
 
 /** Adds `sessions`. */
 export function addSessions(program: Command): void {
@@ -67,6 +70,8 @@ Examples:
 LAG: messages of its topics that are still to come. 'up to' (JSON: isLagExact is false) marks an
 upper bound, which counts the messages of all topics: an exact count would cost too much.
 UNACKED: messages delivered and not yet acknowledged.
+OLDEST: the age of the first of all these messages (JSON: lagSec, unackedSec). Only a terminal
+gets this column, once a message is a minute old.
 `,
     columns: [
       ['CLIENT', ({ clientId }) => clientId],
@@ -76,6 +81,7 @@ UNACKED: messages delivered and not yet acknowledged.
       ['POSITION', ({ position }) => position],
       ['LAG', lagCell],
       ['UNACKED', ({ unacked }) => unacked],
+      ['OLDEST', oldestCell, (entry, isTable) => isTable && (oldestSecOf(entry) ?? 0) >= OLD_SEC],
       ['ATTACHED', ({ attached }) => yesOrNo(attached)],
       ...OWNER,
     ],

@@ -6,6 +6,7 @@ import { bytesCell, type Columns, printPages, timeCell } from '../output/lists.j
 import { addAdminCommand, addListedNoun } from '../program/command.js'
 import { parseTopicName } from '../program/options.js'
 import { addErase } from './erase.js'
+import { addTopicWhy } from './topic-why.js'
 
 /** A topic, or the topics of a branch. */
 interface TreeRow extends TopicNumbers {
@@ -39,7 +40,7 @@ export function addTopics(program: Command): void {
     noun: 'topics',
     operation: 'listTopics',
     description: 'print the topics that the broker knows',
-    summary: 'list or delete topics, or erase single messages',
+    summary: 'list, explain or delete topics, or erase single messages',
     permissionRemark: 'results are limited to what you may read',
     help: `
 Examples:
@@ -72,6 +73,7 @@ A name that ends with a slash is a branch. CONSUMERS counts groups and durable s
       return printPages(pages, { columns: TREE_COLUMNS, emptyHint }, globals)
     },
   }).argument('[branch]', 'a topic prefix, such as orders/')
+  addTopicWhy(topics)
   addAdminCommand(topics, 'delete', {
     operation: 'deleteTopic',
     question: (topic: string) => `Remove all messages of ${topic}?`,

@@ -1,10 +1,11 @@
+import { oldestSecOf } from '@gomq/api/internal'
 import { placeText } from '@gomq/protocol/internal'
 import type { OutputOptions } from '../program/options.js'
 import { printable, timeText } from './format.js'
 import { Output } from './output.js'
 import { Reporter } from './reporter.js'
 import { type Cell, filled, fits, linesWithin, rowsText } from './table.js'
-import { distanceText } from './units.js'
+import { distanceText, roundDurationText } from './units.js'
 
 /**
  * The columns of a list: the title, the cell for an entry, and for an optional column whether an entry needs it. A pipe
@@ -124,4 +125,9 @@ export function lagCell(
   isTable: boolean,
 ): Cell {
   return isTable && !isLagExact && lag !== 0 ? `up to ${lag}` : lag
+}
+
+/** The cell for the age of the oldest message that a reader has not got or not acknowledged. */
+export function oldestCell(reader: Parameters<typeof oldestSecOf>[0]): Cell {
+  return cellOf(oldestSecOf(reader), (seconds) => roundDurationText(1000 * seconds))
 }

@@ -43,3 +43,10 @@ test('a name may have any characters', async () => {
 test.each(['sessions delete', 'subscriptions delete bill'])('%s is refused', async (line) => {
   expect(await against(line, [])).toMatchObject({ requests: [], exitCode: 64 })
 })
+
+test('a terminal gets the age of an old unacknowledged message, and a pipe keeps its columns', async () => {
+  const counts = { qos: 1, position: 5, lag: 0, lagSec: 0, isLagExact: true, unacked: 1, unackedSec: 7200 }
+  const items = [{ clientId: 'c', name: 'n', filters: ['a'], attached: true, ...counts }]
+  expect((await against('subscriptions', [{ items }], true)).stdout).toMatch(/OLDEST.*\n.* 2h /)
+  expect((await against('subscriptions', [{ items }])).stdout).toBe('c\tn\ta\t1\t5\t0\t1\tyes\n')
+})

@@ -242,6 +242,8 @@ const LEFT_OUT = [
   'hasWill',
   'lag',
   'isLagExact',
+  'lagSec',
+  'unackedSec',
   'position',
   'before',
   'mayChange',

@@ -8,6 +8,7 @@ import { Shop } from '../shop.js'
 import { addressesFrom } from './addresses.js'
 import { placeOrders } from './customers.js'
 import { makeExports } from './exports.js'
+import { runFaultyDevices } from './faulty-devices.js'
 import { unreliableMailServer } from './mail-server.js'
 import { reportTemperatures } from './sensors.js'
 import { callWebhooks } from './webhooks.js'
@@ -32,6 +33,7 @@ A small shop is at work. Open the console:
 
 The queues shop/exports and shop/webhooks have jobs that wait, run and fail.
 Search for order-1007: the mail with its invoice fails, and is a dead letter after a few seconds.
+The topic fridges/fish/celsius has two subscribers in trouble, and the client scale keeps dropping.
 
 Clients connect to ${broker.url}, and devices to ${broker.mqttUrl}. The shop takes orders at ${shop.url}/orders.
 Ctrl-C ends the demo and removes its data.`)
@@ -39,6 +41,7 @@ Ctrl-C ends the demo and removes its data.`)
 await Promise.all([
   placeOrders(shop.url, ending.signal),
   reportTemperatures(broker.mqttUrl!, ending.signal),
+  runFaultyDevices(broker.url, broker.mqttUrl!, ending.signal),
   makeExports(office, ending.signal),
   callWebhooks(office, ending.signal),
 ])

@@ -196,6 +196,10 @@ export interface SubscriptionInfo extends ClientOwner {
   /** Number of messages of its topics from the position on; an upper bound if `isLagExact` is false. */
   readonly lag: number
   readonly isLagExact: boolean
+  /** Age of the oldest message in `lag`. Brokers before 0.9.0 do not send this field. */
+  readonly lagSec?: number
+  /** Age of the oldest message in `unacked`. Brokers before 0.9.0 do not send this field. */
+  readonly unackedSec?: number
   /** Whether a connection has it. */
   readonly attached: boolean
 }
@@ -222,6 +226,8 @@ export const listSubscriptions: Listing<ClientFilter, SubscriptionInfo> = {
         isLagExact: boolean(
           'False: `lag` is an upper bound, as counting would cost too much; it counts the offsets of all topics. It is 0 then if you may no longer read the topics.',
         ),
+        lagSec: optional(count('Age of the oldest message in `lag`; an upper bound if `isLagExact` is false.')),
+        unackedSec: optional(count('Age of the oldest message in `unacked`.')),
         attached: boolean('Whether a client is attached.'),
       }),
     ),

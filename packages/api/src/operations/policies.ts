@@ -1,42 +1,12 @@
-import { type RetentionPolicy, TOMBSTONE_MS_DEFAULT } from '@gomq/protocol'
+import { TOMBSTONE_MS_DEFAULT } from '@gomq/protocol'
 import { flag, oneOf, required, topicFilter } from '../field.js'
 import { type Listing, PAGE_BY_NAME, page } from '../listing.js'
 import type { Converted, DryRunInput, Operation } from '../operation.js'
 import { type Amount, amount } from '../parts/amount.js'
+import { POLICY, type PolicyInfo } from '../parts/policy-info.js'
 import { LOST_WORK, type LostWork } from '../parts/unfinished.js'
-import { boolean, count, either, literal, nullable, object, optional, string } from '../shape.js'
+import { count, either, literal, object } from '../shape.js'
 import { parseDuration, parseSize } from '../units.js'
-
-/** A retention policy, and how far it has removed. */
-export interface PolicyInfo extends RetentionPolicy {
-  /** Batches of its topics that end at this offset or below are removed, unless they are retained. */
-  readonly before: number
-  /** A group without consumers that keeps messages which `isAckedRemoved` would remove. */
-  readonly keptFor?: string
-  /** Whether you may change the policy; only in a list. */
-  readonly mayChange?: boolean
-}
-
-const POLICY = object<PolicyInfo>({
-  filter: string(),
-  maxAgeMs: nullable(count('Milliseconds that messages are kept; null: no limit.')),
-  maxBytes: nullable(count('Bytes kept; null: no limit.')),
-  maxCount: nullable(count('Messages kept; null: no limit.')),
-  isAckedRemoved: boolean(),
-  keepAckedMs: optional(
-    count('Milliseconds to keep acknowledged messages, counted from when they were stored. Missing: not set.'),
-  ),
-  isCompacted: boolean(),
-  isCompactedByTopic: optional(boolean('Whether the topic stands for a missing key. Missing: no.')),
-  tombstoneMs: count('Milliseconds that the empty last message of a key is kept at least.'),
-  before: count('Batches of its topics that end at this offset or below are removed, unless they are retained.'),
-  keptFor: optional(
-    string(
-      'A group without consumers whose backlog prevents `isAckedRemoved` from removing messages, if there is one.',
-    ),
-  ),
-  mayChange: optional(boolean('Whether you may change the policy; only in a list.')),
-})
 
 const FILTER = topicFilter('The policy with exactly this filter.')
 

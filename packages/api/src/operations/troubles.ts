@@ -1,4 +1,5 @@
 import type { Operation } from '../operation.js'
+import { CLIENT_OWNER, type ClientOwner } from '../parts/client-owner.js'
 import { groupName } from '../parts/group-fields.js'
 import { boolean, count, list, literal, nullable, object, optional, string } from '../shape.js'
 
@@ -12,6 +13,8 @@ export interface Trouble {
   readonly subject: 'broker' | 'cluster' | 'disk' | 'archive' | 'queue' | 'group' | 'missingGroup'
   /** The name of the group, or of the queue's group; null for the other subjects. */
   readonly group: string | null
+  /** The durable subscription that it is about, if any. Its `subject` is `broker`. */
+  readonly subscription?: ClientOwner & { readonly name: string }
   /** A sentence for people. */
   readonly text: string
   /** The alert for the same rule. The manual says for each alert what to do. */
@@ -24,7 +27,7 @@ export interface Troubles {
   readonly troubles: readonly Trouble[]
   /** Number of all alerts that you may see. */
   readonly count: number
-  /** Whether you may see only some alerts: those of your groups, and that no publish is stored. */
+  /** Whether you may see only some alerts: those of your groups and subscriptions, and that no publish is stored. */
   readonly isLimited: boolean
   /** True while alerts about etcd may be missing: just after a start, or if no member of etcd answers. */
   readonly isEtcdUnknown?: boolean
@@ -38,6 +41,9 @@ const TROUBLE = object<Trouble>({
     'What the alert is about. `missingGroup`: jobs are waiting for a group that does not exist.',
   ),
   group: nullable(string("The name of the group, or of the queue's group; null for other subjects.")),
+  subscription: optional(
+    object({ ...CLIENT_OWNER, name: string() }, 'The durable subscription that the alert is about, if any.'),
+  ),
   text: string('A human-readable description.'),
   alert: string('The name of the matching Prometheus alert.'),
 })
@@ -54,7 +60,7 @@ export const getTroubles: Operation<{ readonly group?: string | undefined }, Tro
       troubles: list(TROUBLE, 'The worst first; 1,000 at most.'),
       count: count('Number of all alerts that you may see.'),
       isLimited: boolean(
-        'True without the role `monitor`: you see only write outages and the alerts of your own groups.',
+        'True without the role `monitor`: you see only write outages and the alerts of your own groups and subscriptions.',
       ),
       isEtcdUnknown: optional(
         boolean('True while alerts about etcd may be missing: just after a start, or if no member of etcd answers.'),

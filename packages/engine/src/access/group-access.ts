@@ -17,7 +17,7 @@ export function maySeeGroup(principal: Principal, filters: readonly string[]): b
 }
 
 /** Whether the user may see a group, or a durable subscription. Only monitors see the subscriptions of other users. */
-export function maySeeReader(principal: Principal, { filters, owner }: Reader): boolean {
+export function maySeeReader(principal: Principal, { filters, owner }: Pick<Reader, 'filters' | 'owner'>): boolean {
   const isOwn = owner === undefined || owner.user === (principal.user ?? null)
   return (isOwn || principal.isMonitor) && maySeeGroup(principal, filters)
 }

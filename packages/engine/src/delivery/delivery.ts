@@ -133,6 +133,7 @@ export class Delivery {
     if (askedFrom < subscription.resumeAt) this.#offsetSkipper.missRange(subscription, askedFrom, subscription.resumeAt)
     for (const filter of subscription.filters) this.#trie.add(filter, subscription)
     this.#forgetMatches()
+    subscription.attachedMs = this.nowMs
     subscription.state = 'catchingUp'
     this.pump(subscription)
   }

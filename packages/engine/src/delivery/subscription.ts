@@ -62,6 +62,8 @@ export class Subscription {
   isSearching: boolean = false
   /** Token of the current read; 0: none. */
   readToken: number = 0
+  /** When its deliveries began, ms since 1970. @internal */
+  attachedMs = 0
   /** Whether its last read had small batches. @internal */
   readsSmallBatches = false
   /** Whether the cursor has changed since its last record, committed or pending. */

@@ -74,6 +74,7 @@ const SAMPLES: { readonly [command: string]: Sample } = {
   why: { line: 'why a 0' },
   topics: { line: 'topics', before: published, shown: '' },
   'topics tree': { line: 'topics tree', before: published, shown: '' },
+  'topics why': { line: 'topics why a', shown: expect.stringMatching(/^No subscription or group that you may see/) },
   'topics delete': { line: 'topics delete a', before: published },
   'topics erase': { line: 'topics erase a --key k' },
   'topics erasures': { line: 'topics erasures' },

@@ -12,6 +12,7 @@ import {
   type BrokerFacts,
   GROUP_RULES,
   type GroupFacts,
+  SUBSCRIPTION_BEHIND,
 } from '../../../../apps/broker/src/node/operations/alerts/alert-rules.js'
 import { missing } from '../../../test-support/src/programs.js'
 
@@ -26,6 +27,8 @@ interface Scene {
   readonly certificateSec?: number
   readonly group?: Partial<Omit<GroupFacts, 'view' | 'jobs'>>
   readonly view?: Partial<GroupFacts['view']>
+  /** Of its subscription. */
+  readonly waitSec?: number
   readonly unreadTopic?: string
   readonly hasExpiredJobs?: boolean
   /** What happens in each minute. */
@@ -39,7 +42,7 @@ const WAITS = { lag: 5, lagMin: 5 }
 /** By the kind of its trouble. Those under `well` are just within a limit. */
 const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   well: [
-    { stats: { clockAheadSec: 60 } },
+    { stats: { clockAheadSec: 60 }, waitSec: 300 },
     { stats: { archiveLagSeconds: 120, lastingJobs: 799, dedupeIds: 799 }, certificateSec: 7 * DAY_SEC + 3600 },
     { stats: { diskLastsSec: 14 * DAY_SEC }, minutes: 370, view: { isPaused: true, isWindowFull: true } },
     { group: { ...WAITS, lagSec: 300, inWorkSec: 3600 }, each: { quick: 995, slow: 5 } },
@@ -80,9 +83,10 @@ const SCENES: Readonly<Record<string, readonly Scene[]>> = {
   ],
   longRun: [{ group: { inWorkSec: 3601 } }],
   behind: [{ group: { ...WAITS, lagSec: 301 } }],
+  subscriptionBehind: [{ waitSec: 301 }],
 }
 
-const RULES = [...BROKER_RULES, ...GROUP_RULES]
+const RULES = [...BROKER_RULES, ...GROUP_RULES, SUBSCRIPTION_BEHIND]
 
 test('each alert has a rule in the broker, unless only Prometheus can see its cause', () => {
   const alerts = [...readFileSync(ALERTS, 'utf8').matchAll(/alert: (\w+)/g)].map(([, name]) => name)
@@ -97,6 +101,7 @@ test.each(Object.entries(SCENES))('the broker finds the trouble of the scenes: %
     const found = [
       ...BROKER_RULES.filter(({ textOf }) => textOf(broker) !== false),
       ...GROUP_RULES.filter(({ textOf }) => textOf(group) !== false),
+      ...[SUBSCRIPTION_BEHIND].filter(({ textOf }) => textOf(subscriptionOf(scene)) !== false),
     ]
     expect(found.map((rule) => rule.kind)).toEqual(kind === 'well' ? [] : [kind])
   }
@@ -144,9 +149,14 @@ async function samplesOf(metrics: Metrics, scene: Scene, minute: number): Promis
     certificateEndMs,
     leftUsers: broker.leftUsers.length,
     groups: [group],
+    subscriptions: { behind: [subscriptionOf(scene)], waitSecMax: 0, unacked: 0 },
     jobs: new Map([['g', { ...group.jobs!, waits: group.waits, totals: new JobTotals() }]]),
   })
   return new Map([...text.matchAll(/^(gomq_\S+) (\S+)$/gm)].map(([, name, value]) => [name!, Number(value)]))
+}
+
+function subscriptionOf({ waitSec = 0 }: Scene) {
+  return { clientId: 'c', user: 'u', name: 's', filters: ['t'], unacked: 1, waitSec }
 }
 
 function factsOf(scene: Scene, minute: number): { readonly broker: BrokerFacts; readonly group: GroupFacts } {

@@ -30,6 +30,7 @@ import { diskUsage } from './topics/disk-usage.js'
 import { policyHandlers } from './topics/policy-handlers.js'
 import { Censuses } from './topics/topic-census.js'
 import { topicDeletion } from './topics/topic-deletion.js'
+import { topicExplanation } from './topics/topic-explanation.js'
 import { topicListHandlers } from './topics/topic-lists.js'
 import { userHandlers } from './user-handlers.js'
 
@@ -73,6 +74,7 @@ export function adminHandlers({
     getMessageHistory: messageHistory(broker),
     getDeadCauses: deadCauses(broker),
     deleteTopic: topicDeletion(broker, dryRun),
+    explainTopic: topicExplanation(broker),
     getNextDelayed: nextDelayed(broker),
     getArchive: archiveStatus(broker),
     getTroubles: alertList(broker, troubles),

@@ -1,5 +1,6 @@
 import type { Backlog } from '@gomq/api/internal'
 import type { SubscriptionView } from '@gomq/engine'
+import type { SubscriptionProgress } from '@gomq/engine/internal'
 import { filtersOverlap, type Offset, topicMatches } from '@gomq/protocol'
 import type { Log } from '@gomq/storage'
 import type { Broker } from '../../broker.js'
@@ -10,6 +11,8 @@ import { type MeasuredWaits, measureWaits } from './waits/wait-json.js'
 const STEPS_MAX = 500_000
 /** Batches checked for each position even after {@link STEPS_MAX}. Usually enough to find the oldest message. */
 const STEPS_MIN = 1_000
+/** Ranges of a subscription's unacknowledged offsets in which its oldest message is searched. */
+const RANGES_MAX = 100
 
 /** The position of a reader in some topics. */
 export interface LagCursor {
@@ -32,12 +35,6 @@ export class LagCounter {
 
   constructor(broker: Broker) {
     this.#broker = broker
-  }
-
-  /** Messages of the subscription's topics from its position on. */
-  async lagOf(view: SubscriptionCursor): Promise<Pick<Backlog, 'lag' | 'isLagExact'>> {
-    const { lag, isLagExact } = await this.backlogOf([placeOf(view)], view.lag)
-    return { lag, isLagExact }
   }
 
   /**
@@ -64,6 +61,21 @@ export class LagCounter {
   /** Finds only the age of the oldest waiting message, which takes less work. */
   async lagSecOf(cursors: readonly LagCursor[]): Promise<number> {
     return (await this.#count(cursors, 1)).lagSec
+  }
+
+  /** Age of a subscription's oldest unacknowledged message. Expired ones and those of former topics do not count. */
+  async unackedSecOf({ unacked, filters, wants }: SubscriptionProgress): Promise<number> {
+    const nowMs = this.#broker.nowMs()
+    // A subscriber that hangs still holds the messages that a policy has removed since.
+    const floorOf = (topic: string) => (wants(topic) ? 0 : Number.POSITIVE_INFINITY)
+    for (let at = 0; at < unacked.length && at < 2 * RANGES_MAX; at += 2) {
+      const [from, to] = unacked.slice(at, at + 2) as [Offset, Offset]
+      const request = { from, to, filters, floorOf, countMax: 1, stepsMax: STEPS_MIN, nowMs }
+      const { oldestMs, isExact } = await this.#countFrom(request, undefined)
+      if (oldestMs !== undefined || !isExact)
+        return Math.max(0, Math.floor((nowMs - (oldestMs ?? this.#broker.timeBefore(from))) / 1000))
+    }
+    return 0
   }
 
   /** The age of a group's oldest message that waits for its key. The group's position may have passed it. */

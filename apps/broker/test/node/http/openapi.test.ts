@@ -119,6 +119,7 @@ describe('GET /v1/openapi.json', () => {
       ['GET', '/v1/messages/search?limit=1'],
       ['GET', '/v1/delayed?topic=A'],
       ['GET', '/v1/topics?limit=1'],
+      ['GET', '/v1/topics/why?topic=A'],
       ['GET', '/v1/topics/tree?numbers=true'],
       ['GET', '/v1/disk'],
       ['GET', '/v1/clients'],

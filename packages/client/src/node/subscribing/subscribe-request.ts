@@ -9,6 +9,7 @@ import { PREFETCH_BYTES_DEFAULT, PREFETCH_MESSAGES_DEFAULT } from '../../session
 import type { SubscriptionRequest } from '../../session/subscribing/subscription-state.js'
 import { checkOptions, listOf, refuse } from '../options/option-rules.js'
 import { SUBSCRIBE_RULES, type SubscribeOptions, startPosition } from '../options/options.js'
+import { warnOfWildcards } from './wildcard-warning.js'
 
 /**
  * Checks the options, fills in the defaults, and builds the request for the broker.
@@ -49,6 +50,7 @@ export function filterList(filters: string | readonly string[]): string[] {
   for (const filter of list) {
     if (typeof filter !== 'string') refuse('a topic filter', filter, 'text')
     validateTopicFilter(filter)
+    warnOfWildcards(filter)
   }
   return list
 }

@@ -1,6 +1,7 @@
 import type { Broker } from '../../../broker.js'
 import { JobTotals } from '../../../measuring/job-measures.js'
 import type { AlertMonitor } from '../../operations/alerts/alert-monitor.js'
+import { subscriptionWaits } from '../../operations/clients/subscription-waits.js'
 import type { ServerCertificates } from '../../tls/server-certificates.js'
 import { lateModule } from '../late-module.js'
 import { worstLags } from '../messages/worst-lags.js'
@@ -28,10 +29,11 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
       const { Metrics } = await metricsModule()
       metrics ??= new Metrics()
       const { stats, clientMeasures: clients, syncSeconds, logBytes } = broker
-      const [names, lags, schedules] = await Promise.all([
+      const [names, lags, schedules, subscriptions] = await Promise.all([
         measuredNames(broker),
         worstLags(broker),
         measuredSchedules(broker),
+        broker.state === 'serving' ? subscriptionWaits(broker) : undefined,
       ])
       const groups = names?.flatMap(({ group }) => group ?? [])
       const jobs = new Map<string, MeasuredJobs>()
@@ -49,6 +51,7 @@ export function metricsRoute(broker: Broker, certificates?: ServerCertificates, 
         groups,
         groupsUnlisted,
         lags,
+        subscriptions,
         jobs,
         schedules,
         troubles: watch?.known(),

@@ -4,7 +4,8 @@ import { collectDefaultMetrics, Registry } from 'prom-client'
 import type { ClientMeasures } from '../../../measuring/client-measures.js'
 import type { Histogram } from '../../../measuring/histogram.js'
 import type { TopicCount } from '../../../measuring/topic-counts.js'
-import { BROKER_RULES, GROUP_RULES } from '../../operations/alerts/alert-rules.js'
+import { BROKER_RULES, GROUP_RULES, SUBSCRIPTION_BEHIND } from '../../operations/alerts/alert-rules.js'
+import type { SubscriptionWaits } from '../../operations/clients/subscription-waits.js'
 import type { MeasuredGroup } from '../../operations/groups/measured-group.js'
 import { LongWork } from '../../operations/long-work.js'
 import { GOMQ_VERSION } from '../../version.js'
@@ -13,6 +14,7 @@ import { exposition, type LabelledMetric, type Metric, type MetricSample } from 
 import { GROUP_METRICS } from './group-metrics.js'
 import { JOB_METRICS, type MeasuredJobs } from './job-metrics.js'
 import { SCHEDULE_METRICS } from './schedule-metrics.js'
+import { SUBSCRIPTION_METRICS } from './subscription-metrics.js'
 
 /** The Prometheus metric for a number of `Broker.stats`. */
 interface StatMetric extends Omit<Metric, 'samples'> {
@@ -203,6 +205,7 @@ export interface Measures {
   readonly groups?: readonly MeasuredGroup[] | undefined
   readonly groupsUnlisted?: number | undefined
   readonly lags?: WorstLags | undefined
+  readonly subscriptions?: SubscriptionWaits | undefined
   /** By the name of their group. */
   readonly jobs?: ReadonlyMap<string, MeasuredJobs> | undefined
   readonly schedules?: ReadonlyMap<string, readonly RunOutcome[]> | undefined
@@ -314,6 +317,7 @@ export class Metrics {
       ...statMetrics(stats, measures.clients),
       ...MEASURED_METRICS.map((metric) => ({ ...metric, samples: samplesOf(metric.valuesOf(measures), metric.label) })),
       ...groupMetrics(measures),
+      ...subscriptionMetrics(measures),
       ...metricsOfEach(JOB_METRICS, 'group', measures.jobs),
       ...metricsOfEach(SCHEDULE_METRICS, 'schedule', measures.schedules),
     ]
@@ -351,7 +355,7 @@ function topicCounts(clients: ClientMeasures | undefined, what: keyof TopicCount
 }
 
 function countsByKind(troubles: readonly Trouble[]): ReadonlyMap<string, number> {
-  const counts = new Map([...BROKER_RULES, ...GROUP_RULES].map(({ kind }) => [kind, 0]))
+  const counts = new Map([...BROKER_RULES, ...GROUP_RULES, SUBSCRIPTION_BEHIND].map(({ kind }) => [kind, 0]))
   for (const { kind } of troubles) counts.set(kind, counts.get(kind)! + 1)
   return counts
 }
@@ -376,6 +380,10 @@ function metricsOfEach<Data>(
     ...metric,
     samples: [...byName].flatMap(([name, data]) => samplesOf(metric.valuesOf(data), metric.label, { [label]: name })),
   }))
+}
+
+function subscriptionMetrics({ subscriptions: waits }: Measures): Metric[] {
+  return waits ? SUBSCRIPTION_METRICS.map((metric) => ({ ...metric, samples: metric.samplesOf(waits) })) : []
 }
 
 function groupMetrics({ groups = [] }: Measures): Metric[] {

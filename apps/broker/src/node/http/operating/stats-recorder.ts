@@ -79,7 +79,7 @@ export class StatsRecorder {
     worstLags(this.#broker).then(keep, () => keep())
     this.#measureGroups().catch(() => undefined)
     this.#alerts?.ofBroker()
-    this.#alerts?.ofGroups().catch(() => undefined)
+    this.#alerts?.ofReaders().catch(() => undefined)
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */

@@ -1,5 +1,5 @@
 import type { Trouble } from '@gomq/api/internal'
-import { maySeeGroup } from '@gomq/engine/internal'
+import { maySeeReader } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
 import { LongWork } from '../long-work.js'
@@ -18,9 +18,11 @@ export function alertList(broker: Broker, watch: AlertMonitor = new AlertMonitor
     // Only the leader knows the groups. Another broker refuses, unless it can say that no publish is stored.
     if (broker.state === 'serving' || !all.some(isCritical)) {
       const work = new LongWork()
-      for (const { trouble: alert, filters } of await (group === undefined ? watch.ofGroups() : watch.ofGroup(group))) {
+      for (const { trouble: alert, ...reader } of await (group === undefined
+        ? watch.ofReaders()
+        : watch.ofGroup(group))) {
         if (work.isPauseDue) await work.pause()
-        if (maySeeGroup(requester, filters)) all.push(isLimited ? withoutCount(alert) : alert)
+        if (maySeeReader(requester, reader)) all.push(isLimited ? withoutCount(alert) : alert)
       }
     }
     all.sort((a, b) => Number(isCritical(b)) - Number(isCritical(a)))

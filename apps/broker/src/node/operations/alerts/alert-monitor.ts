@@ -2,21 +2,31 @@ import type { Trouble } from '@gomq/api/internal'
 import { queueOf } from '@gomq/protocol/internal'
 import type { Broker } from '../../../broker.js'
 import { RecentGrowth } from '../../../measuring/recent-growth.js'
+import { type SubscriptionWait, subscriptionWaits } from '../clients/subscription-waits.js'
 import { type MeasuredName, measure } from '../groups/measured-group.js'
 import { LagCounter } from '../lag-counter.js'
 import { LongWork } from '../long-work.js'
-import { type AlertRule, BROKER_RULES, type BrokerFacts, GROUP_RULES, UNREAD } from './alert-rules.js'
+import {
+  type AlertRule,
+  BROKER_RULES,
+  type BrokerFacts,
+  GROUP_RULES,
+  SUBSCRIPTION_BEHIND,
+  UNREAD,
+} from './alert-rules.js'
 
 /** Most names of groups that do not exist at which one look stops. Each job may name another. */
 const MISSING_GROUPS_MAX = 1_000
 /** A publish that takes longer is slow. It is a bound of the histogram. */
 const SLOW_SEC = 0.5
 
-/** An alert of a group. */
-export interface GroupAlert {
+/** An alert of a group or subscription. */
+export interface ReaderAlert {
   readonly trouble: Trouble
   /** A user needs the permissions to these topics to see it. */
   readonly filters: readonly string[]
+  /** Of a subscription. */
+  readonly owner?: { readonly user: string | null; readonly clientId: string }
 }
 
 /** Applies the rules of alerts to a broker. It remembers what the rules need of the last minutes. */
@@ -28,9 +38,9 @@ export class AlertMonitor {
   readonly #expired = new RecentGrowth(3_600_000)
   /** Since when each rule about the broker has held, by its kind. */
   readonly #sinceMs = new Map<string, number>()
-  #last: readonly GroupAlert[] = []
-  #look: Promise<readonly GroupAlert[]> | undefined
-  #nextLook: Promise<readonly GroupAlert[]> | undefined
+  #last: readonly ReaderAlert[] = []
+  #look: Promise<readonly ReaderAlert[]> | undefined
+  #nextLook: Promise<readonly ReaderAlert[]> | undefined
 
   constructor(broker: Broker, certificates?: { readonly endMs: number | undefined }) {
     this.#broker = broker
@@ -39,8 +49,8 @@ export class AlertMonitor {
 
   /** The alerts of the broker now, and those that the last look at all groups has found. It costs next to nothing. */
   known(): Trouble[] {
-    const ofGroups = this.#broker.state === 'serving' ? this.#last : []
-    return [...this.ofBroker(), ...ofGroups.map(({ trouble }) => trouble)]
+    const ofReaders = this.#broker.state === 'serving' ? this.#last : []
+    return [...this.ofBroker(), ...ofReaders.map(({ trouble }) => trouble)]
   }
 
   /** The alerts that are about no group, the worst first. */
@@ -57,27 +67,27 @@ export class AlertMonitor {
   }
 
   /**
-   * Looks at all groups, and lists their alerts with the worst first. Calls that come during a look share the next.
+   * Lists the alerts of all groups and subscriptions, the worst first. Calls that come during a look share the next.
    * @throws GomqError NOT_LEADER, NO_LEADER
    */
-  ofGroups(): Promise<readonly GroupAlert[]> {
+  ofReaders(): Promise<readonly ReaderAlert[]> {
     if (this.#look === undefined) return (this.#look = this.#lookAtAll().finally(() => (this.#look = undefined)))
     const again = () => {
       this.#nextLook = undefined
-      return this.ofGroups()
+      return this.ofReaders()
     }
     return (this.#nextLook ??= this.#look.then(again, again))
   }
 
   /** @throws GomqError NOT_LEADER, NO_LEADER */
-  async ofGroup(name: string, lags: LagCounter = new LagCounter(this.#broker)): Promise<GroupAlert[]> {
+  async ofGroup(name: string, lags: LagCounter = new LagCounter(this.#broker)): Promise<ReaderAlert[]> {
     return this.#alertsOf(await measure(this.#broker, name, lags))
   }
 
-  async #lookAtAll(): Promise<readonly GroupAlert[]> {
+  async #lookAtAll(): Promise<readonly ReaderAlert[]> {
     const { listing } = this.#broker
     const [lags, work] = [new LagCounter(this.#broker), new LongWork()]
-    const found: GroupAlert[] = []
+    const found: ReaderAlert[] = []
     const names = new Set(listing.groupNames())
     const countMax = names.size + MISSING_GROUPS_MAX
     for (const name of listing.groupNamesOfJobs()) {
@@ -88,11 +98,15 @@ export class AlertMonitor {
       if (work.isPauseDue) await work.pause()
       found.push(...(await this.ofGroup(name, lags)))
     }
-    this.#last = GROUP_RULES.flatMap(({ kind }) => found.filter(({ trouble }) => trouble.kind === kind))
-    return this.#last
+    const alerts = GROUP_RULES.flatMap(({ kind }) => found.filter(({ trouble }) => trouble.kind === kind))
+    for (const wait of (await subscriptionWaits(this.#broker)).behind) {
+      if (work.isPauseDue) await work.pause()
+      alerts.push(...alertsOfSubscription(wait))
+    }
+    return (this.#last = alerts)
   }
 
-  #alertsOf({ name, group, jobs }: MeasuredName): GroupAlert[] {
+  #alertsOf({ name, group, jobs }: MeasuredName): ReaderAlert[] {
     const queue = queueOf(name)
     const start = queue === undefined ? `the group ${name}` : `the queue ${queue}`
     if (group === undefined) {
@@ -136,6 +150,14 @@ export class AlertMonitor {
       expired: this.#expired.of('', stats['expiredSubscriptions'] ?? 0, nowMs),
     }
   }
+}
+
+function alertsOfSubscription(wait: SubscriptionWait): ReaderAlert[] {
+  const { clientId, user, name, filters } = wait
+  const text = SUBSCRIPTION_BEHIND.textOf(wait)
+  if (text === false) return []
+  const subscription = { clientId, ...(user !== null && { user }), name }
+  return [{ trouble: { ...alertOf(SUBSCRIPTION_BEHIND, 'broker', null, text), subscription }, filters, owner: wait }]
 }
 
 function alertOf(

@@ -3,6 +3,7 @@ import type { ClusterStatus, Outage } from '@gomq/cluster'
 import type { JobsView } from '@gomq/engine/internal'
 import { isOfQueue } from '@gomq/protocol/internal'
 import { leftUsersText } from '../../users/left-users.js'
+import { BEHIND_SEC, type SubscriptionWait } from '../clients/subscription-waits.js'
 import type { MeasuredGroup } from '../groups/measured-group.js'
 import { unhandledJobs } from '../waits/unhandled-jobs.js'
 import { waitWords } from '../waits/wait-explanations.js'
@@ -296,12 +297,21 @@ export const GROUP_RULES: readonly AlertRule<GroupFacts>[] = [
     kind: 'behind',
     alert: 'GomqGroupBehind',
     textOf: ({ view, lagMin, lagSec, waits: [oldest] = [] }) =>
-      lagSec > 300 &&
+      lagSec > BEHIND_SEC &&
       (lagMin > 0 || oldest !== undefined) &&
       !view.isPaused &&
       `is behind: its oldest ${nounOf(view)} has waited for ${spanText(1000 * lagSec)}${oldest ? `, and waits for ${waitWords(view.name, { ...oldest, worker: undefined }, true).text}` : ''}`,
   },
 ]
+
+/** The rule about a durable subscription that a client has open. */
+export const SUBSCRIPTION_BEHIND: AlertRule<SubscriptionWait> = {
+  kind: 'subscriptionBehind',
+  alert: 'GomqSubscriptionBehind',
+  textOf: ({ clientId, name, unacked, waitSec }) =>
+    waitSec > BEHIND_SEC &&
+    `the subscription ${name} of the client ${clientId} is behind: its oldest message has waited for ${spanText(1000 * waitSec)}${unacked > 0 ? `, and it has not acknowledged ${counted(unacked, 'message')}` : ''}`,
+}
 
 function failingText({ view, attempts }: GroupFacts): string | false {
   const { waiting, inWork, counts } = view

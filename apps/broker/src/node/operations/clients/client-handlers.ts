@@ -1,8 +1,9 @@
 import type { ClientFilter, ClientOwner, SessionInfo, SubscriptionInfo } from '@gomq/api/internal'
 import { partsOfSessionKey, sessionKeyOf } from '@gomq/engine'
+import { countOf, maySeeGroup, routingOf } from '@gomq/engine/internal'
 import type { Broker } from '../../../broker.js'
 import type { Handlers } from '../handler.js'
-import { LagCounter } from '../lag-counter.js'
+import { LagCounter, placeOf } from '../lag-counter.js'
 import { answerPage, byCodeUnit, onlyIf, smallestAbove } from '../listing-page.js'
 import type { Requester } from '../requester.js'
 import { clientMatcher } from './client-filter.js'
@@ -10,7 +11,7 @@ import { chooseSession } from './session-choice.js'
 import { decodeCursor, encodeCursor } from './subscription-cursor.js'
 
 /** The lag shown for topics that the requester may no longer see. */
-const HIDDEN_LAG = { lag: 0, isLagExact: false }
+const HIDDEN_LAG = { lag: 0, lagSec: 0, isLagExact: false }
 
 /** The operations on the sessions of clients, and on their durable subscriptions. */
 export function clientHandlers(
@@ -109,10 +110,16 @@ async function subscriptionsFor(
 
 async function subscriptionsOfClient(requester: Requester, broker: Broker, clientId: string, lags: LagCounter) {
   const found: SubscriptionInfo[] = []
-  for (const { isAttached, ...view } of broker.listing.subscriptionsOf(clientId)) {
-    const isShown = requester.isMonitor || view.filters.every((filter) => requester.maySee(filter))
-    const lag = isShown ? await lags.lagOf(view) : HIDDEN_LAG
-    found.push({ ...view, ...ownerOf(view.clientId), ...lag, attached: isAttached })
+  for (const progress of [...routingOf(broker.listing).durablesOf(clientId)]) {
+    const { name, filters, qos, position, unacked, attachedMs } = progress
+    const isShown = maySeeGroup(requester, filters)
+    const { lag, isLagExact, lagSec } = isShown ? await lags.backlogOf([placeOf(progress)], progress.lag) : HIDDEN_LAG
+    found.push({
+      ...ownerOf(clientId),
+      ...{ name: name!, filters, qos, position, lag, unacked: countOf(unacked), isLagExact, lagSec },
+      unackedSec: isShown ? await lags.unackedSecOf(progress) : 0,
+      attached: attachedMs !== undefined,
+    })
   }
   return found.sort((a, b) => byCodeUnit(a.name, b.name))
 }

@@ -92,7 +92,8 @@ function policyOf(broker: Broker, only: string, requester: Requester) {
   throw new GomqError('NO_SUCH_POLICY', `no policy has the filter ${JSON.stringify(only.slice(0, 80))}`)
 }
 
-function policyJson({ policy, before, keptFor }: PolicyView, requester: Requester): PolicyInfo {
+/** A policy, without the name of a group that the requester may not see. */
+export function policyJson({ policy, before, keptFor }: PolicyView, requester: Requester): PolicyInfo {
   const isShown = keptFor !== undefined && maySeeGroup(requester, keptFor.filters)
   return { ...policy, before, ...(isShown && { keptFor: keptFor.name }) }
 }

@@ -58,7 +58,14 @@ describe('lists', () => {
       ranges: [first!.offset, first!.offset + 1],
     })
     await client.queue.take(PacketType.ACKED)
-    const common = { clientId: 'c', name: 'n', filters: ['a', 'b/#'], qos: 1 }
+    const common = {
+      clientId: 'c',
+      name: 'n',
+      filters: ['a', 'b/#'],
+      qos: 1,
+      lagSec: expect.any(Number),
+      unackedSec: expect.any(Number),
+    }
     await expect
       .poll(() => allItems(broker, '/v1/subscriptions', 10))
       .toEqual([

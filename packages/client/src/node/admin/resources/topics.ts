@@ -4,6 +4,7 @@ import type {
   PolicyInfo,
   PolicyPreview,
   PolicySettings,
+  TopicExplanation,
   TopicInfo,
   TopicLevel,
 } from '@gomq/api/internal'
@@ -41,6 +42,14 @@ export class TopicsAdmin {
       { ...(under !== undefined && under !== '' && { under }), numbers: true },
       options,
     )
+  }
+
+  /**
+   * Who gets the messages of a topic, whose filter nearly matches, and what becomes of a message there.
+   * @param options  `top`: number of entries of each list, up to 1,000; 20 by default
+   */
+  why(topic: string, options?: CallOptions & { readonly top?: number | undefined }): Promise<TopicExplanation> {
+    return this.#calls.call<'explainTopic', NonNullable<typeof options>>('explainTopic', { topic }, options)
   }
 
   /** What fills the disk: the largest topics that you may see, and what keeps their messages. */

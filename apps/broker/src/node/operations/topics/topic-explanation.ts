@@ -1,0 +1,54 @@
+import type { TopicExplanation } from '@gomq/api/internal'
+import { routingOf } from '@gomq/engine/internal'
+import type { Broker } from '../../../broker.js'
+import type { Handlers } from '../handler.js'
+import { messageJson, withShortValue } from '../messages/message-json.js'
+import { StoredBatches } from '../messages/stored-batches.js'
+import { storedRecords } from '../messages/stored-records.js'
+import type { Requester } from '../requester.js'
+import { policyJson } from './policy-handlers.js'
+import { ReaderSearch } from './reader-search.js'
+
+/** Characters of the retained value. */
+const VALUE_LENGTH_MAX = 200
+
+/** The operation that says who gets the messages of a topic, and what becomes of them. */
+export function topicExplanation(broker: Broker): Handlers['explainTopic'] {
+  return async ({ topic, top }, { requester, hold }) => {
+    const isLimited = !requester.isMonitor
+    const seesStorage = !isLimited || requester.maySee(topic) || requester.mayPublish(topic)
+    const routing = routingOf(broker.listing)
+    const { isDiskFull } = routing
+    return {
+      topic,
+      ...(await new ReaderSearch(broker, { requester, hold }, topic, top).run()),
+      isLimited,
+      ...(seesStorage && {
+        storedQos: isDiskFull || topic.startsWith('$') ? [] : routing.storesQos0(topic) ? [0, 1, 2] : [1, 2],
+      }),
+      isDiskFull,
+      ...policyOf(broker, requester, topic),
+      ...(await retainedOf(broker, requester, topic)),
+    }
+  }
+}
+
+function policyOf({ listing }: Broker, requester: Requester, topic: string): Pick<TopicExplanation, 'policy'> {
+  const filter = routingOf(listing).policyFilterOf(topic)
+  if (!requester.maySee(filter ?? topic)) return {}
+  return { policy: filter === undefined ? null : policyJson(listing.policy(filter)!, requester) }
+}
+
+async function retainedOf(
+  broker: Broker,
+  requester: Requester,
+  topic: string,
+): Promise<Pick<TopicExplanation, 'retained'>> {
+  if (!requester.mayRead(topic)) return {}
+  const offset = broker.listing.retainedOffsetOf(topic)
+  const batch = offset === undefined ? undefined : await new StoredBatches(broker).at(offset)
+  if (batch === undefined || broker.listing.isDead(topic, batch)) return { retained: null }
+  if (requester.isDeniedLetter(batch, offset!)) return {}
+  // A retained message has a batch of its own.
+  return { retained: withShortValue(messageJson(batch, storedRecords(batch), 0), VALUE_LENGTH_MAX) }
+}

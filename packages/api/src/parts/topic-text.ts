@@ -1,0 +1,86 @@
+import { queueOf } from '@gomq/protocol/internal'
+import type { NearMatch, ReaderName, TopicExplanation, TopicReader } from '../operations/topic-explanation.js'
+import { type AmountWords, keptText } from './policy-info.js'
+
+const HIDDEN = 'you have no permission to see it'
+
+const REASONS: Readonly<Record<string, string>> = {
+  case: 'the letter case differs',
+  slash: 'a leading slash differs',
+  wildcard: '* and > are plain characters, so use + and #',
+  permission: 'its user may not subscribe to this topic',
+  queue: 'a queue gets jobs, not published messages',
+}
+
+/** The name of a group or subscription: `group billing`, `client audit-1 (audit)`. */
+export function readerText({ type, name, clientId, user }: Omit<ReaderName, 'filter'>): string {
+  if (type === 'group') return queueOf(name!) === undefined ? `group ${name}` : `queue ${queueOf(name!)}`
+  return `client ${clientId || 'without an id'}${user === undefined ? '' : ` of ${user}`}${name === null ? '' : ` (${name})`}`
+}
+
+/** Whether a reader is there, and what else keeps messages from it. */
+export function readerStateText({ connected, isPaused, missedQos0 }: TopicReader, words: AmountWords): string {
+  const missed = missedQos0 && `missed ${words.messagesText(missedQos0)} of QoS 0`
+  return [connected ? 'connected' : 'not connected', isPaused && 'paused', missed].filter(Boolean).join(', ')
+}
+
+/** Age of the oldest message that a reader has not got or not acknowledged; undefined if there is none. */
+export function oldestSecOf(
+  reader: Pick<TopicReader, 'lag' | 'unacked'> & Partial<Pick<TopicReader, 'lagSec' | 'unackedSec'>>,
+): number | undefined {
+  const { lag, unacked, lagSec, unackedSec = 0 } = reader
+  return lagSec !== undefined && (lag > 0 || unacked) ? Math.max(lagSec, unackedSec) : undefined
+}
+
+/** Why a reader does not get the topic. */
+export function nearMatchText({ reasons }: NearMatch): string {
+  return reasons.map((reason) => REASONS[reason] ?? reason).join('; ')
+}
+
+/** Sentences about what the lists of an explanation lack. */
+export function topicNotes({
+  readers,
+  readerCount,
+  nearMatches,
+  nearMatchCount,
+  isLimited,
+}: TopicExplanation): string[] {
+  return [
+    readerCount === 0 && `No subscription or group${isLimited ? ' that you may see' : ''} gets this topic.`,
+    readerCount > readers.length && `${readers.length} of ${readerCount} readers are shown.`,
+    nearMatchCount > nearMatches.length && `${nearMatches.length} of ${nearMatchCount} near matches are shown.`,
+    isLimited && 'Only monitors see all groups, and the subscriptions of other users.',
+  ].filter((note) => note !== false)
+}
+
+/** What becomes of a message in a topic, as names and texts. */
+export function topicFacts(explanation: TopicExplanation, words: AmountWords): (readonly [string, string])[] {
+  return [
+    ...storageFacts(explanation),
+    ['Policy', policyText(explanation, words)],
+    ['Retained', retainedText(explanation)],
+  ]
+}
+
+function storageFacts({ topic, storedQos, isDiskFull }: TopicExplanation): (readonly [string, string])[] {
+  if (topic.startsWith('$')) return [['Publishes', 'refused: topics that begin with $ belong to the broker']]
+  if (storedQos === undefined) return [['Storage', HIDDEN]]
+  const live = `not stored${isDiskFull ? '' : ' unless retained or delayed'}; only connected subscribers that keep up get it`
+  return [
+    ['QoS 0', storedQos.includes(0) ? 'stored, because a group has storeQos0' : live],
+    ['QoS 1 and 2', isDiskFull ? 'refused: the disk is nearly full' : 'stored'],
+  ]
+}
+
+function policyText({ policy }: TopicExplanation, words: AmountWords): string {
+  if (policy === undefined) return HIDDEN
+  return policy === null ? 'none' : `${policy.filter} keeps ${keptText(policy, words)}`
+}
+
+function retainedText({ retained }: TopicExplanation): string {
+  if (retained === undefined) return HIDDEN
+  if (retained === null) return 'none'
+  const { value, encoding, length, offset } = retained
+  const text = length !== undefined ? `${value}…` : JSON.stringify(value)
+  return `${encoding === 'bad' ? 'unreadable' : text}${encoding === 'base64' ? ' in base64' : ''}, at offset ${offset}`
+}
